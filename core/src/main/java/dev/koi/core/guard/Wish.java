@@ -24,10 +24,10 @@ public sealed interface Wish {
   /**
    * What follows from the lease.
    *
-   * @param releasable nothing of the group is or may be promoted here
+   * @param demoted no script is left to run before the tree of promote is emptied
    * @param afresh as in {@link Hold}
    */
-  static Wish of(Tenure tenure, boolean releasable, boolean afresh, Moment now) {
+  static Wish of(Tenure tenure, boolean demoted, boolean afresh, Moment now) {
     RunnerLease lease = tenure.lease();
     if (lease == null || (lease.answered() == null && !lease.isJustTaken(now))) {
       return new Free(); // without an answer nothing was promoted
@@ -36,6 +36,6 @@ public sealed interface Wish {
       return new Rest();
     }
     boolean ends = tenure.givingUp() != null;
-    return ends && releasable ? new Free() : new Hold(lease.epoch(), afresh && !ends);
+    return ends && demoted ? new Free() : new Hold(lease.epoch(), afresh && !ends);
   }
 }

@@ -20,6 +20,7 @@ final class Inputs {
       case RunnerInput.Found found -> found(turn, found.services());
       case RunnerInput.Ended ended -> ended(turn, ended);
       case RunnerInput.Surveyed surveyed -> surveyed(turn, surveyed);
+      case RunnerInput.Tree tree -> turn.inhabited = tree.inhabited();
       case RunnerInput.Clean _ -> clean(turn);
       case RunnerInput.TakenDown down ->
           turn.services.replaceAll((_, service) -> Demotion.takenDown(turn, service, down.confirmed()));

@@ -41,7 +41,8 @@ final class Order {
 
   private static boolean hasDemoted(Phase phase) {
     return switch (phase) {
-      case Phase.Confirming _, Phase.Surveying _, Phase.RescueStatus _, Phase.RescueSurvey _ -> true;
+      case Phase.Confirming _, Phase.Surveying _, Phase.Sweeping _ -> true;
+      case Phase.RescueStatus _, Phase.RescueSurvey _ -> true;
       case Phase.Failing _, Phase.Stopping _, Phase.Failed _, Phase.Unconfirmed _ -> true;
       case Phase.Stopped _, Phase.Asked _, Phase.Starting _, Phase.Started _ -> false;
       case Phase.Promoting _, Phase.Promoted _ -> false;

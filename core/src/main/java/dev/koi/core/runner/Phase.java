@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   Stopped - Starting - Started - Promoting - Promoted
  *      |                    |                     |
- *   Stopping                |                  Demoting - Confirming - Surveying - Started
+ *   Stopping                |                  Demoting - Confirming - Surveying - (Sweeping) - Started
  *                           |                     |           |            |
  *                           |        cut,      RescueStop - RescueSurvey - RescueStatus - Stopped
  *                           |        clean-up -- EmergencyDemote, then RescueStop
@@ -67,6 +67,13 @@ sealed interface Phase {
    * @param early it was asked for before the status began: who lived then may be gone now
    */
   record Surveying(Answer answer, @Nullable Long ticket, boolean early) implements Orderly {}
+
+  /**
+   * All agreed, but somebody may live in the tree of promote: a process that left its session, and may
+   * promote after {@code status} has looked. Whose it is nobody can tell, so it is killed when all services
+   * have come this far; then {@code status} is asked again.
+   */
+  record Sweeping() implements Orderly {}
 
   /** {@code stop}, which may confirm what demote could not. */
   record RescueStop(Why why) implements Rescuing {}

@@ -31,6 +31,12 @@ public sealed interface RunnerInput {
   }
 
   /**
+   * Whether a process may live in the tree of promote, of an epoch that is being given up. That none does is
+   * said only if it was so before each confirming {@code status} began whose answer is still open.
+   */
+  record Tree(boolean inhabited) implements RunnerInput {}
+
+  /**
    * The run before did not end cleanly: demote and stop every service before anything else (SAFETY
    * R7). Given once, before the first {@link Found}.
    */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param found whether the folder has been read at all
  * @param cleaning services that are found first are cleaned up first
+ * @param inhabited as {@link RunnerInput.Tree} said last
  * @param goal of the last step
  * @param urgentUntil when the lease was lost: by when all demotes must have ended
  * @param surrendered the last epoch that the group gave up by itself: something failed, or a service said 93
@@ -34,6 +35,7 @@ public record RunnerState(
     SortedMap<ServiceName, ServiceRun> services,
     boolean found,
     boolean cleaning,
+    boolean inhabited,
     Goal goal,
     @Nullable Moment urgentUntil,
     @Nullable Epoch surrendered,
@@ -49,13 +51,21 @@ public record RunnerState(
   /** Before anything was found or done. */
   public static RunnerState begin() {
     return new RunnerState(
-        new TreeMap<>(), false, false, new Goal.Down("not begun"), null, null, null,
+        new TreeMap<>(), false, false, false, new Goal.Down("not begun"), null, null, null,
         Failures.NONE, 1, null);
   }
 
   /** Nothing is or may be promoted, promoting, demoting or unconfirmed: the epoch may be given up. */
   public boolean releasable() {
     return !cleaning && !anythingPromoted();
+  }
+
+  /** All that was promoted has demoted, and waits for the tree of promote to be emptied. */
+  public boolean awaitsSweep() {
+    return inhabited
+        && anythingPromoted()
+        && services.values().stream()
+            .allMatch(s -> s.promotion() == null || s.phase() instanceof Phase.Sweeping);
   }
 
   /** How many services at most go down one after the other: those of one priority go together. */

@@ -29,6 +29,7 @@ final class Turn {
   final Roster services;
   boolean found;
   boolean cleaning;
+  boolean inhabited;
   Failures failures;
   @Nullable Epoch surrendered;
 
@@ -48,6 +49,7 @@ final class Turn {
     services = new Roster(state.services());
     found = state.found();
     cleaning = state.cleaning();
+    inhabited = state.inhabited();
     failures = state.failures();
     surrendered = state.surrendered();
     reached = state.reached();
@@ -83,7 +85,8 @@ final class Turn {
 
   private RunnerState state(@Nullable Moment wake) {
     return new RunnerState(
-        services.all(), found, cleaning, goal, urgentUntil, surrendered, reached, failures, nextId, wake);
+        services.all(), found, cleaning, inhabited, goal, urgentUntil, surrendered, reached, failures, nextId,
+        wake);
   }
 
   private void hurry() {

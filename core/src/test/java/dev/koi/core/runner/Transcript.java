@@ -26,6 +26,7 @@ import java.util.TreeSet;
  *   end db status 90 text  it ends with another code and says something
  *   end db stop signal 9 | notbegun
  *   alive db promote       the surveys that wait are answered: processes of these live
+ *   tree inhabited | empty whether somebody may live in the tree of promote
  *   +500                   milliseconds pass
  *   clean | recover | show
  * </pre>
@@ -72,6 +73,7 @@ final class Transcript {
       }
       case "ok", "end" -> ended(words[0], rest.split(" ", 4));
       case "alive" -> surveyed(rest);
+      case "tree" -> step(new RunnerInput.Tree(rest.equals("inhabited")));
       case "clean" -> step(new RunnerInput.Clean());
       case "recover" -> step(new RunnerInput.Recover());
       case "show" -> show();
@@ -170,6 +172,9 @@ final class Transcript {
     }
     if (state.strays()) {
       words.add("stray");
+    }
+    if (state.awaitsSweep()) {
+      words.add("awaits the sweep");
     }
     if (state.idle()) {
       words.add("idle");

@@ -6,14 +6,12 @@ import dev.koi.core.guard.Remains;
 import dev.koi.core.guard.Wish;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.RunnerLease;
-import dev.koi.core.lease.Safeguards;
-import dev.koi.core.lease.Timing;
-import dev.koi.core.message.Action;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.HolderReason;
 import dev.koi.core.runner.Goal;
 import dev.koi.core.runner.GroupRunner;
+import dev.koi.core.runner.RunnerInput;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.tenure.Tenure;
@@ -21,7 +19,6 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.GuardWord;
 import dev.koi.node.port.Guards;
-import dev.koi.node.port.Scripts;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -165,16 +162,10 @@ final class GuardSide {
     return guarding.isHandedOver() && (silent || !terms.keep(lease.timing(), now));
   }
 
-  /** In which tree a script runs; null: in none. */
-  Scripts.@Nullable Place place(Action action, Tenure tenure) {
-    if (guards == null) {
-      return null;
-    }
-    RunnerLease lease = tenure.lease();
-    Epoch held = lease == null ? tenure.marks().dead().next() : lease.epoch();
-    return action == Action.PROMOTE
-        ? new Scripts.Place(group, Scripts.Tree.PROMOTED, held)
-        : new Scripts.Place(group, Scripts.Tree.BASE, held.max(guarding.ended().next()));
+  /** See {@link RunnerInput.Tree}. */
+  boolean isInhabited(Tenure tenure) {
+    boolean ends = tenure.givingUp() != null && guarding.isHandedOver();
+    return sweep.mayFind(ends ? guarding.epoch() : Epoch.NONE);
   }
 
   // What happens.
@@ -231,9 +222,14 @@ final class GuardSide {
     }
   }
 
+  /** A status is about to confirm a demotion. */
+  void peek() {
+    sweep.peek();
+  }
+
   /** It was looked who is left in the tree of promote, or in all. */
-  void left(Event.Left answer) {
-    if (!sweep.isOver(answer)) {
+  void left(Event.Left answer, RunnerState services) {
+    if (!sweep.isOver(answer) || services.awaitsSweep()) {
       return;
     }
     if (!remains.areGone()) {
@@ -292,7 +288,7 @@ final class GuardSide {
             || refusals.isDue(guarding, now)
             || before.sealing() != sealed.revision()
             || !services.needsTheSameDuties(before.services());
-    Wish wish = Wish.of(tenure, services.releasable(), afresh, now);
+    Wish wish = Wish.of(tenure, services.releasable() || services.awaitsSweep(), afresh, now);
     RunnerLease lease = tenure.lease();
     clear(wish, lease, services, now);
     Guarding.Step step = guarding.step(wish, now);

@@ -17,7 +17,6 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.HolderReason;
 import dev.koi.core.runner.Goal;
 import dev.koi.core.runner.GroupRunner;
-import dev.koi.core.runner.RunnerAction;
 import dev.koi.core.runner.RunnerInput;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.RunnerStep;
@@ -30,9 +29,7 @@ import dev.koi.node.port.GuardWord;
 import dev.koi.node.port.Scripts;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +45,7 @@ final class RunnerSide {
   private final Self self;
   private final Renewing renewing;
   private final Memory memory;
-  private final Scripts scripts;
+  private final Launching launching;
   private final Diary diary;
   private GroupRunner runner;
   private final Declining declining;
@@ -71,13 +68,13 @@ final class RunnerSide {
   RunnerSide(Self self, Gear gear, Memory memory, Sealed sealed, Before before) {
     this.self = self;
     this.memory = memory;
-    this.scripts = gear.ports().scripts();
     this.diary = gear.diary();
     this.renewing = new Renewing(self, gear, memory, GROUP);
     this.runner = new GroupRunner(GroupSettings.of(self));
     this.selfReport = new SelfReport(self, GROUP, gear.ports().clock());
     this.declining = new Declining(self.began());
     this.guards = new GuardSide(self, gear, sealed, GROUP, before);
+    this.launching = new Launching(gear.ports(), guards, GROUP);
     this.earlier = new Inheritance(self, before);
     this.running = self.began();
   }
@@ -190,7 +187,7 @@ final class RunnerSide {
     RunnerStep step = runner.step(services, input, goal(now), now);
     services = step.state();
     step.reasons().forEach(reason -> diary.note(reason, GROUP));
-    step.actions().forEach(action -> act(action, now));
+    step.actions().forEach(action -> launching.act(action, memory.tenure(GROUP), master, now));
   }
 
   /** A program has ended, a script or one that removes a leftover. */
@@ -210,7 +207,7 @@ final class RunnerSide {
 
   /** Whether a process is left of what promote began. */
   void left(Event.Left answer) {
-    guards.left(answer);
+    guards.left(answer, services);
   }
 
   /** R4: after a gap of more than I nothing that promotes begins before a fresh nonce is answered. */
@@ -236,6 +233,10 @@ final class RunnerSide {
     Tenure.Standing before = tenure.standing(now);
     keep(givesUp(tenure, before, now));
     earlier.look(services, memory.isMaintained());
+    boolean inhabited = guards.isInhabited(memory.tenure(GROUP));
+    if (inhabited != services.inhabited()) {
+      feed(new RunnerInput.Tree(inhabited), now);
+    }
     Moment wake = services.nextWake(now);
     if (!goal(now).equals(services.goal()) || (wake != null && !now.isBefore(wake))) {
       feed(new RunnerInput.Tick(), now);
@@ -360,28 +361,6 @@ final class RunnerSide {
     }
     if (!services.cleaning() && free) {
       keep(earlier.bury(memory.tenure(GROUP), now));
-    }
-  }
-
-  private void act(RunnerAction action, Moment now) {
-    switch (action) {
-      case RunnerAction.Launch l -> {
-        String label = l.service() + " " + l.action().word();
-        Map<String, String> environment = new TreeMap<>(l.environment());
-        environment.put("KOI_MASTER", master == null ? "" : master.text());
-        environment.put("KOI_LEASE_MS", Long.toString(memory.tenure(GROUP).millisLeft(now)));
-        scripts.launch(
-            new Scripts.Launch(
-                l.id(),
-                l.command(),
-                l.folder(),
-                environment,
-                label,
-                guards.place(l.action(), memory.tenure(GROUP))));
-      }
-      case RunnerAction.Terminate t -> scripts.terminate(t.id());
-      case RunnerAction.Kill k -> scripts.kill(k.ids());
-      case RunnerAction.Survey s -> scripts.survey(s.ids(), s.ticket());
     }
   }
 

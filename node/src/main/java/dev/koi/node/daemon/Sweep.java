@@ -26,9 +26,41 @@ final class Sweep {
 
   private @Nullable Moment begun;
 
+  /** The epoch that is being given up, whether its tree was peeked into since, and whether found empty. */
+  private Epoch ending = Epoch.NONE;
+
+  private boolean peeked;
+  private boolean vacant;
+
   Sweep(Scripts scripts, GroupName group) {
     this.scripts = scripts;
     this.group = group;
+  }
+
+  /**
+   * Whether somebody may live in the tree of this epoch.
+   *
+   * @param epoch that is being given up, so that no promote begins any more; {@link Epoch#NONE}: none is
+   */
+  boolean mayFind(Epoch epoch) {
+    if (!epoch.equals(ending)) {
+      ending = epoch;
+      peeked = false;
+      vacant = false;
+      first = epoch.equals(Epoch.NONE) ? first : looks + 1;
+    }
+    return !ending.equals(Epoch.NONE) && !vacant;
+  }
+
+  /**
+   * A {@code status} is about to confirm a demotion. Before the first it is looked, and nobody killed: others
+   * may not have demoted yet. Mostly nobody is there, and then no service needs to be asked twice.
+   */
+  void peek() {
+    if (!ending.equals(Epoch.NONE) && !peeked) {
+      peeked = true;
+      scripts.left(group, ending, false, ++looks);
+    }
   }
 
   /**
@@ -52,6 +84,7 @@ final class Sweep {
    */
   boolean isOver(Event.Left answer) {
     boolean over = answer.ticket() >= first && !answer.anyone();
+    vacant |= over;
     begun = over ? null : begun;
     return over;
   }
