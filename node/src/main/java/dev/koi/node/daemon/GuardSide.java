@@ -262,7 +262,7 @@ final class GuardSide {
     boolean strays = services.strays(); // whoever promoted it by hand may have added the address too
     boolean holds = wish instanceof Wish.Hold;
     boolean mayPromote = holds && lease != null && lease.answered() != null;
-    if (mayPromote || (!holds && strays)) {
+    if (mayPromote || strays) {
       clearing.expect();
     }
     emptied = holds ? Epoch.NONE : emptied;
