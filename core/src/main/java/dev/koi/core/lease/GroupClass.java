@@ -32,9 +32,10 @@ public enum GroupClass {
 
   private int strength() {
     return switch (this) {
-      case GRACEFUL, CRASH_ONLY -> 0;
-      case WATCHDOG -> 1;
-      case FENCE -> 2;
+      case CRASH_ONLY -> 0; // its guards run no script, which all others rely on
+      case GRACEFUL -> 1;
+      case WATCHDOG -> 2;
+      case FENCE -> 3;
     };
   }
 

@@ -138,8 +138,7 @@ final class Court {
   private void direct(Subject subject, String[] words) {
     switch (words[1]) {
       case "late", "punctual" -> subject.guards = new Safeguards(true, null, words[1].equals("late"));
-      case "demanding" -> subject.guards = subject.guards.asking(GroupClass.WATCHDOG);
-      case "modest" -> subject.guards = subject.guards.asking(GroupClass.GRACEFUL);
+      case "asks" -> subject.guards = subject.guards.asking(GroupClass.named(words[2]).orElseThrow());
       case "without" -> subject.guards = Safeguards.NONE;
       case "device" ->
           subject.guards = new Safeguards(true, new Watchdog(millis(words[2])), false);
