@@ -160,10 +160,14 @@ public final class Candidates {
     if (lacking != null) {
       return new Fitness.Lacks(lacking);
     }
+    Duration ago = failedLately(peer, name);
+    return ago == null ? new Fitness.Fit() : new Fitness.FailedLately(ago, memory);
+  }
+
+  /** How long ago; null if it did not, or that is forgotten. */
+  private @Nullable Duration failedLately(Peer peer, GroupName name) {
     Duration ago = peer.sinceFailure(name, situation.now());
-    return ago != null && ago.compareTo(memory) < 0
-        ? new Fitness.FailedLately(ago, memory)
-        : new Fitness.Fit();
+    return ago != null && ago.compareTo(situation.settings().failureMemory()) < 0 ? ago : null;
   }
 
   /** The first service of the group that another runner has and this one has not; null if there is none. */
@@ -185,12 +189,14 @@ public final class Candidates {
     return group == null ? Stream.empty() : group.services().stream().map(ServiceReport::name);
   }
 
+  /** Within each rank too who failed lately comes last: else two that fail would take turns for ever. */
   private Optional<Peer> longestUp(GroupName group, Class<? extends Fitness> fitness) {
     List<Peer> everyone = List.copyOf(situation.heard().peers().values());
     return everyone.stream()
         .filter(p -> fitness.isInstance(fitness(p, group)))
         .max(
-            Comparator.comparing((Peer p) -> p.uptime(situation.now()))
+            Comparator.comparing((Peer p) -> failedLately(p, group) == null)
+                .thenComparing(p -> p.uptime(situation.now()))
                 .thenComparing(p -> p.card().name(), Comparator.reverseOrder())
                 .thenComparing(Peer::id));
   }
