@@ -42,6 +42,7 @@ final class VersionFile implements AutoCloseable {
 
   private long number;
   private long place;
+  private long length;
 
   VersionFile(Path path) {
     this.path = path;
@@ -66,7 +67,7 @@ final class VersionFile implements AutoCloseable {
 
   /** False: not into this file. */
   private boolean append(byte[] version) throws IOException {
-    if (channel == null || place >= channel.size() || !isThere()) {
+    if (channel == null || place >= length || channel.size() != length || !isThere()) {
       return false;
     }
     ByteBuffer record = ByteBuffer.wrap(record(version));
@@ -91,6 +92,7 @@ final class VersionFile implements AutoCloseable {
     channel = FileChannel.open(path, StandardOpenOption.WRITE);
     key = key();
     place = end;
+    length = file.capacity();
   }
 
   /** As it is written at this place: up to the end of a page. */
@@ -135,8 +137,15 @@ final class VersionFile implements AutoCloseable {
       case Scan.Damaged damaged -> throw new DamagedFile(path, damaged.place(), damaged.why());
       case Scan.Sound sound when sound.payloads().isEmpty() ->
           throw new DamagedFile(path, sound.end(), "there is no version in it");
+      case Scan.Sound sound when isShortened(content, sound.payloads().getFirst()) ->
+          throw new DamagedFile(path, content.length, "its end is missing, and perhaps later versions");
       case Scan.Sound sound -> version(path, sound.payloads().getLast());
     };
+  }
+
+  /** No loss of power does that: a file has its length before it has its name. */
+  private static boolean isShortened(byte[] content, byte[] first) {
+    return content.length < Segment.HEAD_BYTES + Segment.FRAME_BYTES + first.length + ROOM_PAGES * PAGE_BYTES;
   }
 
   /** Without the zeros behind it. */

@@ -109,6 +109,19 @@ class VersionFileTest {
     }
   }
 
+  @Test
+  void aCopyThatWasInterruptedIsDamageAndNotAnEarlierVersion() throws IOException {
+    try (VersionFile file = new VersionFile(path)) {
+      file.save(bytes("first"));
+      file.save(bytes("second"));
+    }
+    byte[] whole = Files.readAllBytes(path);
+    for (int length : List.of(4_096, 5_000, whole.length - 1)) {
+      Files.write(path, Arrays.copyOf(whole, length));
+      assertThatThrownBy(this::latest).isInstanceOf(DamagedFile.class).hasMessageContaining("end is missing");
+    }
+  }
+
   /** The store's journal has the same format. */
   @Test
   void whatHoldsSomethingElseIsDamage() throws IOException {
@@ -116,7 +129,7 @@ class VersionFileTest {
     for (byte[] payload : List.of(new byte[0], bytes("xyz"), bytes("no length"), tooShort)) {
       byte[] head = Segment.head(1);
       byte[] record = Segment.record(1, head.length, payload);
-      Files.write(path, ByteBuffer.allocate(head.length + record.length).put(head).put(record).array());
+      Files.write(path, ByteBuffer.allocate(300_000).put(head).put(record).array());
       assertThatThrownBy(this::latest).isInstanceOf(DamagedFile.class);
     }
   }
@@ -139,7 +152,7 @@ class VersionFileTest {
   @Test
   void whoeverEmptiesItInPlaceHasItBackWithTheNextVersion() throws IOException {
     try (VersionFile file = new VersionFile(path)) {
-      for (int left : List.of(0, 1, 4_096, 8_192)) {
+      for (int left : List.of(0, 1, 4_096, 8_192, 100_000)) {
         file.save(bytes("one"));
         file.save(bytes("two"));
         try (FileChannel other = FileChannel.open(path, StandardOpenOption.WRITE)) {
