@@ -8,7 +8,7 @@ import sys
 import unittest
 
 from machines import PASSWORD, Site, demo, now
-from scripts_log import epochs_that_do_not_grow, overlaps
+from scripts_log import epochs_that_do_not_grow, overlaps, tenures
 
 # Bounded, not awaited: how long something that has to happen may take on a machine that does much else.
 PATIENCE = 40.0
@@ -151,6 +151,13 @@ class ClusterCase(unittest.TestCase):
             except demo.Failure:
                 pass  # as it should be
         self.assertEqual([], self.site.log.moves(since))
+
+    def assert_proof(self, machine, words):
+        """How the epoch before the present one ended, as `koi failures` and `koi events` tell it."""
+        epoch = tenures(self.site.log.lines())[-2].epoch
+        for command in ("failures", "events"):
+            texts = self.obeyed(machine, command, "-o", "json").split('"')
+            self.assertIn(words, "\n".join(text for text in texts if f"epoch {epoch} " in text), command)
 
     def promises(self, machine):
         """What `koi config check` prints, in seconds."""

@@ -8,7 +8,7 @@ ALONE = True
 
 AGENT = """#!/bin/sh
 # Turns nothing off: it says whom it was asked for, and does what the test wants.
-echo "$KOI_GROUP $*" >> {folder}/asked
+echo "$KOI_GROUP $KOI_FENCE_NODE $*" >> {folder}/asked
 test -f {folder}/works
 """
 
@@ -43,10 +43,10 @@ fence {
         other = self.site.others(master)[0]
         self.site[master].kill()
         begin = now()
-        self.eventually(lambda: self.asked() == [f"default --off {master}"] * 2, "it is asked again")
+        self.eventually(lambda: self.asked() == [f"default {master} --off {master}"] * 2, "it is asked again")
         self.assertEqual([], self.site.log.moves(begin))
         problems = self.eventually(lambda: (other.status() or {}).get("problems"), "it is told")
         self.assertIn("the agent failed: exit code 1", str(problems))
         (self.site.folder / "works").touch()
         self.promoted(begin, other_than=master)
-        self.assertIn("it was fenced", self.obeyed(other, "failures", "-o", "json"))
+        self.assert_proof(other, "it was fenced")

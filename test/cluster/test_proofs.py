@@ -1,17 +1,16 @@
 """A holder that is known to be down: nobody waits for time to say so."""
 
+import signal
 import uuid
 
-from case import ClusterCase
 from machines import now
+from store_case import StoreCase
 
 # Others beside it make a lease lapse that is to hold: see test/side_by_side.py.
 ALONE = True
 
 
-class ProofTest(ClusterCase):
-    rest = "time {\n  profile fast\n}"
-
+class ProofTest(StoreCase):
     def tearDown(self):
         super().tearDown()
         self.site.start()
@@ -28,9 +27,6 @@ class ProofTest(ClusterCase):
         self.assert_nothing_moves(begin, 2)
         return master, other, begin
 
-    def failures(self, machine):
-        return self.obeyed(machine, "failures", "-o", "json")
-
     def test_a_person_says_that_a_master_will_never_come_back(self):
         master, other, begin = self.die_in_maintenance()
         self.assertIn(f"koi confirm-dead {master}", " ".join(other.koi("status").stdout.split()))  # folded
@@ -41,7 +37,7 @@ class ProofTest(ClusterCase):
         self.assertEqual(2, other.koi("confirm-dead", master, "--yes").returncode)
         self.assertIn("is free", self.obeyed(other, *words, "--yes"))
         self.promoted(begin, other_than=master)
-        self.assertIn(f"root on {other.name} says that it is down for good: it burnt", self.failures(other))
+        self.assert_proof(other, f"root on {other.name} says that it is down for good: it burnt")
 
     def test_no_person_is_believed_that_says_it_of_a_node_that_is_heard(self):
         master = self.settle()
@@ -57,7 +53,7 @@ class ProofTest(ClusterCase):
         self.site[master].order("demote", "takes 0.5")  # what it cleans up first is not waited for
         self.site[master].start()
         self.promoted(begin)
-        self.assertIn("its machine has booted since", self.failures(other))
+        self.assert_proof(other, "its machine has booted since")
         self.site[master].order("demote", None)
 
     def test_a_daemon_that_begins_anew_cleans_up_and_says_so(self):
@@ -67,11 +63,28 @@ class ProofTest(ClusterCase):
         cleaned = self.site.log.first("end", "stop", master, begin)
         self.assertIsNotNone(cleaned, "what was left is taken down first")
         self.assertGreater(promoted.seconds, cleaned.seconds)
-        self.assertIn("its daemon has begun anew since", self.failures(other))
+        self.assert_proof(other, "its daemon has begun anew since")
 
     def test_a_killed_daemon_is_known_to_be_gone_by_its_guards(self):
         master = self.settle()
         begin = now()
         self.site[master].kill_daemon()
         self.promoted(begin, other_than=master)
-        self.assertIn("its guards have demoted it", self.failures(self.site.others(master)[0]))
+        self.assert_proof(self.site.others(master)[0], "its guards have demoted it")
+
+    def test_the_guards_of_a_daemon_that_stands_still_say_that_it_was_them(self):
+        master, leader = self.settle_with(master_leads=False)
+        begin = now()
+        self.site[master].process.send_signal(signal.SIGSTOP)
+        try:
+            self.promoted(begin, other_than=master)
+            self.assert_proof(self.site[leader], "its guards have demoted it")
+        finally:
+            self.site[master].process.send_signal(signal.SIGCONT)
+
+    def test_a_daemon_that_stops_cleanly_says_so(self):
+        master, begin = self.settle(), now()
+        self.site[master].terminate()
+        self.assertEqual(0, self.site[master].exit_code())
+        self.promoted(begin, other_than=master)
+        self.assert_proof(self.site.others(master)[0], "its daemon stops cleanly")

@@ -62,7 +62,7 @@ public record GroupState(
     return new GroupState(epoch, null, null, manual, target, Arming.ARMED, false, freed, false);
   }
 
-  /** What its holder did in good order is no news. */
+  /** What a holder that is still there did in good order is no news. */
   GroupState freed(Change.Released by) {
     if (by.proof() instanceof Proof.Demoted) {
       return vacated();

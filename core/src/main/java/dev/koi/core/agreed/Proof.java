@@ -9,7 +9,10 @@ public sealed interface Proof {
   /** It demoted, and said so itself (E6a). */
   record Demoted() implements Proof {}
 
-  /** Its daemon is gone, and its guards demoted it (E6a). */
+  /** The same, and its daemon ends: a clean stop (E6a). */
+  record Stopped() implements Proof {}
+
+  /** Its daemon is gone or stands still, and its guards demoted it (E6a). */
   record TakenDown() implements Proof {}
 
   /** Its machine has booted since (E6b). */

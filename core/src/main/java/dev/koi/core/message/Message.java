@@ -221,7 +221,23 @@ public sealed interface Message {
   }
 
   /** The holder has demoted, confirmed, and will never take this epoch again (SAFETY R5). */
-  record Released(GroupName group, Epoch epoch, Incarnation holder) implements OfEpoch {}
+  record Released(GroupName group, Epoch epoch, Incarnation holder, By by) implements OfEpoch {
+
+    /** Who has demoted it. For people: it frees the group all the same. */
+    public enum By {
+      DAEMON,
+      STOPPING_DAEMON,
+      GUARDS,
+    }
+
+    public Released(GroupName group, Epoch epoch, Incarnation holder) {
+      this(group, epoch, holder, By.DAEMON);
+    }
+
+    public Released by(By another) {
+      return new Released(group, epoch, holder, another);
+    }
+  }
 
   /**
    * The holder's time is over and its demotion is not confirmed: it may still be promoted, whatever the

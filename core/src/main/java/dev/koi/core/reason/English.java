@@ -84,7 +84,8 @@ public final class English {
   public static String of(Proof proof) {
     return switch (proof) {
       case Proof.Demoted _ -> "it has demoted";
-      case Proof.TakenDown _ -> "its daemon is gone, and its guards have demoted it";
+      case Proof.Stopped _ -> "it has demoted, and its daemon stops cleanly";
+      case Proof.TakenDown _ -> "its guards have demoted it in its daemon's place";
       case Proof.Rebooted _ -> "its machine has booted since";
       case Proof.Restarted _ -> "its daemon has begun anew since, and has cleaned up";
       case Proof.Fenced _ -> "it was fenced";

@@ -107,13 +107,12 @@ final class Renewing {
   }
 
   /**
-   * How an epoch ended.
+   * That an epoch has not ended, though its time is over.
    *
    * @param doubtful whether something may still be promoted of the one that is held
    * @param left one of an earlier run that nobody has ended, null if none
    */
-  void tell(List<Peer> electors, boolean doubtful, @Nullable Released left, Moment now) {
-    tellWord(electors, now);
+  void tellUnconfirmed(List<Peer> electors, boolean doubtful, @Nullable Released left, Moment now) {
     RunnerLease lease = memory.tenure(group).lease();
     if (left != null) {
       tellDoubt(electors, new Unconfirmed(group, left.epoch(), left.holder()), now);
@@ -122,7 +121,8 @@ final class Renewing {
     }
   }
 
-  private void tellWord(List<Peer> electors, Moment now) {
+  /** That an epoch has ended, and whether this daemon is about to. */
+  void tellReleased(List<Peer> electors, boolean stopping, Moment now) {
     Tenure.Word word = memory.tenure(group).word();
     boolean due = worded == null || !now.isBefore(worded.plus(WORD_PAUSE));
     if (word == null || !due) {
@@ -130,7 +130,7 @@ final class Renewing {
       return;
     }
     worded = now;
-    Released released = word.released();
+    Released released = stopping ? word.released().by(Released.By.STOPPING_DAEMON) : word.released();
     electors.forEach(peer -> post.to(peer.id(), released, now));
   }
 

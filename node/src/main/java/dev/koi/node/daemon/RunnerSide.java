@@ -244,7 +244,8 @@ final class RunnerSide {
     guards.step(memory.tenure(GROUP), services, runner, now);
     release(now);
     renewing.renew(new Renewing.Occasion(leader, electors, early, guards::backs), now);
-    renewing.tell(electors, services.unconfirmed(), haunts(), now);
+    renewing.tellReleased(electors, stopping != null, now);
+    renewing.tellUnconfirmed(electors, services.unconfirmed(), haunts(), now);
   }
 
   /** What the run before held, if it may still be promoted. */

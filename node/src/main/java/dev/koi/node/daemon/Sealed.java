@@ -25,7 +25,7 @@ final class Sealed {
 
   /** The release ticket. */
   List<Guards.Datagram> released(GroupName group, Epoch epoch) {
-    return sealed(new Message.Released(group, epoch, self));
+    return sealed(new Message.Released(group, epoch, self, Message.Released.By.GUARDS));
   }
 
   List<Guards.Datagram> unconfirmed(GroupName group, Epoch epoch) {

@@ -76,17 +76,20 @@ final class Witness {
   }
 
   Change.Released release(ElectionSide election, Released word) {
-    Proof proof = proof(election, word.holder());
+    Proof proof = proof(election, word);
     long at = proof instanceof Proof.Demoted ? 0 : clock.wall().toEpochMilli();
     return new Change.Released(word.group(), word.epoch(), word.holder(), proof, at);
   }
 
-  private static Proof proof(ElectionSide election, Incarnation holder) {
+  private static Proof proof(ElectionSide election, Released word) {
+    Incarnation holder = word.holder();
     Peer speaker = election.heard().peer(holder.node());
-    if (speaker != null && !speaker.card().incarnation().equals(holder)) {
-      return new Proof.Restarted();
-    }
-    return election.isGone(holder.node()) ? new Proof.TakenDown() : new Proof.Demoted();
+    boolean later = speaker != null && !speaker.card().incarnation().equals(holder);
+    return switch (word.by()) {
+      case DAEMON -> later ? new Proof.Restarted() : new Proof.Demoted();
+      case STOPPING_DAEMON -> new Proof.Stopped();
+      case GUARDS -> new Proof.TakenDown();
+    };
   }
 
   /** It is to be agreed. */

@@ -46,7 +46,7 @@ final class Reader {
       case RENEW -> renew(envelope.getRenew());
       case LEASE -> lease(envelope.getLease());
       case REVOKED -> revoked(envelope.getRevoked());
-      case RELEASED -> released(envelope.getReleased());
+      case RELEASED -> ProofFields.released(envelope.getReleased());
       case UNCONFIRMED -> unconfirmed(envelope.getUnconfirmed());
       case GONE -> new Message.Gone(Fields.incarnation(envelope.getGone().getHolder()));
       case CONFIRM_ASK -> confirmAsk(envelope.getConfirmAsk());
@@ -147,11 +147,6 @@ final class Reader {
         new Epoch(p.getEpoch()),
         Fields.incarnation(p.getHolder()),
         new Epoch(p.getCurrent()));
-  }
-
-  private static Message released(Proto.Released p) {
-    return new Message.Released(
-        new GroupName(p.getGroup()), new Epoch(p.getEpoch()), Fields.incarnation(p.getHolder()));
   }
 
   private static Message unconfirmed(Proto.Unconfirmed p) {

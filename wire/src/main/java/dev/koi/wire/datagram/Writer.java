@@ -39,7 +39,7 @@ final class Writer {
       case Message.Renew m -> b.setRenew(renew(m));
       case Message.Lease m -> b.setLease(lease(m));
       case Message.Revoked m -> b.setRevoked(revoked(m));
-      case Message.Released m -> b.setReleased(released(m));
+      case Message.Released m -> b.setReleased(ProofFields.released(m));
       case Message.Unconfirmed m -> b.setUnconfirmed(unconfirmed(m));
       case Message.Gone m ->
           b.setGone(Proto.Gone.newBuilder().setHolder(Fields.incarnation(m.holder())));
@@ -166,14 +166,6 @@ final class Writer {
         .setEpoch(m.epoch().number())
         .setHolder(Fields.incarnation(m.holder()))
         .setCurrent(m.current().number())
-        .build();
-  }
-
-  private static Proto.Released released(Message.Released m) {
-    return Proto.Released.newBuilder()
-        .setGroup(m.group().text())
-        .setEpoch(m.epoch().number())
-        .setHolder(Fields.incarnation(m.holder()))
         .build();
   }
 

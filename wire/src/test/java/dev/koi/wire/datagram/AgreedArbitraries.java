@@ -104,6 +104,7 @@ public final class AgreedArbitraries {
   public static Arbitrary<Proof> proofs() {
     return Arbitraries.of(
         new Proof.Demoted(),
+        new Proof.Stopped(),
         new Proof.TakenDown(),
         new Proof.Rebooted(),
         new Proof.Restarted(),

@@ -103,7 +103,8 @@ final class MessageArbitraries {
   static Arbitrary<Message.InAdvance> inAdvance() {
     return Arbitraries.oneOf(
         List.of(
-            combine(GROUPS, EPOCHS, RUNS).as(Message.Released::new),
+            combine(GROUPS, EPOCHS, RUNS, Arbitraries.of(Message.Released.By.class))
+                .as(Message.Released::new),
             combine(GROUPS, EPOCHS, RUNS).as(Message.Unconfirmed::new),
             RUNS.map(Message.Gone::new)));
   }

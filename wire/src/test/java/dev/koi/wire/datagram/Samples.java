@@ -125,6 +125,7 @@ final class Samples {
         new Message.Lease(GROUP, SEVEN, RUN_A, 17, Profile.FAST.lease(), false, true));
     all.put("lease-watchdog", lease(GroupClass.WATCHDOG, false));
     all.put("revoked", new Message.Revoked(GROUP, SEVEN, RUN_A, Epoch.of(1, 0)));
+    all.put("released-by-guards", new Message.Released(GROUP, SEVEN, RUN_A, Message.Released.By.GUARDS));
     all.put("released", new Message.Released(GROUP, SEVEN, RUN_A));
     all.put("unconfirmed", new Message.Unconfirmed(GROUP, SEVEN, RUN_A));
     all.put("gone", new Message.Gone(RUN_A));
