@@ -73,9 +73,8 @@ class Machine(demo.Node):
 
     def start(self):
         # The namespaces of a test do not hold back reboot(2).
-        usual = self.cluster.koinode == KOINODE
         reboots = "last_resort" in self.conf.read_text(encoding="utf-8")
-        assert not (usual and reboots), "it would reboot this machine"
+        assert self.cluster.harmless or not reboots, "it would reboot this machine"
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(
                 self.command("koinode", "-C", *self.more_files), stdin=subprocess.DEVNULL, stdout=log,
@@ -110,7 +109,7 @@ class Site:
     def __init__(self, names):
         self.folder = Path(tempfile.mkdtemp(prefix="koi-cluster-", dir="/tmp"))  # short: sockets lie below
         self.environment = {"KOI_DEMO": str(self.folder)}
-        self.network, self.koinode = None, KOINODE
+        self.network, self.koinode, self.harmless = None, KOINODE, False
         atexit.register(self.remove)
         self.network = Network()
         self.log = ScriptsLog(self.folder / "scripts.log")
@@ -123,6 +122,11 @@ class Site:
         """Daemons begin the guards of the tests' build: it reboots nothing, and any file is a device."""
         binary = native.compiled(sanitized=False)
         assert b"/rebooted" in binary.read_bytes()
+        self.use_guard(binary)
+        self.harmless = True
+
+    def use_guard(self, binary):
+        """Daemons look for koi-guard there."""
         place = self.folder / "installed"
         (place / "bin").mkdir(parents=True)
         (place / "build/launch").mkdir(parents=True)

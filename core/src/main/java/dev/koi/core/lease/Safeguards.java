@@ -11,19 +11,23 @@ import org.jspecify.annotations.Nullable;
  * @param late above K/2 in the last minute or two: a cut by them may come too late
  * @param asked the class that the node's own file names: under a weaker one nothing may be promoted there,
  *     whatever the leader's file says
+ * @param off there are none, for {@code node.guard} is off
  */
-public record Safeguards(boolean cgroups, @Nullable Watchdog device, boolean late, GroupClass asked) {
+public record Safeguards(
+    boolean cgroups, @Nullable Watchdog device, boolean late, GroupClass asked, boolean off) {
 
-  /** Of a node without guards, or one that says nothing of them. */
+  /** Of a node whose guards have none of that, or one that says nothing of them. */
   public static final Safeguards NONE = new Safeguards(false, null, false);
+
+  public static final Safeguards OFF = new Safeguards(false, null, false, GroupClass.GRACEFUL, true);
 
   /** Of a node whose file names no class. */
   public Safeguards(boolean cgroups, @Nullable Watchdog device, boolean late) {
-    this(cgroups, device, late, GroupClass.GRACEFUL);
+    this(cgroups, device, late, GroupClass.GRACEFUL, false);
   }
 
   public Safeguards asking(GroupClass kind) {
-    return new Safeguards(cgroups, device, late, kind);
+    return new Safeguards(cgroups, device, late, kind, off);
   }
 
   // By hand for the same reason as NodeId's.
@@ -33,12 +37,13 @@ public record Safeguards(boolean cgroups, @Nullable Watchdog device, boolean lat
         && cgroups == its.cgroups
         && late == its.late
         && asked == its.asked
+        && off == its.off
         && Objects.equals(device, its.device);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(cgroups, device, late, asked.word());
+    return Objects.hash(cgroups, device, late, asked.word(), off);
   }
 
   /** Whether nothing that this lease allows can outlive it here. */

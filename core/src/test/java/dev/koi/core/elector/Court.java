@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  *   b recalls 9 2600   its state file: epoch 9 and a W of 2600 ms were agreed, by a store or not
  *   b promised 7 c     b confirmed epoch 7 for c just now;  b refuses: it confirms nothing; again: it does
  *   b late|punctual    its guards;  b without: cgroup v2;  b device 1000: they feed one of that time-out;
- *                      b demanding|modest: its own file asks for class watchdog, or for none
+ *                      b asks watchdog: the class that its own file names
  *   class crash-only|watchdog|graceful   of the grants from now on; the device is one of 1 s
  *   b unconfirmed 7 | released 7   its guard says so of that epoch
  *   b starts           its elector starts, and is mute for W

@@ -22,6 +22,7 @@ final class ClassProblems {
     for (Peer peer : cluster.election().heard().fresh(now, cluster.self().patience())) {
       if (peer.card().runner() && peer.report() != null) {
         lacking(problems, peer);
+        unguarded(problems, peer);
         late(problems, peer);
       }
     }
@@ -49,6 +50,16 @@ final class ClassProblems {
               "never master: class " + lease.kind().word() + " needs " + needs,
               peer.card().name().text(),
               "run 'koi config check' there; the log there says why too"));
+    }
+  }
+
+  private static void unguarded(List<Problem> problems, Peer peer) {
+    if (peer.guards().off()) {
+      problems.add(
+          ProblemList.problem(
+              "unguarded: a daemon that is killed or paused leaves its services running",
+              peer.card().name().text(),
+              "set node.guard to on"));
     }
   }
 

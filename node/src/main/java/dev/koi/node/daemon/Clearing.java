@@ -27,9 +27,6 @@ final class Clearing {
   /** Launches of this kind count from here on; those of services from 1, of fence agents above these. */
   private static final long FIRST = 1L << 39;
 
-  /** Whoever begins a script is koi-guard, and stays so when its file is replaced by a newer one. */
-  private static final String PROGRAM = "/proc/self/exe";
-
   private static final Duration DIES_WITHIN = Duration.ofSeconds(1);
 
   private final Self self;
@@ -151,7 +148,7 @@ final class Clearing {
               first + programs.size(),
               each.rank(),
               patience(),
-              Script.whatever(PROGRAM),
+              Script.whatever(Scripts.LAUNCHER),
               command(each),
               "/",
               Map.of()));
@@ -160,6 +157,6 @@ final class Clearing {
   }
 
   private static List<String> command(Leftover leftover) {
-    return List.of(PROGRAM, "remove", leftover.name());
+    return List.of(Scripts.LAUNCHER, "remove", leftover.name());
   }
 }

@@ -100,11 +100,6 @@ final class OwnProblems {
   }
 
   private void guards(Moment now) {
-    if (cluster.watchmen().isOff()) {
-      add(
-          "unguarded: a daemon that is killed or paused leaves its services running",
-          "set node.guard to on");
-    }
     String absence = cluster.watchmen().absence(now);
     if (absence != null) {
       add(absence + ": nothing is promoted meanwhile", "see the log there");

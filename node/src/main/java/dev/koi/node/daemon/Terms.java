@@ -37,7 +37,7 @@ final class Terms {
   /** Whether nothing that this lease allows can outlive it here (SAFETY R6, E9). */
   boolean keep(Timing lease, Moment now) {
     Safeguards all =
-        guards == null ? Safeguards.NONE : guards.watch(now).safeguards(lease.budget());
+        guards == null ? Safeguards.OFF : guards.watch(now).safeguards(lease.budget());
     return all.keep(lease);
   }
 

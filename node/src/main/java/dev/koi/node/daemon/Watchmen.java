@@ -73,12 +73,8 @@ final class Watchmen {
   Safeguards safeguards(Moment now) {
     Timing lease = self.configuration().time().lease();
     Safeguards able =
-        guards == null ? Safeguards.NONE : guards.watch(now).safeguards(lease.budget());
+        guards == null ? Safeguards.OFF : guards.watch(now).safeguards(lease.budget());
     return able.asking(lease.kind());
-  }
-
-  boolean isOff() {
-    return guards == null;
   }
 
   /** What they were not allowed, and why: they do without. */

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** Runs the services' scripts, each in a session of its own. */
 public interface Scripts {
 
+  /** As a command: koi-guard, which begins the scripts, and stays so when its file is replaced. */
+  String LAUNCHER = "/proc/self/exe";
+
   /** Begins a script; exactly one {@link Event.Ended} of this id follows. */
   void launch(Launch launch);
 

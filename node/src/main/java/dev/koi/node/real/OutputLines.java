@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  */
 final class OutputLines {
 
-  private static final int REPORTED_LINES = 5;
+  static final int REPORTED_LINES = 5;
   private static final int REPORTED_CHARACTERS = 200;
 
   /** A longer line is broken: a script that never says a line's end must not fill the heap. */
@@ -75,7 +75,7 @@ final class OutputLines {
         .toList();
   }
 
-  private static String cut(String line) {
+  static String cut(String line) {
     if (line.length() <= REPORTED_CHARACTERS) {
       return line;
     }

@@ -22,9 +22,11 @@ import dev.koi.node.port.Journal.Level;
 import dev.koi.node.port.Ledger;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Reread;
+import dev.koi.node.port.Scripts;
 import dev.koi.node.real.BootId;
-import dev.koi.node.real.MachineId;
+import dev.koi.node.real.JvmScripts;
 import dev.koi.node.real.Loop;
+import dev.koi.node.real.MachineId;
 import dev.koi.node.real.RealClock;
 import dev.koi.node.real.RealDisk;
 import dev.koi.node.real.RealEntropy;
@@ -71,7 +73,7 @@ final class House implements AutoCloseable {
     journal = outside.journal();
     loop = new Loop(clock, journal);
     services = plan.configuration().service();
-    Path guard = guard();
+    Path guard = guard(node.guards().on());
     Path runDir = Path.of(node.runDir());
     UnixSocketServer door = kept;
     try {
@@ -81,10 +83,8 @@ final class House implements AutoCloseable {
       Addresses addresses = Addresses.of(plan.configuration().cluster().transport());
       datagrams = doors.opened(UdpDatagrams.open(udp(node, addresses), loop));
       // Last: it ends the guards of the run before, which may still try to demote. Nothing should fail after.
-      RealGuards guards = node.guards().on() ? doors.opened(guards(plan, guard)) : null;
-      Seats seats = guards == null ? null : guards.seats();
-      RealScripts scripts =
-          doors.opened(new RealScripts(new RealScripts.Home(guard, runDir), seats, loop, this::said));
+      RealGuards guards = guard != null && node.guards().on() ? doors.opened(guards(plan, guard)) : null;
+      Scripts scripts = scripts(guard, runDir, guards == null ? null : guards.seats());
       Transport transport = transport(node.port(), addresses);
       Ports ports =
           new Ports(
@@ -301,17 +301,29 @@ final class House implements AutoCloseable {
     }
   }
 
+  private Scripts scripts(@Nullable Path guard, Path runDir, @Nullable Seats seats) throws IOException {
+    if (guard == null) {
+      journal.say(Level.WARN, "koi-guard is missing: this daemon begins the scripts by itself");
+      return doors.opened(new JvmScripts(loop, this::said));
+    }
+    return doors.opened(new RealScripts(new RealScripts.Home(guard, runDir), seats, loop, this::said));
+  }
+
   private void said(String label, String line) {
     journal.say(Level.INFO, label + ": " + line);
   }
 
-  /** The launcher's binary, which the start script names. */
-  private static Path guard() throws CannotStart {
+  /** The launcher's binary, which the start script names; null if it is neither there nor needed. */
+  private static @Nullable Path guard(boolean needed) throws CannotStart {
     String path = System.getProperty("koi.guard", "");
     Path guard = Path.of(path);
     if (path.isEmpty() || !Files.exists(guard)) {
+      if (!needed) {
+        return null;
+      }
       throw new CannotStart(
-          "koi-guard is not built" + (path.isEmpty() ? "" : " (" + path + ")") + ": run bin/build");
+          "koi-guard is not built" + (path.isEmpty() ? "" : " (" + path + ")")
+              + ": run bin/build, or write 'node.guard off' to run unguarded");
     }
     if (!Files.isExecutable(guard)) {
       throw new CannotStart("koi-guard may not be executed (" + path + "): chmod 755 it, or run bin/build");

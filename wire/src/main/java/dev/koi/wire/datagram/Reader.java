@@ -118,7 +118,7 @@ final class Reader {
     Watchdog device =
         p.hasDeviceTimeoutNanos() ? new Watchdog(Fields.duration(p.getDeviceTimeoutNanos())) : null;
     GroupClass asked = p.hasAsked() ? Words.kind(p.getAsked()) : GroupClass.GRACEFUL;
-    return new Safeguards(p.getCgroups(), device, p.getLate(), asked);
+    return new Safeguards(p.getCgroups(), device, p.getLate(), asked, p.getOff());
   }
 
   private static Message renew(Proto.Renew p) {

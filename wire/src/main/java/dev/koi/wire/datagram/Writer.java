@@ -129,7 +129,10 @@ final class Writer {
 
   private static ClassProto.Safeguards.Builder guards(Safeguards guards) {
     ClassProto.Safeguards.Builder b =
-        ClassProto.Safeguards.newBuilder().setCgroups(guards.cgroups()).setLate(guards.late());
+        ClassProto.Safeguards.newBuilder()
+            .setCgroups(guards.cgroups())
+            .setLate(guards.late())
+            .setOff(guards.off());
     if (guards.asked() != GroupClass.GRACEFUL) {
       b.setAsked(Words.kind(guards.asked()));
     }

@@ -173,7 +173,7 @@ final class MessageArbitraries {
 
   private static Arbitrary<Safeguards> safeguards() {
     Arbitrary<GroupClass> kinds = Arbitraries.of(GroupClass.class);
-    return combine(EITHER, DURATIONS.map(Watchdog::new).injectNull(0.5), EITHER, kinds)
+    return combine(EITHER, DURATIONS.map(Watchdog::new).injectNull(0.5), EITHER, kinds, EITHER)
         .as(Safeguards::new);
   }
 
