@@ -63,15 +63,15 @@ public final class Bounds {
   }
 
   private void failover() {
-    boolean fenced = lease.kind() == GroupClass.FENCE;
+    String agent = lease.kind() == GroupClass.FENCE ? "the fence agent's time + " : "";
     lines.add(
         String.format(
             "a node falls silent: its group has a master elsewhere within %s + %s`promote`",
-            text(outage.silent()), fenced ? "the fence agent's time + " : ""));
+            text(outage.silent()), agent));
     lines.add(
         String.format(
-            "it also led: within %s + `promote` (%s to elect a leader)",
-            text(outage.silentLeader()), text(election)));
+            "it also led: within %s + %s`promote` (%s to elect a leader)",
+            text(outage.silentLeader()), agent, text(election)));
     lines.add(
         "a planned move or a clean stop: as long as `demote` and `promote` take, and a few round"
             + " trips");
@@ -82,14 +82,14 @@ public final class Bounds {
       lines.add(
           WARNING
               + "node.guard is off: a killed daemon counts as a silent node, and what its services run"
-              + " is ended by nobody");
+              + " is ended by nobody: two masters are possible then, whatever the quorum");
       return;
     }
     boolean scripts = lease.kind() != GroupClass.CRASH_ONLY;
     lines.add(
         String.format(
             "a daemon is killed: its guards %s; a master elsewhere within %s%s + `promote`; it also led:"
-                + " within %s",
+                + " within %s + the same",
             scripts ? "run `demote` (cut off after " + text(lease.hard()) + ")" : "kill its processes",
             text(outage.killed()),
             scripts ? " + `demote`" : "",

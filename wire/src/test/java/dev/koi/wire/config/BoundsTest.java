@@ -41,11 +41,11 @@ class BoundsTest {
     assertThat(describe(""))
         .contains(
             "a daemon is killed: its guards run `demote` (cut off after 1600ms); a master elsewhere within"
-                + " 150ms + `demote` + `promote`; it also led: within 550ms");
+                + " 150ms + `demote` + `promote`; it also led: within 550ms + the same");
     assertThat(describe("group default { class crash-only }"))
         .contains(
             "a daemon is killed: its guards kill its processes; a master elsewhere within 150ms +"
-                + " `promote`; it also led: within 550ms")
+                + " `promote`; it also led: within 550ms + the same")
         .noneMatch(line -> line.startsWith("warning: a `demote`"));
     assertThat(describe("node { guard off }"))
         .anyMatch(line -> line.startsWith("warning: node.guard is off"));
