@@ -32,7 +32,7 @@ record Edge(List<Timing> leases, Plot plot) {
 
   private static final List<String> NAMES = List.of("a", "b", "c", "d");
 
-  private static final Timing USUAL = Profile.FAST.lease();
+  static final Timing USUAL = Profile.FAST.lease();
 
   /** Of so long a lease a hundredth is longer than all messages that it takes to grant the next. */
   private static final Timing LONG =
@@ -109,6 +109,7 @@ record Edge(List<Timing> leases, Plot plot) {
             false,
             Set.of(),
             null);
-    return shape.with(new Edge(Collections.nCopies(3, guarded ? USUAL : LONG), plot));
+    Timing lease = guarded || chance.once(0.3) ? USUAL : LONG;
+    return shape.with(new Edge(Collections.nCopies(3, lease), plot));
   }
 }

@@ -42,7 +42,7 @@ final class Instants implements Play {
       stage.after(600 * Stage.MILLI, this::again);
     } else {
       Chance own = chance.fork();
-      long at = master == leader ? answersUnderWay(master, own) : other(master, leader, own);
+      long at = master == leader ? answersUnderWay(master, own) : other(master, leader, lease, own);
       stage.after(at + lease.electorWait().toNanos() + 300 * Stage.MILLI, this::heal);
     }
   }
@@ -57,7 +57,10 @@ final class Instants implements Play {
     throw new IllegalStateException("no clock is slow in " + machines);
   }
 
-  private long other(SimNode master, SimNode leader, Chance own) {
+  private long other(SimNode master, SimNode leader, Timing lease, Chance own) {
+    if (lease.equals(Edge.USUAL)) {
+      return leaderAsleep(master, leader, own);
+    }
     return switch (own.between(0, 2)) {
       case 0 -> lateAnswers(master, own);
       case 1 -> leaderAlone(master, leader, own);
@@ -76,6 +79,21 @@ final class Instants implements Play {
         "answers to " + master.name() + " are slow: " + Timeline.show(way),
         () -> others(master).forEach(o -> network.slow(o.index(), master.index(), way)));
     return alone(own.millis(600, 900), master);
+  }
+
+  /**
+   * A RENEW leaves when the leader's heartbeat comes. If that takes nearly until the next one, the last RENEW
+   * wakes a leader that has not read its clock for longer than the W of a short lease has to spare.
+   */
+  private long leaderAsleep(SimNode master, SimNode leader, Chance own) {
+    long way = own.millis(35, 39);
+    long at = own.millis(600, 900);
+    stage.strike(
+        0,
+        master.name() + " hears its leader late: " + Timeline.show(way),
+        () -> network.slow(leader.index(), master.index(), way));
+    stage.strike(at, "nobody hears " + master.name(), () -> stage.cut(stage.outOf(master.index())));
+    return at;
   }
 
   /** All ways are long, and what the master hears last was true when it was asked, not when it came. */

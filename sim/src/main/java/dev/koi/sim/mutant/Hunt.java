@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -41,14 +40,12 @@ public final class Hunt {
   /**
    * Hunts.
    *
-   * @param names of the mutants; none: all but those that take longer
+   * @param names of the mutants; none: all
    * @return whether each was found twice
    * @throws IllegalArgumentException if there is no such mutant
    */
   public boolean run(List<String> names) throws IOException, InterruptedException, ExecutionException {
-    List<Mutant> all = new ArrayList<>(Mutant.ALL);
-    all.addAll(LeaseMistakes.NARROW);
-    List<String> known = all.stream().map(Mutant::name).toList();
+    List<String> known = Mutant.ALL.stream().map(Mutant::name).toList();
     for (String name : names) {
       if (!known.contains(name)) {
         throw new IllegalArgumentException("there is no mutant " + name + ", only " + known);
@@ -56,7 +53,7 @@ public final class Hunt {
     }
     out.printf("%-41s %-9s %8s  %s%n", "MUTANT", "FOUND BY", "SECONDS", "AS");
     boolean found = true;
-    for (Mutant mutant : names.isEmpty() ? Mutant.ALL : all) {
+    for (Mutant mutant : Mutant.ALL) {
       if (names.isEmpty() || names.contains(mutant.name())) {
         found &= hunt(mutant);
       }

@@ -137,11 +137,7 @@ final class LeaseMistakes {
               AMBUSHES,
               GUARD + "Vigil.java",
               "place -> trees.test(place.tree())",
-              "place -> place.tree() != Tree.BASE && trees.test(place.tree())"));
-
-  /** Not found: why stands in docs/simulation.md. */
-  static final List<Mutant> NARROW =
-      List.of(
+              "place -> place.tree() != Tree.BASE && trees.test(place.tree())"),
           new Mutant(
               "receipt-by-an-older-clock",
               INSTANTS,

@@ -106,14 +106,6 @@ class MutantTest {
   }
 
   @Test
-  void theSourcesStillHaveWhatTheRareMistakesChange() throws Exception {
-    for (Mutant mutant : LeaseMistakes.NARROW) {
-      String source = Files.readString(ROOT.resolve(mutant.file()));
-      assertThat(mutant.made(source)).isNotEqualTo(source);
-    }
-  }
-
-  @Test
   void aMistakeThatCannotBeMadeAnyMoreIsSaid() {
     for (Mutant mutant : Mutant.ALL) {
       assertThat(Files.exists(ROOT.resolve(mutant.file()))).isTrue();
