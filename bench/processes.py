@@ -1,5 +1,6 @@
 """What processes have cost."""
 
+import os
 from pathlib import Path
 
 
@@ -13,3 +14,15 @@ def guards(pid):
     children = Path(f"/proc/{pid}/task").glob("*/children")
     return [child for child in " ".join(path.read_text() for path in children).split()
             if Path(f"/proc/{child}/comm").read_text().startswith("koi-guard")]
+
+
+def cpu_seconds(pid):
+    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def resident_mb(pid):
+    for line in Path(f"/proc/{pid}/status").read_text().splitlines():
+        if line.startswith("VmRSS:"):
+            return int(line.split()[1]) / 1024
+    return 0.0

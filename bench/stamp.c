@@ -1,5 +1,5 @@
 /*
- * The service of bench/failover: linked as each of its scripts, it writes when that began and when it ended.
+ * The service of the benchmarks: linked as each of its scripts, it writes when that began and when it ended.
  * No shell script, since one that asks `date` has run for several milliseconds before it knows when it began.
  */
 #define _GNU_SOURCE
