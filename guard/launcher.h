@@ -69,6 +69,15 @@ static void kill_member(pid_t pid, pid_t session) {
   close(handle);
 }
 
+/* To ask for a session is far quicker than to read a line of /proc, and the next master waits for it. */
+static bool is_stranger(pid_t pid) {
+  pid_t session = getsid(pid);
+  EACH(l) {
+    if (l->leader != 0 && l->leader == session) return false;
+  }
+  return session >= 0;
+}
+
 /* Twice, since /proc is no snapshot: who forks behind the reader and ends ahead of it escapes one pass. (What
    forks for ever, faster than it is read, escapes all; that takes cgroups.) Cannot know: inhabited. */
 static void look(void) {
@@ -78,7 +87,7 @@ static void look(void) {
     rewind_proc();
     for (pid_t pid; (pid = next_pid()) != 0;) {
       struct process p;
-      int found = read_process(pid, &p);
+      int found = is_stranger(pid) ? 0 : read_process(pid, &p);
       whole &= found >= 0;
       if (found <= 0 || !p.lives || p.session == 0) continue;
       EACH(l) {
