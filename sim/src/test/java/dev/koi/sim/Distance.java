@@ -76,7 +76,7 @@ final class Distance {
 
   private final @Nullable Agent agent;
   private final Oracle oracle;
-  private final SimNetwork network;
+  final SimNetwork network;
   private final Random random;
   private final Queue<Packet> arrived = new ArrayDeque<>();
   private long number;

@@ -45,6 +45,15 @@ class GuardedTest {
   }
 
   @Test
+  void aMasterThatHearsNobodySaysThatItHasDemotedAndNobodyWaitsForIt() {
+    Distance far = new Distance(1, true, true);
+    SimNode master = master(far);
+    far.nodes.forEach(node -> far.network.cut(node.index(), master.index(), 0, true));
+    passUntilAnotherIsMaster(far, master);
+    assertThat(far.said).anyMatch(line -> line.contains("released by " + master.name()));
+  }
+
+  @Test
   void oneGuardIsEnough() {
     Distance far = new Distance(2, false, true);
     SimNode master = master(far);

@@ -138,6 +138,11 @@ public final class Heard {
     return fresh(now, patience, false);
   }
 
+  /** However long ago they were heard. */
+  public List<Peer> electors() {
+    return peers.values().stream().filter(peer -> peer.card().elector()).toList();
+  }
+
   public List<Peer> freshElectors(Moment now, Duration patience) {
     return fresh(now, patience, true);
   }

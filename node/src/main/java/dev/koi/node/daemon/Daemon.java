@@ -364,7 +364,7 @@ public final class Daemon implements Handler {
         boolean quorate = election.followsQuorum(now);
         runner.told(election.agreed(), this::nameOf, quorate, now);
       }
-      runner.step(now, election.leader(), electors(now), election.beats(now));
+      runner.step(now, election.leader(), heard(), election.beats(now));
       reporting.current(runner, now);
     } while (!marker().equals(before) && ++turns < MOST_TURNS);
     reporting.send(electors(now), self.heartbeat(), now);

@@ -1,5 +1,6 @@
 package dev.koi.node.daemon;
 
+import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.message.Message.Released;
@@ -19,7 +20,10 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What a holder says to the electors: RENEW while it keeps its epoch, RELEASED or UNCONFIRMED after it. */
+/**
+ * What a holder says to the electors: RENEW while it keeps its epoch, RELEASED or UNCONFIRMED after it. These
+ * two also to those that it does not hear: that may be why its lease has lapsed, and they may hear it well.
+ */
 final class Renewing {
 
   private static final Duration WORD_PAUSE = Duration.ofMillis(20);
@@ -112,17 +116,17 @@ final class Renewing {
    * @param doubtful whether something may still be promoted of the one that is held
    * @param left one of an earlier run that nobody has ended, null if none
    */
-  void tellUnconfirmed(List<Peer> electors, boolean doubtful, @Nullable Released left, Moment now) {
+  void tellUnconfirmed(Heard heard, boolean doubtful, @Nullable Released left, Moment now) {
     RunnerLease lease = memory.tenure(group).lease();
     if (left != null) {
-      tellDoubt(electors, new Unconfirmed(group, left.epoch(), left.holder()), now);
+      tellDoubt(heard.electors(), new Unconfirmed(group, left.epoch(), left.holder()), now);
     } else if (doubtful && lease != null && lease.isNearlyFree(now)) {
-      tellDoubt(electors, new Unconfirmed(group, lease.epoch(), self.incarnation()), now);
+      tellDoubt(heard.electors(), new Unconfirmed(group, lease.epoch(), self.incarnation()), now);
     }
   }
 
   /** That an epoch has ended, and whether this daemon is about to. */
-  void tellReleased(List<Peer> electors, boolean stopping, Moment now) {
+  void tellReleased(Heard heard, boolean stopping, Moment now) {
     Tenure.Word word = memory.tenure(group).word();
     boolean due = worded == null || !now.isBefore(worded.plus(WORD_PAUSE));
     if (word == null || !due) {
@@ -131,7 +135,7 @@ final class Renewing {
     }
     worded = now;
     Released released = stopping ? word.released().by(Released.By.STOPPING_DAEMON) : word.released();
-    electors.forEach(peer -> post.to(peer.id(), released, now));
+    heard.electors().forEach(peer -> post.to(peer.id(), released, now));
   }
 
   /**

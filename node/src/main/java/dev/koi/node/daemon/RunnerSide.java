@@ -4,6 +4,7 @@ import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Traces;
 import dev.koi.core.agreed.Wish;
+import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.message.GroupReport;
@@ -225,7 +226,7 @@ final class RunnerSide {
    *
    * @param early a heartbeat leaves just now: a RENEW that is due before the next one goes with it
    */
-  void step(Moment now, @Nullable NodeId leader, List<Peer> electors, boolean early) {
+  void step(Moment now, @Nullable NodeId leader, Heard heard, boolean early) {
     if (!self.isRunner()) {
       return;
     }
@@ -243,9 +244,10 @@ final class RunnerSide {
     }
     guards.step(memory.tenure(GROUP), services, runner, now);
     release(now);
+    List<Peer> electors = heard.freshElectors(now, self.patience());
     renewing.renew(new Renewing.Occasion(leader, electors, early, guards::backs), now);
-    renewing.tellReleased(electors, stopping != null, now);
-    renewing.tellUnconfirmed(electors, services.unconfirmed(), haunts(), now);
+    renewing.tellReleased(heard, stopping != null, now);
+    renewing.tellUnconfirmed(heard, services.unconfirmed(), haunts(), now);
   }
 
   /** What the run before held, if it may still be promoted. */
