@@ -9,6 +9,7 @@ import dev.koi.core.agreed.Recall;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Held;
 import dev.koi.core.message.Promise;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
@@ -214,7 +215,7 @@ public final class Elector {
         && candidates().isIdle(node, name, desk.epoch())) {
       recall(name, group, node, Recall.IDLE);
     } else if (node.equals(group.target())) {
-      if (desk.confirmed()) {
+      if (desk.confirmed() && !isBeginning(name, desk)) {
         steer(name, new ElectorReason.TargetReached(name, node));
       }
     } else if (group.target() != null) {
@@ -230,6 +231,16 @@ public final class Elector {
       changes.add(new Change.Recalled(name, group.epoch(), Recall.MOVE));
       reasons.add(new ElectorReason.GuardsLate(name, group.epoch(), node));
     }
+  }
+
+  /** Its promote is about to begin: an entry that merely forgets the order shall not compete with that. */
+  private boolean isBeginning(GroupName name, Desk desk) {
+    Peer peer = at.heard().peer(desk.holder());
+    GroupReport report = peer == null ? null : peer.group(name);
+    Held held = report == null ? null : report.held();
+    return held != null
+        && (held.phase() == Held.Phase.GRANTED || held.phase() == Held.Phase.PROMOTING)
+        && at.now().since(desk.applied()).compareTo(held.timing().renew()) < 0;
   }
 
   /** It would be named again, and again not take it. */
