@@ -23,8 +23,9 @@
     <!-- The same sources give the same jars, so that the AOT caches named after them can be kept. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- Most tests are over before the second JIT compiler pays; the simulation's are not. -->
-    <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
+    <!-- Dynamic agents: Jazzer is one. -->
+    <tests.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
+      -XX:+EnableDynamicAgentLoading -Djazzer.hooks=${tests.instrumented} -XX:+UseSerialGC</tests.jvm>
     <!-- Jazzer instruments all classes first, which takes longer than the tests if all that is tried is known. -->
     <tests.instrumented>false</tests.instrumented>
     <errorprone.version>2.50.0</errorprone.version>
@@ -99,9 +100,8 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <!-- Dynamic agents: Jazzer is one. -->
-            <argLine>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
-              -XX:+EnableDynamicAgentLoading -Djazzer.hooks=${tests.instrumented} ${tests.jit}</argLine>
+            <!-- Most tests are over before the second JIT compiler pays. -->
+            <argLine>${tests.jvm} -XX:TieredStopAtLevel=1</argLine>
             <trimStackTrace>true</trimStackTrace>
             <forkCount>2</forkCount>
           </configuration>

@@ -6,7 +6,6 @@
   <artifactId>sim</artifactId>
   <name>koi sim</name>
   <description>Whole daemons on a simulated clock, network, disk and scripts.</description>
-  <properties><tests.jit>-XX:+TieredCompilation</tests.jit></properties>
   <dependencies>
     <dependency><groupId>dev.koi</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>dev.koi</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
@@ -14,4 +13,29 @@
     <!-- The house reads every module's sources, and so needs what their tests need. -->
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Worlds run the same code for minutes: the second JIT compiler pays, in one JVM for all. -->
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>cold</excludedGroups>
+              <forkCount>1</forkCount>
+              <argLine>${tests.jvm} -Djunit.jupiter.execution.parallel.enabled=true
+                -Djunit.jupiter.execution.parallel.mode.classes.default=concurrent</argLine>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Each mutant is code that the JVM has never seen, and the rules of the house run once. -->
+            <id>cold</id>
+            <goals><goal>test</goal></goals>
+            <configuration><groups>cold</groups></configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -20,9 +20,11 @@ import java.util.concurrent.Future;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the simulation is worth: it finds the mistakes that it knows of. */
+@Tag("cold")
 class MutantTest {
 
   private static final Path ROOT = Path.of("..");
