@@ -72,6 +72,9 @@ final class Watchmen {
   /** What they can do for a lease, as the electors are told. */
   Safeguards safeguards(Moment now) {
     Timing lease = self.configuration().time().lease();
+    if (!self.isRunner()) {
+      return Safeguards.NONE.asking(lease.kind()); // what it would grant, were it to lead
+    }
     Safeguards able =
         guards == null ? Safeguards.OFF : guards.watch(now).safeguards(lease.budget());
     return able.asking(lease.kind());
