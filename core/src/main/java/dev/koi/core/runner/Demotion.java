@@ -26,7 +26,7 @@ final class Demotion {
       case Phase.Demoting _ -> demote(turn, service, promotion);
       case Phase.Confirming _ -> confirm(turn, service);
       case Phase.Surveying surveying -> survey(turn, service, promotion, surveying);
-      case Phase.Sweeping _ -> turn.inhabited ? service : askedAgain(service);
+      case Phase.Sweeping sweeping -> turn.inhabited ? service : service.with(sweeping.then());
     };
   }
 
@@ -169,7 +169,8 @@ final class Demotion {
 
   private static ServiceRun confirmed(Turn turn, ServiceRun service, Phase.Answer answer) {
     if (turn.inhabited && service.script(Action.STATUS) != null) {
-      return service.with(new Phase.Sweeping());
+      ServiceRun again = askedAgain(service);
+      return again.with(new Phase.Sweeping(again.phase()));
     }
     turn.say(new RunnerReason.Confirmed(service.name(), Proof.DEMOTED));
     ServiceRun free = service.withPromotion(null);

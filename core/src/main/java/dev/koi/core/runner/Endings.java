@@ -126,7 +126,7 @@ final class Endings {
         : Faults.tell(unasked, new Phase.Failed(false));
   }
 
-  /** A failed service goes down: by demotion if it may be promoted. */
+  /** A service that failed, or whose start is broken off, goes down: by demotion if it may be promoted. */
   static ServiceRun takeDown(ServiceRun service) {
     Promotion promotion = service.promotion();
     if (promotion == null || promotion.bare()) {

@@ -72,8 +72,10 @@ sealed interface Phase {
    * All agreed, but somebody may live in the tree of promote: a process that left its session, and may
    * promote after {@code status} has looked. Whose it is nobody can tell, so it is killed when all services
    * have come this far; then {@code status} is asked again.
+   *
+   * @param then where it is asked
    */
-  record Sweeping() implements Orderly {}
+  record Sweeping(Phase then) implements Orderly {}
 
   /** {@code stop}, which may confirm what demote could not. */
   record RescueStop(Why why) implements Rescuing {}

@@ -74,7 +74,7 @@ final class Progress {
     return switch (running.action()) {
       case START ->
           stop && phase instanceof Phase.Starting
-              ? turn.interrupt(service, running).with(new Phase.Stopping())
+              ? Endings.takeDown(turn.interrupt(service, running))
               : service;
       case PROMOTE ->
           demote && phase instanceof Phase.Promoting

@@ -131,7 +131,9 @@ final class Rescue {
     int code = end.code();
     boolean denies = code == StatusRule.SLAVE || code == StatusRule.STOPPED;
     if (denies || (stopped && code >= 0 && code != StatusRule.MASTER)) {
-      return confirmed(turn, service, stopped);
+      return turn.inhabited
+          ? service.with(new Phase.Sweeping(new Phase.RescueStatus(stopped)))
+          : confirmed(turn, service, stopped);
     }
     Doubt doubt = code == StatusRule.MASTER ? Doubt.STILL_MASTER : Doubt.STATUS_UNFIT;
     return unconfirmed(turn, service, doubt, end.lastLine());

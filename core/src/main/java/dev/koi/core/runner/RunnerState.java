@@ -60,6 +60,16 @@ public record RunnerState(
     return !cleaning && !anythingPromoted();
   }
 
+  /** Whether a {@code status} may have begun by which a demotion is still to be confirmed. */
+  public boolean isConfirming() {
+    return services.values().stream()
+        .map(ServiceRun::phase)
+        .anyMatch(
+            p -> p instanceof Phase.Confirming
+                || p instanceof Phase.Surveying
+                || p instanceof Phase.RescueStatus);
+  }
+
   /** All that was promoted has demoted, and waits for the tree of promote to be emptied. */
   public boolean awaitsSweep() {
     return inhabited

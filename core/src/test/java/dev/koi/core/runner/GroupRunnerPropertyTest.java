@@ -28,6 +28,15 @@ class GroupRunnerPropertyTest {
     assertThat(world.reaches(down, World::isDown)).as("down, %s", world).isTrue();
   }
 
+  @Property(tries = 300, shrinking = ShrinkingMode.OFF)
+  void noServiceWaitsForOneThatWaitsForTheSweep(@ForAll long seed) {
+    World world = new World(seed);
+    world.calmDown();
+    assertThat(world.reaches(new Goal.Master(world.freshEpoch(), true), World::isMaster)).isTrue();
+    world.serveWildly();
+    assertThat(world.reaches(new Goal.Down("koi stop"), World::isDown)).as("down, %s", world).isTrue();
+  }
+
   @Property(tries = 30, shrinking = ShrinkingMode.OFF)
   void theSameInputsGiveTheSameSteps(@ForAll long seed) {
     World one = new World(seed);

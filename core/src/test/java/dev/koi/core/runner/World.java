@@ -149,6 +149,24 @@ final class World {
     feed(new RunnerInput.Recover());
   }
 
+  /** A master whose services fail, stop by themselves and start again; somebody lives in its tree. */
+  void serveWildly() {
+    calm = false;
+    stage.millis += 10_000;
+    feed(new RunnerInput.Tick());
+    for (RunnerAction.Launch launch : List.copyOf(stage.running.values())) {
+      if (launch.action() == Action.STATUS && random.nextBoolean()) {
+        Ending stopped = new Ending.Exited(StatusRule.STOPPED);
+        feed(new RunnerInput.Ended(launch.id(), new Ending.Report(stopped, List.of())));
+      }
+    }
+    feed(new RunnerInput.Tree(true));
+    for (int i = random.nextInt(20); i > 0; i--) {
+      endSomething();
+    }
+    calm = true;
+  }
+
   /** Whether the goal is reached when scripts end and time passes. */
   boolean reaches(Goal goal, Predicate<World> there) {
     stage.goal = goal;
@@ -157,7 +175,9 @@ final class World {
       if (there.test(this)) {
         return true;
       }
-      if (stage.running.isEmpty() && stage.surveys.isEmpty()) {
+      if (stage.state.awaitsSweep()) {
+        feed(new RunnerInput.Tree(false));
+      } else if (stage.running.isEmpty() && stage.surveys.isEmpty()) {
         var wake = stage.state.nextWake(stage.now());
         if (wake == null) {
           return false;

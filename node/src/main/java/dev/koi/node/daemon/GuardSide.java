@@ -163,9 +163,9 @@ final class GuardSide {
   }
 
   /** See {@link RunnerInput.Tree}. */
-  boolean isInhabited(Tenure tenure) {
+  boolean isInhabited(Tenure tenure, RunnerState services) {
     boolean ends = tenure.givingUp() != null && guarding.isHandedOver();
-    return sweep.mayFind(ends ? guarding.epoch() : Epoch.NONE);
+    return sweep.mayFind(ends ? guarding.epoch() : Epoch.NONE, services);
   }
 
   // What happens.

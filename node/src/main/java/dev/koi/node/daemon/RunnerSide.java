@@ -234,7 +234,7 @@ final class RunnerSide {
     Tenure.Standing before = tenure.standing(now);
     keep(givesUp(tenure, before, now));
     earlier.look(services, memory.isMaintained());
-    boolean inhabited = guards.isInhabited(memory.tenure(GROUP));
+    boolean inhabited = guards.isInhabited(memory.tenure(GROUP), services);
     if (inhabited != services.inhabited()) {
       feed(new RunnerInput.Tree(inhabited), now);
     }

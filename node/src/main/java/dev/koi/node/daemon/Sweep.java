@@ -2,6 +2,7 @@ package dev.koi.node.daemon;
 
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.runner.RunnerState;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
@@ -42,10 +43,10 @@ final class Sweep {
    *
    * @param epoch that is being given up, so that no promote begins any more; {@link Epoch#NONE}: none is
    */
-  boolean mayFind(Epoch epoch) {
+  boolean mayFind(Epoch epoch, RunnerState services) {
     if (!epoch.equals(ending)) {
       ending = epoch;
-      peeked = false;
+      peeked = services.isConfirming(); // too late for it then: it cannot vouch for a status before it
       vacant = false;
       first = epoch.equals(Epoch.NONE) ? first : looks + 1;
     }
