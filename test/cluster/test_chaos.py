@@ -1,6 +1,6 @@
 """bin/chaos: its judge by logs made by hand, its relay on a wire, and a run of it.
 
-KOI_CHAOS_SECONDS says how long that run is (default 50), KOI_CHAOS_SEED which faults it has: the same each
+KOI_CHAOS_SECONDS says how long that run is (default 180), KOI_CHAOS_SEED which faults it has: the same each
 time, for a test must not fail by what it happened to draw. New seeds are what bin/chaos is for.
 """
 
@@ -24,7 +24,7 @@ from oracle import Oracle, parse  # noqa: E402
 # It measures time, and needs all of the machine: see test/side_by_side.py.
 ALONE = True
 
-SECONDS = float(os.environ.get("KOI_CHAOS_SECONDS", "50"))
+SECONDS = float(os.environ.get("KOI_CHAOS_SECONDS", "180"))
 SEED = int(os.environ.get("KOI_CHAOS_SEED", "3894823461"))
 RELAY = ROOT / "chaos/relay.py"
 RECEIVER = """
@@ -169,7 +169,7 @@ class RunTest(RootCase):
         self.assertNotIn(str(folder), Path("/proc/mounts").read_text(encoding="utf-8"))
 
     def test_faults_make_no_second_master_and_there_is_one_again(self):
-        words = ("--seed", SEED, "--minutes", SECONDS / 60, "--longest", 3)
+        words = ("--store", "--seed", SEED, "--minutes", SECONDS / 60, "--longest", 3)
         print(self.ended(self.chaos(*words), 0), file=sys.stderr)
 
     def test_without_guards_it_finds_two_masters_and_keeps_the_logs(self):

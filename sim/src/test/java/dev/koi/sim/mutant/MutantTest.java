@@ -95,7 +95,7 @@ class MutantTest {
     String[] words = lines().get(2).split(" ", -1);
     Mutant mutant = Mutant.ALL.get(2);
     long seed = Long.parseLong(words[1]);
-    long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+    long deadline = System.nanoTime() + Duration.ofDays(1).toNanos(); // it ends when no fault is to spare
     try (MutantWorld world = MutantWorld.of(mutant, ROOT)) {
       Subject.Told first = world.run(seed, LENGTH, null);
       Shrink.Least least = Shrink.of(first, only -> world.run(seed, LENGTH, only), deadline);
