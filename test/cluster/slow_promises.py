@@ -11,10 +11,9 @@ import subprocess
 import sys
 import time
 
-from case import ClusterCase
 from machines import now
 from scripts_log import overlaps
-from store_case import FAST, StoreCase
+from store_case import StoreCase
 
 # They measure time: see test/side_by_side.py.
 ALONE = True
@@ -64,20 +63,16 @@ class LeaderKilledTest(StoreCase):
             hog.wait()
 
 
-class LossTest(ClusterCase):
-    rest = FAST
-
+class LossTest(StoreCase):
     def test_a_fifth_of_all_datagrams_may_be_lost(self):
         master, begin = self.settle(), now()
-        for name in self.names:  # a datagram passes two cables: each loses a tenth, a fifth together
-            self.site.network.lossy(name, "lan", 10)
+        for name in self.names:  # a datagram passes two cables: each loses 11 %, 20.8 % together
+            self.site.network.lossy(name, "lan", 11)
         self.assert_nothing_moves(begin, SECONDS)
         self.assertEqual([master], self.site.log.masters())
 
 
-class PausedTest(ClusterCase):
-    rest = FAST
-
+class PausedTest(StoreCase):
     def test_the_guards_have_demoted_before_another_is_promoted(self):
         taken = []
         for pause in range(PAUSES):

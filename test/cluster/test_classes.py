@@ -59,6 +59,7 @@ class CrashOnlyTest(ClusterCase):
 class WatchdogTest(ClusterCase):
     """a and b have a device; c has none."""
 
+    cluster = 'electors "a, b, c"'
     rest = "time {\n  profile watchdog\n}\nwatchdog {\n  device /run/koi/device\n}\n"
 
     @classmethod

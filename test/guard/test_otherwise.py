@@ -1,4 +1,4 @@
-"""Without cgroup v2, and as bin/build compiles: the tests of what ends and what lives."""
+"""Without cgroup v2: the tests of what ends and what lives; the first of them as bin/build compiles."""
 
 from test_lease import DaemonGoneTest, RenewalTest
 from test_trees import EachOtherTest, LauncherTest
@@ -8,5 +8,6 @@ del DaemonGoneTest, RenewalTest, EachOtherTest, LauncherTest  # else they would 
 
 for case in CASES:
     name = case.__name__ + "WithoutCgroups"
-    globals()[name] = type(name, (case,), {"__module__": __name__, "cgroup": "off", "sanitized": False})
+    globals()[name] = type(name, (case,), {
+        "__module__": __name__, "cgroup": "off", "sanitized": case is not CASES[0]})
 del case

@@ -35,7 +35,7 @@ class SeedsTest {
 
   @Test
   void aLeaseThatIsUsedToItsLastInstantEndsBeforeTheNext() throws Exception {
-    for (String scenario : List.of("edge", "edge-stored")) {
+    for (String scenario : List.of("edge", "edge-stored", "instants", "ambushes")) {
       assertClean("--seeds", "3", "--minutes", "1", "--scenario", scenario);
     }
   }

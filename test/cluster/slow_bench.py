@@ -1,0 +1,22 @@
+"""Each benchmark comes to its end, in the least time that it allows. Its figures decide nothing."""
+
+import subprocess
+import unittest
+
+from case import lacking
+from machines import ROOT
+
+# Its daemons must keep their leases: see test/side_by_side.py.
+ALONE = True
+
+COMMANDS = ("cut -n 1", "failover -n 1", "garbage -n 1 --seconds 1", "idle --rest 0 --seconds 1",
+            "kv --koi -n 1 --rounds 1")
+
+
+@unittest.skipIf(lacking(), lacking())
+class BenchTest(unittest.TestCase):
+    def test_each_runs(self):
+        for name, *words in map(str.split, COMMANDS):
+            with self.subTest(name):
+                done = subprocess.run([ROOT / "bench" / name, *words], text=True, capture_output=True)
+                self.assertEqual(0, done.returncode, done.stderr)
