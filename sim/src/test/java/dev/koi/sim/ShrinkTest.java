@@ -23,7 +23,7 @@ class ShrinkTest {
   }
 
   private static long later() {
-    return System.nanoTime() + Duration.ofMinutes(5).toNanos();
+    return System.nanoTime() + Duration.ofDays(1).toNanos();
   }
 
   @ParameterizedTest
