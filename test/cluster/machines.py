@@ -26,6 +26,9 @@ PASSWORD = "correct horse battery"
 
 KOINODE = ROOT / "bin/koinode"
 
+# Not Live: so is a node that still takes down what its last run left, while the verdict is OK already.
+AT_REST = {"Master", "Slave", "Elector"}
+
 
 def only_late(view):
     causes = [problem["text"] for problem in view["problems"]]
@@ -148,9 +151,9 @@ class Site:
         return [machine for name, machine in self.machines.items() if name not in names]
 
     def settled(self, among=None, late=False):
-        """The master's name once all of these agree that all is well and who leads; else None.
+        """The master's name once all of these are at rest and agree that all is well and who leads.
 
-        late: guards may have been late everywhere, which is told for one to two minutes.
+        None until then. late: guards may have been late everywhere, which is told for one to two minutes.
         """
         machines = among or self.running()
         views = [machine.status() for machine in machines]
@@ -158,9 +161,9 @@ class Site:
             return None
         leaders = {view["leader"] for view in views}
         masters = {group["master"] for view in views for group in view["groups"]}
-        heard = all({node["name"] for node in view["nodes"] if node["state"] != "Disconnected"}
+        still = all({node["name"] for node in view["nodes"] if node["state"] in AT_REST}
                     >= {machine.name for machine in machines} for view in views)
-        return masters.pop() if heard and len(leaders) == len(masters) == 1 else None
+        return masters.pop() if still and len(leaders) == len(masters) == 1 else None
 
     def settled_but(self, name):
         """The master once the others agree on it and on a leader, neither the one left out; else None."""

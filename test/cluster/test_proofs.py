@@ -54,6 +54,8 @@ class ProofTest(StoreCase):
         self.site[master].start()
         self.promoted(begin)
         self.assert_proof(other, "its machine has booted since")
+        self.settle()
+        self.assertIsNotNone(self.site.log.first("end", "stop", master, begin), "it cleans up all the same")
         self.site[master].order("demote", None)
 
     def test_a_daemon_that_begins_anew_cleans_up_and_says_so(self):
