@@ -162,6 +162,7 @@ final class Member implements World {
       } catch (RuntimeException broken) {
         world.truth().violated(id + " broke down: " + broken);
       }
+      world.truth().committed(id, process.consensus.state(), world::members);
       checkQuorum(process);
       setAlarm();
     }

@@ -2,6 +2,9 @@ package dev.koi.sim.store;
 
 import dev.koi.core.name.MemberId;
 import dev.koi.core.raft.Bytes;
+import dev.koi.core.raft.Entry;
+import dev.koi.core.raft.RaftState;
+import dev.koi.core.raft.Stored;
 import dev.koi.core.store.Outcome;
 import dev.koi.sim.Linear;
 import dev.koi.sim.Timeline;
@@ -11,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Sees all, and compares: what must never differ, and what nobody may have seen. */
 final class Truth {
@@ -26,6 +30,7 @@ final class Truth {
   private final Map<String, List<Linear.Operation>> histories = new TreeMap<>();
   final List<String> violations = new ArrayList<>();
   final Counts counts = new Counts();
+  private long committed;
 
   private record Applied(Bytes command, Outcome outcome) {}
 
@@ -46,6 +51,33 @@ final class Truth {
     if (other != null && !other.equals(member)) {
       violated("two leaders of term " + term + ": " + other + " and " + member);
     }
+  }
+
+  /**
+   * Leader completeness (figure 3), looked at when an entry is first taken for committed: a log that ends in
+   * a later term is a later leader's, or the beginning of one, so it has that entry. To wait until such a log
+   * has won an election and overwritten it would need the rest of figure 8 to happen too.
+   */
+  void committed(MemberId member, RaftState state, Supplier<List<Member>> all) {
+    if (state.commit() <= committed) {
+      return;
+    }
+    committed = state.commit();
+    long term = state.log().term(committed);
+    for (Member other : all.get()) {
+      if (passesOver(other.disk.stored(), committed, term)) {
+        violated(
+            "%s commits %d of term %d, which the later log of %s lacks"
+                .formatted(member, committed, term, other.id));
+      }
+    }
+  }
+
+  private static boolean passesOver(Stored disk, long index, long term) {
+    List<Entry> log = disk.entries();
+    return !log.isEmpty()
+        && log.getLast().term() > term
+        && log.stream().noneMatch(entry -> entry.index() == index && entry.term() == term);
   }
 
   /** State machine safety: whoever applies an entry applies the same, with the same outcome. */
