@@ -120,7 +120,7 @@ public final class StatusText {
         row.add(Cell.of(orDash(node.version())));
         row.add(Cell.of(node.id()));
       }
-      row.add(Cell.of(summary(node.services())));
+      row.add(Cell.of(summary(node)));
       table.row(row);
     }
     section(table);
@@ -160,7 +160,7 @@ public final class StatusText {
               List.of(
                   Cell.of(node.name()),
                   Cell.of(TreeText.name(service)),
-                  Cell.of(service.state().word(), ink(service)),
+                  Cell.of(tense(node) + service.state().word(), ink(node, service)),
                   Cell.of(orDash(service.action())),
                   Cell.of(message == null ? "" : message)));
         }
@@ -229,17 +229,22 @@ public final class StatusText {
     return node.runner() ? "runner" : "-";
   }
 
-  private static String summary(List<StatusView.Service> services) {
-    if (services.isEmpty()) {
+  private static String summary(StatusView.Node node) {
+    if (node.services().isEmpty()) {
       return "-";
     }
     Map<String, Integer> counts = new TreeMap<>();
-    for (StatusView.Service service : services) {
+    for (StatusView.Service service : node.services()) {
       counts.merge(service.failed() ? "Failed" : service.state().word(), 1, Integer::sum);
     }
     List<String> parts = new ArrayList<>();
     counts.forEach((state, count) -> parts.add(count + " " + state));
-    return String.join(", ", parts);
+    return tense(node) + String.join(", ", parts);
+  }
+
+  /** A lost master's last word was "Promoted": beside its successor's, that would read as two masters. */
+  private static String tense(StatusView.Node node) {
+    return node.state() == NodeState.DISCONNECTED ? "was " : "";
   }
 
   private static String orDash(@Nullable String text) {
@@ -271,10 +276,11 @@ public final class StatusText {
     };
   }
 
-  private static Ink ink(StatusView.Service service) {
+  private static Ink ink(StatusView.Node node, StatusView.Service service) {
     if (service.failed()) {
       return Ink.BAD;
     }
-    return service.state() == ServiceState.PROMOTED ? Ink.GOOD : Ink.PLAIN;
+    boolean heard = node.state() != NodeState.DISCONNECTED;
+    return heard && service.state() == ServiceState.PROMOTED ? Ink.GOOD : Ink.PLAIN;
   }
 }

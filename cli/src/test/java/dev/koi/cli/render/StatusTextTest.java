@@ -30,6 +30,11 @@ class StatusTextTest {
   }
 
   @Test
+  void aMasterThatIsNotHeardWasPromoted() {
+    assertThat(StatusText.render(Views.cutOff(), WIDE)).contains("was 1 Promoted", "was Promoted");
+  }
+
+  @Test
   void aFailureIsShownWithItsMessage() throws Exception {
     Golden.check("failed.txt", plain(Views.failed()));
   }

@@ -85,7 +85,7 @@ public final class Views {
                     new Candidate("db-3", false, "not heard for 2 min 30 s")))),
         List.of(
             node(0, NodeState.SLAVE, 0L, service("ping", ServiceState.STARTED, null)),
-            node(1, NodeState.DISCONNECTED, 150_000L),
+            node(1, NodeState.DISCONNECTED, 150_000L, service("ping", ServiceState.PROMOTED, null)),
             node(2, NodeState.DISCONNECTED, null))));
   }
 
