@@ -253,16 +253,18 @@ def marked(folder, node=None):
 
 
 def kill_marked(folder, node=None):
-    """Kills them, again until none is left: one that was killed may just have begun another."""
+    """Kills them, again until none is left: one that was killed may just have begun another.
+
+    All are stopped first: else a guard may see its daemon die and release, which no power cut lets it.
+    """
     killed = set()
     end = time.monotonic() + 5
     while pids := [pid for pid in marked(folder, node) if not is_dead(pid)]:
-        for pid in pids:
-            try:
-                os.kill(pid, signal.SIGKILL)
-                killed.add(pid)
-            except ProcessLookupError:
-                pass
+        for number in (signal.SIGSTOP, signal.SIGKILL):
+            for pid in pids:
+                with contextlib.suppress(ProcessLookupError):  # it has ended by itself
+                    os.kill(pid, number)
+                    killed.add(pid)
         if time.monotonic() > end:
             raise Failure(f"processes {pids} do not end")
     return killed
