@@ -9,7 +9,7 @@ from machines import ROOT
 # Its daemons must keep their leases: see test/side_by_side.py.
 ALONE = True
 
-COMMANDS = ("cut -n 1", "failover -n 1", "garbage -n 1 --seconds 1", "idle --rest 3 --seconds 1",
+COMMANDS = ("cut -n 1", "failover -n 1", "garbage -n 1 --seconds 1", "idle --rest 0 --seconds 1",
             "kv --koi -n 1 --rounds 1")
 
 
