@@ -26,7 +26,7 @@ PASSWORD = "correct horse battery"
 
 KOINODE = ROOT / "bin/koinode"
 
-# Not Live: so is a node that still takes down what its last run left, while the verdict is OK already.
+# Without Live: a node that still takes down what its last run left is Live, though the verdict is OK.
 AT_REST = {"Master", "Slave", "Elector"}
 
 
@@ -161,9 +161,9 @@ class Site:
             return None
         leaders = {view["leader"] for view in views}
         masters = {group["master"] for view in views for group in view["groups"]}
-        still = all({node["name"] for node in view["nodes"] if node["state"] in AT_REST}
+        rests = all({node["name"] for node in view["nodes"] if node["state"] in AT_REST}
                     >= {machine.name for machine in machines} for view in views)
-        return masters.pop() if still and len(leaders) == len(masters) == 1 else None
+        return masters.pop() if rests and len(leaders) == len(masters) == 1 else None
 
     def settled_but(self, name):
         """The master once the others agree on it and on a leader, neither the one left out; else None."""
