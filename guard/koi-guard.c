@@ -203,7 +203,7 @@ static int keep_guard(const char *folder) {
     if (wake < spent) wake = spent < board->k / 8 ? spent : board->k / 8;
     await_all(polls, signals);
     polls[3] = (struct pollfd){gone_since != 0 ? -1 : daemon, POLLIN, 0};
-    planned = now().boot + wake;
+    planned = at.boot + spent + wake; /* not from now: who was held up at its work is late too */
     must(ppoll(polls, 5, &(struct timespec){(time_t) (wake / SECOND), (long) (wake % SECOND)}, NULL), "poll");
     drain(&polls[2]);
     hear(&polls[0]);

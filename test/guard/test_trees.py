@@ -7,8 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from board import BASE, CONFIRMED, EMERGENCY, MILLI, ORDERLY, PROMOTED, boot, frame, words
-from case import CUT, EPOCH, FAR, SOFT, Armed, GuardCase, lives, remove_cgroup
+from board import BASE, CONFIRMED, EMERGENCY, MILLI, ORDERLY, PROMOTED, boot, epoch_body, frame, words
+from case import CUT, EPOCH, FAR, GROUP, SOFT, Armed, GuardCase, lives, remove_cgroup
 
 
 class EachOtherTest(Armed):
@@ -82,6 +82,17 @@ class EachOtherTest(Armed):
         begin = boot()
         self.beats_after(begin + 400 * MILLI, 1)
         self.signal("guard0", signal.SIGCONT)
+        self.eventually(lambda: self.board.get("late0") > 200 * MILLI, "it says that it was late")
+
+    def test_it_is_late_too_when_it_was_held_up_at_work(self):
+        """Here by what is handed over: a pipe, which does not open before somebody writes."""
+        pipe = self.folder / "arm.1"
+        os.mkfifo(pipe)
+        self.cell.fill(GROUP, EPOCH, soft=FAR, hard=FAR, cut=FAR, w=FAR, retry=FAR)
+        self.send("guard0", frame("A", 1, epoch_body(EPOCH)))
+        self.eventually(lambda: boot() - self.board.get("beat0") > 400 * MILLI, "it stands still")
+        self.addCleanup(os.close, os.open(pipe, os.O_RDONLY | os.O_NONBLOCK))  # so that we never wait
+        pipe.write_bytes(b"")
         self.eventually(lambda: self.board.get("late0") > 200 * MILLI, "it says that it was late")
 
 
@@ -199,7 +210,8 @@ class LauncherTest(Armed):
                            "ctypes.CDLL(None).pthread_exit(None)'")
         stat = Path(f"/proc/{pid}/stat")
         self.eventually(lambda: ") Z " in stat.read_text(encoding="ascii"), "its first thread ended")
-        self.assertTrue(self.anyone_left(EPOCH, kill=True))
+        self.assertTrue(self.anyone_left(EPOCH))
+        self.anyone_left(EPOCH, kill=True)  # answered after the kill: it may be dead by then, or not yet
         self.eventually(lambda: not self.anyone_left(EPOCH), "nobody is left")
 
     def escapes(self, number, how, tree=PROMOTED, epoch=EPOCH):
