@@ -1,5 +1,6 @@
 package dev.koi.sim;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.wire.api.Command;
@@ -60,6 +61,7 @@ class MemberOrdersTest {
       List<SimNode> others = far.nodes.stream().filter(node -> node != leader).toList();
       killWhenItStands(far, leader, others.getFirst());
       Response first = transfer(far, leader, others.getFirst());
+      assertThat(first.code()).as("seed %d: %s", seed, first.message()).isEqualTo(1);
       far.pass(Duration.ofSeconds(2));
       if (Members.leads(leader)) {
         again++;
@@ -69,6 +71,28 @@ class MemberOrdersTest {
       }
     }
     assertThat(again).as("it led again").isPositive();
+  }
+
+  /** The node that passed the order on knows the successor before it has the answer. */
+  @Test
+  void aHandoverToAnybodyHappensOnceThoughItsAnswerIsLate() {
+    for (long seed = 0; seed < 3; seed++) {
+      Distance far = new Distance(seed, true);
+      SimNode leader = far.nodes.stream().filter(Members::leads).findFirst().orElseThrow();
+      SimNode asked = far.nodes.get((leader.index() + 1) % far.nodes.size());
+      far.network.slow(leader.index(), asked.index(), Duration.ofMillis(130).toNanos());
+      long term = term(far);
+      Response done =
+          Members.answer(far, Request.of(Command.MEMBER_TRANSFER), List.of(far.address(asked.index())));
+      far.pass(Duration.ofSeconds(2));
+      SimNode next = far.nodes.stream().filter(Members::leads).findFirst().orElseThrow();
+      assertThat(term(far)).as("seed " + seed).isEqualTo(term + 1);
+      assertThat(done.message()).isEqualTo(next.name() + " leads");
+    }
+  }
+
+  private static long term(Distance far) {
+    return requireNonNull(Members.answer(far, Request.of(Command.STATUS)).status()).term();
   }
 
   private static Response transfer(Distance far, SimNode from, SimNode to) {

@@ -68,7 +68,14 @@ final class Counter {
       String line,
       Moment until,
       @Nullable NodeId to,
-      @Nullable Moment sent) {}
+      @Nullable Moment sent) {
+
+    /** It asks that anybody else lead, and so it is: passed on to that one, it would be done twice. */
+    boolean isFulfilledBy(NodeId leader) {
+      boolean toAnybody = request.command() == Command.MEMBER_TRANSFER && request.node() == null;
+      return toAnybody && to != null && !to.equals(leader);
+    }
+  }
 
   /** Answers go to {@code replies}, wherever they were asked for. */
   Counter(Gear gear, Replies replies, Cluster cluster, Chronicle chronicle, Reloading reloading) {
@@ -292,12 +299,18 @@ final class Counter {
     Moment sent = question.sent();
     boolean rested = sent == null || !now.isBefore(sent.plus(PAUSE));
     boolean mine = isMine(question.request(), now);
+    NodeId there = whoAnswers(question.request());
+    NodeId leader = mine ? self.id() : there;
+    if (leader != null && question.isFulfilledBy(leader)) {
+      passed.remove(id);
+      reply(question.connection(), Response.done(cluster.nameOf(leader) + " leads"));
+      return;
+    }
     if (mine && (rested || !self.id().equals(question.to()))) {
       passed.remove(id); // this node leads by now
       answer(question.request(), now, new Here(question.connection(), question.until()));
       return;
     }
-    NodeId there = whoAnswers(question.request());
     NodeId to = question.to();
     if (there != null && !there.equals(self.id()) && (rested || !there.equals(to))) {
       post.to(there, new Ask(id, question.line()), now);

@@ -31,8 +31,9 @@ final class MemberDesk {
    * Someone waits until another one leads.
    *
    * @param term in which this member led when it was asked
+   * @param to who is to lead; null: anybody
    */
-  private record Handover(long term, Reply reply) {}
+  private record Handover(long term, @Nullable MemberId to, Reply reply) {}
 
   MemberDesk(Member member) {
     this.member = member;
@@ -148,12 +149,12 @@ final class MemberDesk {
     } else if (to.isPresent() && to.get().equals(member.id())) {
       reply.with(Response.done(name + " leads already"));
     } else {
-      Handover begun = new Handover(member.term(), reply);
+      Handover begun = new Handover(member.term(), to.orElse(null), reply);
       handover = begun;
       member
           .consensus()
           .transfer(
-              to.orElse(null),
+              begun.to(),
               why -> {
                 if (begun.equals(handover)) {
                   handover = null;
@@ -170,7 +171,11 @@ final class MemberDesk {
     MemberId leader = member.raft().leader();
     if (waiting != null && leader != null) {
       handover = null;
-      waiting.reply().with(Response.done(leader.name() + " leads"));
+      if (waiting.to() == null || waiting.to().equals(leader)) {
+        waiting.reply().with(Response.done(leader.name() + " leads"));
+      } else {
+        waiting.reply().again(); // a third one was elected: now it is for that one to hand over
+      }
     } else if (waiting != null && member.leads() && member.term() > waiting.term()) {
       handover = null; // who took over was gone before anybody heard of it
       String again = "not handed over: the other one is gone, and " + member.id().name() + " leads again";
