@@ -84,6 +84,11 @@ public record Peer(
     return null;
   }
 
+  /** Whether it runs services, and has not said since its start how they are. */
+  public boolean isStarting() {
+    return card().runner() && (report == null || report.groups().isEmpty());
+  }
+
   /** How its guards are, as far as it has said. */
   public Safeguards guards() {
     return report == null ? Safeguards.NONE : report.guards();

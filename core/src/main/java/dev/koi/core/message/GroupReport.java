@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param resting no script begins there: the node knows of the maintenance
  * @param stray something is promoted there without an epoch, or may be since maintenance (SAFETY M4) or
  *     since a demotion that is not confirmed
+ * @param cleaning it takes down what this run did not promote, as after an unclean one (SAFETY R7)
  * @param sinceFailure time since a service of the group failed here, null if none did
  * @param failures the last ones of this start of the daemon, recovered from or not, oldest first
  */
@@ -29,6 +30,7 @@ public record GroupReport(
     boolean ready,
     boolean resting,
     boolean stray,
+    boolean cleaning,
     @Nullable Duration sinceFailure,
     List<ServiceReport> services,
     List<FailureNote> failures) {
@@ -48,6 +50,7 @@ public record GroupReport(
         && ready == before.ready
         && resting == before.resting
         && stray == before.stray
+        && cleaning == before.cleaning
         && (sinceFailure == null) == (before.sinceFailure == null)
         && failures.equals(before.failures)
         && areServicesLike(before.services);
@@ -69,6 +72,6 @@ public record GroupReport(
   /** The same a little later. */
   public GroupReport since(@Nullable Duration failure) {
     return new GroupReport(
-        group, state, highest, dead, held, ready, resting, stray, failure, services, failures);
+        group, state, highest, dead, held, ready, resting, stray, cleaning, failure, services, failures);
   }
 }

@@ -122,6 +122,12 @@ public record RunnerState(
     return false;
   }
 
+  /** Whether something is still to be taken down that this run did not promote (SAFETY R7, R8). */
+  public boolean inheritsPromotion() {
+    return services.values().stream()
+        .anyMatch(s -> s.promotion() != null && s.promotion().epoch().equals(Epoch.NONE));
+  }
+
   /** Those that a promote or a demote concerns. */
   public Set<ServiceName> promotable() {
     Set<ServiceName> names = new TreeSet<>();

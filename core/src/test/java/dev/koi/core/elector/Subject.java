@@ -177,6 +177,7 @@ final class Subject {
                 ready,
                 false,
                 stray,
+                false,
                 ago,
                 services,
                 List.of())),

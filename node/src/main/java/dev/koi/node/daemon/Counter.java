@@ -159,6 +159,9 @@ final class Counter {
       post.to(from, Answers.of(ask.id(), ApiJson.write(malformed(e))), now);
       return false;
     }
+    if (request.command() == Command.STATUS && cluster.election().heard().peer(from) == null) {
+      return false; // ahead of its first heartbeat, and repeated: now it would be told OK without itself
+    }
     Question question = new Question(from, ask.id());
     String before = forwarded.answer(question);
     if (before != null) {

@@ -147,6 +147,7 @@ final class Reporting {
         g.ready(),
         g.resting(),
         g.stray(),
+        g.cleaning(),
         failed,
         services,
         g.failures());

@@ -94,6 +94,7 @@ final class SelfReport {
         b.held() == null
             ? b.haunted() || services.strays()
             : b.held().phase() == Held.Phase.UNCONFIRMED,
+        services.inheritsPromotion(),
         services.sinceFailure(now),
         Brevity.of(services.report()),
         failures(services, now));
@@ -119,6 +120,7 @@ final class SelfReport {
         b.marks().highest(),
         b.dead(),
         null,
+        false,
         false,
         false,
         false,

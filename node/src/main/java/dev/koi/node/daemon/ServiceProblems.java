@@ -31,6 +31,13 @@ final class ServiceProblems {
   void list(List<Problem> problems, Moment now) {
     for (Peer peer : cluster.election().heard().peers().values()) {
       String node = peer.card().name().text();
+      if (peer.isStarting() && peer.isFresh(now, cluster.self().patience())) {
+        problems.add(
+            ProblemList.problem(
+                "just started: it has not told of its services yet",
+                node,
+                "nothing; if it lasts, see the log there"));
+      }
       for (GroupReport group : peer.report() == null ? List.<GroupReport>of() : peer.report().groups()) {
         leftover(problems, node, group);
         idle(problems, node, group, now);
@@ -50,7 +57,10 @@ final class ServiceProblems {
               node,
               "look at its demote and stop scripts; they are tried again"));
     }
-    if (group.stray() && group.held() == null && !cluster.election().agreed().maintenance()) {
+    if (cluster.election().agreed().maintenance()) {
+      return;
+    }
+    if (group.stray() && group.held() == null) {
       problems.add(
           ProblemList.problem(
               group.group() + " may still be promoted there, though it has no lease: it is demoted,"
@@ -58,6 +68,12 @@ final class ServiceProblems {
               node,
               "nothing; if it lasts, look at its status, demote and stop scripts, and at what cannot be"
                   + " removed: its log says so"));
+    } else if (group.cleaning()) {
+      problems.add(
+          ProblemList.problem(
+              "it cleans up " + group.group() + ": what may be left from before is demoted first",
+              node,
+              "nothing; if it lasts, look at its demote and stop scripts"));
     }
   }
 

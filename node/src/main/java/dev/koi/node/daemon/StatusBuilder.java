@@ -193,14 +193,12 @@ final class StatusBuilder {
     if (peer.card().elector() && peer.isMute(now)) {
       return false; // who stops another elector on our OK would stop the master with it
     }
-    if (!peer.card().runner()) {
-      return true;
+    if (peer.isStarting()) {
+      return false;
     }
-    if (peer.report() == null || peer.report().groups().isEmpty()) {
-      return false; // not past its start-up clean-up
-    }
-    return peer.report().groups().stream()
-        .noneMatch(g -> g.held() != null && g.held().phase() == Held.Phase.UNCONFIRMED);
+    return peer.report() == null
+        || peer.report().groups().stream()
+            .noneMatch(g -> g.cleaning() || (g.held() != null && g.held().phase() == Held.Phase.UNCONFIRMED));
   }
 
   /** Of a store its voters, or, while this node knows none, those whom the file lists. */

@@ -43,7 +43,7 @@ class BrevityTest {
         GroupReport group =
             new GroupReport(
                 GroupName.DEFAULT, NodeState.SLAVE, Epoch.NONE, Epoch.NONE, null, true, false, false,
-                null, brief, List.of());
+                false, null, brief, List.of());
         byte[] encoded = MessageCodec.encode(new Message.Report(1, List.of(group), Safeguards.NONE));
         assertThat(encoded.length).as(count + " " + message).isLessThan(Frame.MAX_MESSAGE);
         assertThat(brief).isNotEmpty();

@@ -235,6 +235,7 @@ final class Reader {
         p.getReady(),
         p.getResting(),
         p.getStray(),
+        p.getCleaning(),
         p.hasSinceFailureNanos() ? Fields.duration(p.getSinceFailureNanos()) : null,
         p.getServicesList().stream().map(Reader::service).toList(),
         p.getFailuresList().stream().map(Reader::note).toList());

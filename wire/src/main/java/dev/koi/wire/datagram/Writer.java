@@ -283,7 +283,8 @@ final class Writer {
             .setDead(group.dead().number())
             .setReady(group.ready())
             .setResting(group.resting())
-            .setStray(group.stray());
+            .setStray(group.stray())
+            .setCleaning(group.cleaning());
     if (group.held() != null) {
       b.setHeld(held(group.held()));
     }

@@ -194,7 +194,7 @@ final class MessageArbitraries {
             Arbitraries.of(NodeState.class),
             combine(EPOCHS, EPOCHS).as(List::of),
             held.injectNull(0.3),
-            combine(EITHER, EITHER, EITHER).as(List::of),
+            EITHER.list().ofSize(4),
             DURATIONS.injectNull(0.3),
             services.list().ofMaxSize(3),
             combine(ANY_LONG, ANY_LONG, TEXTS).as(FailureNote::new).list().ofMaxSize(3))
@@ -208,6 +208,7 @@ final class MessageArbitraries {
                     holds,
                     flags.getFirst(),
                     flags.get(1),
+                    flags.get(2),
                     flags.getLast(),
                     since,
                     all,
