@@ -20,6 +20,9 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 PREFIX = "koi-demo-"
 
+# Seconds at most for which a cluster is DEGRADED after all its guards were late, as when this machine stalls.
+LATENESS_IS_TOLD = 120
+
 CONFIGURATION = """\
 node {{
   name {name}

@@ -175,7 +175,7 @@ class Story:
         processes = f"{count} processes" if count > 1 else "one process"
         self.events.append((zero, master.name, self.paint.bad(f"{processes} killed")))
         self.follow(zero, lambda: self.client.last not in (None, master.name), 10, "another node serves")
-        await_that(lambda: len(self.client.since(zero)) > 20 and None not in self.client.answers[-5:], 5,
+        await_that(lambda: len(self.client.since(zero)) > 20 and None not in self.client.since(zero)[-5:], 5,
                    "the client is content")
         self.sum_up(zero, master)
         return master

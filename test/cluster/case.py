@@ -17,6 +17,10 @@ PATIENCE = 40.0
 # does for that, takes a quarter of what the daemons of two modules have to run on.
 PAUSE = 0.05
 
+# For who asserts that nothing moves, and is not about times. Beside another module, and without real-time
+# priority, a daemon may stand still for the quarter of a second that rightly ends a lease of profile fast.
+STEADY = "time {\n  profile fast\n  heartbeat_interval 100ms\n  lease_soft 1500ms\n  lease_hard 1700ms\n}\n"
+
 
 def interrupted(number, _frame):
     # Not SystemExit: unittest would take that for a test's failure and go on with the next one.
@@ -112,7 +116,7 @@ class ClusterCase(unittest.TestCase):
         """All machines run, connected and well. Returns the master's name."""
         self.site.network.heal()
         self.site.start()
-        return self.eventually(self.site.settled, "all machines are well")
+        return self.eventually(self.site.settled, "all machines are well", PATIENCE + demo.LATENESS_IS_TOLD)
 
     def settle_with(self, master_leads):
         """The same, and the master leads or does not, as wanted. Returns its name and the leader's."""
@@ -120,14 +124,12 @@ class ClusterCase(unittest.TestCase):
             master, leader = self.settle(), self.leads()
             if (master == leader) == master_leads:
                 return master, leader
-            if leader is not None:  # which changes at its own time: then look again
-                other = leader if master_leads else next(n for n in self.site.machines if n != leader)
-                self.eventually(lambda m=master, o=other: self.site[m].koi("promote", o).returncode == 0,
-                                f"{other} is ready, and promoted")
+            other = leader if master_leads else next(n for n in self.site.machines if n != leader)
+            self.eventually(lambda m=master, o=other: self.site[m].koi("promote", o).returncode == 0,
+                            f"{other} is ready, and promoted")
 
     def leads(self):
-        status = self.site.running()[0].status()
-        return status and status["leader"]
+        return self.eventually(lambda: (self.site.running()[0].status() or {}).get("leader"), "one leads")
 
     def obeyed(self, machine, *words):
         done = machine.koi(*words)

@@ -1,6 +1,7 @@
 """Machines with real daemons: each a host name, a network, /etc/koi, /var/lib/koi and /run/koi of its own."""
 
 import atexit
+import contextlib
 import json
 import os
 import re
@@ -26,7 +27,7 @@ PASSWORD = "correct horse battery"
 
 KOINODE = ROOT / "bin/koinode"
 
-# Without Live: a node that still takes down what its last run left is Live, though the verdict is OK.
+# Without Live: a node whose services are still starting is Live, though the verdict is OK.
 AT_REST = {"Master", "Slave", "Elector"}
 
 
@@ -96,6 +97,15 @@ class Machine(demo.Node):
         """As a power cut does: the daemon and all that runs for it."""
         super().kill()
         self.cluster.log.killed(self.name)
+
+    def helpers(self, role):
+        """The pids of its koi-guard processes of one role: "guard" or "launcher"."""
+        found = []
+        for pid in demo.marked(self.cluster.folder, self.name):
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # a script, which has ended
+                if Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0")[1:2] == [role.encode()]:
+                    found.append(pid)
+        return found
 
     def exit_code(self, seconds=20):
         """How the daemon ended; waits until it has."""

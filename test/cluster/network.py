@@ -124,6 +124,11 @@ class Network:
             for port in ports:
                 run("ip", "-n", self.middle, "link", "set", port, "up")
 
+    def reaches(self, who, address):
+        """Whether a ping is answered: a cable that was plugged in does not carry at once."""
+        ping = ["ip", "netns", "exec", self.machine(who), "ping", "-c", "1", "-W", "1", address]
+        return subprocess.run(ping, capture_output=True, check=False).returncode == 0
+
     def _nft(self, text):
         run("ip", "netns", "exec", self.middle, "nft", "-f", "-", given=text)
 

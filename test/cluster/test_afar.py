@@ -149,18 +149,21 @@ class AfarTest(ClusterCase):
         master = self.settle()
         down = next(name for name in "abc" if name != master)
         self.site[down].kill()
-        code, out, errors = self.asked(self.site[down], "status")
+        _, _, errors = self.asked(self.site[down], "status")
         self.assertIn("koinode here is down (no koinode answers on /run/koi/koi.sock", errors)
         self.assertRegex(errors, r"asked [abc] \(10\.9\.0\.\d:42012\)")
-        self.eventually(lambda: self.asked(self.site[down], "status")[0] == 4, "its loss is noticed")
-        code, out, errors = self.asked(self.site[down], "status")
-        self.assertTrue(out.startswith("DEGRADED"), out)
+
+        def is_noticed():
+            code, out, _ = self.asked(self.site[down], "status")
+            return code == 4 and out.startswith("DEGRADED")
+
+        self.eventually(is_noticed, "its loss is noticed")
         self.assertEqual(3, self.asked(self.site[down], "local")[0])
         self.assertEqual(1, self.asked(self.site[down], "promote", "nobody")[0])
         self.assertEqual(0, self.asked(self.site[down], "demote")[0])
         self.assertEqual([], self.site.log.masters())
         self.assertEqual(0, self.asked(self.site[down], "elect")[0])
-        self.site[down].start()
+        self.settle()
 
     def test_nobody_at_all_is_exit_code_3(self):
         self.settle()

@@ -11,7 +11,7 @@ import time
 import unittest
 
 from case import ClusterCase
-from machines import ROOT, demo, now
+from machines import ROOT, now
 
 sys.path.insert(0, str(ROOT / "chaos"))
 
@@ -117,7 +117,7 @@ class WatchdogTest(ClusterCase):
             if self.fed("b") > size:
                 gaps.append(now() - since)
                 size, since = self.fed("b"), now()
-            return self.site["b"].ask("local")
+            return self.site["b"].ask("local", timeout=0.1)  # while we wait we do not see it fed
 
         self.eventually(settled, "the next daemon answers")
         self.is_fed("b")
@@ -125,11 +125,7 @@ class WatchdogTest(ClusterCase):
 
     def keepers(self, name):
         """The pids of its daemon and its guards."""
-        found = [self.site[name].process.pid]
-        for pid in demo.marked(self.site.folder, name):
-            with open(f"/proc/{pid}/cmdline", "rb") as words:
-                if words.read().split(b"\0")[1:2] == [b"guard"]:
-                    found.append(pid)
+        found = [self.site[name].process.pid, *self.site[name].helpers("guard")]
         self.assertEqual(3, len(found))
         return found
 

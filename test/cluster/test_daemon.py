@@ -186,6 +186,7 @@ class LogTest(AloneCase):
     def test_a_file_that_was_renamed_is_begun_anew_by_the_next_line(self):
         self.foreground("--log", "file")
         self.say_something()
+        self.eventually(lambda: "read again" in self.text("a.log"), "it is written")
         (self.machine.folder / "run/a.log").rename(self.machine.folder / "run/a.log.1")
         before = self.text("a.log.1").count("read again")
         self.say_something()

@@ -7,6 +7,9 @@ import signal
 from machines import now
 from store_case import StoreCase
 
+# Others beside it make a lease lapse that is to hold: see test/side_by_side.py.
+ALONE = True
+
 
 class EventsTest(StoreCase):
     def events(self, machine, *words):

@@ -51,7 +51,7 @@ class GuideTest(ClusterCase):
         self.site[master].terminate()
         self.assertEqual(0, self.site[master].exit_code())
         other, = self.site.others(master)
-        self.eventually(lambda: other.sees() and other.sees()["master"] == other.name, "the other is master")
+        self.eventually(lambda: (other.sees() or {}).get("master") == other.name, "the other is master")
 
     def test_the_file_alone_is_valid(self):
         self.obeyed(self.site["a"], "config", "check")
@@ -62,7 +62,7 @@ class GuideTest(ClusterCase):
         script = self.site[master].folder / "etc/services/ping/status"
         script.write_text(PING.replace("127.0.0.1", "-W 1 192.0.2.1"), encoding="ascii")
         other, = self.site.others(master)
-        self.eventually(lambda: other.sees()["master"] == other.name, "the other is master")
+        self.eventually(lambda: (other.sees() or {}).get("master") == other.name, "the other is master")
         self.assertLess(now() - begin, 10 + 20, "one status interval, and two pings that nobody answers")
         script.write_text(PING, encoding="ascii")
         # It would recover by itself, later: the other tests need not wait for that.

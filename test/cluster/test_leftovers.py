@@ -6,6 +6,9 @@ import unittest
 from case import ClusterCase
 from machines import now
 
+# Others beside it make a lease lapse that is to hold: see test/side_by_side.py.
+ALONE = True
+
 ADDRESS = "10.9.0.99"
 PROMOTE = f"#!/bin/sh\nexec ip address add {ADDRESS}/24 dev lan\n"
 DEMOTE = "#!/bin/sh\nexit 0\n"

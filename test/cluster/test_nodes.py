@@ -2,12 +2,12 @@
 
 import json
 
-from case import ClusterCase
+from case import STEADY, ClusterCase
 from machines import now
 
 
 class NodeOrdersTest(ClusterCase):
-    rest = "time {\n  profile fast\n}"
+    rest = STEADY
 
     def tearDown(self):
         super().tearDown()

@@ -2,7 +2,7 @@
 
 import json
 
-from case import ClusterCase
+from case import STEADY, ClusterCase
 from machines import now
 
 
@@ -66,6 +66,8 @@ class OrdersTest(ClusterCase):
 
 
 class CutOffTest(ClusterCase):
+    rest = STEADY
+
     def setUp(self):
         master = self.settle()
         self.lonely = self.site.others(master)[0]
@@ -82,7 +84,8 @@ class CutOffTest(ClusterCase):
         self.assertEqual([], self.site.log.moves(begin))
 
     def test_status_of_a_node_that_is_cut_off_claims_nothing(self):
-        self.eventually(lambda: self.lonely.sees()["master"] is None, "it calls nobody promoted")
+        self.eventually(lambda: (view := self.lonely.sees()) and view["master"] is None,
+                        "it calls nobody promoted")
         done = self.lonely.koi("status")
         self.assertEqual(4, done.returncode)
         self.assertTrue(done.stdout.startswith("NO QUORUM"), done.stdout)

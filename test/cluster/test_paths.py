@@ -28,24 +28,26 @@ class TwoNetworksTest(ClusterCase):
 
     @classmethod
     def build(cls):
-        transport = []
+        cls.transport = []
         for number, name in enumerate(cls.names, 1):
             for switch, address in (("one", f"10.9.1.{number}"), ("two", f"10.9.2.{number}")):
                 cls.site.network.connect(name, switch, address + "/24")
-                transport.append(address)
+                cls.transport.append(address)
         for name in cls.names:
-            cls.site[name].configure(configuration(", ".join(transport), rest=cls.rest))
+            cls.site[name].configure(configuration(", ".join(cls.transport), rest=cls.rest))
             cls.site[name].service("1-witness")
 
     def nobody_notices(self, cut):
         master = self.settle()
+        self.eventually(lambda: all(self.site.network.reaches(name, address)
+                                    for name in self.names for address in self.transport), "both carry")
         marks, begin = self.site.marks(), now()
         cut()
         # Longer than it takes to lose a leader (4 heartbeats) or a lease, or to elect (8 heartbeats).
         self.assert_nothing_moves(begin, 3.0)
         for machine in self.site.machines.values():
             self.assertNotIn("lost leader", machine.said(marks[machine.name]))
-        self.assertEqual(master, self.site.settled())
+        self.assertEqual(master, self.eventually(self.site.settled, "all are well"))
 
     def test_nobody_notices_that_the_first_network_is_cut(self):
         self.nobody_notices(lambda: [self.site.network.unplug(name, "one") for name in self.names])

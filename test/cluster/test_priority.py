@@ -6,9 +6,8 @@ import subprocess
 import sys
 import time
 import unittest
-from pathlib import Path
 
-from machines import demo, now
+from machines import now
 from test_daemon import FAST, alone
 from test_scripts import ScriptsCase
 
@@ -52,8 +51,7 @@ class PriorityTest(ScriptsCase):
     @unittest.skipUnless(may_go_ahead(), "real-time priority is not allowed here")
     def test_the_guards_are_ahead_of_the_daemon_and_their_children_are_not(self):
         self.foreground()
-        guards = [pid for pid in demo.marked(self.site.folder, "a")
-                  if b"\0guard\0" in Path(f"/proc/{pid}/cmdline").read_bytes()]
+        guards = self.machine.helpers("guard")
         self.assertEqual(2, len(guards))
         for pid in guards:
             self.assertEqual(os.SCHED_RR | os.SCHED_RESET_ON_FORK, os.sched_getscheduler(pid))

@@ -66,7 +66,7 @@ class OneTooManyTest(ClusterCase):
         (machine.folder / "etc/more.conf").write_text(more, encoding="ascii")
         done = machine.run("koinode", "-f", "/etc/koi/koi.conf", "-f", "/etc/koi/more.conf", seconds=15)
         self.assertEqual(1, done.returncode, done.stdout)
-        self.assertEqual("a", self.site.settled(), "the first one does not mind")
+        self.assertEqual("a", self.eventually(self.site.settled, "the first one does not mind"))
         self.assertNotIn("Exception", done.stdout)
         self.assertEqual([], self.site.log.moves(begin))
         return done.stdout

@@ -4,7 +4,7 @@ import os
 import signal
 import socket
 
-from case import ClusterCase, configuration
+from case import STEADY, ClusterCase, configuration
 from machines import demo, now
 from scripts_log import overlaps
 from test_daemon import FAST, AloneCase, alone
@@ -19,6 +19,12 @@ class ReloadCase(AloneCase):
         done = self.machine.koi("reconfigure")
         self.assertEqual(code, done.returncode, done.stdout)
         return done.stdout
+
+    def local(self):
+        return self.eventually(lambda: self.machine.ask("local"), "it answers")["local"]
+
+    def status(self):
+        return self.eventually(self.machine.status, "it answers")
 
     def serving(self):
         return (self.machine.sees() or {}).get("master") == "a"
@@ -79,7 +85,7 @@ class ReloadTest(ReloadCase):
         pid, begin = self.begin(), now()
         said = self.reconfigure(alone(node="runner true\n  port 42013"))
         self.assertIn("node.port: restarted the inside", said)
-        self.assertEqual(42013, self.machine.ask("local")["local"]["port"])
+        self.assertEqual(42013, self.local()["port"])
         self.assert_is(pid)
         self.assertIsNotNone(self.site.log.first("end", "demote", "a", begin), "in good order")
 
@@ -91,7 +97,7 @@ class ReloadTest(ReloadCase):
             self.assertIn(line, said)
         self.assertEqual(pid, self.machine.process.pid)
         self.assertIsNotNone(self.site.log.first("end", "stop", "a", begin), "it runs no services now")
-        self.eventually(lambda: self.machine.ask("local")["local"]["state"] == "Elector", "it is an elector")
+        self.eventually(lambda: self.local()["state"] == "Elector", "it is an elector")
 
     def test_the_socket_moves_with_a_restart_of_the_inside(self):
         pid = self.begin()
@@ -148,7 +154,7 @@ class ReloadTest(ReloadCase):
         other.mkdir(parents=True)
         said = self.reconfigure(alone(rest=FAST + "service {\n  folder /etc/koi/elsewhere\n}\n"))
         self.assertIn("service.folder: in place", said)
-        self.eventually(lambda: "new" in [s["name"] for s in self.machine.status()["nodes"][0]["services"]],
+        self.eventually(lambda: "new" in [s["name"] for s in self.status()["nodes"][0]["services"]],
                         "the other folder is read")
 
     def test_a_key_that_is_added_behind_the_first_counts_in_place(self):
@@ -215,15 +221,15 @@ class NewStateTest(ReloadCase):
 
     def test_another_state_dir_is_another_node(self):
         pid = self.begin()
-        before = self.machine.ask("local")["local"]["uuid"]
+        before = self.local()["uuid"]
         said = self.reconfigure(alone(node="runner true\n  state_dir /run/koi/state"))
         self.assertIn("node.state_dir: restarted the inside", said)
         self.assert_is(pid)
-        self.assertNotEqual(before, self.machine.ask("local")["local"]["uuid"])
+        self.assertNotEqual(before, self.local()["uuid"])
 
 
 class ReloadInAClusterTest(ClusterCase):
-    rest = FAST
+    rest = STEADY
 
     def texts(self, **keys):
         return configuration("10.9.0.1, 10.9.0.2, 10.9.0.3", rest=self.rest, **keys)
@@ -238,8 +244,8 @@ class ReloadInAClusterTest(ClusterCase):
         changed = configuration(
             "10.9.0.1, 10.9.0.2, 10.9.0.3", node="runner true\n  loglevel trace",
             cluster="quorum 3",
-            rest="time {\n  profile fast\n  status_interval 2s\n  lease_soft 360ms\n  lease_hard 500ms\n"
-                 "  heartbeat_interval 35ms\n  auto_recover_time 2s\n}\n")
+            rest="time {\n  profile fast\n  status_interval 2s\n  lease_soft 1600ms\n  lease_hard 1800ms\n"
+                 "  heartbeat_interval 90ms\n  auto_recover_time 2s\n}\n")
         for machine in self.site.machines.values():
             machine.configure(changed)
             said = self.obeyed(machine, "reconfigure")

@@ -28,12 +28,12 @@ class ScriptsCase(AloneCase):
             if folder.name != "1-witness":
                 shutil.rmtree(folder)
 
-    def script(self, service, action, text):
+    def script(self, service, action, text, interpreter="/bin/sh", mode=0o755):
         file = self.services / service / action
         file.parent.mkdir(exist_ok=True)
         fresh = file.with_name("fresh~")
-        fresh.write_text("#!/bin/sh\n" + text, encoding="utf-8")
-        fresh.chmod(0o755)
+        fresh.write_text(f"#!{interpreter}\n{text}", encoding="utf-8")
+        fresh.chmod(mode)
         fresh.rename(file)
 
     def states(self):
@@ -45,8 +45,7 @@ class ScriptsCase(AloneCase):
         return (self.machine.sees() or {}).get("master") == "a"
 
     def launcher(self):
-        return next(pid for pid in demo.marked(self.site.folder, "a")
-                    if b"\0launcher\0" in Path(f"/proc/{pid}/cmdline").read_bytes())
+        return self.machine.helpers("launcher")[0]
 
     def children(self):
         """Of the launcher, whose children all scripts are; zombies too."""
@@ -75,9 +74,12 @@ class ScriptsCase(AloneCase):
         self.eventually(lambda: not self.children(), "no script runs")
         return self.handles()
 
+    def await_only_the_witness(self):
+        self.eventually(lambda: set(self.states()) == {"witness"}, "the others are gone")
+
     def assert_leaves_nothing(self, before):
         self.remove_services()
-        self.eventually(lambda: set(self.states()) == {"witness"}, "they are gone")
+        self.await_only_the_witness()
         self.eventually(lambda: not self.children(), "nothing runs, and nothing is a zombie")
         self.eventually(lambda: self.handles() == before, f"as many descriptors as before, {before}")
         self.assertTrue(self.is_master())
@@ -97,8 +99,7 @@ class OutputTest(ScriptsCase):
 class HarmTest(ScriptsCase):
     def test_each_does_what_the_guide_says_and_leaves_nothing(self):
         before = self.begin()
-        self.script("interpreter", "start", "")
-        (self.services / "interpreter/start").write_text("#!/no/such/program\n", encoding="ascii")
+        self.script("interpreter", "start", "", interpreter="/no/such/program")
         self.fails("interpreter", "No such file")
         self.script("signal", "start", "kill -KILL $$\n")
         self.fails("signal", "killed by signal 9")
@@ -106,8 +107,7 @@ class HarmTest(ScriptsCase):
         self.eventually(lambda: self.states().get("grandchildren", {}).get("state") == "Promoted", "it runs")
         shutil.rmtree(self.services / "grandchildren")  # its stop goes with it, so it is not begun
         self.eventually(lambda: "grandchildren" not in self.states(), "it is gone")
-        self.script("bit", "start", "exit 1\n")
-        (self.services / "bit/start").chmod(0o644)
+        self.script("bit", "start", "exit 1\n", mode=0o644)
         self.eventually(lambda: self.states().get("bit", {}).get("state") == "Promoted",
                         "without the bit it is absent")
         self.assert_leaves_nothing(before)
@@ -116,6 +116,7 @@ class HarmTest(ScriptsCase):
         """The group fails because of it, says why, and comes back without it."""
         self.eventually(lambda: cause in (self.states().get(service, {}).get("message") or ""), cause)
         shutil.rmtree(self.services / service)
+        self.await_only_the_witness()
         self.obeyed(self.machine, "recover")
         self.eventually(self.is_master, "it is master again")
 
@@ -149,6 +150,7 @@ class ManyTest(ScriptsCase):
         """In this order: of what may be promoted nobody may take the demote away."""
         self.obeyed(self.machine, "stop")
         self.remove_services()
+        self.await_only_the_witness()
         self.obeyed(self.machine, "start")
         self.eventually(self.is_master, "it is master again")
 

@@ -21,8 +21,7 @@ class CatchUpTest(StoreCase):
     def test_it_has_everything_soon_and_neither_leader_nor_master_changes(self):
         self.settle()
         self.fill()
-        leader = self.leads()
-        master = self.site.settled()
+        master, leader = self.eventually(self.site.settled, "all are well"), self.leads()
         machine = next(m for m in self.site.machines.values() if m.name not in (leader, master))
         term, before = self.site[leader].status()["term"], self.ids()
         machine.kill()

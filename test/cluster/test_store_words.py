@@ -26,7 +26,7 @@ class WordsTest(StoreCase):
         for machine in self.site.running():
             machine.kill()
         self.site.start()
-        self.eventually(lambda: self.leader(), "a leader")
+        self.eventually(lambda: all(m.ask("local") for m in (a, b, c)) and self.leader(), "all, and a leader")
         self.same_answers((a, b, c))
 
     def test_who_watches_without_a_pause_leaves_room_for_the_orders_of_others(self):
@@ -80,6 +80,7 @@ class Writer(threading.Thread):
 
 class MembersTest(StoreCase):
     names = ("a", "b", "c", "d")
+    rest = ""  # profile fast gives a handover 0.3 s, and beside the writer's JVMs that may be too short
 
     def test_members_come_and_go_while_somebody_writes(self):
         for name in self.electors:

@@ -96,5 +96,6 @@ class RefusalTest(Armed):
         self.arm(soft=FAR, hard=FAR, cut=FAR)
         self.disarm()
         self.board.set("end", 1)
-        self.eventually(lambda: self.board.get("pid0") == self.board.get("pid1") == 0, "they end")
+        self.eventually(lambda: self.board.get("pid0") == self.board.get("pid1") == 0, "they say so")
+        self.eventually(lambda: not any(lives(self.pids[f"guard{n}"]) for n in (0, 1)), "they end")
         self.assertEqual([], [path for path in [self.trees()] if path and path.exists()])

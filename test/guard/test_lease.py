@@ -18,7 +18,7 @@ class RenewalTest(Armed):
         self.assertEqual(([], []), (self.names(), self.received()))
 
     def test_the_moment_never_goes_back_nor_into_the_future(self):
-        begin = self.arm()
+        begin = self.arm(hard=2 * HARD)
         self.beats_after(boot())
         for wrong in (0, boot() + FAR):
             self.cell.set("t0_boot", wrong)
@@ -26,12 +26,12 @@ class RenewalTest(Armed):
             self.beats_after(boot())
             self.assertEqual(ARMED, self.cell.get("phase"))
         self.confirmed()
-        self.assertGreaterEqual(float(self.log()[0][1]) + 0.02, uptime(begin + HARD))
+        self.assertGreaterEqual(float(self.log()[0][1]) + 0.02, uptime(begin + 2 * HARD))
 
     def test_not_renewed_it_is_cut_at_lhard_and_not_before(self):
         state = f"cut -d' ' -f3 /proc/$(cat {self.folder}/base)/stat 2>/dev/null"
         lives_on = f"case $({state}) in ''|Z|X) ;; *) echo base-lives >>{self.folder}/log;; esac"
-        self.arm(*self.service(demote=lives_on))
+        self.arm(*self.service(demote=lives_on), hard=2 * HARD)
         pids = [self.running(1, BASE, EPOCH), self.running(2, PROMOTED, EPOCH)]
         (self.folder / "base").write_text(str(pids[0]), encoding="ascii")
         begin = self.cell.renew()
@@ -40,7 +40,7 @@ class RenewalTest(Armed):
         self.confirmed()
         self.assertFalse(any(map(lives, pids)))
         self.assertEqual(["demote", "stop"], self.names()[2:])
-        self.assertGreaterEqual(float(self.log()[2][1]) + 0.02, uptime(begin + HARD))
+        self.assertGreaterEqual(float(self.log()[2][1]) + 0.02, uptime(begin + 2 * HARD))
         self.assertEqual(EPOCH, self.cell.get("latch"))
         self.eventually(lambda: b"released" in self.received(), "its ticket is sent")
 
@@ -225,7 +225,7 @@ class DaemonGoneTest(Armed):
         self.assertEqual([["7", "65534", str(self.folder)], ["stop"]], [self.log()[1], self.log()[2][:1]])
 
     def test_handed_over_it_is_demoted_at_lsoft_and_the_gone_are_not_told(self):
-        begin = self.arm()
+        begin = self.arm(hard=FAR, cut=FAR)
         self.board.set("handover", 1)
         self.daemon.kill()
         self.confirmed()

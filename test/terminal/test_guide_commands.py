@@ -54,7 +54,14 @@ class GuideCommandsTest(unittest.TestCase):
         self.environment = dict(os.environ, KOI_DEMO=str(self.folder),
                                 PATH=f"{ROOT}/bin:{os.environ['PATH']}")
         self.daemons = {}
-        self.addCleanup(demo.kill_marked, self.folder)
+        self.addCleanup(self.kill_all)
+
+    def kill_all(self):
+        demo.kill_marked(self.folder)
+        for daemon in self.daemons.values():
+            daemon.wait()
+        for cluster in ("try", "raft"):
+            demo.remove_trees(self.folder / cluster)
 
     def run_it(self, command, folder=None):
         return subprocess.run(["/bin/sh", "-c", command], cwd=folder or self.folder, env=self.environment,
@@ -98,16 +105,31 @@ class GuideCommandsTest(unittest.TestCase):
             return None
         if command.endswith("events -f"):
             return self.goes_on(command)
+        folder = None
         if "-H" in command:
             shutil.copy(self.folder / "try/b/koi.conf", self.folder / "try/b/admin.conf")
-            return self.succeeds(command, self.folder / "try/b")
+            folder = self.folder / "try/b"
         if command.endswith("status"):
-            self.await_ok(command)
-        return self.succeeds(command)
+            return self.await_ok(command, folder)
+        return self.succeeds(command, folder)
 
-    def await_ok(self, status):
-        """Promoted within a few seconds, says the guide; on a busy machine a few more."""
-        demo.await_that(lambda: self.run_it(status).returncode == 0, 30, "OK")
+    def await_ok(self, status, folder):
+        """Until one answer is OK and shows all who were begun.
+
+        OK alone may come from the others, which answer for a node whose daemon is not up yet.
+        """
+        said = []
+
+        def is_ok():
+            done = self.run_it(status, folder)
+            said.append(done.stdout)
+            ready = re.findall(r"^\w+ +(?:Master|Slave) ", done.stdout, re.MULTILINE)
+            return done.returncode == 0 and len(ready) == len(self.daemons)
+
+        try:
+            demo.await_that(is_ok, 30 + demo.LATENESS_IS_TOLD, "all are shown, and OK", pause=0.1)
+        except demo.Failure as failure:
+            self.fail(f"{failure}:\n{said[-1]}")
 
     def goes_on(self, command):
         """It prints what there is, and then waits for more."""

@@ -96,8 +96,7 @@ class TerminalTest(unittest.TestCase):
 
     def test_watch_redraws_follows_the_size_and_leaves_the_terminal_as_it_was(self):
         pid, master = self.in_terminal("status", "-w")
-        self.read_until(master, b"\x1b[?1049h\x1b[?25l")
-        self.read_until(master, b"beta")
+        self.assertIn(b"\x1b[?1049h\x1b[?25l", self.read_until(master, b"beta").partition(b"beta")[0])
         fcntl.ioctl(master, termios.TIOCSWINSZ, struct.pack("HHHH", 3, 100, 0, 0))
         self.read_until(master, b"more lines")
         os.write(master, b"\x03")
