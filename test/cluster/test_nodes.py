@@ -40,7 +40,7 @@ class NodeOrdersTest(ClusterCase):
         begin = now()
         stopped.start()
         self.eventually(lambda: (stopped.status() or {}).get("leader"), "it is back")
-        self.assert_nothing_moves(begin, 1.5)
+        self.assert_nothing_moves(begin, 3)
         self.assertIsNone(self.site.log.first("begin", "start", stopped.name, begin))
 
     def test_a_node_that_knows_nothing_of_a_run_before_ends_no_guards_but_its_own(self):

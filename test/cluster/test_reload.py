@@ -256,7 +256,7 @@ class ReloadInAClusterTest(ClusterCase):
         for machine in self.site.machines.values():
             machine.configure(self.texts())
             self.obeyed(machine, "reconfigure")
-        self.assert_nothing_moves(begin, 1)
+        self.assert_nothing_moves(begin, 3)
 
     def test_a_node_is_named_from_another(self):
         master = self.settle()

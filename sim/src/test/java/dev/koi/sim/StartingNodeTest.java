@@ -3,7 +3,6 @@ package dev.koi.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.koi.core.message.Action;
 import dev.koi.core.message.NodeState;
 import dev.koi.node.port.Event;
 import dev.koi.wire.api.ApiJson;
@@ -15,6 +14,8 @@ import dev.koi.wire.api.Verdict;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who has restarted a node waits there for {@code OK}, and then stops the next one: it must not be early. */
 class StartingNodeTest {
@@ -36,12 +37,15 @@ class StartingNodeTest {
     }
   }
 
-  @Test
-  void allIsNotWellWhileItCleansUp() throws MalformedResponse {
-    Distance far = Distance.withStore(1, 4, 3, true);
-    SimNode node = far.nodes.getLast();
+  @ParameterizedTest
+  @ValueSource(strings = {"demote", "stop", "removal"})
+  void allIsNotWellWhileItCleansUp(String step) throws MalformedResponse {
+    Distance far = Distance.withAddress(1, true);
+    SimNode node = far.nodes.get((far.master().index() + 1) % far.nodes.size());
     Duration slow = Duration.ofSeconds(2);
-    far.gives = (_, p) -> Exchanged.scripts(p, new SlowAction(p.scripts(), far.timeline, Action.STOP, slow));
+    far.gives =
+        (_, p) ->
+            Exchanged.scripts(p, new SlowAction(p.scripts(), far.timeline, l -> l.contains(step), slow));
     node.killDaemon();
     far.pass(Duration.ofSeconds(3));
     long begin = far.timeline.now();

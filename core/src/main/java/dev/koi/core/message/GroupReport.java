@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param resting no script begins there: the node knows of the maintenance
  * @param stray something is promoted there without an epoch, or may be since maintenance (SAFETY M4) or
  *     since a demotion that is not confirmed
- * @param cleaning it takes down what this run did not promote, as after an unclean one (SAFETY R7)
+ * @param cleaning it takes down what this run did not promote, or removes its leftovers (SAFETY R7, R8)
  * @param sinceFailure time since a service of the group failed here, null if none did
  * @param failures the last ones of this start of the daemon, recovered from or not, oldest first
  */

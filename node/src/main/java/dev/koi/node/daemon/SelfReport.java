@@ -94,7 +94,7 @@ final class SelfReport {
         b.held() == null
             ? b.haunted() || services.strays()
             : b.held().phase() == Held.Phase.UNCONFIRMED,
-        services.inheritsPromotion(),
+        services.inheritsPromotion() || (b.held() == null && b.haunted()),
         services.sinceFailure(now),
         Brevity.of(services.report()),
         failures(services, now));
