@@ -74,7 +74,8 @@ class WatchdogTest(ClusterCase):
         return cls.site[name].folder / "run/device"
 
     def fed(self, name):
-        return self.device(name).stat().st_size
+        """When it was last. Its size would not tell: the next guard writes from its beginning again."""
+        return self.device(name).stat().st_mtime_ns
 
     def is_fed(self, name):
         before = self.fed(name)
@@ -109,19 +110,25 @@ class WatchdogTest(ClusterCase):
         self.site["b"].terminate()
         self.assertEqual(0, self.site["b"].exit_code())
         self.is_fed("b")
-        gaps, size, since = [], self.fed("b"), now()
+        gaps, last, since = [], self.fed("b"), now()
         self.site["b"].start()
 
-        def settled():
-            nonlocal size, since
-            if self.fed("b") > size:
+        def is_fed_again():
+            nonlocal last, since
+            fed = self.fed("b") > last
+            if fed:
                 gaps.append(now() - since)
-                size, since = self.fed("b"), now()
+                last, since = self.fed("b"), now()
+            return fed
+
+        def answers():
+            is_fed_again()
             return self.site["b"].ask("local", timeout=0.1)  # while we wait we do not see it fed
 
-        self.eventually(settled, "the next daemon answers")
-        self.is_fed("b")
-        self.assertLess(max(gaps, default=0), 1.0, "the machine would have been reset")
+        self.eventually(answers, "the next daemon answers")
+        is_fed_again()  # that may still have been the guards of before
+        self.eventually(is_fed_again, "its guards feed")
+        self.assertLess(max(gaps), 1.0, "the machine would have been reset")
 
     def keepers(self, name):
         """The pids of its daemon and its guards."""
@@ -131,10 +138,10 @@ class WatchdogTest(ClusterCase):
 
     def starve(self, name, seconds):
         """Returns when the device was not fed for so long."""
-        size, since = self.fed(name), now()
+        last, since = self.fed(name), now()
         while now() - since < seconds:
-            if self.fed(name) > size:
-                size, since = self.fed(name), now()
+            if self.fed(name) > last:
+                last, since = self.fed(name), now()
             time.sleep(0.005)  # its own clock
 
 
