@@ -52,7 +52,7 @@ final class Reporting {
 
   /** The report as of now; a new number if anything in it changed. */
   Report current(RunnerSide runner, Moment now) {
-    List<GroupReport> groups = runner.isCleaning() ? List.of() : runner.report(now);
+    List<GroupReport> groups = runner.awaitsFolder() ? List.of() : runner.report(now);
     Safeguards guards = watchmen.safeguards(now);
     boolean guarded = guards.equals(latest.guards());
     if (!guarded || !groups.equals(latest.groups())) {

@@ -290,8 +290,8 @@ final class RunnerSide {
     return selfReport.of(services, memory.tenure(GROUP), able, haunted, now);
   }
 
-  /** Whether leftovers of an unclean run are still being cleaned up: nothing is reported until then. */
-  boolean isCleaning() {
+  /** Whether the clean-up after an unclean run waits for the folder: nothing is reported until then. */
+  boolean awaitsFolder() {
     return self.isRunner() && services.cleaning();
   }
 
