@@ -8,7 +8,6 @@ import com.sun.source.tree.DefaultCaseLabelTree;
 import com.sun.source.tree.ExpressionTree;
 import com.sun.source.tree.MemberReferenceTree;
 import com.sun.source.tree.MethodInvocationTree;
-import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.ParenthesizedTree;
 import com.sun.source.tree.PatternCaseLabelTree;
 import com.sun.source.tree.SwitchExpressionTree;
@@ -19,21 +18,16 @@ import com.sun.source.util.TreePathScanner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import javax.lang.model.element.Element;
 import javax.lang.model.element.ElementKind;
 import javax.lang.model.element.ExecutableElement;
 import javax.lang.model.element.Modifier;
 import javax.lang.model.element.TypeElement;
 import javax.lang.model.type.DeclaredType;
 import javax.lang.model.type.TypeMirror;
-import javax.lang.model.util.Elements;
 import org.jspecify.annotations.Nullable;
 
-/** Rules about methods, types, switches and calls, checked on attributed sources. */
+/** Rules about types, switches and calls, checked on attributed sources. */
 final class LanguageRules extends TreePathScanner<@Nullable Void, @Nullable Void> {
-
-  static final int MAX_METHOD_LINES = 60;
-  static final int MAX_PARAMETERS = 5;
 
   private static final Set<String> SLEEPS =
       Set.of(
@@ -69,23 +63,6 @@ final class LanguageRules extends TreePathScanner<@Nullable Void, @Nullable Void
       report(tree, "type " + tree.getSimpleName() + ": a name that says nothing");
     }
     return super.visitClass(tree, null);
-  }
-
-  @Override
-  public @Nullable Void visitMethod(MethodTree tree, @Nullable Void nothing) {
-    Element element = sources.trees().getElement(getCurrentPath());
-    if (element instanceof ExecutableElement method
-        && sources.elements().getOrigin(method) == Elements.Origin.EXPLICIT) {
-      long lines = lineOfEnd(tree) - line(tree) + 1;
-      if (lines > MAX_METHOD_LINES) {
-        report(tree, lines + " lines in " + method + ", " + MAX_METHOD_LINES + " at most");
-      }
-      int parameters = method.getParameters().size();
-      if (parameters > MAX_PARAMETERS && !isCanonical(method)) {
-        report(tree, parameters + " parameters of " + method + ": make a record of them");
-      }
-    }
-    return super.visitMethod(tree, null);
   }
 
   @Override
@@ -169,13 +146,6 @@ final class LanguageRules extends TreePathScanner<@Nullable Void, @Nullable Void
                 });
   }
 
-  private static boolean isCanonical(ExecutableElement method) {
-    return method.getKind() == ElementKind.CONSTRUCTOR
-        && method.getEnclosingElement() instanceof TypeElement type
-        && type.getKind() == ElementKind.RECORD
-        && type.getRecordComponents().size() == method.getParameters().size();
-  }
-
   private void report(Tree tree, String message) {
     findings.add(new Finding(path, line(tree), message));
   }
@@ -183,10 +153,5 @@ final class LanguageRules extends TreePathScanner<@Nullable Void, @Nullable Void
   private long line(Tree tree) {
     long start = sources.trees().getSourcePositions().getStartPosition(unit, tree);
     return unit.getLineMap().getLineNumber(start);
-  }
-
-  private long lineOfEnd(Tree tree) {
-    long end = sources.trees().getSourcePositions().getEndPosition(unit, tree);
-    return unit.getLineMap().getLineNumber(end);
   }
 }

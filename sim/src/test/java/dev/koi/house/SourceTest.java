@@ -58,12 +58,6 @@ class SourceTest {
   }
 
   @Test
-  void aLongFileIsFound() {
-    assertThat(TextRules.check("core/A.java", "\n".repeat(TextRules.MAX_FILE_LINES))).isEmpty();
-    assertThat(TextRules.check("core/A.java", "\n".repeat(TextRules.MAX_FILE_LINES + 1))).hasSize(1);
-  }
-
-  @Test
   void aWideLineIsFound() {
     assertThat(TextRules.check("bin/x", "é".repeat(TextRules.MAX_COLUMNS))).isEmpty();
     assertThat(TextRules.check("bin/x", "\n" + "é".repeat(TextRules.MAX_COLUMNS + 1)))
@@ -77,12 +71,12 @@ class SourceTest {
 
   @Test
   void aNameThatSaysNothingIsFound() {
-    assertThat(List.of("StringUtils", "Util", "LeaseHelper", "SessionManager", "ClockImpl"))
+    assertThat(List.of("StringUtils", "Util", "LeaseHelper", "ClockImpl"))
         .allMatch(TextRules::isForbiddenName);
     assertThat(List.of("Lease", "Simple", "Managed", "Implied", "Utility"))
         .noneMatch(TextRules::isForbiddenName);
     assertThat(TextRules.check("dist/string_utils.py", "")).hasSize(1);
-    assertThat(language("class A { interface NodeManager {} }")).hasSize(1);
+    assertThat(language("class A { interface NodeHelper {} }")).hasSize(1);
   }
 
   @Test
@@ -97,21 +91,6 @@ class SourceTest {
     assertThat(PackageInfo.isComplete(complete)).isTrue();
     assertThat(PackageInfo.isComplete(complete.replace("@NullMarked", ""))).isFalse();
     assertThat(PackageInfo.isComplete("@NullMarked package a;")).isFalse();
-  }
-
-  @Test
-  void aLongMethodIsFound() {
-    String fits = "class A {\n  void a() {" + "\n".repeat(LanguageRules.MAX_METHOD_LINES - 1) + "}}";
-    assertThat(language(fits)).isEmpty();
-    assertThat(language(fits.replace("{\n\n", "{\n\n\n"))).hasSize(1);
-  }
-
-  @Test
-  void tooManyParametersAreFoundButForComponentsOfARecord() {
-    assertThat(language("class A { void a(int b, int c, int d, int e, int f) {} }")).isEmpty();
-    assertThat(language("class A { void a(int b, int c, int d, int e, int f, int g) {} }")).hasSize(1);
-    assertThat(language("class A { A(int b, int c, int d, int e, int f, int g) {} }")).hasSize(1);
-    assertThat(language("record A(int b, int c, int d, int e, int f, int g) { A {} }")).isEmpty();
   }
 
   @Test

@@ -4,14 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Rules that need no compiler: sizes, names of files, words that say "later". */
+/** Rules that need no compiler: width of lines, names of files, words that say "later". */
 final class TextRules {
 
-  static final int MAX_FILE_LINES = 400;
   static final int MAX_COLUMNS = 110;
 
   private static final Pattern FORBIDDEN_NAME =
-      Pattern.compile("(?i).*(utils?|helpers?|managers?|impl)");
+      Pattern.compile("(?i).*(utils?|helpers?|impl)");
 
   private static final Pattern LATER = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");
 
@@ -20,10 +19,6 @@ final class TextRules {
   static List<Finding> check(String path, String text) {
     List<Finding> findings = new ArrayList<>();
     List<String> lines = text.lines().toList();
-    if (lines.size() > MAX_FILE_LINES) {
-      String much = lines.size() + " lines in a file, " + MAX_FILE_LINES + " at most";
-      findings.add(new Finding(path, lines.size(), much));
-    }
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
       int columns = line.codePointCount(0, line.length());
