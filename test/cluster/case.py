@@ -21,6 +21,19 @@ PAUSE = 0.05
 # priority, a daemon may stand still for the quarter of a second that rightly ends a lease of profile fast.
 STEADY = "time {\n  profile fast\n  heartbeat_interval 100ms\n  lease_soft 1500ms\n  lease_hard 1700ms\n}\n"
 
+# For the modules of bin/test: a daemon may stand still for a second, and neither lease nor leader changes.
+LONG_LEASE = """\
+time {
+  profile fast
+  heartbeat_interval 250ms
+  election_timeout 1500ms
+  renew_interval 500ms
+  lease_soft 4s
+  lease_hard 6s
+  guard_budget 2s
+}
+"""
+
 
 def interrupted(number, _frame):
     # Not SystemExit: unittest would take that for a test's failure and go on with the next one.
