@@ -1,114 +1,162 @@
 #!/usr/bin/env python3
-"""Runs the test modules of a folder, two at a time: most of them wait most of the time.
+"""Runs the Python test modules, several at a time: most of them wait most of the time.
 
-side_by_side.py FOLDER [PATTERN]: each module in a process of its own, whose output is printed in one piece
-when it ends. A module that says ALONE = True measures time, and runs when no other does, at the end.
-Exit 1 if one failed.
+Each module runs in a process of its own, whose output is printed in one piece when it ends. Then follow the
+times of all modules, a line for each skipped and each failed test, and "N passed, N failed, N skipped".
+Exit 1 if a test failed or none was found. tiers.py says which tests are quick and which are slow.
 """
 
+import argparse
+import contextlib
+import json
 import os
-import queue
-import re
 import signal
 import subprocess
 import sys
 import tempfile
-import threading
 import time
+from collections import Counter
 from pathlib import Path
 
-AT_ONCE = 2
+import tiers
+
+RUN_MODULE = Path(__file__).resolve().with_name("run_module.py")
+
+# Modules at once. Those of the slow tier have short leases, which lapse on a busy machine.
+QUICK_JOBS, SLOW_JOBS = 8, 2
+
+# Seconds after which a module counts as hung, and that it then has to clean up.
+QUICK_TIMEOUT, SLOW_TIMEOUT, CLEANUP_TIMEOUT = 900, 3600, 60
 
 
-class Side:
-    """What runs, and what has failed."""
+class ModuleRun:
+    """The process of one module, and its results once it has ended."""
 
-    def __init__(self, folder):
-        self.folder, self.running, self.failed = folder, set(), []
-        self.lock, self.over = threading.Lock(), False
+    def __init__(self, file, scratch, environment, timeout):
+        self.name = f"{file.parent.name}/{file.stem}"
+        self.prefix = f"{file.parent.name}/"
+        folder = Path(tempfile.mkdtemp(dir=scratch))
+        self.output, self.results = folder / "output", folder / "results"
+        self.results.touch()
+        self.begin = time.monotonic()
+        self.deadline, self.terminated = self.begin + timeout, False
+        self.wall = self.cpu = 0.0
+        with open(self.output, "wb") as output:
+            self.process = subprocess.Popen(
+                [sys.executable, RUN_MODULE, file, self.results], cwd=file.parent, stdin=subprocess.DEVNULL,
+                stdout=output, stderr=subprocess.STDOUT, env={**os.environ, **environment}, process_group=0)
 
-    def begin(self, module, environment, said):
-        """Its process; None once all is over, so that none begins behind the back of `end`."""
-        with self.lock:
-            if self.over:
-                return None
-            process = subprocess.Popen([sys.executable, "-m", "unittest", "-v", module], cwd=self.folder,
-                                       stdin=subprocess.DEVNULL, stdout=said, stderr=subprocess.STDOUT,
-                                       env={**os.environ, **environment})
-            self.running.add(process)
-            return process
+    def terminate(self):
+        if not self.terminated:
+            self.terminated, self.deadline = True, time.monotonic() + CLEANUP_TIMEOUT
+            os.kill(self.process.pid, signal.SIGTERM)
 
-    def test(self, module, environment):
-        begin = time.monotonic()
-        with tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as said:
-            process = self.begin(module, environment, said)
-            if process is None:
-                return
-            code = process.wait()
-            said.seek(0)
-            text = said.read()
-        with self.lock:
-            self.running.discard(process)
-            print(f"{module}: {time.monotonic() - begin:.0f} s\n{text}", flush=True)
-            if re.search(r"^Ran \d+ tests? in ", text, re.MULTILINE) is None:
-                print(f"ERROR: {module} did not come to its end (exit {code})\n", flush=True)
-            if code != 0:
-                self.failed.append(module)
+    def has_ended(self):
+        """Also ends a module whose time is over: by SIGTERM, and later by SIGKILL."""
+        pid, status, usage = os.wait4(self.process.pid, os.WNOHANG)
+        overdue = time.monotonic() > self.deadline
+        if self.terminated and (pid or overdue):
+            with contextlib.suppress(ProcessLookupError):  # it has left no process
+                os.killpg(self.process.pid, signal.SIGKILL)
+        elif overdue and not pid:
+            self.terminate()
+        if pid:
+            self.process.returncode = os.waitstatus_to_exitcode(status)
+            self.wall, self.cpu = time.monotonic() - self.begin, usage.ru_utime + usage.ru_stime
+        return pid != 0
 
-    def test_all(self, modules, environment):
-        while True:
-            try:
-                module = modules.get_nowait()
-            except queue.Empty:
-                return
-            self.test(module, environment)
+    def outcomes(self):
+        """By test: "passed", "failed" or "skipped", and the reason."""
+        ending = "timed out" if self.terminated else f"ended with exit code {self.process.returncode}"
+        unfinished = {"selected": ("failed", f"not run: its module {ending}"), "started": ("failed", ending)}
+        found = {}
+        for line in self.results.read_text(encoding="utf-8").splitlines():
+            test, outcome, reason = json.loads(line)
+            found[self.prefix + test] = unfinished.get(outcome, (outcome, reason))
+        if self.process.returncode != 0 and all(outcome != "failed" for outcome, _ in found.values()):
+            found[self.name] = ("failed", ending)
+        return found
 
-    def together(self, modules, at_once):
-        # Real-time priority is for one daemon on a machine: many take turns of a tenth of a second each.
-        environment = {"KOI_PRIORITY": "normal"} if at_once > 1 else {}
-        waiting = queue.Queue()
-        for module in modules:
-            waiting.put(module)
-        workers = [threading.Thread(target=self.test_all, args=(waiting, environment), daemon=True)
-                   for _ in range(at_once)]
-        for worker in workers:
-            worker.start()
-        for worker in workers:
-            worker.join()
+    def times(self):
+        return f"{self.name}: {self.wall:.1f} s wall, {self.cpu:.1f} s CPU"
 
-    def end(self):
-        """Each cleans up after itself before it ends."""
-        with self.lock:
-            self.over = True
-            left = list(self.running)
-        for process in left:
-            process.terminate()
-        for process in left:
-            process.wait()
+
+def run_modules(files, jobs, start):
+    """Returns the runs that had tests, or failed."""
+    waiting, running, ended = list(files), [], []
+    try:
+        while waiting or running:
+            if waiting and len(running) < jobs:
+                running.append(start(waiting.pop(0)))
+            time.sleep(0.05)
+            for run in list(running):
+                if run.has_ended():
+                    running.remove(run)
+                    if run.outcomes():
+                        ended.append(run)
+                        output = run.output.read_text(encoding="utf-8", errors="replace")
+                        print(f"== {run.name}\n{output}", flush=True)
+    finally:
+        running = [run for run in running if run.process.returncode is None]
+        for run in running:
+            run.terminate()
+        for run in running:
+            while not run.has_ended():
+                time.sleep(0.05)
+    return ended
+
+
+def report(runs, wall):
+    """Returns the exit code."""
+    for run in sorted(runs, key=lambda each: -each.wall):
+        print(run.times())
+    print(f"all modules: {wall:.1f} s wall, {sum(run.cpu for run in runs):.1f} s CPU")
+    outcomes = {test: outcome for run in runs for test, outcome in run.outcomes().items()}
+    outcomes = outcomes or {"no test was found": ("failed", "")}
+    for wanted in ("skipped", "failed"):
+        for test, (outcome, reason) in sorted(outcomes.items()):
+            if outcome == wanted:
+                print(f"{outcome.upper()}: {test}" + (f": {reason}" if reason else ""))
+    counts = Counter(outcome for outcome, _ in outcomes.values())
+    print(f"{counts['passed']} passed, {counts['failed']} failed, {counts['skipped']} skipped")
+    return 1 if counts["failed"] else 0
 
 
 def interrupted(number, _frame):
     raise KeyboardInterrupt(signal.Signals(number).name)
 
 
-def main(folder, pattern="test_*.py"):
-    signal.signal(signal.SIGTERM, interrupted)
-    # Ignored where a shell began us in the background; what is tested would inherit that.
-    signal.signal(signal.SIGINT, interrupted)
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--slow", action="store_true", help="run the slow tier instead of the quick one")
+    parser.add_argument("--jobs", type=int, help="how many modules run at once")
+    parser.add_argument("--timeout", type=float, help="seconds after which a module is ended and fails")
+    parser.add_argument("paths", nargs="+", type=Path, metavar="PATH", help="a folder of modules, or one")
+    options = parser.parse_args()
+    files = set()
+    for path in (path.resolve() for path in options.paths):
+        if not path.exists():
+            parser.error(f"{path} does not exist")
+        files.update([*path.glob("test_*.py"), *path.glob("slow_*.py")] if path.is_dir() else [path])
+    for ending in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT):
+        # SIGINT too: it is ignored where a shell began us in the background, and tests would inherit that.
+        signal.signal(ending, interrupted)
     # Large ones first: they take longest, and at the end none of them should run while nobody else does.
-    files = sorted(Path(folder).glob(pattern), key=lambda file: (-file.stat().st_size, file.name))
-    alone = [file.stem for file in files if "\nALONE = True\n" in file.read_text(encoding="utf-8")]
-    side = Side(folder)
-    try:
-        side.together([file.stem for file in files if file.stem not in alone], AT_ONCE)
-        side.together(alone, 1)
-    except KeyboardInterrupt:
-        side.end()
-        raise
-    if side.failed:
-        print(f"failed: {', '.join(side.failed)}")
-    return 1 if side.failed or not files else 0
+    files = sorted((file for file in files if tiers.may_have_tests(file, options.slow)),
+                   key=lambda file: (-file.stat().st_size, file))
+    alone = [file for file in files if options.slow and tiers.runs_alone(file)]
+    timeout = options.timeout or (SLOW_TIMEOUT if options.slow else QUICK_TIMEOUT)
+    jobs = options.jobs or (SLOW_JOBS if options.slow else QUICK_JOBS)
+    tier = {"KOI_TEST_TIER": "slow" if options.slow else "quick"}
+    # Real-time priority is for one daemon on a machine: many take turns of a tenth of a second each.
+    shared = {**tier, "KOI_PRIORITY": "normal"}
+    begin = time.monotonic()
+    with tempfile.TemporaryDirectory(prefix="koi-results-") as scratch:
+        runs = run_modules([file for file in files if file not in alone], jobs,
+                           lambda file: ModuleRun(file, scratch, shared, timeout))
+        runs += run_modules(alone, 1, lambda file: ModuleRun(file, scratch, tier, timeout))
+        return report(runs, time.monotonic() - begin)
 
 
 if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:]))
+    sys.exit(main())

@@ -1,0 +1,94 @@
+"""The test runner: no failure, crash or hang of a module may look like a pass."""
+
+import subprocess
+import sys
+import tempfile
+import textwrap
+import unittest
+from pathlib import Path
+
+RUNNER = Path(__file__).resolve().parents[1] / "side_by_side.py"
+IMPORTS = "import os, signal, unittest\nfrom tiers import also_quick, slow\n"
+
+
+class RunnerTest(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory())) / "f"
+        self.folder.mkdir()
+
+    def module(self, name, text):
+        (self.folder / f"{name}.py").write_text(IMPORTS + textwrap.dedent(text), encoding="utf-8")
+
+    def summary(self, *options):
+        """The exit code, and the lines that follow the times."""
+        command = [sys.executable, RUNNER, *options, self.folder]
+        done = subprocess.run(command, text=True, stdout=subprocess.PIPE, check=False)
+        return done.returncode, done.stdout.partition("\nall modules: ")[2].splitlines()[1:]
+
+    def test_each_test_is_counted_once_whatever_ends_it(self):
+        self.module(
+            "test_a",
+            """
+            class Broken(unittest.TestCase):
+                @classmethod
+                def setUpClass(cls): raise OSError()
+                def test_1(self): pass
+            class Mixed(unittest.TestCase):
+                def test_passes(self): pass
+                def test_skips(self): self.skipTest("no zsh")
+                def test_subtests(self):
+                    for number in range(3):
+                        with self.subTest(number): self.assertEqual(2, number)
+            class Skipped(unittest.TestCase):
+                @classmethod
+                def setUpClass(cls): raise unittest.SkipTest("not root")
+                def test_1(self): pass
+            """,
+        )
+        self.module("test_b", "import no_such_module")
+        self.module("test_c", "class T(unittest.TestCase):\n  def test_exits(self): os._exit(0)")
+        expected = [
+            "SKIPPED: f/test_a.Mixed.test_skips: no zsh",
+            "SKIPPED: f/test_a.Skipped.test_1: not root",
+            "FAILED: f/test_a.Broken.test_1",
+            "FAILED: f/test_a.Mixed.test_subtests",
+            "FAILED: f/test_b: ended with exit code 1",
+            "FAILED: f/test_c.T.test_exits: ended with exit code 0",
+            "1 passed, 4 failed, 2 skipped",
+        ]
+        self.assertEqual((1, expected), self.summary())
+
+    def test_each_tier_runs_its_own_tests(self):
+        tests = """
+            class T(unittest.TestCase):
+                def test_plain(self): self.skipTest("ran")
+                @{}
+                def test_marked(self): self.skipTest("ran")
+            """
+        self.module("test_a", tests.format("slow"))
+        self.module("test_b", "SLOW = True\n" + textwrap.dedent(tests.format("also_quick")))
+        for options, names in (
+            ((), ["a.T.test_plain", "b.T.test_marked"]),
+            (("--slow",), ["a.T.test_marked", "b.T.test_marked", "b.T.test_plain"]),
+        ):
+            code, lines = self.summary(*options)
+            self.assertEqual((0, [f"SKIPPED: f/test_{name}: ran" for name in names]), (code, lines[:-1]))
+
+    def test_a_module_that_hangs_is_ended_and_fails(self):
+        self.module("test_a", "class T(unittest.TestCase):\n  def test_hangs(self): signal.pause()")
+        code, lines = self.summary("--timeout", "1")
+        self.assertEqual((1, "0 passed, 1 failed, 0 skipped"), (code, lines[-1]))
+        self.assertRegex(lines[0], "^FAILED: f/test_a.*timed out$")
+
+    def test_an_interrupted_test_cleans_up(self):
+        self.module(
+            "test_a",
+            """
+            class T(unittest.TestCase):
+                def test_interrupted(self):
+                    self.addCleanup(os.mkdir, "cleaned")
+                    signal.raise_signal(signal.SIGTERM)
+            """,
+        )
+        self.assertEqual(1, self.summary()[0])
+        self.assertTrue((self.folder / "cleaned").exists())

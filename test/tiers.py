@@ -1,0 +1,49 @@
+"""Which tests belong to the quick tier (bin/test) and which to the slow one (bin/test --all).
+
+A module is slow if it is named slow_*.py, or has the line `SLOW = True` or `ALONE = True`. All others are
+quick. Two decorators, for a class or a single test, make exceptions.
+"""
+
+import os
+from pathlib import Path
+
+# Set by side_by_side.py. The slow tier uses short leases and asserts how long things take.
+SLOW_TIER = os.environ.get("KOI_TEST_TIER") == "slow"
+
+
+def slow(test):
+    """In a quick module: runs only in the slow tier."""
+    test.only_slow = True
+    return test
+
+
+def also_quick(test):
+    """In a slow module: runs in both tiers, so its leases come from `timing` in cluster/case.py."""
+    test.also_quick = True
+    return test
+
+
+def runs_alone(file: Path) -> bool:
+    """Whether the module measures time, so that in the slow tier no other may run beside it."""
+    return "\nALONE = True\n" in file.read_text(encoding="utf-8")
+
+
+def is_slow_module(file: Path) -> bool:
+    marked = "\nSLOW = True\n" in file.read_text(encoding="utf-8")
+    return marked or file.name.startswith("slow_") or runs_alone(file)
+
+
+def may_have_tests(file: Path, slow_tier: bool) -> bool:
+    """False if the module need not even be imported for that tier."""
+    return slow_tier or not is_slow_module(file) or "also_quick" in file.read_text(encoding="utf-8")
+
+
+def is_selected(test, in_slow_module: bool, slow_tier: bool) -> bool:
+    method = getattr(test, test.id().rpartition(".")[2], None)
+
+    def has(marker):
+        return getattr(method, marker, False) or getattr(test, marker, False)
+
+    if slow_tier:
+        return in_slow_module or has("only_slow")
+    return not has("only_slow") and (not in_slow_module or has("also_quick"))
