@@ -129,10 +129,16 @@ public sealed interface Message {
    *
    * @param guards how those beside me are
    */
-  record Report(long sequence, List<GroupReport> groups, Safeguards guards) implements Message {
+  record Report(long sequence, List<GroupReport> groups, Safeguards guards, NodeHealth health)
+      implements Message {
 
     public Report {
       groups = List.copyOf(groups);
+    }
+
+    /** Of a node without problems of its own. */
+    public Report(long sequence, List<GroupReport> groups, Safeguards guards) {
+      this(sequence, groups, guards, NodeHealth.NONE);
     }
 
     /** Whether all that anybody decides by is as it was before; null: nothing was. */
