@@ -11,6 +11,7 @@
 #include "board.h"
 #include "trees.h"
 #include "frames.h"
+#include "exec.h"
 #include "scripts.h"
 #include "launcher.h"
 #include "armed.h"

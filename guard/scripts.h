@@ -2,8 +2,6 @@
  * How a child of launcher or guard becomes its script.
  */
 
-enum { WORDS = 1024 }; /* arguments and variables of one launch */
-
 /* Where a child that could not become its script says why. Shared memory rather than a close-on-exec pipe for
    each: it needs no descriptor, and the answer is there before the child can be reaped. */
 struct failure { const char *step; int error; };
@@ -107,10 +105,7 @@ static _Noreturn void become(const struct order *order, int output, const struct
   step(sigprocmask(SIG_SETMASK, &none, NULL), "unblock signals", failure);
   step(chdir(order->folder), "enter its folder", failure);
   for (char **v = order->variables; *v != NULL; v++) step(putenv(*v), "set its environment", failure);
-  execv(order->arguments[0], order->arguments);
-  bool there = errno == ENOENT && faccessat(AT_FDCWD, order->arguments[0], F_OK, 0) == 0;
-  if (there) errno = ENOENT;
-  step(-1, there ? "find the interpreter that its first line names" : "execute it", failure);
+  step(-1, exec_script(order->arguments), failure);
   abort();
 }
 

@@ -75,8 +75,8 @@ class RealScriptsTest extends ScriptsContractTest {
   void aBadInterpreterIsNotBegunAndSaysSo() throws IOException {
     launch(1, List.of(executable("start", "#!/no/such/shell\n")), Map.of());
     assertThat(inbox.ending(1).ending().toString()).contains("interpreter", "No such file");
-    launch(2, List.of(executable("stop", "echo no first line\n")), Map.of());
-    assertThat(inbox.ending(2).ending().toString()).contains("Exec format error");
+    launch(2, List.of(executable("stop", "#!/bin/sh\r\n")), Map.of());
+    assertThat(inbox.ending(2).ending().toString()).contains("CRLF line endings");
   }
 
   @Test
