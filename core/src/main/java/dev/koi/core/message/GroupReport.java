@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param cleaning it takes down what this run did not promote, or removes its leftovers (SAFETY R7, R8)
  * @param sinceFailure time since a service of the group failed here, null if none did
  * @param failures the last ones of this start of the daemon, recovered from or not, oldest first
+ * @param problems what an administrator should fix; empty from a node of an earlier version
  */
 public record GroupReport(
     GroupName group,
@@ -33,11 +34,37 @@ public record GroupReport(
     boolean cleaning,
     @Nullable Duration sinceFailure,
     List<ServiceReport> services,
-    List<FailureNote> failures) {
+    List<FailureNote> failures,
+    List<ServiceProblem> problems) {
 
   public GroupReport {
     services = List.copyOf(services);
     failures = List.copyOf(failures);
+    problems = List.copyOf(problems);
+  }
+
+  /** A report without problems. */
+  public GroupReport(
+      GroupName group,
+      NodeState state,
+      Epoch highest,
+      Epoch dead,
+      @Nullable Held held,
+      boolean ready,
+      boolean resting,
+      boolean stray,
+      boolean cleaning,
+      @Nullable Duration sinceFailure,
+      List<ServiceReport> services,
+      List<FailureNote> failures) {
+    this(
+        group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
+        List.of());
+  }
+
+  /** Whether one of its problems has this impact. */
+  public boolean has(ServiceProblem.Impact impact) {
+    return problems.stream().anyMatch(problem -> problem.impact() == impact);
   }
 
   /** The same but for its age, and for which script runs just now and what it said. */
@@ -53,6 +80,7 @@ public record GroupReport(
         && cleaning == before.cleaning
         && (sinceFailure == null) == (before.sinceFailure == null)
         && failures.equals(before.failures)
+        && problems.equals(before.problems)
         && areServicesLike(before.services);
   }
 
@@ -72,6 +100,7 @@ public record GroupReport(
   /** The same a little later. */
   public GroupReport since(@Nullable Duration failure) {
     return new GroupReport(
-        group, state, highest, dead, held, ready, resting, stray, cleaning, failure, services, failures);
+        group, state, highest, dead, held, ready, resting, stray, cleaning, failure, services, failures,
+        problems);
   }
 }

@@ -150,6 +150,7 @@ final class Reporting {
         g.cleaning(),
         failed,
         services,
-        g.failures());
+        g.failures(),
+        g.problems());
   }
 }

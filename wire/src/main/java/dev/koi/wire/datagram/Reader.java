@@ -13,6 +13,7 @@ import dev.koi.core.message.Held;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.Promise;
 import dev.koi.core.message.Seat;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
@@ -238,7 +239,16 @@ final class Reader {
         p.getCleaning(),
         p.hasSinceFailureNanos() ? Fields.duration(p.getSinceFailureNanos()) : null,
         p.getServicesList().stream().map(Reader::service).toList(),
-        p.getFailuresList().stream().map(Reader::note).toList());
+        p.getFailuresList().stream().map(Reader::note).toList(),
+        p.getProblemsList().stream().map(Reader::problem).toList());
+  }
+
+  private static ServiceProblem problem(Proto.ServiceProblem p) {
+    ServiceProblem.Impact impact =
+        p.getBlocksFailover()
+            ? ServiceProblem.Impact.BLOCKS_FAILOVER
+            : p.getCannotDemote() ? ServiceProblem.Impact.CANNOT_DEMOTE : ServiceProblem.Impact.DEGRADED;
+    return new ServiceProblem(impact, p.getText(), p.getAdvice());
   }
 
   private static Held held(Proto.Held p) {

@@ -10,6 +10,7 @@ import dev.koi.core.message.Held;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.Promise;
 import dev.koi.core.message.Seat;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.koi.core.name.NodeId;
@@ -295,7 +296,17 @@ final class Writer {
     for (ServiceReport service : group.services()) {
       b.addServices(service(service));
     }
+    group.problems().forEach(problem -> b.addProblems(problem(problem)));
     return b.build();
+  }
+
+  private static Proto.ServiceProblem problem(ServiceProblem problem) {
+    return Proto.ServiceProblem.newBuilder()
+        .setText(problem.text())
+        .setAdvice(problem.advice())
+        .setCannotDemote(problem.impact() == ServiceProblem.Impact.CANNOT_DEMOTE)
+        .setBlocksFailover(problem.impact() == ServiceProblem.Impact.BLOCKS_FAILOVER)
+        .build();
   }
 
   private static Proto.Held held(Held held) {
