@@ -5,6 +5,7 @@ import dev.koi.core.lease.Safeguards;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Report;
 import dev.koi.core.message.Message.ReportSeen;
+import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
@@ -58,10 +59,17 @@ final class Reporting {
     if (!guarded || !groups.equals(latest.groups())) {
       boolean news = !guarded || !ageless(groups).equals(ageless(latest.groups()));
       boolean matters = news && !(guarded && brief(groups).equals(brief(latest.groups())));
-      latest = new Report(latest.sequence() + (news ? 1 : 0), groups, guards);
+      latest = new Report(latest.sequence() + (news ? 1 : 0), groups, guards, latest.health());
       decisive = matters ? latest.sequence() : decisive;
     }
     return latest;
+  }
+
+  /** The node's own problems go with the next report; no elector decides by them. */
+  void health(NodeHealth health) {
+    if (!health.equals(latest.health())) {
+      latest = new Report(latest.sequence() + 1, latest.groups(), latest.guards(), health);
+    }
   }
 
   long sequence() {

@@ -11,6 +11,7 @@ import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Lease;
 import dev.koi.core.message.Message.Released;
 import dev.koi.core.message.Message.Revoked;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
@@ -182,6 +183,11 @@ final class RunnerSide {
     if (all.size() > folder.size()) {
       feed(new RunnerInput.Found(folder), now);
     }
+  }
+
+  /** What in the services folder is ignored or cannot be run. */
+  void folderProblems(List<ServiceProblem> problems) {
+    selfReport.folderProblems(problems);
   }
 
   void feed(RunnerInput input, Moment now) {

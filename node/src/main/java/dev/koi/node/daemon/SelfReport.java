@@ -6,6 +6,7 @@ import dev.koi.core.message.FailureNote;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
 import dev.koi.core.message.NodeState;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.FailureEntry;
@@ -33,11 +34,17 @@ final class SelfReport {
   private final Map<Long, Long> dates = new HashMap<>();
   private @Nullable Basis basis;
   private List<GroupReport> latest = List.of();
+  private List<ServiceProblem> folderProblems = List.of();
 
   SelfReport(Self self, GroupName group, Clock clock) {
     this.self = self;
     this.group = group;
     this.clock = clock;
+  }
+
+  void folderProblems(List<ServiceProblem> problems) {
+    folderProblems = problems;
+    basis = null;
   }
 
   /** What a report is made of. */
@@ -97,7 +104,8 @@ final class SelfReport {
         services.inheritsPromotion() || (b.held() == null && b.haunted()),
         services.sinceFailure(now),
         Brevity.of(services.report()),
-        failures(services, now));
+        failures(services, now),
+        folderProblems);
   }
 
   private List<FailureNote> failures(RunnerState services, Moment now) {

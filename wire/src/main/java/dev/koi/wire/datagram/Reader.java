@@ -112,7 +112,8 @@ final class Reader {
     return new Message.Report(
         p.getSequence(),
         p.getGroupsList().stream().map(Reader::groupReport).toList(),
-        guards(p.getGuards()));
+        guards(p.getGuards()),
+        HealthFields.health(p.getHealth()));
   }
 
   private static Safeguards guards(ClassProto.Safeguards p) {

@@ -8,6 +8,7 @@ import dev.koi.core.message.FailureNote;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
 import dev.koi.core.message.Message;
+import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.Promise;
 import dev.koi.core.message.Seat;
 import dev.koi.core.message.ServiceProblem;
@@ -121,6 +122,9 @@ final class Writer {
     Proto.Report.Builder b = Proto.Report.newBuilder().setSequence(m.sequence());
     if (!m.guards().equals(Safeguards.NONE)) {
       b.setGuards(guards(m.guards()));
+    }
+    if (!m.health().equals(NodeHealth.NONE)) {
+      b.setHealth(HealthFields.health(m.health()));
     }
     for (GroupReport group : m.groups()) {
       b.addGroups(groupReport(group));
