@@ -10,7 +10,8 @@ common="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
 -Xlog:aot+codecache+stubs=error:stderr"
 
 # A command lives for a tenth of a second: no collector threads, no second compiler.
-flags_koi="$common -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx64m"
+# 64 MB hold the import of a full store; more is taken only to edit a koi.conf at its limits.
+flags_koi="$common -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms64m -Xmx256m"
 
 # A daemon lives for months on little. Serial: one thread allocates, and pauses of a heap this small
 # are about a millisecond; G1 would cost threads and memory. Out of memory ends the process,

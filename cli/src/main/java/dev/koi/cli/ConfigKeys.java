@@ -11,6 +11,7 @@ import dev.koi.wire.config.KeyRow;
 import dev.koi.wire.config.Loader;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.config.Severity;
+import dev.koi.wire.text.Arguments;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -91,7 +92,11 @@ final class ConfigKeys {
         if (value == null) {
           return reply.failed(key + " is not written; without it holds: " + row.note());
         }
-        world.out().println(value);
+        if (world.out().charset().newEncoder().canEncode(value)) {
+          world.out().println(value);
+        } else {
+          Keys.print(world, value); // UTF-8 rather than question marks
+        }
         return ExitCode.DONE;
       } catch (KeyChange.Refused e) {
         return reply.failed(String.valueOf(e.getMessage()));
@@ -122,7 +127,7 @@ final class ConfigKeys {
       Reply reply = new Reply("koi config set", options, world);
       KeyBook book = KeyBook.read(files(options));
       try {
-        KeyChange change = book.set(key, value);
+        KeyChange change = book.set(key, Arguments.text(value));
         String place = change.file() + ":" + change.line() + ": " + key;
         if (change.text().equals(change.expected())) {
           return reply.done(place + " is so already");

@@ -5,9 +5,8 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import java.io.BufferedReader;
+import dev.koi.wire.text.BoundedLines;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -41,6 +40,9 @@ final class Daemon {
       return asked;
     }
   }
+
+  /** Far above any answer of a daemon; reached only if something else listens on the socket. */
+  private static final int MAX_ANSWER_CHARS = 8 << 20;
 
   private final Path socket;
   private final Duration reach;
@@ -95,11 +97,10 @@ final class Daemon {
     while (bytes.hasRemaining()) {
       channel.write(bytes);
     }
-    BufferedReader reader =
-        new BufferedReader(
-            new InputStreamReader(Channels.newInputStream(channel), StandardCharsets.UTF_8));
+    BoundedLines reader =
+        new BoundedLines(Channels.newInputStream(channel), StandardCharsets.UTF_8, MAX_ANSWER_CHARS);
     while (true) {
-      String line = reader.readLine();
+      String line = reader.next();
       if (line == null) {
         throw new IOException("it closed the connection without an answer");
       }

@@ -45,6 +45,7 @@ final class FullLine {
     koi.setErr(new PrintWriter(world.err(), true, world.err().charset()));
     Ansi ansi = world.likesColour() ? Ansi.ON : Ansi.OFF;
     koi.setColorScheme(CommandLine.Help.defaultColorScheme(ansi));
+    koi.setExpandAtFiles(false); // a value that begins with @ is text, not the name of a file
     koi.setOverwrittenOptionsAllowed(true);
     koi.setUsageHelpWidth(Math.min(100, world.width()));
     koi.setParameterExceptionHandler((e, _) -> Complaint.print(e));

@@ -1,10 +1,11 @@
 package dev.koi.cli;
 
+import dev.koi.core.store.Store;
+import dev.koi.wire.text.Encodings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BooleanSupplier;
 
@@ -21,16 +22,25 @@ record Input(InputStream stream, BooleanSupplier terminal) {
   }
 
   /**
-   * All of it, as UTF-8 whatever the locale: values are the same on every machine.
+   * A value of the store: all input, as UTF-8 whatever the locale, without one newline at its end.
    *
-   * @throws IOException if it is none; the message is for a person
+   * @throws IllegalArgumentException if it is too long; the rest is not read
+   * @throws IOException if it is not UTF-8; the message is for a person
    */
-  static String text(byte[] bytes, String name) throws IOException {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException e) {
-      throw new IOException(name + " is not UTF-8", e);
+  String value() throws IOException {
+    byte[] bytes = stream.readNBytes(Store.MAX_VALUE_BYTES + 2);
+    if (bytes.length > Store.MAX_VALUE_BYTES + 1) {
+      throw new IllegalArgumentException("value must have at most 32 KiB, and standard input has more");
     }
+    String text = Encodings.decode(bytes, StandardCharsets.UTF_8);
+    if (text == null) {
+      Charset charset = Encodings.ofStart(bytes);
+      throw new IOException(
+          "standard input is not UTF-8"
+              + (charset.equals(StandardCharsets.UTF_8) ? "" : " but " + charset.name())
+              + ": convert text with iconv, and binary data with base64");
+    }
+    return text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
   }
 
   /** The next line, without reading any further; what there is at the end. */

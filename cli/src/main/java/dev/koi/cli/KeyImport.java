@@ -1,17 +1,14 @@
 package dev.koi.cli;
 
-import dev.koi.core.store.Key;
-import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
-import dev.koi.wire.api.KvPair;
 import dev.koi.wire.api.KvRequest;
 import dev.koi.wire.api.KvTexts;
 import dev.koi.wire.api.KvView;
-import dev.koi.wire.api.MalformedRequest;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +17,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@code koi kv import}. Everything is read and checked before anything is written, since what is longer
@@ -42,12 +38,12 @@ final class KeyImport {
   }
 
   Response run() throws IOException {
-    String file = line.node();
-    byte[] bytes =
-        file == null || file.equals("-")
-            ? world.in().stream().readAllBytes()
-            : Files.readAllBytes(Path.of(file));
-    SortedMap<String, String> values = values(Input.text(bytes, name));
+    ExportFile export = read();
+    if (export.reserved() > 0) {
+      String left = export.reserved() + " of the keys lie below koi/, which koi itself writes: left out";
+      world.err().println("koi kv import: " + left);
+    }
+    SortedMap<String, String> values = export.values();
     if (values.isEmpty()) {
       return Response.done(name + " says nothing; nothing is changed");
     }
@@ -56,6 +52,20 @@ final class KeyImport {
     Response refusal =
         Consent.refusal("import " + many + " over what is there?", line.options(), world);
     return refusal == null ? write(parts, many) : refusal;
+  }
+
+  private ExportFile read() throws IOException {
+    String file = line.node();
+    if (file == null || file.equals("-")) {
+      return ExportFile.read(world.in().stream(), name);
+    }
+    Path path = Path.of(file);
+    if (Files.isDirectory(path)) {
+      throw new IOException(file + " is a directory, not a file");
+    }
+    try (InputStream in = Files.newInputStream(path)) {
+      return ExportFile.read(in, name);
+    }
   }
 
   private Response write(List<SortedMap<String, String>> parts, String many) {
@@ -106,59 +116,5 @@ final class KeyImport {
       parts.getLast().put(each.getKey(), each.getValue());
     }
     return parts;
-  }
-
-  private SortedMap<String, String> values(String text) {
-    SortedMap<String, String> values = new TreeMap<>();
-    int number = 0;
-    int ours = 0;
-    for (String one : text.split("\n", -1)) {
-      number++;
-      if (one.isBlank()) {
-        continue;
-      }
-      KvPair pair = pair(one, number);
-      if (new Key(pair.key()).isOurs()) {
-        ours++;
-      } else if (values.put(pair.key(), pair.value()) != null) {
-        throw wrong(number, pair.key() + " stands here a second time");
-      }
-    }
-    if (ours > 0) {
-      String left = ours + " of the keys lie below koi/, which koi itself writes: left out";
-      world.err().println("koi kv import: " + left);
-    }
-    String folder = keyAndFolder(values);
-    if (folder != null) {
-      throw new IllegalArgumentException(name + ": " + folder + " would be a key and a folder");
-    }
-    return values;
-  }
-
-  private KvPair pair(String json, int number) {
-    try {
-      KvPair pair = ApiJson.pair(json.strip());
-      KvRequest checked = KvRequest.set(pair.key(), pair.value());
-      return new KvPair(String.valueOf(checked.key()), String.valueOf(checked.value()));
-    } catch (MalformedRequest | IllegalArgumentException e) {
-      throw wrong(number, String.valueOf(e.getMessage()));
-    }
-  }
-
-  private IllegalArgumentException wrong(int number, String what) {
-    return new IllegalArgumentException(name + ", line " + number + ": " + what + "; nothing is changed");
-  }
-
-  /** Across parts the store would notice it too late. */
-  private static @Nullable String keyAndFolder(SortedMap<String, String> values) {
-    for (String key : values.keySet()) {
-      for (int slash = key.indexOf('/'); slash > 0; slash = key.indexOf('/', slash + 1)) {
-        String folder = key.substring(0, slash);
-        if (values.containsKey(folder)) {
-          return folder;
-        }
-      }
-    }
-    return null;
   }
 }

@@ -9,6 +9,7 @@ import dev.koi.wire.api.KvView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import dev.koi.wire.text.Arguments;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -61,7 +62,10 @@ final class Keys {
   }
 
   private KvRequest writing() throws IOException {
-    List<String> words = line.words();
+    List<String> words = new ArrayList<>();
+    for (String word : line.words()) {
+      words.add(Arguments.text(word));
+    }
     return switch (line.command()) {
       case KV_SET -> KvRequest.set(words.get(0), text(words.get(1)));
       case KV_UNSET -> KvRequest.of(words.get(0));
@@ -81,15 +85,17 @@ final class Keys {
 
   /** What {@code get} prints has a newline at its end, which is not the value's. */
   private String text(String word) throws IOException {
-    if (!word.equals(FROM_INPUT)) {
-      return word;
-    }
-    String text = Input.text(world.in().stream().readAllBytes(), "standard input");
-    return text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
+    return word.equals(FROM_INPUT) ? world.in().value() : word;
+  }
+
+  /** The key that a reading command names, null if it names none. */
+  static @Nullable String key(QuickLine line) {
+    String word = line.node();
+    return word == null ? null : Arguments.text(word);
   }
 
   private KvRequest reading() {
-    KvRequest kv = KvRequest.of(line.node());
+    KvRequest kv = KvRequest.of(key(line));
     return options.stale ? kv.staleToo() : kv;
   }
 

@@ -2,6 +2,7 @@ package dev.koi.cli;
 
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.Program;
+import dev.koi.wire.text.Arguments;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -23,7 +24,11 @@ public final class Koi {
     PrintStream err = stream(FileDescriptor.err, System.getProperty("stderr.encoding"));
     Input in = new Input(System.in, () -> isTerminal(0));
     World world = new World(out, err, System.getenv(), isTerminal(1), in);
-    int code = run(arguments, world);
+    String undecodable = Arguments.problem(arguments);
+    if (undecodable != null) {
+      err.println("koi: " + undecodable);
+    }
+    int code = undecodable == null ? run(arguments, world) : ExitCode.USAGE;
     out.flush();
     err.flush();
     if (out.checkError() && code == ExitCode.DONE) {

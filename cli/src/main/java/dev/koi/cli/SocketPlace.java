@@ -3,11 +3,14 @@ package dev.koi.cli;
 import dev.koi.wire.config.Loader;
 import dev.koi.wire.info.Entry;
 import dev.koi.wire.info.InfoText;
+import dev.koi.wire.info.Mistake;
+import dev.koi.wire.info.Parsed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +42,11 @@ record SocketPlace(Path socket, String source, List<Path> files) {
     }
     List<Path> files = named.isEmpty() ? Loader.defaultFiles() : named;
     @Nullable Entry found = null;
+    List<Mistake> mistakes = new ArrayList<>();
     for (Path file : files) {
-      for (Entry section : InfoText.read(file).entries()) {
+      Parsed parsed = InfoText.read(file);
+      mistakes.addAll(parsed.mistakes());
+      for (Entry section : parsed.entries()) {
         if (section.key().equals("node")) {
           found = lastRunFolder(section, found);
         }
@@ -48,7 +54,7 @@ record SocketPlace(Path socket, String source, List<Path> files) {
     }
     if (found == null || found.value() == null) {
       return new SocketPlace(
-          Path.of(DEFAULT_FOLDER, NAME), "the default of node.run_dir: " + why(files), files);
+          Path.of(DEFAULT_FOLDER, NAME), "the default of node.run_dir: " + why(files, mistakes), files);
     }
     String source = "node.run_dir in " + found.valueAt();
     try {
@@ -80,11 +86,14 @@ record SocketPlace(Path socket, String source, List<Path> files) {
     return found;
   }
 
-  private static String why(List<Path> files) {
+  private static String why(List<Path> files, List<Mistake> mistakes) {
     for (Path file : files) {
       if (!Files.isReadable(file)) {
         return "you may not read " + file;
       }
+    }
+    if (!mistakes.isEmpty()) {
+      return mistakes.getFirst().toString();
     }
     return files.isEmpty() ? "there is no koi.conf" : file(files) + " does not say it";
   }

@@ -22,7 +22,8 @@ public final class Weight {
 
   private Weight() {}
 
-  static long of(String path, String value) {
+  /** What one key with its value takes. */
+  public static long of(String path, String value) {
     return EACH + of(path) + of(value);
   }
 

@@ -1,5 +1,6 @@
 package dev.koi.node.start;
 
+import dev.koi.wire.text.Arguments;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -78,7 +79,7 @@ final class Background {
 
   /** Our own command line with the property in it. From the kernel: the JDK's is cut when it is long. */
   private static List<String> command() throws IOException {
-    String all = Files.readString(Path.of("/proc/self/cmdline"), StandardCharsets.UTF_8);
+    String all = Files.readString(Path.of("/proc/self/cmdline"), Arguments.charset());
     List<String> words = new ArrayList<>(Arrays.asList(all.split("\0", -1)));
     words.removeLast(); // behind the last zero there is nothing
     List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", BEGIN));

@@ -39,6 +39,9 @@ final class PidFile implements AutoCloseable {
   static PidFile take(Path path) throws CannotStart {
     Path file = path.toAbsolutePath();
     FileChannel channel = null;
+    if (Files.exists(file) && !Files.isRegularFile(file) && !file.equals(Path.of("/dev/null"))) {
+      throw new CannotStart("cannot write the pid file " + file + ": it is not a regular file");
+    }
     try {
       Instant written = Files.exists(file) ? Files.getLastModifiedTime(file).toInstant() : Instant.MIN;
       channel =
@@ -87,7 +90,9 @@ final class PidFile implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try (channel) {
-      Files.deleteIfExists(path);
+      if (Files.isRegularFile(path)) { // never /dev/null
+        Files.deleteIfExists(path);
+      }
     }
   }
 }

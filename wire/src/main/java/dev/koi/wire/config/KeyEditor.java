@@ -3,11 +3,11 @@ package dev.koi.wire.config;
 import dev.koi.wire.config.KeyChange.Refused;
 import dev.koi.wire.info.Entry;
 import dev.koi.wire.info.InfoEdit;
+import dev.koi.wire.info.InfoText;
+import dev.koi.wire.text.BoundedFile;
+import dev.koi.wire.text.Encodings;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -118,8 +118,11 @@ final class KeyEditor {
 
     static Source read(Path file) throws Refused {
       try {
-        byte[] bytes = Files.readAllBytes(file);
-        Charset charset = isUtf8(bytes) ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
+        if (!Files.isRegularFile(file)) {
+          throw new Refused("cannot edit " + file + ": it is not a regular file");
+        }
+        byte[] bytes = BoundedFile.read(file, InfoText.MAX_FILE_BYTES);
+        Charset charset = Encodings.ofFile(bytes);
         return new Source(file, file.toRealPath(), charset, new String(bytes, charset));
       } catch (IOException e) {
         throw new Refused("cannot read " + file + ": " + e.getMessage());
@@ -135,20 +138,16 @@ final class KeyEditor {
       if (!charset.newEncoder().canEncode(edited)) {
         throw new Refused(file + " is Latin-1, which has no way to write this value: make it UTF-8 first");
       }
-      return mark() + edited;
+      String all = mark() + edited;
+      if (all.getBytes(charset).length > InfoText.MAX_FILE_BYTES) {
+        throw new Refused(
+            file + " would be larger than " + InfoText.MAX_FILE_BYTES + " bytes, which is the limit");
+      }
+      return all;
     }
 
     private String mark() {
       return whole.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK : "";
-    }
-
-    private static boolean isUtf8(byte[] bytes) {
-      try {
-        StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
-        return true;
-      } catch (CharacterCodingException _) {
-        return false;
-      }
     }
   }
 }

@@ -234,7 +234,7 @@ sealed interface Kind<T> {
   /** What outlives its processes: each is told by how it is written. */
   record Lasting() implements Kind<Leftover> {
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|[0-9A-Fa-f.]*:[0-9A-Fa-f.:]*");
-    private static final Pattern MOUNT = Pattern.compile("(/[^/\0]+)+");
+    private static final Pattern MOUNT = Pattern.compile("(?:/[^/\0]++)++");
     private static final Pattern UNIT =
         Pattern.compile(
             "[A-Za-z0-9:_.\\\\@-]+"

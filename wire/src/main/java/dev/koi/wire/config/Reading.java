@@ -1,5 +1,7 @@
 package dev.koi.wire.config;
 
+import dev.koi.wire.text.LookAlikes;
+
 /** What became of a value's text. */
 sealed interface Reading<T> {
 
@@ -17,7 +19,8 @@ sealed interface Reading<T> {
   }
 
   static <T> Reading<T> expected(String what, String text) {
-    return new Bad<>(
-        "expected " + what + (text.isEmpty() ? ", but there is no value" : ", not '" + text + "'"));
+    String found = text.isEmpty() ? ", but there is no value" : ", not '" + text + "'";
+    String lookAlike = LookAlikes.find(text);
+    return new Bad<>("expected " + what + found + (lookAlike == null ? "" : "; " + lookAlike));
   }
 }

@@ -10,11 +10,15 @@ final class Draft {
   final int depth;
   private final String key;
   private final Position at;
-  private final List<Draft> children = new ArrayList<>();
+  private final List<Draft> children = new ArrayList<>(0);
   private @Nullable String value = "";
+
+  /** The value of a continued string so far, so that each further piece costs only its own length. */
+  private @Nullable StringBuilder continued;
+
   private Position valueAt;
   private final Extent.Piece keyPiece;
-  private final List<Extent.Piece> pieces = new ArrayList<>();
+  private final List<Extent.Piece> pieces = new ArrayList<>(0);
   private @Nullable Position brace;
   private Position end;
 
@@ -45,7 +49,14 @@ final class Draft {
   }
 
   void more(Token.Word word) {
-    value = value == null || word.text() == null ? null : value + word.text();
+    if (value == null || word.text() == null) {
+      value = null;
+    } else {
+      if (continued == null) {
+        continued = new StringBuilder(value);
+      }
+      continued.append(word.text());
+    }
     piece(word);
   }
 
@@ -78,6 +89,7 @@ final class Draft {
 
   private Entry entry() {
     Extent extent = new Extent(keyPiece, pieces, brace, end);
-    return new Entry(key, value, brace != null, entries(), at, valueAt, extent);
+    String whole = value == null || continued == null ? value : continued.toString();
+    return new Entry(key, whole, brace != null, entries(), at, valueAt, extent);
   }
 }

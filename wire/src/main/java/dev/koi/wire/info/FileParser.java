@@ -41,6 +41,11 @@ final class FileParser {
 
   void parse(String text) {
     int number = 0;
+    int carriageReturn = text.indexOf('\r');
+    if (carriageReturn >= 0 && carriageReturn < text.length() - 1 && text.indexOf('\n') < 0) {
+      String why = "lines end with a carriage return alone and are read as one: convert the file to LF";
+      includes.warning(new Mistake(new Position(file, 1, carriageReturn + 1), why));
+    }
     for (String line : text.split("\n", -1)) {
       number++;
       Position start = new Position(file, number, 1);
@@ -50,6 +55,9 @@ final class FileParser {
         break;
       }
       parse(new Line(start, line, includes::mistake));
+      if (includes.isStopped()) {
+        return;
+      }
     }
     if (expect == Expect.MORE) {
       mistake(new Position(file, number, 1), "the file ends where a \\ promised more of a string");
@@ -65,7 +73,7 @@ final class FileParser {
       directive(directive, line);
       return;
     }
-    for (Token token = line.next(); token != null; token = line.next()) {
+    for (Token token = line.next(); token != null && !includes.isStopped(); token = line.next()) {
       switch (token) {
         case Token.Word word -> word(word);
         case Token.Open brace -> open(brace.at());
@@ -98,6 +106,13 @@ final class FileParser {
   }
 
   private void word(Token.Word word) {
+    if (expect != Expect.VALUE) {
+      includes.countItem(word.at());
+    }
+    String warning = word.text() == null ? null : Typography.warning(word.text(), word.quoted());
+    if (warning != null) {
+      includes.warning(new Mistake(word.at(), warning));
+    }
     switch (expect) {
       case KEY -> key(word);
       case VALUE -> {

@@ -1,10 +1,8 @@
 package dev.koi.wire.info;
 
+import dev.koi.wire.text.BoundedFile;
+import dev.koi.wire.text.Encodings;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -24,10 +22,15 @@ final class Includes {
   /** Two lines that include the next file double the work at each level: so the sum is bounded. */
   private static final int MOST_FILES = 1000;
 
-  private static final int LARGEST_BYTES = 1 << 20;
+  private static final int MAX_TOTAL_BYTES = 16 << 20;
+
+  /** Bounds memory: a key takes some 400 bytes however short it is. */
+  private static final int MAX_ITEMS = 100_000;
+
   private static final int MOST_MISTAKES = 1000;
 
   private final List<Mistake> mistakes = new ArrayList<>();
+  private final List<Mistake> warnings = new ArrayList<>();
 
   /** Canonical paths from the outermost file to the one that is being read. */
   private final Deque<Path> chain = new ArrayDeque<>();
@@ -36,14 +39,51 @@ final class Includes {
   private final Map<Path, String> instead;
 
   private int files;
+  private int totalBytes;
+  private int items;
+  private boolean stopped;
 
   Includes(Map<Path, String> instead) {
     this.instead = Map.copyOf(instead);
   }
 
   void mistake(Mistake mistake) {
-    if (mistakes.size() < MOST_MISTAKES) {
-      mistakes.add(mistake);
+    if (stopped) {
+      return;
+    }
+    mistakes.add(mistake);
+    if (mistakes.size() == MOST_MISTAKES) {
+      stop(mistake.at(), MOST_MISTAKES + " errors");
+    }
+  }
+
+  void warning(Mistake warning) {
+    if (warnings.size() < MOST_MISTAKES) {
+      warnings.add(warning);
+    }
+  }
+
+  List<Mistake> warnings() {
+    return warnings;
+  }
+
+  /** Counts a key or the continuation of a string. */
+  void countItem(Position at) {
+    items++;
+    if (items > MAX_ITEMS) {
+      stop(at, "more than " + MAX_ITEMS + " keys and continued lines, which is the limit");
+    }
+  }
+
+  /** Whether a limit was exceeded, after which nothing more is read. */
+  boolean isStopped() {
+    return stopped;
+  }
+
+  private void stop(Position at, String why) {
+    if (!stopped) {
+      mistakes.add(new Mistake(at, why + "; the rest is not read"));
+      stopped = true;
     }
   }
 
@@ -71,7 +111,7 @@ final class Includes {
       return;
     }
     if (files >= MOST_FILES) {
-      mistake(new Mistake(at, "more than " + MOST_FILES + " files are included"));
+      stop(at, "more than " + MOST_FILES + " files are included");
       return;
     }
     try {
@@ -92,8 +132,17 @@ final class Includes {
       }
       String other = instead.get(canonical);
       text = other == null ? read(path) : other;
+    } catch (BoundedFile.Refused e) {
+      mistake(new Mistake(blame, "cannot read " + path + ": " + e.getMessage()));
+      // Each further attempt could take as long as this one.
+      stopped |= !Files.isDirectory(path);
+      return;
     } catch (IOException e) {
       mistake(new Mistake(blame, "cannot read " + path + ": " + reason(e)));
+      return;
+    }
+    if (totalBytes > MAX_TOTAL_BYTES) {
+      stop(blame, "the included files have more than " + MAX_TOTAL_BYTES + " bytes, which is the limit");
       return;
     }
     files++;
@@ -102,24 +151,11 @@ final class Includes {
     chain.pop();
   }
 
-  private static String read(Path path) throws IOException {
-    try (InputStream in = Files.newInputStream(path)) {
-      byte[] bytes = in.readNBytes(LARGEST_BYTES + 1);
-      if (bytes.length > LARGEST_BYTES) {
-        throw new IOException("larger than " + LARGEST_BYTES + " bytes");
-      }
-      String text = decode(bytes);
-      return text.startsWith("\uFEFF") ? text.substring(1) : text;
-    }
-  }
-
-  /** UTF-8, or else Latin-1: the original took any bytes, and old files have comments in it. */
-  private static String decode(byte[] bytes) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException _) {
-      return new String(bytes, StandardCharsets.ISO_8859_1);
-    }
+  /** What is not Unicode is Latin-1: the original took any bytes, and old files have comments in it. */
+  private String read(Path path) throws IOException {
+    byte[] bytes = BoundedFile.read(path, InfoText.MAX_FILE_BYTES);
+    totalBytes += bytes.length;
+    return Encodings.text(bytes);
   }
 
   private static String reason(IOException e) {

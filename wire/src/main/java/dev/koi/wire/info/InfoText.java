@@ -7,6 +7,9 @@ import java.util.regex.Pattern;
 /** Reads INFO, and quotes what is to be written as INFO. */
 public final class InfoText {
 
+  /** The size limit of one file. */
+  public static final int MAX_FILE_BYTES = 1 << 20;
+
   private static final Position NOWHERE = new Position("", 0, 0);
 
   /** What no reader of INFO could take for anything but a word. */
@@ -28,7 +31,7 @@ public final class InfoText {
     Draft root = Draft.nameless(NOWHERE, 0);
     Includes includes = new Includes(instead);
     includes.read(file, root);
-    return new Parsed(root.entries(), includes.mistakes());
+    return new Parsed(root.entries(), includes.mistakes(), includes.warnings());
   }
 
   /**
@@ -40,7 +43,7 @@ public final class InfoText {
     Draft root = Draft.nameless(NOWHERE, 0);
     Includes includes = new Includes(Map.of());
     includes.text(file, text, root);
-    return new Parsed(root.entries(), includes.mistakes());
+    return new Parsed(root.entries(), includes.mistakes(), includes.warnings());
   }
 
   /** The text as a word: bare when that is certain to be read as it is, else in quotes. */

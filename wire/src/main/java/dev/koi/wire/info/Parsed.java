@@ -2,11 +2,16 @@ package dev.koi.wire.info;
 
 import java.util.List;
 
-/** What could be read, and every mistake: a mistake does not hide the next one. */
-public record Parsed(List<Entry> entries, List<Mistake> mistakes) {
+/**
+ * What could be read, and every mistake: a mistake does not hide the next one.
+ *
+ * @param warnings about text that is valid but probably not meant, such as typographic quotes
+ */
+public record Parsed(List<Entry> entries, List<Mistake> mistakes, List<Mistake> warnings) {
 
   public Parsed {
     entries = List.copyOf(entries);
     mistakes = List.copyOf(mistakes);
+    warnings = List.copyOf(warnings);
   }
 }

@@ -1,5 +1,8 @@
 package dev.koi.wire.keys;
 
+import dev.koi.wire.text.BoundedFile;
+import dev.koi.wire.text.Encodings;
+import dev.koi.wire.text.LookAlikes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -27,7 +30,7 @@ import java.util.Set;
  */
 public record KeyFile(List<Key> keys) {
 
-  private static final long LARGEST_BYTES = 64 * 1024;
+  private static final int LARGEST_BYTES = 64 * 1024;
 
   private static final Set<PosixFilePermission> OWNER =
       EnumSet.of(
@@ -73,9 +76,9 @@ public record KeyFile(List<Key> keys) {
     List<Key> keys = new ArrayList<>();
     Set<String> ids = new HashSet<>();
     int number = 0;
-    for (String raw : text.split("\n", -1)) {
+    for (String raw : text.split("\r\n|\n|\r", -1)) {
       number++;
-      String line = raw.strip();
+      String line = withPlainSpaces(raw).strip();
       if (line.isEmpty() || line.startsWith(";") || line.startsWith("#")) {
         continue;
       }
@@ -92,7 +95,20 @@ public record KeyFile(List<Key> keys) {
     return new KeyFile(keys);
   }
 
+  /** Names and keys are ASCII, so a non-breaking or invisible space from a paste can only be a separator. */
+  private static String withPlainSpaces(String line) {
+    char[] chars = line.toCharArray();
+    for (int i = 0; i < chars.length; i++) {
+      chars[i] = LookAlikes.isBlank(chars[i]) ? ' ' : chars[i];
+    }
+    return new String(chars);
+  }
+
   private static Key parseLine(String line, int number) throws BadKeyFile {
+    if (LookAlikes.find(line) != null) {
+      throw new BadKeyFile(
+          "line " + number + ": a typographic quote or dash: copy the file itself, not its text");
+    }
     String[] words = line.split("\\s+", -1);
     if (words.length != 2 || !Key.isLegal(words[0])) {
       throw new BadKeyFile(
@@ -121,14 +137,13 @@ public record KeyFile(List<Key> keys) {
   /** Reads a file, unless others than its owner may do anything with it. */
   public static KeyFile read(Path file) throws IOException {
     try {
-      refuseShared(file);
-      if (Files.size(file) > LARGEST_BYTES) {
-        throw new BadKeyFile("larger than " + LARGEST_BYTES + " bytes: no key file");
+      if (!Files.isDirectory(file)) { // chmod would be the wrong advice
+        refuseShared(file);
       }
-      return parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+      return parse(Encodings.text(BoundedFile.read(file, LARGEST_BYTES)));
     } catch (NoSuchFileException _) {
       throw new BadKeyFile(file + ": no such file; 'koi key new' makes one");
-    } catch (BadKeyFile e) {
+    } catch (BadKeyFile | BoundedFile.Refused e) {
       throw new BadKeyFile(file + ": " + e.getMessage());
     }
   }
