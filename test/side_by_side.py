@@ -10,6 +10,7 @@ import argparse
 import contextlib
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -42,9 +43,11 @@ class ModuleRun:
         self.deadline, self.terminated = self.begin + timeout, False
         self.wall = self.cpu = 0.0
         with open(self.output, "wb") as output:
+            # A session of its own: the kernel shares the processors out by sessions first.
             self.process = subprocess.Popen(
                 [sys.executable, RUN_MODULE, file, self.results], cwd=file.parent, stdin=subprocess.DEVNULL,
-                stdout=output, stderr=subprocess.STDOUT, env={**os.environ, **environment}, process_group=0)
+                stdout=output, stderr=subprocess.STDOUT, env={**os.environ, **environment},
+                start_new_session=True)
 
     def terminate(self):
         if not self.terminated:
@@ -122,6 +125,13 @@ def report(runs, wall):
     return 1 if counts["failed"] else 0
 
 
+def size(file):
+    """With the test modules that it imports, whose tests it may inherit."""
+    names = re.findall(r"^(?:from|import) (test_\w+)", file.read_text(encoding="utf-8"), re.MULTILINE)
+    return sum(each.stat().st_size for each in (file, *(file.with_name(f"{name}.py") for name in names))
+               if each.exists())
+
+
 def interrupted(number, _frame):
     raise KeyboardInterrupt(signal.Signals(number).name)
 
@@ -143,7 +153,7 @@ def main():
         signal.signal(ending, interrupted)
     # Large ones first: they take longest, and at the end none of them should run while nobody else does.
     files = sorted((file for file in files if tiers.may_have_tests(file, options.slow)),
-                   key=lambda file: (-file.stat().st_size, file))
+                   key=lambda file: (-size(file), file))
     alone = [file for file in files if options.slow and tiers.runs_alone(file)]
     timeout = options.timeout or (SLOW_TIMEOUT if options.slow else QUICK_TIMEOUT)
     jobs = options.jobs or (SLOW_JOBS if options.slow else QUICK_JOBS)

@@ -7,21 +7,23 @@ import signal
 import sys
 import unittest
 
-from machines import PASSWORD, Site, demo, now
+from machines import PASSWORD, Site, demo, now, only_late
 from scripts_log import epochs_that_do_not_grow, overlaps, tenures
+from tiers import SLOW_TIER, also_quick, slow  # noqa: F401 (for the modules; machines.py finds it)
 
 # Bounded, not awaited: how long something that has to happen may take on a machine that does much else.
-PATIENCE = 40.0
+PATIENCE = 40.0 if SLOW_TIER else 90.0
 
 # Between two looks. What is measured stands in the scripts' log; to look a hundred times a second, as one
 # does for that, takes a quarter of what the daemons of two modules have to run on.
-PAUSE = 0.05
+PAUSE = 0.05 if SLOW_TIER else 0.15
 
 # For who asserts that nothing moves, and is not about times. Beside another module, and without real-time
 # priority, a daemon may stand still for the quarter of a second that rightly ends a lease of profile fast.
 STEADY = "time {\n  profile fast\n  heartbeat_interval 100ms\n  lease_soft 1500ms\n  lease_hard 1700ms\n}\n"
 
 # For the modules of bin/test: a daemon may stand still for a second, and neither lease nor leader changes.
+# Guards that are late by half of guard_budget move the master, so the budget is long too.
 LONG_LEASE = """\
 time {
   profile fast
@@ -30,9 +32,14 @@ time {
   renew_interval 500ms
   lease_soft 4s
   lease_hard 6s
-  guard_budget 2s
+  guard_budget 4s
 }
 """
+
+
+def timing(short=""):
+    """The `time` section for tests of both tiers: this one in the slow tier, else the long lease."""
+    return short if SLOW_TIER else LONG_LEASE
 
 
 def interrupted(number, _frame):
@@ -146,6 +153,8 @@ class ClusterCase(unittest.TestCase):
 
     def obeyed(self, machine, *words):
         done = machine.koi(*words)
+        if (words[0], done.returncode) == ("status", 4) and not SLOW_TIER and only_late(machine.status()):
+            return done.stdout
         self.assertEqual(0, done.returncode, f"koi {' '.join(words)} on {machine.name}: {done.stdout}")
         return done.stdout
 
@@ -162,10 +171,16 @@ class ClusterCase(unittest.TestCase):
         while now() < end:
             self.assertEqual([], self.site.log.moves(since))
             try:
-                demo.await_that(lambda: self.site.log.moves(since), min(0.5, max(0, end - now())), "a move")
+                left = min(0.5, max(0, end - now()))
+                demo.await_that(lambda: self.site.log.moves(since), left, "a move", PAUSE)
             except demo.Failure:
                 pass  # as it should be
         self.assertEqual([], self.site.log.moves(since))
+
+    def assert_in_time(self, seconds, bound):
+        """Only the slow tier asserts latency: the quick one must pass on any machine."""
+        if SLOW_TIER:
+            self.assertLess(seconds, bound)
 
     def assert_proof(self, machine, words):
         """How the epoch before the present one ended, as `koi failures` and `koi events` tell it."""
@@ -178,14 +193,14 @@ class ClusterCase(unittest.TestCase):
         """What `koi config check` prints, in seconds."""
         text = self.obeyed(machine, "config", "check")
         patterns = {
-            "silent": r"a node falls silent: .* within (\d+)ms",
-            "led": r"it also led: within (\d+)ms",
-            "soft": r"its holder demotes after (\d+)ms",
-            "wait": r"the next holder waits (\d+)ms",
+            "silent": r"a node falls silent: .* within ",
+            "led": r"it also led: within ",
+            "soft": r"its holder demotes after ",
+            "wait": r"the next holder waits ",
         }
         found = {}
         for name, pattern in patterns.items():
-            match = re.search(pattern, text)
+            match = re.search(pattern + r"(\d+)(ms|s)\b", text)
             self.assertIsNotNone(match, f"{pattern} is not in:\n{text}")
-            found[name] = int(match[1]) / 1000
+            found[name] = int(match[1]) / (1000 if match[2] == "ms" else 1)
         return found

@@ -15,12 +15,14 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 sys.path.insert(0, str(ROOT / "dist/demo"))
+sys.path.append(str(ROOT / "test"))
 sys.path.append(str(ROOT / "test/guard"))  # behind our own folder, whose case.py is another one
 
 import cluster as demo  # noqa: E402 (found by the lines above)
 import native  # noqa: E402
 from network import Network  # noqa: E402
 from scripts_log import ScriptsLog  # noqa: E402
+from tiers import SLOW_TIER  # noqa: E402
 
 PASSWORD = "correct horse battery"
 
@@ -30,10 +32,14 @@ KOINODE = ROOT / "bin/koinode"
 # Without Live: a node whose services are still starting is Live, though the verdict is OK.
 AT_REST = {"Master", "Slave", "Elector"}
 
+LATE_GUARDS = re.compile(r"guards.* late\b")
+
 
 def only_late(view):
+    """Whether the guards' lateness explains the verdict, as it does for two minutes after a stall."""
     causes = [problem["text"] for problem in view["problems"]]
-    return view["verdict"] == "DEGRADED" and all("its guards" in cause for cause in causes)
+    late = any(LATE_GUARDS.search(cause) for cause in causes)
+    return view["verdict"] == "DEGRADED" and late and all("guard" in cause for cause in causes)
 
 
 class Machine(demo.Node):
@@ -84,7 +90,7 @@ class Machine(demo.Node):
                 self.command("koinode", "-C", *self.more_files), stdin=subprocess.DEVNULL, stdout=log,
                 stderr=log, env=self.environment(), cwd="/", start_new_session=True)
 
-    def run(self, program, *words, seconds=60):
+    def run(self, program, *words, seconds=120):
         """A program on this machine, as a person there would type it."""
         return subprocess.run(self.command(program, *words), text=True, stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, env=self.environment(), cwd="/", check=False,
@@ -92,6 +98,9 @@ class Machine(demo.Node):
 
     def koi(self, *words):
         return self.run("koi", *words)
+
+    def ask(self, command, timeout=1.0 if SLOW_TIER else 15.0, **words):
+        return super().ask(command, timeout, **words)
 
     def kill(self):
         """As a power cut does: the daemon and all that runs for it."""
@@ -107,7 +116,7 @@ class Machine(demo.Node):
                     found.append(pid)
         return found
 
-    def exit_code(self, seconds=20):
+    def exit_code(self, seconds=60):
         """How the daemon ended; waits until it has."""
         return self.process.wait(seconds)
 
@@ -160,7 +169,7 @@ class Site:
     def others(self, *names):
         return [machine for name, machine in self.machines.items() if name not in names]
 
-    def settled(self, among=None, late=False):
+    def settled(self, among=None, late=not SLOW_TIER):
         """The master's name once all of these are at rest and agree that all is well and who leads.
 
         None until then. late: guards may have been late everywhere, which is told for one to two minutes.

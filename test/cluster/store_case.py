@@ -2,7 +2,7 @@
 
 import json
 
-from case import ClusterCase
+from case import SLOW_TIER, ClusterCase
 
 FAST = "time {\n  profile fast\n}\n"
 
@@ -19,12 +19,12 @@ class StoreCase(ClusterCase):
         self.whole(self.electors)
         return master
 
-    def ask(self, machine, command, patience=5.0, **kv):
+    def ask(self, machine, command, patience=5.0 if SLOW_TIER else 30.0, **kv):
         """What its daemon answers to a question about keys, or None."""
         return machine.ask(command, patience + 1, kv=kv, timeoutMillis=int(patience * 1000))
 
     def set(self, machine, key, value):
-        answer = self.ask(machine, "kv set", 10.0, key=key, value=value)
+        answer = self.ask(machine, "kv set", 10.0 if SLOW_TIER else 30.0, key=key, value=value)
         self.assertIsNotNone(answer, f"{machine.name} does not answer")
         self.assertEqual(0, answer["code"], answer)
         return answer["kv"]["revision"]

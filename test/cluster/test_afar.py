@@ -9,6 +9,8 @@ import sys
 from case import ClusterCase, configuration
 from machines import PASSWORD, now
 
+SLOW = True
+
 # On a machine whose packets can be seen and repeated: all that it sends to port 42012 goes through this.
 RELAY = """\
 import socket, sys

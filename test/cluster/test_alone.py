@@ -6,12 +6,16 @@ import os
 import signal
 import time
 
-from case import ClusterCase
+from case import ClusterCase, also_quick, timing
 from machines import now
 from scripts_log import epochs_that_do_not_grow, overlaps
 
+SLOW = True
+
 
 class AloneCase(ClusterCase):
+    rest = timing()
+
     def kill_daemon(self, name):
         """The daemon, and nothing that it started."""
         os.kill(self.site[name].process.pid, signal.SIGKILL)
@@ -35,6 +39,7 @@ class StruckMasterTest(AloneCase):
         self.assertEqual([], [each for each in overlaps(self.site.log.lines()) if each.second.begin >= begin])
         self.assertEqual([], epochs_that_do_not_grow(self.site.log.lines()))
 
+    @also_quick
     def test_defect_2_a_daemon_that_stands_still_makes_no_second_master(self):
         self.assert_no_second_master(self.pause)
 

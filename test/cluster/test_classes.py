@@ -17,6 +17,8 @@ sys.path.insert(0, str(ROOT / "chaos"))
 
 import cgroups  # noqa: E402 (found by the line above)
 
+SLOW = True
+
 FAST = "time {\n  profile fast\n}\n"
 
 

@@ -1,6 +1,6 @@
 """The master is cut off from both others, quorum 2 of 3."""
 
-from case import ClusterCase
+from case import ClusterCase, also_quick, timing
 from machines import now
 
 # It measures time: see test/side_by_side.py.
@@ -14,6 +14,7 @@ MARGIN = 0.4 + 0.3
 
 class MasterCutOffTest(ClusterCase):
     margin = MARGIN
+    rest = timing()
 
     def cut(self, how, leads):
         """Cuts it off, sees the others take over and it demote, heals, sees that nobody moves."""
@@ -27,8 +28,8 @@ class MasterCutOffTest(ClusterCase):
         self.eventually(lambda: self.site.settled_but(master), "the majority agrees")
         stalls = self.site.stalls(marks)
         bound = promises["led" if leads else "silent"] + self.margin + stalls
-        self.assertLess(successor.seconds - begin, bound)
-        self.assertLess(demoted.seconds - begin, promises["soft"] + self.margin + stalls)
+        self.assert_in_time(successor.seconds - begin, bound)
+        self.assert_in_time(demoted.seconds - begin, promises["soft"] + self.margin + stalls)
         self.assertEqual([successor.node], self.site.log.masters())
         self.heal(successor.node, promises["wait"])
 
@@ -42,6 +43,7 @@ class MasterCutOffTest(ClusterCase):
     def test_a_master_whose_cable_is_pulled_is_replaced(self):
         self.cut(self.site.network.unplug, leads=False)
 
+    @also_quick
     def test_a_master_that_leads_and_whose_cable_is_pulled_is_replaced(self):
         self.cut(self.site.network.unplug, leads=True)
 

@@ -8,13 +8,15 @@ import subprocess
 import time
 from pathlib import Path
 
-from case import ClusterCase, configuration
+from case import PATIENCE, ClusterCase, also_quick, configuration, timing
 from machines import ROOT, demo
+
+SLOW = True
 
 FAST = "time {\n  profile fast\n}\n"
 
 
-def alone(node="runner true", cluster="quorum 1", rest=FAST):
+def alone(node="runner true", cluster="quorum 1", rest=timing(FAST)):
     return configuration("10.9.0.1", node=node, cluster=cluster, rest=rest)
 
 
@@ -60,7 +62,7 @@ class AloneCase(ClusterCase):
 
     def daemonize(self, *options):
         """What the caller saw: the finished process. It ends when nobody holds our pipe any more."""
-        return self.machine.run("koinode", "--daemonize", "/run/koi/pid", *options, seconds=30)
+        return self.machine.run("koinode", "--daemonize", "/run/koi/pid", *options)
 
     def answers(self):
         return self.machine.ask("local") is not None
@@ -73,6 +75,7 @@ class AloneCase(ClusterCase):
 
 
 class DaemonizeTest(AloneCase):
+    @also_quick
     def test_it_returns_when_the_daemon_runs(self):
         done = self.daemonize()
         self.assertEqual(0, done.returncode, done.stdout)
@@ -100,6 +103,7 @@ class DaemonizeTest(AloneCase):
         while time.monotonic() < end:
             self.assertFalse(demo.is_dead(pid))
             self.assertTrue(self.answers())
+            time.sleep(0.1)  # between two looks
 
     def test_a_pid_file_of_a_process_that_is_gone_is_replaced(self):
         gone = subprocess.Popen(["true"])
@@ -116,8 +120,9 @@ class DaemonizeTest(AloneCase):
         self.assertEqual(0, self.daemonize().returncode)
         self.assertNotEqual(os.getpid(), self.pid())
 
+    @also_quick
     def test_a_pid_file_of_a_living_process_is_refused_and_left_alone(self):
-        other = subprocess.Popen(["sleep", "60"])
+        other = subprocess.Popen(["sleep", "600"])
         self.addCleanup(other.wait)
         self.addCleanup(other.kill)
         (self.machine.folder / "run/pid").write_text(f"{other.pid}\n")
@@ -137,6 +142,7 @@ class DaemonizeTest(AloneCase):
         self.assertEqual(pid, self.pid())
         self.assertTrue(self.answers())
 
+    @also_quick
     def test_the_caller_is_told_why_it_does_not_run(self):
         self.machine.configure(alone(node="port many"))
         done = self.daemonize()
@@ -145,7 +151,7 @@ class DaemonizeTest(AloneCase):
         self.assertIsNone(self.pid())
 
     def test_a_pid_file_that_cannot_be_written_is_told(self):
-        done = self.machine.run("koinode", "--daemonize", "/nowhere/pid", seconds=30)
+        done = self.machine.run("koinode", "--daemonize", "/nowhere/pid")
         self.assertEqual(1, done.returncode)
         self.assertIn("/nowhere/pid", done.stdout)
         self.assertFalse(self.answers())
@@ -154,6 +160,7 @@ class DaemonizeTest(AloneCase):
 class HangUpTest(AloneCase):
     """Defect 15, the part about SIGHUP: "SIGHUP ends it even under nohup"."""
 
+    @also_quick
     def test_defect_15_sighup_ends_it_in_good_order(self):
         self.foreground()
         os.kill(self.machine.process.pid, signal.SIGHUP)
@@ -181,8 +188,9 @@ class LogTest(AloneCase):
 
     def say_something(self):
         """A reload is a line or two."""
-        self.machine.ask("reconfigure", timeout=10)
+        self.machine.ask("reconfigure", timeout=PATIENCE)
 
+    @also_quick
     def test_a_file_that_was_renamed_is_begun_anew_by_the_next_line(self):
         self.foreground("--log", "file")
         self.say_something()
@@ -224,12 +232,13 @@ class LogTest(AloneCase):
         self.say_something()
         self.eventually(lambda: "read again" in self.text("other.log"), "it is there")
 
+    @also_quick
     def test_syslog_gets_the_lines_with_their_severity(self):
         place = self.machine.folder / "syslog"
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as syslogd:
             syslogd.bind(str(place))
             self.addCleanup(place.unlink)
-            syslogd.settimeout(20)
+            syslogd.settimeout(PATIENCE)
             done = self.daemonize()  # whose log is syslog unless --log says otherwise
             self.assertEqual(0, done.returncode, done.stdout)
             line = syslogd.recv(10_000).decode()
@@ -262,7 +271,7 @@ class RefusalTest(AloneCase):
     """Each reason not to start: exit code 1, words that name it, no stack trace, nothing left running."""
 
     def refused(self, *words, options=(), code=1):
-        done = self.machine.run("koinode", *options, seconds=30)
+        done = self.machine.run("koinode", *options)
         self.assertEqual(code, done.returncode, done.stdout)
         for word in words:
             self.assertIn(word, done.stdout)
@@ -281,6 +290,7 @@ class RefusalTest(AloneCase):
         self.machine.conf.unlink()
         self.refused("./koi.conf", "/etc/koi/koi.conf")
 
+    @also_quick
     def test_defect_11_every_mistake_is_told_with_its_key_and_nothing_becomes_a_default(self):
         self.machine.configure(
             "node {\n  port 99999\n  runner perhaps\n}\n"
@@ -295,6 +305,7 @@ class RefusalTest(AloneCase):
         self.machine.configure(alone().replace("correct horse battery", "secret"))
         self.refused("cluster.password")
 
+    @also_quick
     def test_a_port_that_is_taken(self):
         holder = subprocess.Popen(self.machine.command("../test/cluster/hold-port", "42012"),
                                   stdout=subprocess.PIPE, env=self.machine.environment(), cwd="/")
@@ -326,6 +337,7 @@ class RefusalTest(AloneCase):
         self.refused("/etc/koi/key", "line 1")
         key.unlink()
 
+    @also_quick
     def test_a_damaged_state(self):
         state = self.machine.folder / "state/state"
         kept = state.read_bytes() if state.exists() else None
@@ -336,7 +348,7 @@ class RefusalTest(AloneCase):
             state.unlink() if kept is None else state.write_bytes(kept)
 
     def test_a_host_name_that_is_no_node_name(self):
-        done = self.machine.run("../test/cluster/named", "a b", ROOT / "bin/koinode", seconds=30)
+        done = self.machine.run("../test/cluster/named", "a b", ROOT / "bin/koinode")
         self.assertEqual(1, done.returncode, done.stdout)
         self.assertIn("the host name a b is no node name: write node.name", done.stdout)
 
@@ -393,6 +405,7 @@ class RefusalTest(AloneCase):
                 said = self.refused(word, options=options, code=2)
                 self.assertEqual(1, len(said.splitlines()), said)
 
+    @also_quick
     def test_help_and_version_end_with_0(self):
         self.refused("--daemonize PIDFILE", options=("--help",), code=0)
         self.refused("koinode ", options=("--version",), code=0)

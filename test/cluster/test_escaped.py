@@ -2,6 +2,8 @@
 
 from store_case import StoreCase
 
+SLOW = True
+
 # The service is master while the file of that name is there. Through two named pipes the first status after
 # demote and the escaped process take turns: it looks, the other promotes, it tells what it saw.
 SCRIPT = """#!/bin/sh

@@ -4,14 +4,17 @@ import json
 import os
 import signal
 
+from case import also_quick, timing
 from machines import now
-from store_case import StoreCase
+from store_case import FAST, StoreCase
 
 # Others beside it make a lease lapse that is to hold: see test/side_by_side.py.
 ALONE = True
 
 
 class EventsTest(StoreCase):
+    rest = timing(FAST)
+
     def events(self, machine, *words):
         text = self.obeyed(machine, "events", "-o", "json", *words)
         return [json.loads(line) for line in text.splitlines()]
@@ -22,6 +25,7 @@ class EventsTest(StoreCase):
                 if event["what"] == what and all(event[key] == value for key, value in properties.items())]
         return fits[-1] if fits else None
 
+    @also_quick
     def test_a_killed_master_is_a_story_in_order_on_every_node(self):
         master, _ = self.settle_with(master_leads=True)
         begin = now()

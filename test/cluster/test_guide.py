@@ -3,6 +3,8 @@
 from case import ClusterCase
 from machines import now
 
+SLOW = True
+
 GUIDE = """\
 cluster {
   password devpass

@@ -5,6 +5,8 @@ import json
 from case import ClusterCase
 from machines import now
 
+SLOW = True
+
 
 class HangingCase(ClusterCase):
     rest = "service {\n  demote_timeout 2s\n  stop_timeout 2s\n}\ntime {\n  status_interval 1s\n}"

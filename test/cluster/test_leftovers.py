@@ -3,7 +3,7 @@
 import subprocess
 import unittest
 
-from case import ClusterCase
+from case import ClusterCase, also_quick, timing
 from machines import now
 
 # Others beside it make a lease lapse that is to hold: see test/side_by_side.py.
@@ -15,7 +15,7 @@ DEMOTE = "#!/bin/sh\nexit 0\n"
 
 
 class LeftoversTest(ClusterCase):
-    rest = f"time {{\n  profile fast\n}}\ngroup default {{\n  leftovers {ADDRESS}\n}}\n"
+    rest = timing("time {\n  profile fast\n}\n") + f"group default {{\n  leftovers {ADDRESS}\n}}\n"
 
     @classmethod
     def build(cls):
@@ -46,6 +46,7 @@ class LeftoversTest(ClusterCase):
         self.obeyed(self.site[master], "promote", self.site.others(master)[0].name)
         self.moved(master, begin)
 
+    @also_quick
     def test_the_guards_of_a_killed_daemon_remove_it(self):
         master = self.settle()
         begin = now()

@@ -12,6 +12,8 @@ from case import lacking
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = ROOT / "docs/from-lite-raft.md"
 
+SLOW = True
+
 # The page's own commands; its koinodes get a process each, ended by id when the tutorial is over.
 AROUND = """\
 set -e

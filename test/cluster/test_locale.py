@@ -2,6 +2,8 @@
 
 from test_daemon import FAST, AloneCase, alone
 
+SLOW = True
+
 
 class LocaleTest(AloneCase):
     def test_a_folder_with_an_umlaut_is_found(self):

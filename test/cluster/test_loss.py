@@ -1,6 +1,6 @@
 """Nodes that are killed, and nodes that return."""
 
-from case import ClusterCase
+from case import ClusterCase, also_quick, timing
 from machines import now
 
 # It measures time: see test/side_by_side.py.
@@ -10,6 +10,7 @@ ALONE = True
 class LossTest(ClusterCase):
     # Of these the last one ranks first.
     nodes = {name: f"runner true\n  priority {number}" for number, name in enumerate("abc")}
+    rest = timing()
 
     def test_a_master_stays_when_the_leader_is_killed(self):
         master, leader = self.settle_with(master_leads=False)
@@ -19,13 +20,15 @@ class LossTest(ClusterCase):
         self.assert_nothing_moves(begin, wait)
         self.assertEqual([master], self.site.log.masters())
 
+    @also_quick
     def test_another_takes_over_when_the_master_that_leads_is_killed(self):
         master, _ = self.settle_with(master_leads=True)
         promises, marks, begin = self.promises(self.site[master]), self.site.marks(), now()
         self.site[master].kill()
         successor = self.promoted(begin, other_than=master)
         # As in test_cut: one repeated election, two processes that start, and what stood still.
-        self.assertLess(successor.seconds - begin, promises["led"] + 0.4 + 0.3 + self.site.stalls(marks))
+        bound = promises["led"] + 0.4 + 0.3 + self.site.stalls(marks)
+        self.assert_in_time(successor.seconds - begin, bound)
 
     def test_a_node_of_the_highest_priority_that_returns_moves_nothing(self):
         self.settle()

@@ -7,6 +7,8 @@ from case import ClusterCase, configuration
 from machines import now
 from scripts_log import epochs_that_do_not_grow, overlaps
 
+SLOW = True
+
 GROUP4, GROUP6 = "239.192.0.13", "ff05::13"
 
 

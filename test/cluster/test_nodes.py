@@ -5,6 +5,8 @@ import json
 from case import STEADY, ClusterCase
 from machines import now
 
+SLOW = True
+
 
 class NodeOrdersTest(ClusterCase):
     rest = STEADY

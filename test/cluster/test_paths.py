@@ -3,6 +3,8 @@
 from case import ClusterCase, configuration
 from machines import now
 
+SLOW = True
+
 
 class OnlyIpv6Test(ClusterCase):
     @classmethod

@@ -4,6 +4,8 @@
 from case import ClusterCase, configuration
 from machines import now
 
+SLOW = True
+
 ADDRESSES = {name: f"10.9.0.{number}" for number, name in enumerate("abcde", 1)}
 
 

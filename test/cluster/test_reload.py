@@ -4,10 +4,12 @@ import os
 import signal
 import socket
 
-from case import STEADY, ClusterCase, configuration
+from case import STEADY, ClusterCase, also_quick, configuration
 from machines import demo, now
 from scripts_log import overlaps
 from test_daemon import FAST, AloneCase, alone
+
+SLOW = True
 
 
 class ReloadCase(AloneCase):
@@ -69,6 +71,7 @@ class ReloadTest(ReloadCase):
         self.assert_is(pid)
         self.assertEqual([], self.site.log.moves(begin))
 
+    @also_quick
     def test_mistakes_are_all_told_and_nothing_changes(self):
         pid, begin = self.begin(), now()
         mark = len(self.machine.said())
@@ -81,6 +84,7 @@ class ReloadTest(ReloadCase):
         self.assertEqual([], self.site.log.moves(begin))
         self.assertIn("node.priority: in place", self.reconfigure(alone(node="runner true\n  priority 7")))
 
+    @also_quick
     def test_a_port_restarts_the_inside_in_the_same_process(self):
         pid, begin = self.begin(), now()
         said = self.reconfigure(alone(node="runner true\n  port 42013"))

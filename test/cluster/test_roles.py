@@ -3,6 +3,8 @@
 from case import ClusterCase
 from machines import now
 
+SLOW = True
+
 ELECTOR = "runner false\n  elector true"
 RUNNER = "runner true\n  elector false"
 BOTH = "runner true\n  elector true"

@@ -3,6 +3,8 @@
 from case import ClusterCase
 from machines import now
 
+SLOW = True
+
 
 class CleanStopTest(ClusterCase):
     def setUp(self):

@@ -3,16 +3,22 @@
 import itertools
 import threading
 
-from store_case import StoreCase
+from case import also_quick, timing
+from store_case import FAST, StoreCase
+
+SLOW = True
 
 
 class WordsTest(StoreCase):
+    rest = timing(FAST)
+
     def same_answers(self, machines):
         for machine in machines:
             with self.subTest(node=machine.name):
                 self.assertEqual("b\n", self.obeyed(machine, "kv", "list", "a"))
                 self.assertEqual("2\n", self.obeyed(machine, "kv", "get", "a/b"))
 
+    @also_quick
     def test_any_node_answers_the_same_also_when_the_leader_is_killed_and_when_all_were(self):
         self.settle()
         a, b, c = self.site.machines.values()

@@ -2,6 +2,8 @@
 
 from case import ClusterCase
 
+SLOW = True
+
 
 def problems(machine):
     return [f"{each['node']}: {each['text']}" for each in machine.status()["problems"]]

@@ -1,6 +1,7 @@
 """docs/guide.md, line by line: every command that it shows is run, in its order, as a reader would.
 So is the tutorial in docs/from-lite-raft.md."""
 
+import ctypes
 import os
 import pathlib
 import re
@@ -13,8 +14,15 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "dist/demo"))
+sys.path.insert(0, str(ROOT / "test/cluster"))
 
-import cluster as demo  # noqa: E402 (found by the line above)
+import cluster as demo  # noqa: E402 (found by the lines above)
+from case import LONG_LEASE, SLOW_TIER, also_quick  # noqa: E402
+from machines import LATE_GUARDS  # noqa: E402
+
+SLOW = True
+
+CLONE_NEWNET = 0x40000000
 
 PROGRAMS = ("bin/", "koi ", "mkdir ", "printf ", "chmod ", "cp ", "ln ", "KOI_SECRET=")
 
@@ -30,6 +38,12 @@ HERE = {
 
 # A cluster with a password, at the original's port: test/cluster/test_afar.py has one.
 ELSEWHERE = ("KOI_SECRET=devpass",)
+
+
+def setUpModule():
+    """The pages name fixed ports. In a network namespace no other koi of this machine has them."""
+    if shutil.which("ip") and ctypes.CDLL(None).unshare(CLONE_NEWNET) == 0:
+        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
 
 
 def commands(page):
@@ -77,6 +91,7 @@ class GuideCommandsTest(unittest.TestCase):
         said = self.succeeds(script)
         self.assertIn("c votes", said)
 
+    @also_quick
     def test_every_command_of_the_guide_does_what_it_says(self):
         guide = commands("guide.md")
         self.assertGreater(len(guide), 25)
@@ -90,6 +105,9 @@ class GuideCommandsTest(unittest.TestCase):
             command = command.replace(there, here)
         if command.startswith("koi init"):
             return self.succeeds(command, self.other_folder())
+        if command.startswith("bin/koi init") and not SLOW_TIER:
+            self.succeeds(command)
+            return self.lengthen_leases()
         if "--daemonize" in command:
             self.end(self.daemons.pop("./try/c/koi.conf"))  # it is to run in the background now
             self.succeeds(command)
@@ -113,6 +131,12 @@ class GuideCommandsTest(unittest.TestCase):
             return self.await_ok(command, folder)
         return self.succeeds(command, folder)
 
+    def lengthen_leases(self):
+        for conf in self.folder.glob("*/*/koi.conf"):
+            text, count = re.subn(r"(?ms)^time \{.*?^\}\n", LONG_LEASE, conf.read_text(encoding="utf-8"))
+            self.assertEqual(1, count)
+            conf.write_text(text, encoding="utf-8")
+
     def await_ok(self, status, folder):
         """Until one answer is OK and shows all who were begun.
 
@@ -124,10 +148,11 @@ class GuideCommandsTest(unittest.TestCase):
             done = self.run_it(status, folder)
             said.append(done.stdout)
             ready = re.findall(r"^\w+ +(?:Master|Slave) ", done.stdout, re.MULTILINE)
-            return done.returncode == 0 and len(ready) == len(self.daemons)
+            late = not SLOW_TIER and done.stdout.startswith("DEGRADED") and LATE_GUARDS.search(done.stdout)
+            return (done.returncode == 0 or late) and len(ready) == len(self.daemons)
 
         try:
-            demo.await_that(is_ok, 30 + demo.LATENESS_IS_TOLD, "all are shown, and OK", pause=0.1)
+            demo.await_that(is_ok, 30 + demo.LATENESS_IS_TOLD, "all are shown, and OK", pause=1.0)
         except demo.Failure as failure:
             self.fail(f"{failure}:\n{said[-1]}")
 
@@ -153,7 +178,7 @@ class GuideCommandsTest(unittest.TestCase):
 
     def end(self, daemon):
         daemon.send_signal(signal.SIGTERM)
-        self.assertEqual(0, daemon.wait(30))
+        self.assertEqual(0, daemon.wait(90))
 
 
 if __name__ == "__main__":

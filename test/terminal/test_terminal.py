@@ -11,6 +11,7 @@ import signal
 import socket
 import struct
 import subprocess
+import sys
 import tempfile
 import termios
 import threading
@@ -18,8 +19,12 @@ import time
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "test"))
+
+from tiers import slow  # noqa: E402 (found by the line above)
+
 KOI = ROOT / "bin" / "koi"
-PATIENCE = 20.0
+PATIENCE = 90.0
 
 
 def node(name, state):
@@ -137,6 +142,7 @@ class TerminalTest(unittest.TestCase):
         self.assertEqual([], self.bash("koi config set node.port "))
         self.assertEqual(["koi.conf"], self.bash("koi config check -f koi.c"))
 
+    @slow  # the completion waits only 500 ms for the daemon's answer
     def test_bash_knows_the_nodes_of_the_cluster(self):
         line = f"{KOI} -f {self.conf} promote "
         self.assertEqual(["alpha", "beta"], self.bash(line))
