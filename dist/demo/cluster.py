@@ -41,7 +41,7 @@ service {{
   workingdir "{services}"
 }}
 time {{
-  profile fast
+  {times}
 }}
 """
 
@@ -123,7 +123,7 @@ class Node:
 class Cluster:
     """Several nodes, and the log that their scripts write."""
 
-    def __init__(self, names, services, python=sys.executable, rule="quorum 2"):
+    def __init__(self, names, services, python=sys.executable, rule="quorum 2", times="profile fast"):
         base = tempfile.gettempdir()
         if len(base) > 50:
             base = "/tmp"  # a unix socket's path has at most 107 bytes
@@ -141,7 +141,7 @@ class Cluster:
             node.folder.mkdir()
             node.conf.write_text(CONFIGURATION.format(
                 name=node.name, port=node.port, folder=node.folder, password=password,
-                transport=transport, rule=rule, services=self.folder / "services"))
+                transport=transport, rule=rule, times=times, services=self.folder / "services"))
 
     def start(self):
         for node in self.nodes.values():

@@ -5,17 +5,39 @@ import os
 import re
 import signal
 import socket
+import subprocess
 import sys
 import threading
 import time
 from datetime import datetime, timedelta
 from pathlib import Path
 
-from cluster import ROOT, Cluster, Failure, ScriptsLog, await_that, free_ports, is_ours, remove
+from cluster import LATENESS_IS_TOLD, ROOT, Cluster, Failure, ScriptsLog
+from cluster import await_that, free_ports, is_ours, remove
 
 ASK_EVERY = 0.010
+POLL = 0.05
 # Sources are read one after the other; lines wait this long so that they come out in the order of time.
 SORTING = 0.040
+# An upper bound for each step, which only a broken cluster reaches.
+PATIENCE = 60 + LATENESS_IS_TOLD
+
+# Without real-time priority a busy machine can delay daemons and guards by more than profile fast allows.
+TOLERANT_TIMES = """profile fast
+  heartbeat_interval 250ms
+  renew_interval 300ms
+  lease_soft 1500ms
+  lease_hard 2s
+  guard_budget 1500ms"""
+
+
+def has_real_time_priority() -> bool:
+    """Whether the guards will get it; tried in a child process."""
+    if os.environ.get("KOI_PRIORITY") == "normal":
+        return False
+    attempt = "import os; os.sched_setscheduler(0, os.SCHED_RR, os.sched_param(10))"
+    done = subprocess.run([sys.executable, "-IS", "-c", attempt], stderr=subprocess.DEVNULL, check=False)
+    return done.returncode == 0
 
 
 class Paint:
@@ -61,7 +83,7 @@ class Client(threading.Thread):
 
     def ask(self):
         try:
-            with socket.create_connection(("127.0.0.1", self.port), timeout=0.25) as link:
+            with socket.create_connection(("127.0.0.1", self.port), timeout=1) as link:
                 link.sendall(b"GET / HTTP/1.1\r\nHost: demo\r\n\r\n")
                 answer = b""
                 while data := link.recv(4096):
@@ -121,7 +143,9 @@ class Story:
 
     def __init__(self):
         self.paint = Paint(sys.stdout)
-        self.cluster = Cluster(["a", "b", "c"], Path(__file__).parent / "services")
+        self.real_time = has_real_time_priority()
+        self.cluster = Cluster(["a", "b", "c"], Path(__file__).parent / "services",
+                               times="profile fast" if self.real_time else TOLERANT_TIMES)
         port = free_ports(socket.SOCK_STREAM, 1)[0]
         (self.cluster.folder / "http.port").write_text(f"{port}\n")
         self.client = Client(port)
@@ -134,6 +158,9 @@ class Story:
         folder = self.cluster.folder
         self.say(self.paint.title("koi: three nodes on this machine, at most one master"))
         self.say(f"The folder is {folder}; the service answers at http://127.0.0.1:{self.client.port}")
+        if not self.real_time:
+            self.say("No real-time priority here, so the lease is longer than that of profile fast:")
+            self.say("a lost machine is replaced after about 4 s instead of 1 s.")
         self.start()
         self.show_status(self.cluster.nodes["a"])
         self.come_back(self.fail_over(whole=False))
@@ -147,23 +174,33 @@ class Story:
         self.cluster.start()
         self.reasons = Reasons(self.cluster.nodes.values())
         self.client.start()
-        self.follow(zero, lambda: self.client.last, 15, "the service answers")
-        await_that(self.cluster.settled, 10, "every node is well")
+        self.follow(zero, lambda: self.client.last, PATIENCE, "the service answers")
+
+    def await_settled(self):
+        """The master, once all is well. Says what it waits for if that takes long."""
+        try:
+            return await_that(self.cluster.settled, 10, "every node is well", POLL)
+        except Failure:
+            status = self.cluster.nodes["a"].status() or {"problems": []}
+            for problem in status["problems"]:
+                self.say(self.paint.faint(f"  waiting: {problem['node'] or 'cluster'}: {problem['text']}"))
+        return await_that(self.cluster.settled, PATIENCE, "every node is well", POLL)
 
     def show_status(self, node):
+        def well():
+            self.await_settled()
+            done = self.cluster.koi(node, "status")  # a busy machine may delay a node just now
+            return done.returncode == 0 and done.stdout
+
+        text = await_that(well, PATIENCE, "koi status ends with 0", POLL)
         self.say()
         self.say(self.paint.faint(f"$ bin/koi -f {node.conf} status"))
-        done = self.cluster.koi(node, "status")
-        self.say(done.stdout.rstrip("\n"))
-        if done.returncode != 0:
-            raise Failure(f"koi status ended with {done.returncode}")
+        self.say(text.rstrip("\n"))
 
     def fail_over(self, whole):
         """Kills the master's daemon, or the whole node: guards, and all that its services run, too."""
-        master = self.cluster.settled()
-        if master is None:
-            raise Failure("the cluster did not stay settled")
-        was_leader = master.sees()["leader"] == master.name
+        master = self.await_settled()
+        was_leader = await_that(master.sees, PATIENCE, "the master answers")["leader"] == master.name
         role = "the master, which also leads" if was_leader else "the master"
         what = ("all its processes at one blow, as if the machine were lost" if whole
                 else "the daemon alone, with SIGKILL; its services live on, and its guards see to them")
@@ -174,9 +211,10 @@ class Story:
             self.blows.append((zero, master.name))
         processes = f"{count} processes" if count > 1 else "one process"
         self.events.append((zero, master.name, self.paint.bad(f"{processes} killed")))
-        self.follow(zero, lambda: self.client.last not in (None, master.name), 10, "another node serves")
-        await_that(lambda: len(self.client.since(zero)) > 20 and None not in self.client.since(zero)[-5:], 5,
-                   "the client is content")
+        self.follow(zero, lambda: self.client.last not in (None, master.name), PATIENCE,
+                    "another node serves")
+        await_that(lambda: len(self.client.since(zero)) > 20 and None not in self.client.since(zero)[-5:],
+                   PATIENCE, "the client is content")
         self.sum_up(zero, master)
         return master
 
@@ -208,7 +246,7 @@ class Story:
         self.chapter(f"Start {node.name} again: it cleans up after its last run, and moves nobody")
         zero = time.time()
         node.start()
-        self.follow(zero, self.cluster.settled, 15, f"{node.name} is back")
+        self.follow(zero, self.cluster.settled, PATIENCE, f"{node.name} is back")
 
     @property
     def history(self):
@@ -296,7 +334,7 @@ def run(kept):
             keep(story)
             leave = True
         else:
-            clean = story.cluster.stop()
+            clean = story.cluster.stop(60)
             if not clean:
                 raise Failure("a daemon did not end when asked")
             story.say("\nStopped; nothing is left.")

@@ -21,6 +21,9 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -59,7 +62,26 @@ final class Asking {
     }
     String question = question();
     Response refusal = question == null ? null : Consent.refusal(question, options, world);
-    return print(refusal == null ? answer() : refusal);
+    return print(refusal == null ? answerWithProgress() : refusal);
+  }
+
+  /** Progress is for people: it goes to standard error, and there is none with {@code -o json}. */
+  private Response answerWithProgress() {
+    Command command = line.command();
+    if (!command.changesTheCluster() || options.noWait || options.format == Options.Format.JSON) {
+      return answer();
+    }
+    boolean aboutOneNode = command == Command.RECOVER || command == Command.START || command == Command.STOP;
+    try (OrderProgress progress =
+        new OrderProgress(command.word(), aboutOneNode ? line.node() : null, world.err())) {
+      progress.start(this::quietStatus);
+      return answer();
+    }
+  }
+
+  private Response quietStatus() {
+    PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+    return new Asking(world.into(nowhere), line).answer(Request.of(Command.STATUS));
   }
 
   /** Before what cannot be taken back; null: it can be. */

@@ -102,7 +102,8 @@ final class Calm {
         node.uptimeSeconds() == null ? null : 0L,
         node.version(),
         services,
-        List.of());
+        List.of(),
+        node.limitations());
   }
 
   private static @Nullable String unlessStatus(@Nullable String action) {

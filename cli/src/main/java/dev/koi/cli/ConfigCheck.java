@@ -13,10 +13,9 @@ import dev.koi.wire.config.Loader;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.config.Severity;
 import dev.koi.wire.keys.KeyFile;
+import dev.koi.wire.services.FolderScan;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,8 +51,11 @@ final class ConfigCheck implements Callable<Integer> {
     if (lacks != null) {
       problems.add(new Problem(Severity.ERROR, files.getFirst().toString(), 1, 1, lacks));
     }
-    List<String> bounds =
-        configuration == null || !starts ? List.of() : Bounds.describe(configuration);
+    List<String> bounds = new ArrayList<>();
+    if (configuration != null && starts) {
+      bounds.addAll(Bounds.describe(configuration));
+      bounds.addAll(limitations(configuration));
+    }
     if (options.format == Options.Format.JSON) {
       world.out().println(ConfigKeys.json(List.of(), problems, bounds.toArray(String[]::new)));
       return errors() == 0 ? ExitCode.DONE : ExitCode.FAILED;
@@ -70,6 +72,17 @@ final class ConfigCheck implements Callable<Integer> {
     }
     bounds.forEach(world.out()::println);
     return errors() == 0 ? ExitCode.DONE : ExitCode.FAILED;
+  }
+
+  /** Neither errors nor warnings: the file is right, and the node works without these privileges. */
+  private static List<String> limitations(Configuration configuration) {
+    List<String> missing = configuration.node().guards().on() ? Privileges.here().missing() : List.of();
+    List<String> lines = new ArrayList<>();
+    if (!missing.isEmpty()) {
+      lines.add("optional privileges that koinode lacks if you start it from here:");
+      missing.forEach(line -> lines.add("  " + line));
+    }
+    return lines;
   }
 
   private @Nullable Configuration load(List<Path> files) {
@@ -107,8 +120,10 @@ final class ConfigCheck implements Callable<Integer> {
   /** Never an error: a node starts without, and a file is often checked elsewhere than it is used. */
   private void services(List<Path> files, Path folder) {
     String key = "service.folder";
-    try (DirectoryStream<Path> _ = Files.newDirectoryStream(folder)) {
-      return;
+    try {
+      List<String> found =
+          FolderScan.of(folder).problems().stream().map(p -> p.text() + "; " + p.advice()).toList();
+      found.forEach(text -> told(files, key, Severity.WARNING, text));
     } catch (AccessDeniedException _) {
       told(files, key, Severity.WARNING,
           folder + " is not open to you: unless it is to the daemon's user, no service begins on this node");

@@ -89,7 +89,9 @@ final class Manual {
     page("koi status", Purpose.LOOK,
         "Shows the cluster as its leader sees it. The verdict comes first (OK, DEGRADED, NO MASTER, NO QUORUM"
             + ", MAINTENANCE), then groups, nodes and problems with the next step, each with its age; with a"
-            + " NODE only what is about that one.",
+            + " NODE only what is about that one. OK means that a failover would work: the store commits, no"
+            + " node has lost a folder that it needs, and a standby could take over, unless there is none or"
+            + " all were stopped by order. -o wide also shows the optional privileges that a node lacks.",
         "koi status  # the verdict is also the exit code: 0 or 4",
         "koi status -w  # look again every second",
         "koi status b  # one node, with all of its services",
@@ -142,7 +144,8 @@ final class Manual {
             + " one. They stay so, also when its daemon starts again, until 'koi start'.",
         "koi stop b --reason 'new disk'");
     page("koi recover", Purpose.NODE,
-        "Forgets failures and tries again at once. Without NODE those of every failed node.",
+        "Forgets failures and tries again at once. Without NODE those of every failed node. Like every order,"
+            + " it prints on standard error what it waits for once it has taken 2 s, except with -o json.",
         "koi recover",
         "koi recover b");
     page("koi confirm-dead", Purpose.NODE,
@@ -177,7 +180,8 @@ final class Manual {
     page("koi config check", Purpose.FILES,
         "Checks a configuration. Prints all problems with file, line and column, then what it promises about"
             + " a failover. A key file that cannot be used and a group's class that this machine cannot hold"
-            + " are errors, so run it on the node itself.",
+            + " are errors, so run it on the node itself. It also lists the optional privileges that koinode"
+            + " would lack if you started it.",
         "koi config check",
         "koi config check -f /etc/koi/koi.conf");
     page("koi config list", Purpose.FILES,

@@ -260,6 +260,7 @@ final class Life implements SimProcess.Parent, Daemon {
           Event.Left _,
           Event.Resolved _,
           Event.Joined _,
+          Event.ResourcesChecked _,
           Event.Asked _,
           Event.Reload _,
           Event.Stop _ ->
@@ -282,6 +283,7 @@ final class Life implements SimProcess.Parent, Daemon {
       case Event.Unread u -> u.why().hashCode();
       case Event.Resolved r -> r.hashCode();
       case Event.Joined j -> j.hashCode();
+      case Event.ResourcesChecked r -> r.hashCode();
       case Event.Asked a -> a.connection() * 31 + ApiJson.write(a.request()).hashCode();
       case Event.HungUp h -> h.connection();
       case Event.LauncherLost l -> l.why().hashCode();

@@ -35,6 +35,7 @@ public final class StatusText {
     text.nodes();
     text.paths();
     text.services();
+    text.limitations();
     text.problems();
     return text.out.toString();
   }
@@ -167,6 +168,17 @@ public final class StatusText {
       }
     }
     section(table);
+  }
+
+  /** They last as long as the machine's set-up, so only the wide view shows them. */
+  private void limitations() {
+    Table table = new Table(List.of("NODE", "LIMITATION"));
+    for (StatusView.Node node : view.nodes()) {
+      node.limitations().forEach(text -> table.row(List.of(Cell.of(node.name()), Cell.of(text))));
+    }
+    if (look.wide()) {
+      section(table);
+    }
   }
 
   private void problems() {

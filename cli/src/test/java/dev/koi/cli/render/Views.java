@@ -139,7 +139,7 @@ public final class Views {
       String id = IDS[0].substring(0, 35) + i;
       NodeState state = i == 3 ? NodeState.FAILED : NodeState.SLAVE;
       nodes.add(new Node(stem.substring(0, 62) + i, id, true, true, state,
-          "10.0.0." + i + ":42012", 150_000L + i, 93_600L, "0.1.0", services, List.of()));
+          "10.0.0." + i + ":42012", 150_000L + i, 93_600L, "0.1.0", services, List.of(), List.of()));
     }
     String first = nodes.getFirst().name();
     Group group =
@@ -213,7 +213,8 @@ public final class Views {
         known ? 93_600L : null,
         known ? "0.1.0" : null,
         List.of(services),
-        heard == null ? List.of() : paths(index, heard));
+        heard == null ? List.of() : paths(index, heard),
+        List.of());
   }
 
   /** From db-1. */

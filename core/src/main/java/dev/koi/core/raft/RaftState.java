@@ -88,6 +88,11 @@ public record RaftState(
     return log.last();
   }
 
+  /** Through here its log is on its own disk. */
+  public long durable() {
+    return disk.safe();
+  }
+
   /**
    * What a leader knows of another member.
    *

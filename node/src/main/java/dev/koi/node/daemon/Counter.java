@@ -78,14 +78,20 @@ final class Counter {
   }
 
   /** Answers go to {@code replies}, wherever they were asked for. */
-  Counter(Gear gear, Replies replies, Cluster cluster, Chronicle chronicle, Reloading reloading) {
+  Counter(
+      Gear gear,
+      Replies replies,
+      Cluster cluster,
+      Chronicle chronicle,
+      Reloading reloading,
+      HealthMonitor health) {
     this.self = cluster.self();
     this.post = gear.post();
     this.replies = replies;
     this.entropy = gear.ports().entropy();
     this.cluster = cluster;
     this.orders = new Orders(cluster, gear.diary());
-    this.status = new StatusBuilder(cluster, gear.ports().clock());
+    this.status = new StatusBuilder(cluster, gear.ports().clock(), health);
     this.failures = new FailureList(cluster);
     this.events = new EventList(cluster, chronicle);
     this.reloading = reloading;
@@ -242,9 +248,8 @@ final class Counter {
     Passed question = passed.remove(answer.id());
     if (question != null) {
       String response = answer.response();
-      boolean status = question.request().command() == Command.STATUS;
-      replies.reply(
-          question.connection(), status ? OwnProblems.addedTo(response, cluster, now) : response);
+      boolean isStatus = question.request().command() == Command.STATUS;
+      replies.reply(question.connection(), isStatus ? status.completed(response, now) : response);
     }
   }
 

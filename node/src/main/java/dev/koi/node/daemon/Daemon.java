@@ -57,6 +57,7 @@ public final class Daemon implements Handler {
   private final Neighbourhood neighbourhood;
   private final Reloading reloading;
   private final FromAfar fromAfar;
+  private final HealthMonitor health;
   private final Counter counter;
   private final Mail mail;
   private final Telling telling;
@@ -121,7 +122,8 @@ public final class Daemon implements Handler {
     this.departure = new Departure(self, diary, memory, election, runner);
     Cluster cluster =
         new Cluster(self, election, fences, store, watchmen, links, neighbourhood, memory, shelf);
-    this.counter = new Counter(gear, fromAfar, cluster, chronicle, reloading);
+    this.health = new HealthMonitor(cluster, diary, reporting::health);
+    this.counter = new Counter(gear, fromAfar, cluster, chronicle, reloading, health);
     this.telling = new Telling(self, post, chronicle);
     this.onlooker = new Onlooker(self, diary, memory, election);
     Mail.Sides sides = new Mail.Sides(election, runner, reporting, counter, chronicle, telling);
@@ -266,6 +268,9 @@ public final class Daemon implements Handler {
       }
       case Event.Left l -> runner.left(l);
       case Event.Look l -> {
+        if (l instanceof Event.Found f) {
+          runner.folderProblems(f.problems());
+        }
         List<ServiceSpec> found = shelf.look(l);
         if (found != null) {
           runner.found(found, now);
@@ -273,6 +278,7 @@ public final class Daemon implements Handler {
       }
       case Event.Resolved r -> neighbourhood.resolved(r);
       case Event.Joined j -> neighbourhood.joined(j);
+      case Event.ResourcesChecked r -> health.resources(r.lost());
       case Event.Asked a -> news = counter.asked(a.connection(), here(a.request()), now);
       case Event.HungUp h -> counter.hungUp(h.connection());
       case Event.LauncherLost l -> diary.error(l.why());
@@ -367,6 +373,7 @@ public final class Daemon implements Handler {
       runner.step(now, election.leader(), heard(), election.beats(now));
       reporting.current(runner, now);
     } while (!marker().equals(before) && ++turns < MOST_TURNS);
+    health.step(now);
     reporting.send(electors(now), self.heartbeat(), now);
     onlooker.step(reporting.current(runner, now), now);
     telling.step(electors(now), now);

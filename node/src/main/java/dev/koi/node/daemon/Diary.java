@@ -1,20 +1,14 @@
 package dev.koi.node.daemon;
 
 import dev.koi.core.event.Noteworthy;
-import dev.koi.core.message.Action;
 import dev.koi.core.message.Happening;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
-import dev.koi.core.reason.BullyReason;
 import dev.koi.core.reason.ElectorReason;
-import dev.koi.core.reason.FoundingReason;
 import dev.koi.core.reason.English;
-import dev.koi.core.reason.HolderReason;
-import dev.koi.core.reason.NodeReason;
 import dev.koi.core.reason.RaftReason;
 import dev.koi.core.reason.Reason;
-import dev.koi.core.reason.RunnerReason;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Journal.Level;
 import java.time.Duration;
@@ -63,7 +57,7 @@ final class Diary {
     if (reason instanceof RaftReason raft && !isNews(raft)) {
       return;
     }
-    journal.say(level(reason), English.of(reason, id -> names.apply(id).text()));
+    journal.say(LogLevels.of(reason), English.of(reason, id -> names.apply(id).text()));
     Happening happening = Noteworthy.of(reason, group, names);
     if (happening != null) {
       story.accept(happening);
@@ -93,20 +87,6 @@ final class Diary {
       case RaftReason.Diverged _, RaftReason.SnapshotBegun _, RaftReason.SnapshotInstalled _ -> true;
       case RaftReason.MembersChanged _, RaftReason.MembersVoided _, RaftReason.Removed _ -> true;
       case RaftReason.DiskFailed _, RaftReason.Forgot _ -> true;
-    };
-  }
-
-  /** What happens every status interval on every node is only traced; what comes of it is told as news. */
-  private static Level level(Reason reason) {
-    return switch (reason) {
-      case RunnerReason.Runs r when r.action() == Action.STATUS -> Level.TRACE;
-      case RunnerReason.Done d when d.action() == Action.STATUS -> Level.TRACE;
-      case RunnerReason.Looks _ -> Level.TRACE;
-      case HolderReason.Revoked _, RaftReason.Forgot _ -> Level.WARN;
-      case HolderReason.GuardsFailed _, NodeReason.NotReloaded _ -> Level.ERROR;
-      case NodeReason.StateUnsaved _, NodeReason.StoreFull _ -> Level.ERROR;
-      case RunnerReason _, ElectorReason _, BullyReason _, RaftReason _, FoundingReason _ -> Level.INFO;
-      case HolderReason _, NodeReason _ -> Level.INFO;
     };
   }
 

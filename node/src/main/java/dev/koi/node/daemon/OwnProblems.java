@@ -1,19 +1,17 @@
 package dev.koi.node.daemon;
 
+import dev.koi.core.message.NodeHealth.Finding;
+import dev.koi.core.status.OptionalPrivilege;
 import dev.koi.core.time.Moment;
-import dev.koi.wire.api.ApiJson;
-import dev.koi.wire.api.MalformedResponse;
-import dev.koi.wire.api.Response;
-import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.StatusView.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
- * What only this node knows: of its disk, its files, its network and its guards. Whoever asks here for the
- * status is told, though the leader answers the rest.
+ * What only this node knows: of its disk, its files, its network and its guards. It goes to the electors with
+ * the node's report, so a text must stay the same while its cause lasts.
  */
 final class OwnProblems {
 
@@ -21,69 +19,63 @@ final class OwnProblems {
   private static final Duration DISK_PATIENCE = Duration.ofSeconds(2);
 
   private final Cluster cluster;
-  private final String name;
-  private final List<Problem> problems = new ArrayList<>();
+  private final List<Finding> findings = new ArrayList<>();
 
   private OwnProblems(Cluster cluster) {
     this.cluster = cluster;
-    this.name = cluster.self().settings().name().text();
   }
 
   static List<Problem> of(Cluster cluster, Moment now) {
+    String name = cluster.self().settings().name().text();
+    return findings(cluster, now).stream().map(finding -> HealthProblems.problem(name, finding)).toList();
+  }
+
+  static List<Finding> findings(Cluster cluster, Moment now) {
     OwnProblems own = new OwnProblems(cluster);
     own.disk(now);
     own.files();
     own.network();
     own.guards(now);
-    return own.problems;
+    return own.findings;
   }
 
-  /**
-   * The leader's answer to a question for the status that was asked here, with these before its own: who
-   * looks for the reason on the broken machine shall find it there.
-   */
-  static String addedTo(String leaders, Cluster cluster, Moment now) {
-    List<Problem> problems = of(cluster, now);
-    if (problems.isEmpty()) {
-      return leaders;
-    }
-    StatusView view;
-    try {
-      view = ApiJson.response(leaders).status();
-    } catch (MalformedResponse _) {
-      return leaders; // of another version, which who asks may know
-    }
-    if (view == null) {
-      return leaders;
-    }
-    problems.addAll(view.problems());
-    return ApiJson.write(Response.status(view.with(problems)));
+  /** The optional privileges that its guards run without. */
+  static List<String> limitations(Cluster cluster) {
+    return cluster.watchmen().lacks().stream()
+        .flatMap(lack -> Stream.ofNullable(OptionalPrivilege.describeGuardLine(lack)))
+        .toList();
   }
 
   private void add(String text, String next) {
-    problems.add(ProblemList.problem(text, name, next));
+    findings.add(new Finding(text, next, false));
+  }
+
+  /** A problem that makes the verdict DEGRADED. */
+  private void degrade(String text, String next) {
+    findings.add(new Finding(text, next, true));
   }
 
   private void disk(Moment now) {
     String failure = cluster.memory().failure();
     Duration waiting = cluster.memory().waiting(now);
     boolean hangs = failure == null && waiting.compareTo(DISK_PATIENCE) > 0;
-    String disk = hangs ? "the disk has not answered for " + waiting.toSeconds() + " s" : failure;
+    String disk =
+        hangs ? "the disk has not answered for more than " + DISK_PATIENCE.toSeconds() + " s" : failure;
     if (disk != null) {
-      add(
+      degrade(
           "the state cannot be saved: " + disk,
           "mend the disk: it is tried again by itself, and until then this node takes no epoch");
     }
     String out = cluster.store().failure();
     if (out != null) {
-      add("this elector takes no part in the store: " + out, "see the log there");
+      degrade("this elector takes no part in the store: " + out, "see the log there");
     }
   }
 
   private void files() {
     String unread = cluster.shelf().failure();
     if (unread != null) {
-      add(
+      degrade(
           unread,
           "mend it, or service.folder; until then services that are known go on, and no other begins");
     }
@@ -105,23 +97,9 @@ final class OwnProblems {
       add(absence + ": nothing is promoted meanwhile", "see the log there");
     }
     for (String lack : cluster.watchmen().lacks()) {
-      String needed = capability(lack);
-      add(
-          "its guards do without " + lack,
-          needed == null
-              ? "give koinode a cgroup v2 that it may divide; a container may have none"
-              : "give koinode " + needed + "; a container may keep it from root");
+      if (OptionalPrivilege.describeGuardLine(lack) == null) {
+        add("its guards do without " + lack, "run `koi config check` there");
+      }
     }
-  }
-
-  /** What they would need for it; null: a cgroup. */
-  private static @Nullable String capability(String lack) {
-    if (lack.startsWith("real-time priority")) {
-      return "CAP_SYS_NICE";
-    }
-    if (lack.startsWith("locked memory")) {
-      return "CAP_IPC_LOCK";
-    }
-    return lack.startsWith("oom score") ? "CAP_SYS_RESOURCE" : null;
   }
 }

@@ -11,6 +11,7 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
+import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.Epoch;
@@ -19,6 +20,7 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.English;
+import dev.koi.core.status.Assessment;
 import dev.koi.core.time.Moment;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Path;
@@ -35,10 +37,12 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +56,7 @@ final class StatusBuilder {
   private final Cluster cluster;
   private final Clock clock;
   private final ProblemList problems;
+  private final HealthMonitor health;
   private final Map<GroupName, Since> phases = new HashMap<>();
 
   private @Nullable Moment looked;
@@ -64,7 +69,8 @@ final class StatusBuilder {
     }
   }
 
-  StatusBuilder(Cluster cluster, Clock clock) {
+  StatusBuilder(Cluster cluster, Clock clock, HealthMonitor health) {
+    this.health = health;
     this.cluster = cluster;
     this.clock = clock;
     this.problems = new ProblemList(cluster, clock);
@@ -106,17 +112,18 @@ final class StatusBuilder {
     nodes.sort((a, b) -> a.name().compareTo(b.name()));
     List<StatusView.Group> groups = groupNames().stream().map(g -> group(g, now)).toList();
     NodeId leader = cluster.election().leader();
+    Assessment assessment = Assessment.of(facts(now));
     return Response.status(
         new StatusView(
             StatusView.VERSION,
             self().configuration().cluster().id(),
             self().settings().name().text(),
-            verdict(now),
+            verdict(assessment.level()),
             leader == null ? null : cluster.nameOf(leader).text(),
             term(now),
             electors(now),
             cluster.election().agreed().maintenance(),
-            problems.list(now),
+            problems(assessment, now),
             groups,
             nodes));
   }
@@ -154,51 +161,73 @@ final class StatusBuilder {
         heard().peers().values().stream().map(p -> p.card().name().text()).sorted().toList());
   }
 
-  private Verdict verdict(Moment now) {
-    boolean founding = cluster.store().waits() != null && !cluster.election().hearsLeader(now);
-    StatusView.Electors electors = electors(now);
-    if (founding || electors.heard() < cluster.election().agreement().needed()) {
-      return Verdict.NO_QUORUM;
-    }
-    if (cluster.election().agreed().maintenance()) {
-      return Verdict.MAINTENANCE;
-    }
-    boolean all = true;
-    for (GroupName group : groupNames()) {
-      boolean manual = cluster.election().agreed().group(group).manual();
-      all &= manual || phase(group, now) == Phase.PROMOTED;
-    }
-    if (!all || groupNames().isEmpty()) {
-      return Verdict.NO_MASTER;
-    }
-    boolean confirmed =
-        cluster.election().agreed().groups().values().stream().noneMatch(GroupState::unconfirmed);
-    List<Peer> runners =
-        heard().fresh(now, patience()).stream().filter(p -> p.card().runner()).toList();
-    boolean punctual = runners.isEmpty() || runners.stream().anyMatch(p -> !p.guards().late());
-    boolean complete = electors.heard() == electors.known(); // voters of a store are known unheard
-    return complete
-            && confirmed
-            && punctual
-            && heard().peers().values().stream()
-                .allMatch(p -> isWell(p, now) || problems.isReplaced(p, now))
-        ? Verdict.OK
-        : Verdict.DEGRADED;
+  /** The leader's answer to a status that was asked here, with what only this node knows. */
+  String completed(String answer, Moment now) {
+    return HealthProblems.addedTo(answer, self().settings().name().text(), health.health(now));
   }
 
-  private boolean isWell(Peer peer, Moment now) {
-    if (!peer.isFresh(now, patience()) || state(peer, now) == NodeState.FAILED) {
-      return false;
+  private Assessment.Facts facts(Moment now) {
+    boolean led = cluster.election().hearsLeader(now);
+    StatusView.Electors electors = electors(now);
+    Leadership term = cluster.election().leadership();
+    SortedSet<GroupName> promoted = groupNames();
+    promoted.removeIf(group -> phase(group, now) != Phase.PROMOTED);
+    SortedSet<NodeId> replaced = new TreeSet<>();
+    SortedSet<NodeId> faulty = new TreeSet<>();
+    for (Peer peer : heard().peers().values()) {
+      if (problems.isReplaced(peer, now)) {
+        replaced.add(peer.id());
+      } else if (healthOf(peer, now).endangersFailover()) {
+        faulty.add(peer.id());
+      }
     }
-    if (peer.card().elector() && peer.isMute(now)) {
-      return false; // who stops another elector on our OK would stop the master with it
+    return new Assessment.Facts(
+        heard(),
+        cluster.election().agreed(),
+        new Assessment.Electors(
+            electors.known(),
+            electors.heard(),
+            cluster.election().agreement().needed(),
+            cluster.store().waits() != null && !led,
+            led || term != null),
+        groupNames(),
+        promoted,
+        replaced,
+        faulty,
+        term == null ? null : new Candidates(cluster.election().situation(term, now)),
+        self().configuration().time().lease(),
+        patience(),
+        now);
+  }
+
+  private static Verdict verdict(Assessment.Level level) {
+    return switch (level) {
+      case NO_QUORUM -> Verdict.NO_QUORUM;
+      case MAINTENANCE -> Verdict.MAINTENANCE;
+      case NO_MASTER -> Verdict.NO_MASTER;
+      case DEGRADED -> Verdict.DEGRADED;
+      case OK -> Verdict.OK;
+    };
+  }
+
+  private List<StatusView.Problem> problems(Assessment assessment, Moment now) {
+    Set<StatusView.Problem> all = new LinkedHashSet<>(problems.list(now));
+    for (Assessment.Cause cause : assessment.causes()) {
+      if (cause instanceof Assessment.Cause.NoStandby noStandby) {
+        all.add(HealthProblems.of(noStandby, cluster));
+      }
     }
-    if (peer.isStarting()) {
-      return false;
+    for (Peer peer : heard().fresh(now, patience())) {
+      all.addAll(HealthProblems.of(peer.card().name().text(), healthOf(peer, now)));
     }
-    return peer.report() == null
-        || peer.report().groups().stream()
-            .noneMatch(g -> g.cleaning() || (g.held() != null && g.held().phase() == Held.Phase.UNCONFIRMED));
+    return List.copyOf(all);
+  }
+
+  private NodeHealth healthOf(Peer peer, Moment now) {
+    if (peer.id().equals(self().id())) {
+      return health.health(now);
+    }
+    return peer.report() == null ? NodeHealth.NONE : peer.report().health();
   }
 
   /** Of a store its voters, or, while this node knows none, those whom the file lists. */
@@ -326,7 +355,8 @@ final class StatusBuilder {
         peer.uptime(now).toSeconds(),
         peer.card().version(),
         services,
-        paths.stream().map(path -> path(path, now)).toList());
+        paths.stream().map(path -> path(path, now)).toList(),
+        healthOf(peer, now).limitations());
   }
 
   /** Where its datagrams come from: the address that was heard last. */

@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes lines from anyone without ever waiting, and hands them to the outlets in a thread of its own: a
@@ -38,6 +40,7 @@ public final class Spool implements Closeable {
     final Outlet outlet;
     boolean fails;
     boolean failedNow;
+    volatile @Nullable String failure;
 
     Post(Outlet outlet) {
       this.outlet = outlet;
@@ -60,6 +63,11 @@ public final class Spool implements Closeable {
     if (!queue.offer(line)) {
       dropped.incrementAndGet();
     }
+  }
+
+  /** Why the latest lines did not reach an outlet, for each one that fails. Never waits. */
+  public List<String> failures() {
+    return posts.stream().flatMap(post -> Stream.ofNullable(post.failure)).toList();
   }
 
   /** Puts another outlet in the place of one; the replaced one is closed. */
@@ -111,6 +119,7 @@ public final class Spool implements Closeable {
         }
         post.fails = true;
         post.failedNow = true;
+        post.failure = Words.of(e);
       }
     }
   }
@@ -120,6 +129,7 @@ public final class Spool implements Closeable {
     attempt(post, post.outlet::flush);
     synchronized (post) {
       post.fails = post.failedNow;
+      post.failure = post.fails ? post.failure : null;
       post.failedNow = false;
     }
   }

@@ -1,5 +1,7 @@
 package dev.koi.node.port;
 
+import dev.koi.core.message.NodeHealth;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.wire.api.Request;
@@ -57,11 +59,18 @@ public sealed interface Event {
   sealed interface Look extends Event {}
 
   /** What it holds now, and what in it is wrong. */
-  record Found(List<ServiceSpec> services, List<String> complaints) implements Look {
+  record Found(List<ServiceSpec> services, List<String> complaints, List<ServiceProblem> problems)
+      implements Look {
 
     public Found {
       services = List.copyOf(services);
       complaints = List.copyOf(complaints);
+      problems = List.copyOf(problems);
+    }
+
+    /** Without problems for the status. */
+    public Found(List<ServiceSpec> services, List<String> complaints) {
+      this(services, complaints, List.of());
     }
   }
 
@@ -92,6 +101,14 @@ public sealed interface Event {
     public Joined {
       joined = List.copyOf(joined);
       complaints = List.copyOf(complaints);
+    }
+  }
+
+  /** The files and folders that the daemon needs and has lost; replaces the list before. */
+  record ResourcesChecked(List<NodeHealth.Finding> lost) implements Event {
+
+    public ResourcesChecked {
+      lost = List.copyOf(lost);
     }
   }
 

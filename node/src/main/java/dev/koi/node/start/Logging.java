@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.log.Console;
 import dev.koi.node.log.Line;
@@ -72,6 +73,14 @@ public final class Logging extends ContextAwareBase implements Configurator {
         spool.replace(LogFile.class::isInstance, _ -> opened);
       }
       file = next;
+    }
+
+    /** A finding for each place that does not take the log's lines. */
+    List<Finding> findings() {
+      String next = "check node.logfile, the free space of its disk, and syslog; each line is tried anew";
+      return spool.failures().stream()
+          .map(why -> new Finding("The log cannot be written (" + why + "): its lines are lost", next, false))
+          .toList();
     }
 
     @Override

@@ -30,6 +30,10 @@ final class Reader {
     this.files = options.files().isEmpty() ? Loader.defaultFiles() : options.files();
   }
 
+  List<Path> files() {
+    return files;
+  }
+
   /** Among the mistakes are the warnings that stand between them. */
   Reread read() {
     NodeName otherwise = options.name();

@@ -8,6 +8,7 @@ import dev.koi.wire.config.Changed;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.OnReload;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -28,7 +29,7 @@ final class Rereading implements ConfigFiles, AutoCloseable {
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("koi-config").daemon().factory());
 
-  private Reread.Fresh current;
+  private volatile Reread.Fresh current;
   private Consumer<Configuration> services = _ -> {};
 
   Rereading(
@@ -74,6 +75,14 @@ final class Rereading implements ConfigFiles, AutoCloseable {
   /** By what the node goes now. */
   Reread.Fresh current() {
     return current;
+  }
+
+  List<Path> paths() {
+    return reader.files();
+  }
+
+  Logging.Open log() {
+    return log;
   }
 
   /** The node goes by this, and so does the log; one that cannot be written leaves it where it is. */

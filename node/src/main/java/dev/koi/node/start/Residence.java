@@ -7,10 +7,12 @@ import dev.koi.node.log.Words;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Journal.Level;
 import dev.koi.node.port.Reread;
+import dev.koi.node.real.ResourceWatch;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,11 +61,25 @@ final class Residence {
       throws IOException, InterruptedException {
     files.services(house::follow);
     mailbox.open(house::post);
-    try {
-      return house.run(begun);
+    try (ResourceWatch watch = resourceWatch(house)) {
+      return house.run(
+          () -> {
+            watch.start();
+            begun.run();
+          });
     } finally {
       mailbox.shut();
     }
+  }
+
+  private ResourceWatch resourceWatch(House house) {
+    Path binary = Path.of(System.getProperty("koi.guard", ""));
+    Path guard = Files.isRegularFile(binary) ? binary : null;
+    List<Path> paths = files.paths().stream().filter(Files::isRegularFile).toList();
+    return new ResourceWatch(
+        () -> RequiredResources.of(files.current().configuration(), house.socket().path(), guard, paths),
+        files.log()::findings,
+        house::post);
   }
 
   private House next(House before, Restart restart) throws CannotStart, IOException {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param observer the name of the node that answers
  * @param leader its name, null if this node hears none
  * @param term of the leadership that this node knows
- * @param problems what a person should look at; they do not make the verdict
+ * @param problems what a person should look at; not each of them makes the verdict DEGRADED
  */
 @Json
 public record StatusView(
@@ -43,10 +43,11 @@ public record StatusView(
     nodes = Checks.list(nodes, "nodes");
   }
 
-  /** The same with other problems. */
-  public StatusView with(List<Problem> others) {
+  /** The same with another verdict, other problems and other nodes. */
+  public StatusView with(Verdict newVerdict, List<Problem> newProblems, List<Node> newNodes) {
     return new StatusView(
-        version, cluster, observer, verdict, leader, term, electors, maintenance, others, groups, nodes);
+        version, cluster, observer, newVerdict, leader, term, electors, maintenance, newProblems, groups,
+        newNodes);
   }
 
   /**
@@ -122,6 +123,7 @@ public record StatusView(
    * @param version of its program, null when not heard yet
    * @param paths from the observer to it, as the observer measures them; how other nodes reach it may
    *     differ. Empty for the observer itself
+   * @param limitations optional privileges that it runs without; they do not change the verdict
    */
   @Json
   public record Node(
@@ -135,7 +137,8 @@ public record StatusView(
       @Nullable Long uptimeSeconds,
       @Nullable String version,
       List<Service> services,
-      List<Path> paths) {
+      List<Path> paths,
+      List<String> limitations) {
 
     public Node {
       Checks.present(name, "nodes.name");
@@ -143,6 +146,14 @@ public record StatusView(
       Checks.present(state, "nodes.state");
       services = Checks.list(services, "nodes.services");
       paths = Checks.laterList(paths, "nodes.paths");
+      limitations = Checks.laterList(limitations, "nodes.limitations");
+    }
+
+    /** The same with other limitations. */
+    public Node with(List<String> others) {
+      return new Node(
+          name, id, elector, runner, state, address, heardMillis, uptimeSeconds, version, services, paths,
+          others);
     }
   }
 

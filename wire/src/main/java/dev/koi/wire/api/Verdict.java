@@ -8,7 +8,7 @@ public enum Verdict {
   MAINTENANCE("MAINTENANCE", ExitCode.DONE),
   /** A group that should have a master has none that is promoted. */
   NO_MASTER("NO MASTER", ExitCode.NOT_WELL),
-  /** A known node is silent, starting or failed, or a holder is unconfirmed. */
+  /** A known node is silent, starting or failed, a holder is unconfirmed, or a failover may not work. */
   DEGRADED("DEGRADED", ExitCode.NOT_WELL),
   OK("OK", ExitCode.DONE);
 

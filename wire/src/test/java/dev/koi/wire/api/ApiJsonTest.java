@@ -179,7 +179,8 @@ class ApiJsonTest {
                     new StatusView.Path(
                         "10.0.0.1:42012", PathKind.CONFIGURED, 412L, 0, 42L),
                     new StatusView.Path(
-                        "239.192.0.13:42012", PathKind.MULTICAST, null, null, 900L))),
+                        "239.192.0.13:42012", PathKind.MULTICAST, null, null, 900L)),
+                List.of("Cannot lock the guards in memory")),
             new StatusView.Node(
                 "b",
                 ID_B,
@@ -190,6 +191,7 @@ class ApiJsonTest {
                 null,
                 null,
                 null,
+                List.of(),
                 List.of(),
                 List.of())));
   }

@@ -1,0 +1,62 @@
+package dev.koi.cli.render;
+
+import dev.koi.core.message.NodeState;
+import dev.koi.wire.api.Phase;
+import dev.koi.wire.api.StatusView;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What an unfinished order waits for, read from a status. */
+public final class ProgressText {
+
+  private ProgressText() {}
+
+  /**
+   * The running scripts, groups without a promoted master, and problems; never empty.
+   *
+   * @param only the node that the order is about, by name or UUID; null if it may involve any
+   */
+  public static List<String> lines(StatusView view, @Nullable String only) {
+    List<StatusView.Node> nodes =
+        view.nodes().stream()
+            .filter(
+                node ->
+                    only == null || node.name().equals(only) || node.id().equalsIgnoreCase(only))
+            .toList();
+    List<String> lines = new ArrayList<>();
+    nodes.forEach(node -> scripts(node, lines));
+    for (StatusView.Group group : view.groups()) {
+      if (only == null && group.phase() != Phase.PROMOTED && group.phase() != Phase.MANUAL) {
+        String holder = group.master() == null ? "" : " on " + group.master();
+        lines.add("group " + group.name() + " is " + group.phase().word() + holder);
+      }
+    }
+    for (StatusView.Problem problem : view.problems()) {
+      String node = problem.node();
+      if (node == null || only == null || nodes.stream().anyMatch(n -> n.name().equals(node))) {
+        String next = problem.next() == null ? "" : " (next: " + problem.next() + ")";
+        lines.add((node == null ? "" : node + ": ") + problem.text() + next);
+      }
+    }
+    if (lines.isEmpty()) {
+      List<String> states = nodes.stream().map(n -> n.name() + " is " + n.state().word()).toList();
+      lines.add("no script is running; " + String.join(", ", states));
+    }
+    return lines.stream().map(Words::oneLine).toList();
+  }
+
+  private static void scripts(StatusView.Node node, List<String> lines) {
+    if (node.state() == NodeState.DISCONNECTED) {
+      return; // its last report is outdated
+    }
+    boolean ready = node.state() == NodeState.MASTER || node.state() == NodeState.SLAVE;
+    for (StatusView.Service service : node.services()) {
+      String action = service.action();
+      boolean periodic = ready && "status".equals(action);
+      if (action != null && !periodic) {
+        lines.add("waiting for " + service.name() + "/" + action + " on " + node.name());
+      }
+    }
+  }
+}

@@ -1,0 +1,208 @@
+package dev.koi.core.status;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.elector.Candidates;
+import dev.koi.core.heard.Heard;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.lease.Timing;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Held;
+import dev.koi.core.message.NodeState;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The verdict on a cluster and its causes. OK means that every group has a master and that a
+ * failover would work.
+ *
+ * @param causes what stands between the cluster and OK, apart from quorum, maintenance and missing
+ *     masters
+ */
+public record Assessment(Level level, List<Cause> causes) {
+
+  public Assessment {
+    causes = List.copyOf(causes);
+  }
+
+  /** The first that applies counts. */
+  public enum Level {
+    NO_QUORUM,
+    MAINTENANCE,
+    NO_MASTER,
+    DEGRADED,
+    OK,
+  }
+
+  /** Why a cluster is degraded. */
+  public sealed interface Cause {
+    /** Nobody could grant a group. */
+    record NoLeader() implements Cause {}
+
+    record ElectorsMissing(int heard, int known) implements Cause {}
+
+    record DemotionUnconfirmed(GroupName group) implements Cause {}
+
+    record AllGuardsLate() implements Cause {}
+
+    /** It is silent, starting, failed or cleaning up. */
+    record NodeUnavailable(NodeId node) implements Cause {}
+
+    /** It has a problem that endangers a failover. */
+    record NodeFault(NodeId node) implements Cause {}
+
+    /** The group has standbys, and none of them could take it over. */
+    record NoStandby(GroupName group, SortedMap<NodeId, Fitness> standbys) implements Cause {}
+  }
+
+  /**
+   * The electors as the observer counts them.
+   *
+   * @param founding the store does not exist yet
+   */
+  public record Electors(int known, int heard, int needed, boolean founding, boolean hasLeader) {}
+
+  /**
+   * What the observer knows.
+   *
+   * @param promoted the groups whose holder is known to be promoted
+   * @param replaced silent nodes whose name another node has taken over
+   * @param faulty nodes with a problem that endangers a failover
+   * @param candidates null unless the observer leads
+   * @param lease what the observer's configuration would grant
+   * @param patience how long a node may be silent
+   */
+  public record Facts(
+      Heard heard,
+      Agreed agreed,
+      Electors electors,
+      SortedSet<GroupName> groups,
+      Set<GroupName> promoted,
+      Set<NodeId> replaced,
+      SortedSet<NodeId> faulty,
+      @Nullable Candidates candidates,
+      Timing lease,
+      Duration patience,
+      Moment now) {}
+
+  public static Assessment of(Facts facts) {
+    List<Cause> causes = causes(facts);
+    return new Assessment(level(facts, causes), causes);
+  }
+
+  private static Level level(Facts facts, List<Cause> causes) {
+    Electors electors = facts.electors();
+    if (electors.founding() || electors.heard() < electors.needed()) {
+      return Level.NO_QUORUM;
+    }
+    if (facts.agreed().maintenance()) {
+      return Level.MAINTENANCE;
+    }
+    boolean served =
+        facts.groups().stream()
+            .allMatch(
+                group -> facts.promoted().contains(group) || facts.agreed().group(group).manual());
+    if (!served || facts.groups().isEmpty()) {
+      return Level.NO_MASTER;
+    }
+    return causes.isEmpty() ? Level.OK : Level.DEGRADED;
+  }
+
+  private static List<Cause> causes(Facts facts) {
+    List<Cause> causes = new ArrayList<>();
+    Electors electors = facts.electors();
+    if (!electors.hasLeader()) {
+      causes.add(new Cause.NoLeader());
+    }
+    if (electors.heard() != electors.known()) {
+      causes.add(new Cause.ElectorsMissing(electors.heard(), electors.known()));
+    }
+    List<Peer> runners =
+        facts.heard().fresh(facts.now(), facts.patience()).stream()
+            .filter(p -> p.card().runner())
+            .toList();
+    if (!runners.isEmpty() && runners.stream().allMatch(p -> p.guards().late())) {
+      causes.add(new Cause.AllGuardsLate());
+    }
+    for (Peer peer : facts.heard().peers().values()) {
+      if (!isAvailable(peer, facts) && !facts.replaced().contains(peer.id())) {
+        causes.add(new Cause.NodeUnavailable(peer.id()));
+      }
+    }
+    facts.faulty().forEach(node -> causes.add(new Cause.NodeFault(node)));
+    for (GroupName group : facts.groups()) {
+      GroupState state = facts.agreed().group(group);
+      if (state.unconfirmed()) {
+        causes.add(new Cause.DemotionUnconfirmed(group));
+      }
+      if (facts.promoted().contains(group) && !state.manual() && !facts.agreed().maintenance()) {
+        SortedMap<NodeId, Fitness> standbys = standbys(group, runners, facts);
+        if (!standbys.isEmpty() && standbys.values().stream().noneMatch(Candidates::mayServe)) {
+          causes.add(new Cause.NoStandby(group, standbys));
+        }
+      }
+    }
+    return causes;
+  }
+
+  private static boolean isAvailable(Peer peer, Facts facts) {
+    if (!peer.isFresh(facts.now(), facts.patience()) || peer.isStarting()) {
+      return false;
+    }
+    if (peer.card().elector() && peer.isMute(facts.now())) {
+      return false; // stopping another elector now would stop the master too
+    }
+    return peer.report() == null || peer.report().groups().stream().allMatch(Assessment::isSettled);
+  }
+
+  private static boolean isSettled(GroupReport group) {
+    boolean unconfirmed = group.held() != null && group.held().phase() == Held.Phase.UNCONFIRMED;
+    return group.state() != NodeState.FAILED
+        && !group.cleaning()
+        && !unconfirmed
+        && group.problems().isEmpty();
+  }
+
+  /** A node that was stopped by order is not expected to take over. */
+  private static SortedMap<NodeId, Fitness> standbys(
+      GroupName group, List<Peer> runners, Facts facts) {
+    SortedMap<NodeId, Fitness> standbys = new TreeMap<>();
+    Candidates candidates = facts.candidates();
+    for (Peer peer : runners) {
+      if (!facts.agreed().group(group).isHeldBy(peer.id())
+          && !facts.agreed().wish(peer.id()).stopped()) {
+        standbys.put(
+            peer.id(),
+            candidates == null
+                ? reportedFitness(peer, group, facts.lease())
+                : candidates.fitness(peer, group));
+      }
+    }
+    return standbys;
+  }
+
+  /** The part of a runner's fitness that a follower can know. */
+  private static Fitness reportedFitness(Peer peer, GroupName name, Timing lease) {
+    GroupReport group = peer.group(name);
+    if (group == null) {
+      return new Fitness.NoReport();
+    }
+    if (group.state() != NodeState.SLAVE || !group.ready()) {
+      return new Fitness.NotReady(group.state().word());
+    }
+    if (!lease.kind().isAtLeast(peer.guards().asked())) {
+      return new Fitness.ClassTooWeak(lease.kind(), peer.guards().asked());
+    }
+    return peer.guards().keep(lease) ? new Fitness.Fit() : new Fitness.CannotKeep(lease.kind());
+  }
+}

@@ -1,0 +1,125 @@
+package dev.koi.node.real;
+
+import dev.koi.core.message.NodeHealth.Finding;
+import dev.koi.node.log.Words;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that files and folders are still what the daemon needs. It blocks; one thread uses it. */
+public final class ResourceCheck {
+
+  /** The store removes files with this ending at its start, should a crash leave one. */
+  private static final String PROBE = "probe.new";
+
+  /** What is required of a path. */
+  public enum Requirement {
+    READABLE,
+    EXECUTABLE,
+    /**
+     * The daemon holds it open: a file of the same name does not replace it. It is never opened
+     * here.
+     */
+    SAME_FILE,
+    /** The same folder, and not emptied. */
+    SAME_FOLDER,
+    /** A folder whose disk completes a synchronous write. */
+    WRITABLE,
+  }
+
+  /**
+   * Something that the daemon needs.
+   *
+   * @param name as it begins a sentence
+   * @param consequence of its loss
+   * @param next what to do then
+   */
+  public record Resource(
+      String name,
+      Path path,
+      Requirement requirement,
+      boolean endangersFailover,
+      String consequence,
+      String next) {
+
+    Finding finding(String what) {
+      return new Finding(
+          name + " " + path + " " + what + ": " + consequence, next, endangersFailover);
+    }
+  }
+
+  private final Map<Path, Object> identities = new HashMap<>();
+  private final Set<Path> filled = new HashSet<>();
+
+  /** Null if it is in order. The first check of a path records which file it is. */
+  @Nullable Finding check(Resource resource) {
+    try {
+      String defect = defect(resource.path(), resource.requirement());
+      return defect == null ? null : resource.finding(defect);
+    } catch (NoSuchFileException _) {
+      return resource.finding("was removed");
+    } catch (IOException e) {
+      String verb = resource.requirement() == Requirement.WRITABLE ? "written" : "read";
+      return resource.finding("cannot be " + verb + " (" + Words.of(e) + ")");
+    }
+  }
+
+  private @Nullable String defect(Path path, Requirement requirement) throws IOException {
+    BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+    return switch (requirement) {
+      case READABLE -> Files.isReadable(path) ? null : "is not readable";
+      case EXECUTABLE ->
+          attributes.isRegularFile() && Files.isExecutable(path) ? null : "is not executable";
+      case SAME_FILE -> isReplaced(path, attributes) ? "was replaced" : null;
+      case SAME_FOLDER ->
+          isReplaced(path, attributes) ? "was replaced" : isEmptied(path) ? "was emptied" : null;
+      case WRITABLE -> {
+        write(path);
+        yield null;
+      }
+    };
+  }
+
+  private boolean isReplaced(Path path, BasicFileAttributes attributes) {
+    Object identity = Objects.requireNonNull(attributes.fileKey(), "Linux gives each file a key");
+    return !identities.computeIfAbsent(path, _ -> identity).equals(identity);
+  }
+
+  private boolean isEmptied(Path folder) throws IOException {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+      if (entries.iterator().hasNext()) {
+        filled.add(folder);
+        return false;
+      }
+      return filled.contains(folder);
+    } catch (DirectoryIteratorException e) {
+      throw e.getCause();
+    }
+  }
+
+  /** The file is unlinked as soon as it is open. */
+  private static void write(Path folder) throws IOException {
+    try (FileChannel probe =
+        FileChannel.open(
+            folder.resolve(PROBE),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DSYNC,
+            StandardOpenOption.DELETE_ON_CLOSE)) {
+      probe.write(ByteBuffer.allocate(1));
+    }
+  }
+}
