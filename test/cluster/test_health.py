@@ -56,18 +56,19 @@ class HealthTest(unittest.TestCase):
         self.assertIn("LIMITATION", self.cluster.koi(self.node, "status", "-o", "wide").stdout)
         self.assertEqual(1, self.node.log.read_text().count("KOI_PRIORITY is normal"))
 
-        state, services = self.node.folder / "state", self.cluster.folder / "services"
-        for path in (key, state, services):
+        state = self.node.folder / "state"
+        for path in (key, state):
             path.rename(f"{path}.moved")
-        self.shown(f"key file {key} was removed", f"state folder {state} was removed", str(services))
+        self.shown(f"key file {key} was removed", f"state folder {state} was removed")
         self.assertEqual("DEGRADED", self.node.status()["verdict"])
-        for path in (key, state, services):
+        for path in (key, state):
             Path(f"{path}.moved").rename(path)
         self.eventually(lambda: "was removed" not in self.problems(), "they are back")
 
         cells = self.node.folder / "run/cells"
         os.replace(shutil.copy(cells, f"{cells}.copy"), cells)
-        self.shown(f"{cells} was replaced")
+        shutil.rmtree(self.cluster.folder / "services")
+        self.shown(f"{cells} was replaced", "services folder")
         (self.node.folder / "run/koi.sock").unlink()
         self.eventually(lambda: "koi.sock was removed" in self.node.log.read_text(), "the log says it")
 

@@ -83,7 +83,7 @@ class FailoverReadinessTest {
   @Test
   void itIsDegradedWhileNoStandbyIsReady() {
     Distance far = new Distance(1);
-    Duration slow = Duration.ofSeconds(8);
+    Duration slow = Duration.ofMillis(4_800); // within the start timeout
     far.gives =
         (_, p) ->
             Exchanged.scripts(p, new SlowAction(p.scripts(), far.timeline, Action.START, slow));
@@ -92,10 +92,10 @@ class FailoverReadinessTest {
       standby.tell(new Event.Stop("SIGTERM"));
       far.pass(Duration.ofMillis(500));
       standby.startDaemon();
-      far.pass(Duration.ofSeconds(3));
+      far.pass(Duration.ofMillis(1_500));
     }
     assertEverywhere(far, Verdict.DEGRADED, "No standby can take over default", "(Live)");
-    far.pass(slow.multipliedBy(2));
+    far.pass(slow);
     assertEverywhere(far, Verdict.OK);
   }
 
