@@ -110,6 +110,7 @@ class GuideCommandsTest(unittest.TestCase):
             return self.lengthen_leases()
         if "--daemonize" in command:
             self.end(self.daemons.pop("./try/c/koi.conf"))  # it is to run in the background now
+            self.succeeds('koi -f ./try/c/koi.conf config set node.logfile "$PWD/c.log"')  # not /var/log
             self.succeeds(command)
             pid = int((self.folder / "koinode.pid").read_text(encoding="ascii"))
             return self.assertFalse(demo.is_dead(pid))
