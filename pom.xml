@@ -11,6 +11,7 @@
   <licenses><license><name>Apache-2.0</name></license></licenses>
 
   <modules>
+    <module>testkit</module>
     <module>core</module>
     <module>wire</module>
     <module>node</module>
@@ -30,6 +31,7 @@
     <tests.instrumented>false</tests.instrumented>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -XepOpt:NullAway:OnlyNullMarked=true</errorprone>
     <jspecify.version>1.0.1</jspecify.version>
     <protobuf.version>4.36.2</protobuf.version>
     <avaje.version>3.11</avaje.version>
@@ -49,6 +51,7 @@
       <dependency><groupId>dev.koi</groupId><artifactId>wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.koi</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.koi</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.koi</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-javalite</artifactId><version>${protobuf.version}</version></dependency>
       <dependency>
@@ -112,6 +115,7 @@
           <executions><execution><goals><goal>generate</goal></goals></execution></executions>
         </plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
+        <plugin><groupId>org.pitest</groupId><artifactId>pitest-maven</artifactId><version>1.30.0</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -128,7 +132,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
         <configuration>
-          <fork>true</fork>
+          <!-- A Maven on JDK 25 compiles in its own JVM (.mvn/jvm.config); on another the toolchain forks, with the -J options. -->
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
@@ -138,7 +142,6 @@
             <!-- Else the first time that a text is put together costs milliseconds, in the middle of a failover. -->
             <arg>-XDstringConcat=inline</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
             <!-- Each compiler lives for seconds: the second JIT compiler would take more than it gives. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
@@ -158,10 +161,49 @@
             <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
           </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>${errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:JSpecifyMode=true</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Tests are linted, and not checked for null. -->
+            <id>default-testCompile</id>
+            <configuration>
+              <compilerArgs combine.children="append"><arg>${errorprone} -Xep:NullAway:OFF</arg></compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- bin/build for bin/test: what each module's tests run with. -->
+      <id>tests</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-classpath</id>
+                <phase>package</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration>
+                  <includeScope>test</includeScope>
+                  <outputFile>${project.build.directory}/test-classpath</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- JAZZER_FUZZ=1 mvn test -pl wire -am -Dtest=ScanFuzzTest: looks for new inputs, for a minute. -->
       <id>fuzz</id>

@@ -9,5 +9,6 @@
   <dependencies>
     <dependency><groupId>dev.koi</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>dev.koi</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

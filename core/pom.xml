@@ -6,6 +6,9 @@
   <artifactId>core</artifactId>
   <name>koi core</name>
   <description>Decides. Pure: no clock, socket, file, thread or random number.</description>
+  <dependencies>
+    <dependency><groupId>dev.koi</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
+  </dependencies>
   <profiles>
     <profile>
       <!-- What of this code could be changed without any test noticing; bin/test (all) says how it is run, and for what. Maven itself
@@ -16,7 +19,7 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.pitest</groupId><artifactId>pitest-maven</artifactId><version>1.30.0</version>
+            <groupId>org.pitest</groupId><artifactId>pitest-maven</artifactId>
             <configuration>
               <targetClasses><param>${mutants}</param></targetClasses>
               <targetTests><param>dev.koi.core.*</param></targetTests>
