@@ -12,31 +12,13 @@
   </dependencies>
   <profiles>
     <profile>
+      <!-- For bin/lint, which reads this module's class path. -->
       <id>tests</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- For bin/lint. -->
-                <id>formatter</id>
-                <phase>package</phase>
-                <goals><goal>copy</goal></goals>
-                <configuration>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>com.google.googlejavaformat</groupId><artifactId>google-java-format</artifactId>
-                      <version>1.35.0</version><classifier>all-deps</classifier>
-                      <destFileName>google-java-format.jar</destFileName>
-                    </artifactItem>
-                  </artifactItems>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <dependencies>
+        <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>com.google.googlejavaformat</groupId><artifactId>google-java-format</artifactId><version>1.35.0</version><scope>test</scope></dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

@@ -19,7 +19,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <annotationProcessorPaths combine.children="append">
+          <annotationProcessorPaths>
             <path><groupId>io.avaje</groupId><artifactId>avaje-jsonb-generator</artifactId><version>${avaje.version}</version></path>
           </annotationProcessorPaths>
         </configuration>
