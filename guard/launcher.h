@@ -12,6 +12,16 @@ enum {
   SWEEP = 128,             /* ended launches before their sessions are looked at unasked */
 };
 
+/* Output is read at a bounded rate, so a script that writes without end waits for its pipe and does not keep a
+   real-time process busy; and only a part of that is passed on to the daemon. Times are in nanoseconds. */
+enum {
+  READ_COST = 600 * 1000,        /* of one read, for all scripts together: at most 27 MB a second */
+  READ_BURST = 16 * READ_COST,
+  FORWARD_RATE = 16 * 1024,      /* bytes a second of one launch */
+  FORWARD_BURST_SECONDS = 16,
+};
+static uint64_t reads_paid_at; /* when the reads so far are within the rate */
+
 struct launch {
   uint64_t id;
   pid_t leader;      /* the script's pid, also its session and process group; 0: this place is free */
@@ -19,7 +29,8 @@ struct launch {
   int output;        /* our end of its pipe; -1: closed */
   int status;        /* of waitpid, once ended */
   size_t tail;       /* bytes in tails[] */
-  uint64_t dropped;  /* bytes of output that found no room and are not yet admitted */
+  uint64_t dropped;  /* bytes of output that found no room or exceeded the rate, and are not yet admitted */
+  uint64_t paid_at;  /* when the output passed on so far is within FORWARD_RATE */
   bool ended, told;  /* its own process ended; the daemon was told */
   bool inhabited;    /* the last look saw a living process of its session */
   bool empty;        /* nobody is left of its session, for ever */
@@ -104,6 +115,16 @@ static void look(void) {
 
 /* ---- A script's life ---- */
 
+static void charge(uint64_t *paid_at, uint64_t cost) {
+  uint64_t time = read_clock(CLOCK_MONOTONIC);
+  *paid_at = (*paid_at > time ? *paid_at : time) + cost;
+}
+
+static uint64_t debt(uint64_t paid_at) {
+  uint64_t time = read_clock(CLOCK_MONOTONIC);
+  return paid_at > time ? paid_at - time : 0;
+}
+
 static void pump(struct launch *l, int reads) {
   static char chunk[CHUNK];
   while (reads-- > 0 && l->output >= 0) {
@@ -122,8 +143,12 @@ static void pump(struct launch *l, int reads) {
     l->tail = kept + fresh;
     /* A gap is admitted (by tell) before anything that came after it. */
     bool fits = l->dropped == 0 && room() >= OUT_RESERVE + HEADER + (size_t) n;
-    if (fits) put('O', l->id, chunk, (size_t) n);
-    else l->dropped += (uint64_t) n;
+    if (fits && debt(l->paid_at) < FORWARD_BURST_SECONDS * SECOND) {
+      put('O', l->id, chunk, (size_t) n);
+      charge(&l->paid_at, (uint64_t) n * SECOND / FORWARD_RATE);
+    } else {
+      l->dropped += (uint64_t) n;
+    }
   }
 }
 
@@ -149,7 +174,9 @@ static void end_launch(pid_t pid, int status) {
 static void tell(void) {
   EACH(l) {
     if (l->leader == 0 || room() < ANSWER) continue;
-    if (l->dropped > 0 && room() >= BUFFER / 2) { /* not sooner: one long gap rather than many short ones */
+    bool last = (l->ended && !l->told) || l->output < 0;
+    bool due = l->dropped > 0 && (last || debt(l->paid_at) < (FORWARD_BURST_SECONDS - 1) * SECOND);
+    if (due && room() >= BUFFER / 2) { /* not sooner: one long gap rather than many short ones */
       put('D', l->id, &(uint64_t){htobe64(l->dropped)}, 8);
       l->dropped = 0;
     }
@@ -322,13 +349,16 @@ static int live(const char *folder) {
     /* Without a daemon the services go on; somebody has to drain their pipes and reap them. */
     if (in_closed && !children && kill_looks == 0 && out_length == 0) return tidy_all(), 0;
     await_all(polls, signals);
-    for (int i = 0; i < used; i++) polls[3 + i] = (struct pollfd){launches[i].output, POLLIN, 0};
-    int millis = kill_looks != 0 ? 2 : waiting && may_serve() ? 0 : -1;
+    uint64_t owed = debt(reads_paid_at);
+    bool paused = owed > READ_BURST;
+    for (int i = 0; i < used; i++) polls[3 + i] = (struct pollfd){paused ? -1 : launches[i].output, POLLIN, 0};
+    int millis = kill_looks != 0 ? 2 : waiting && may_serve() ? 0 : paused ? (int) (owed / MILLI) : -1;
     must(poll(polls, 3 + (nfds_t) used, millis), "poll");
     drain(&polls[2]);
     hear(&polls[0]);
     for (int i = 0; i < used; i++) {
       if (polls[3 + i].revents != 0) pump(&launches[i], 1);
+      if (polls[3 + i].revents & POLLIN) charge(&reads_paid_at, READ_COST);
     }
   }
 }

@@ -12,7 +12,7 @@ public sealed interface RunnerReason extends Reason {
   /** A script begins. */
   record Runs(ServiceName service, Action action, Why why) implements RunnerReason {}
 
-  /** A script succeeded, or is not there. */
+  /** A script succeeded, is not there, or is a stop whose error is ignored. */
   record Done(ServiceName service, Action action, ScriptOutcome outcome) implements RunnerReason {}
 
   /**
@@ -164,7 +164,8 @@ public sealed interface RunnerReason extends Reason {
   enum Doubt {
     NO_DEMOTE("there is no demote script, so it is stopped"),
     DEMOTE_FAILED("demote failed"),
-    DEMOTE_REPLACED("demote succeeded, but is not the script that was there at promote"),
+    DEMOTE_NOT_RUN("demote cannot be run, and there is no stop"),
+    DEMOTE_REPLACED("demote succeeded, but was added after promote or edited while it ran"),
     STATUS_VANISHED("the status script that was there at promote is gone"),
     STATUS_UNFIT("status does not confirm it"),
     STILL_MASTER("status says that it is still master"),

@@ -14,6 +14,9 @@ public final class RunnerWords {
   public static String say(RunnerReason reason) {
     return switch (reason) {
       case RunnerReason.Runs r -> script(r.service(), r.action()) + ": " + r.why().words();
+      case RunnerReason.Done r when !r.outcome().succeeded() ->
+          script(r.service(), r.action()) + " failed (" + say(r.outcome())
+              + "); ignored, since the service may have been down already";
       case RunnerReason.Done r -> script(r.service(), r.action()) + ": " + say(r.outcome());
       case RunnerReason.ScriptFailed r ->
           script(r.service(), r.action()) + " failed: " + withLine(say(r.outcome()), r.lastLine());

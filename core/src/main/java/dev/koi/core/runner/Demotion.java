@@ -1,6 +1,7 @@
 package dev.koi.core.runner;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.name.Epoch;
 import dev.koi.core.reason.RunnerReason;
 import dev.koi.core.reason.RunnerReason.Doubt;
 import dev.koi.core.reason.RunnerReason.Proof;
@@ -11,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The demotion that SAFETY R5 hopes for: {@code demote} ends with 0 and is the script that was there
- * at promote; no process of promote lives; a {@code status} begun after that agrees. Any other answer
+ * The demotion that SAFETY R5 hopes for: {@code demote} ends with 0, in the form that it has
+ * now; no process of promote lives; a {@code status} begun after that agrees. Any other answer
  * leads to {@link Rescue}.
  */
 final class Demotion {
@@ -94,21 +95,34 @@ final class Demotion {
 
   private static ServiceRun demoted(Turn turn, ServiceRun service, Endings.End end) {
     if (!end.succeeded()) {
-      ServiceRun failed = Endings.fail(turn, service, end);
+      ServiceRun failed = Endings.fail(turn, afterFailedDemote(service, end), end);
       return doubted(turn, failed, Doubt.DEMOTE_FAILED, null);
     }
-    return isNoted(service, end.running().script())
+    return isTrusted(service, end.running().script())
         ? service.with(new Phase.Confirming(null))
         : doubted(turn, service, Doubt.DEMOTE_REPLACED, null);
   }
 
-  /** What was begun, and what lies there now: a shell reads its script while it runs it. */
-  private static boolean isNoted(ServiceRun service, Script begun) {
+  /** Remembers whether the demote ran at all. */
+  static ServiceRun afterFailedDemote(ServiceRun service, Endings.End end) {
     Promotion promotion = promotion(service);
+    return service.withPromotion(
+        end.couldNotRun()
+            ? promotion.with(Promotion.DemoteResult.NOT_RUN).with(end.obstacle())
+            : promotion.with(Promotion.DemoteResult.OPEN));
+  }
+
+  /**
+   * A demote that was replaced since promote counts in its new form. One that was edited in place while it ran
+   * does not: a shell reads its script as it goes.
+   */
+  private static boolean isTrusted(ServiceRun service, Script begun) {
     Script now = service.script(Action.DEMOTE);
-    return promotion.noted(Action.DEMOTE, begun)
+    return promotion(service).scripts().containsKey(Action.DEMOTE)
         && now != null
-        && promotion.noted(Action.DEMOTE, now);
+        && !(now.device() == begun.device()
+            && now.inode() == begun.inode()
+            && !now.hash().equals(begun.hash()));
   }
 
   private static ServiceRun answered(Turn turn, ServiceRun service, Endings.End end) {
@@ -193,6 +207,9 @@ final class Demotion {
   /** After an unclean run nobody knows what is promoted, so everything counts as that. */
   static ServiceRun cleanUp(Turn turn, ServiceRun service) {
     turn.say(new RunnerReason.CleansUp(service.name()));
+    if (Promotion.begun(Epoch.NONE, service.spec()).bare()) {
+      return service.with(new Phase.Stopping(Why.CLEAN_UP)); // nothing to confirm, so nobody waits for it
+    }
     return service
         .withPromotion(Promotion.unknown(service.spec()))
         .with(new Phase.EmergencyDemote(Why.CLEAN_UP));
@@ -235,8 +252,8 @@ final class Demotion {
       case Phase.Stopped _, Phase.Failed _ -> phase;
       case Phase.Failing failing -> new Phase.Failing(afterCut(failing.then()));
       case Phase.Asked _, Phase.Starting _, Phase.Started _, Phase.Promoting _, Phase.Promoted _ ->
-          new Phase.Stopping();
-      case Phase.Stopping _, Phase.Orderly _, Phase.Rescuing _ -> new Phase.Stopping();
+          new Phase.Stopping(Why.CUT);
+      case Phase.Stopping _, Phase.Orderly _, Phase.Rescuing _ -> new Phase.Stopping(Why.CUT);
     };
   }
 }

@@ -89,16 +89,12 @@ final class Duties {
   }
 
   /**
-   * Only {@code demote} must be the very script of then (SAFETY R5), wherever it lies by now. The others are
-   * run as they are when they are needed, as the daemon does: a broken one may be mended until then.
+   * Each is run as it is when it is needed, as the daemon does (SAFETY R5). One that was there at promote and
+   * is gone now is handed over all the same, so that it fails instead of counting as absent.
    */
   private static @Nullable Script script(ServiceRun service, Promotion then, Action action) {
-    Script noted = then.scripts().get(action);
-    Script now = service.spec().scripts().get(action);
-    if (now == null || (action == Action.DEMOTE && !then.noted(action, now))) {
-      return noted;
-    }
-    return action == Action.DEMOTE ? now : Script.whatever(now.path());
+    Script script = service.spec().scripts().getOrDefault(action, then.scripts().get(action));
+    return script == null ? null : Script.whatever(script.path());
   }
 
   private Duty duty(ServiceSpec spec, Action action, Script script) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  *
  * @param action demote, stop or status
  * @param rank services of a lower one are taken down first, those of equal ones together
- * @param script the very file, where no other would prove anything; else {@link Script#whatever}
+ * @param script {@link Script#whatever} lies at its path when it is needed
  */
 public record Duty(
     ServiceName service,

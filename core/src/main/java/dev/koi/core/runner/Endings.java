@@ -2,8 +2,10 @@ package dev.koi.core.runner;
 
 import dev.koi.core.message.Action;
 import dev.koi.core.reason.RunnerReason;
+import dev.koi.core.reason.RunnerWords;
 import dev.koi.core.reason.ScriptOutcome;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Where a service goes when its script ends. */
@@ -31,7 +33,7 @@ final class Endings {
       case Phase.Started _, Phase.Promoted _ -> StatusRule.answered(turn, said, end);
       case Phase.Promoting _ -> promoted(turn, said, end);
       case Phase.Failing failing -> told(turn, said, failing, end);
-      case Phase.Stopping _ -> stopped(turn, said, end);
+      case Phase.Stopping stopping -> stopped(turn, said, stopping, end);
       case Phase.Orderly _ -> Demotion.ended(turn, said, end);
       case Phase.Rescuing rescuing -> Rescue.ended(turn, said, rescuing, end);
       case Phase.Stopped _, Phase.Failed _ ->
@@ -50,6 +52,19 @@ final class Endings {
       return outcome.succeeded();
     }
 
+    /** It never got to its work. 126 and 127 are how a shell or {@code env} says so. */
+    boolean couldNotRun() {
+      return outcome instanceof ScriptOutcome.NotBegun || code() == 126 || code() == 127;
+    }
+
+    Promotion.Obstacle obstacle() {
+      if (outcome instanceof ScriptOutcome.NotBegun notBegun) {
+        return new Promotion.Obstacle(action(), "cannot be run", notBegun.why());
+      }
+      String said = lastLine == null ? "" : ": " + lastLine;
+      return new Promotion.Obstacle(action(), "failed", RunnerWords.say(outcome) + said);
+    }
+
     /** The exit code, -1 if it did not end by itself. */
     int code() {
       return outcome instanceof ScriptOutcome.Exited exited ? exited.code() : -1;
@@ -63,7 +78,8 @@ final class Endings {
     return switch (ending) {
       case Ending.Exited exited -> new ScriptOutcome.Exited(exited.code());
       case Ending.Signalled signalled -> new ScriptOutcome.Signalled(signalled.signal());
-      case Ending.NotBegun notBegun -> new ScriptOutcome.NotBegun(notBegun.why());
+      case Ending.NotBegun notBegun ->
+          new ScriptOutcome.NotBegun(Objects.requireNonNullElse(running.script().defect(), notBegun.why()));
     };
   }
 
@@ -105,8 +121,12 @@ final class Endings {
     return service.withFailure(new ServiceRun.Failure(true)).with(failing.then());
   }
 
-  private static ServiceRun stopped(Turn turn, ServiceRun service, End end) {
+  private static ServiceRun stopped(Turn turn, ServiceRun service, Phase.Stopping stopping, End end) {
     if (end.succeeded()) {
+      return down(service);
+    }
+    if (mayBeDeadAlready(turn, service, stopping) && end.code() > 0 && !end.couldNotRun()) {
+      turn.say(new RunnerReason.Done(service.name(), Action.STOP, end.outcome()));
       return down(service);
     }
     if (service.gone() && end.outcome() instanceof ScriptOutcome.NotBegun) {
@@ -116,6 +136,16 @@ final class Endings {
       return down(service);
     }
     return Faults.tell(fail(turn, service, end), new Phase.Failed(true));
+  }
+
+  /**
+   * Many a stop ({@code nginx -s stop}) fails when there is nothing to stop. As a failure that would keep the
+   * service down for ever, since only a start can change it.
+   */
+  private static boolean mayBeDeadAlready(Turn turn, ServiceRun service, Phase.Stopping stopping) {
+    return stopping.after() == RunnerReason.Why.TO_RECOVER
+        ? turn.wantsRunning(service)
+        : stopping.after() != null;
   }
 
   /** A stop succeeded, of a service that is not promoted. */

@@ -110,7 +110,11 @@ final class Faults {
             s.phase() instanceof Phase.Failed failed
                 ? s.withFailure(null)
                     .withMessage(null)
-                    .with(failed.dirty() ? new Phase.Stopping() : new Phase.Stopped())
+                    .with(StartBackoff.NONE)
+                    .with(
+                        failed.dirty()
+                            ? new Phase.Stopping(RunnerReason.Why.TO_RECOVER)
+                            : new Phase.Stopped())
                 : s.withFailure(null));
     return true;
   }

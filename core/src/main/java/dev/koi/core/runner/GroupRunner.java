@@ -13,6 +13,10 @@ public final class GroupRunner {
     this.settings = settings;
   }
 
+  public RunnerSettings settings() {
+    return settings;
+  }
+
   /**
    * One decision.
    *
@@ -24,8 +28,8 @@ public final class GroupRunner {
   }
 
   /**
-   * What somebody else would have to run to take the group down, were it promoted under this epoch: of a
-   * service that is promoted the scripts that were there then, of another those that are there now.
+   * What somebody else would have to run to take the group down, were it promoted under this epoch: the
+   * scripts that are there now, and of a service that is promoted also those that were there then.
    */
   public List<Duty> duties(RunnerState state, Epoch epoch) {
     return Duties.of(settings, state, epoch);

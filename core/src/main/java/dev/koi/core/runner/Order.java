@@ -32,7 +32,15 @@ final class Order {
     return higher(
         turn,
         service,
-        s -> s.phase() instanceof Phase.RescueStop || s.phase() instanceof Phase.EmergencyDemote);
+        s ->
+            s.phase() instanceof Phase.RescueStop
+                || s.phase() instanceof Phase.EmergencyDemote
+                || isCleanUpStop(s.phase()));
+  }
+
+  /** The clean-up of a service that has nothing to confirm. */
+  static boolean isCleanUpStop(Phase phase) {
+    return phase instanceof Phase.Stopping stopping && stopping.after() == Why.CLEAN_UP;
   }
 
   static boolean mayStop(Turn turn, ServiceRun service) {

@@ -74,7 +74,8 @@ final class Patience {
           turn.wantsRunning(service) && !turn.mustDemote(service) ? service.health().due() : null;
       case Phase.RescueSurvey survey -> survey.ticket() == null ? survey.next() : null;
       case Phase.Unconfirmed unconfirmed -> unconfirmed.retry();
-      case Phase.Stopped _, Phase.Asked _, Phase.Starting _, Phase.Promoting _, Phase.Stopping _ -> null;
+      case Phase.Stopped _ -> service.backoff().delays(turn.now) ? service.backoff().notBefore() : null;
+      case Phase.Asked _, Phase.Starting _, Phase.Promoting _, Phase.Stopping _ -> null;
       case Phase.Orderly _ -> null;
       case Phase.RescueStop _, Phase.RescueStatus _, Phase.EmergencyDemote _ -> null;
       case Phase.Failing _, Phase.Failed _ -> null;

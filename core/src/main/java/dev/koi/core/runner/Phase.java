@@ -108,8 +108,18 @@ sealed interface Phase {
   /** {@code failed}, and {@code then} the rest. */
   record Failing(Phase then) implements Phase {}
 
-  /** {@code stop}. */
-  record Stopping() implements Phase {}
+  /**
+   * {@code stop} of a service that is not promoted.
+   *
+   * @param after what may have left it dead already, so that an error of {@code stop} is no failure: {@link
+   *     Why#CLEAN_UP}, {@link Why#CUT} or {@link Why#TO_RECOVER}; null for an ordinary stop
+   */
+  record Stopping(@Nullable Why after) implements Phase {
+
+    Stopping() {
+      this(null);
+    }
+  }
 
   /**
    * Down because it failed.

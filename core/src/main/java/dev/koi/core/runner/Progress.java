@@ -89,8 +89,13 @@ final class Progress {
     if (turn.mustDemote(service)) {
       return demote(turn, service);
     }
-    boolean starts = turn.wantsRunning(service) && Order.mayStart(turn, service);
-    return starts ? service.with(new Phase.Starting()) : service;
+    if (!turn.wantsRunning(service)) {
+      return service.with(StartBackoff.NONE);
+    }
+    StartBackoff backoff = service.backoff();
+    return backoff.delays(turn.now) || !Order.mayStart(turn, service)
+        ? service
+        : service.with(backoff.started(turn.now, turn.settings.statusInterval())).with(new Phase.Starting());
   }
 
   private static ServiceRun ask(Turn turn, ServiceRun service, Phase.Asked asked) {
@@ -166,7 +171,9 @@ final class Progress {
     Script script = service.script(Action.STATUS);
     if (script == null) {
       boolean ready = health.answer() == Phase.Answer.READY && due == null;
-      return ready ? service : service.with(new ServiceRun.Health(Phase.Answer.READY, null));
+      return ready
+          ? service
+          : service.with(new ServiceRun.Health(Phase.Answer.READY, null)).with(StartBackoff.NONE);
     }
     if (due != null && turn.now.isBefore(due)) {
       return service;
@@ -186,17 +193,18 @@ final class Progress {
   }
 
   private static ServiceRun stop(Turn turn, ServiceRun service) {
-    if (!Order.mayStop(turn, service)) {
+    boolean cleanUp = Order.isCleanUpStop(service.phase());
+    if (!(cleanUp ? Order.mayRescue(turn, service) : Order.mayStop(turn, service))) {
       return service;
     }
     Script script = service.script(Action.STOP);
-    if (script == null) {
+    if (script == null || !script.executable()) {
       turn.say(absent(service, Action.STOP));
       return Endings.down(service);
     }
     boolean again = turn.wantsRunning(service);
     Why why = again ? Why.TO_RECOVER : turn.whyDown(service, Why.TO_STOP);
-    return turn.launch(service, script, Action.STOP, why);
+    return turn.launch(service, script, Action.STOP, cleanUp ? Why.CLEAN_UP : why);
   }
 
   static RunnerReason absent(ServiceRun service, Action action) {

@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * That a service may be promoted: from the instant its promote may run until its demotion is
@@ -17,9 +18,29 @@ import java.util.TreeSet;
  * @param sessions launches of which no process may live before the demotion is confirmed
  * @param bare neither promote nor demote was there: nothing to undo, nothing to confirm
  * @param doubtful an attempt to demote it has failed for good
+ * @param demote what came of the last demote, where that matters for a service without a usable stop
+ * @param obstacle the last reason why its demotion was not confirmed, null if none is known
  */
 record Promotion(
-    Epoch epoch, Map<Action, Script> scripts, Set<Long> sessions, boolean bare, boolean doubtful) {
+    Epoch epoch,
+    Map<Action, Script> scripts,
+    Set<Long> sessions,
+    boolean bare,
+    boolean doubtful,
+    DemoteResult demote,
+    @Nullable Obstacle obstacle) {
+
+  enum DemoteResult {
+    /** It has not ended yet, or it ran and failed. */
+    OPEN,
+    /** It could not be run, so nothing was undone. */
+    NOT_RUN,
+    /** It ended with 0 in a clean-up or after a cut. */
+    SUCCEEDED,
+  }
+
+  /** For the administrator: "stop", "failed", "exit code 1". */
+  record Obstacle(Action action, String verb, String detail) {}
 
   Promotion {
     EnumMap<Action, Script> sorted = new EnumMap<>(Action.class);
@@ -32,27 +53,35 @@ record Promotion(
   static Promotion begun(Epoch epoch, ServiceSpec spec) {
     Map<Action, Script> scripts = spec.scripts();
     boolean bare = !scripts.containsKey(Action.PROMOTE) && !scripts.containsKey(Action.DEMOTE);
-    return new Promotion(epoch, scripts, Set.of(), bare, false);
+    return new Promotion(epoch, scripts, Set.of(), bare, false, DemoteResult.OPEN, null);
   }
 
   /** By nobody knows whom: an earlier run, or a person. */
   static Promotion unknown(ServiceSpec spec) {
-    return new Promotion(Epoch.NONE, spec.scripts(), Set.of(), false, false);
+    return new Promotion(Epoch.NONE, spec.scripts(), Set.of(), false, false, DemoteResult.OPEN, null);
   }
 
   Promotion withSessions(Set<Long> more) {
     Set<Long> all = new TreeSet<>(sessions);
     all.addAll(more);
-    return new Promotion(epoch, scripts, all, bare, doubtful);
+    return new Promotion(epoch, scripts, all, bare, doubtful, demote, obstacle);
   }
 
   /** None of them has a process any more, and so none ever will. */
   Promotion withoutSessions() {
-    return new Promotion(epoch, scripts, Set.of(), bare, doubtful);
+    return new Promotion(epoch, scripts, Set.of(), bare, doubtful, demote, obstacle);
+  }
+
+  Promotion with(DemoteResult result) {
+    return new Promotion(epoch, scripts, sessions, bare, doubtful, result, obstacle);
+  }
+
+  Promotion with(Obstacle next) {
+    return new Promotion(epoch, scripts, sessions, bare, doubtful, demote, next);
   }
 
   Promotion inDoubt() {
-    return new Promotion(epoch, scripts, sessions, bare, true);
+    return new Promotion(epoch, scripts, sessions, bare, true, demote, obstacle);
   }
 
   /** Whether the scripts are the very ones that were noted. */

@@ -54,7 +54,11 @@ final class Rescue {
       return service;
     }
     Script script = service.script(Action.STOP);
-    if (script == null) {
+    Promotion.DemoteResult demote = Demotion.promotion(service).demote();
+    if (script == null && demote == Promotion.DemoteResult.NOT_RUN) {
+      return unconfirmed(turn, service, Doubt.DEMOTE_NOT_RUN, null);
+    }
+    if (script == null || (!script.executable() && demote == Promotion.DemoteResult.SUCCEEDED)) {
       turn.say(Progress.absent(service, Action.STOP));
       return killed(turn, service).with(look(true));
     }
@@ -70,7 +74,8 @@ final class Rescue {
   private static ServiceRun status(Turn turn, ServiceRun service, boolean stopped) {
     Script script = service.spec().scripts().get(Action.STATUS);
     if (service.lost(Action.STATUS) && !Demotion.promotion(service).doubtful()) {
-      return unconfirmed(turn, service, Doubt.STATUS_VANISHED, null);
+      ServiceRun blocked = blockedBy(service, Action.STATUS, "is missing", "it was there at promote");
+      return unconfirmed(turn, blocked, Doubt.STATUS_VANISHED, null);
     }
     if (script != null) {
       return turn.launch(service, script, Action.STATUS, Why.TO_CONFIRM);
@@ -106,7 +111,11 @@ final class Rescue {
           turn.say(new RunnerReason.Doubted(service.name(), Doubt.DEMOTE_FAILED, end.lastLine()));
         }
         Why why = phase instanceof Phase.EmergencyDemote demote ? demote.why() : Why.NOT_CONFIRMED;
-        yield service.with(new Phase.RescueStop(why));
+        ServiceRun noted =
+            end.succeeded()
+                ? service.withPromotion(Demotion.promotion(service).with(Promotion.DemoteResult.SUCCEEDED))
+                : Demotion.afterFailedDemote(service, end);
+        yield noted.with(new Phase.RescueStop(why));
       }
       case STOP -> stopped(turn, service, end);
       case STATUS -> answered(turn, service, end);
@@ -122,7 +131,7 @@ final class Rescue {
     ServiceRun failed = Endings.fail(turn, service, end);
     ServiceRun killed = killed(turn, failed);
     return killed
-        .withPromotion(Demotion.promotion(killed).inDoubt())
+        .withPromotion(Demotion.promotion(killed).inDoubt().with(end.obstacle()))
         .with(look(false));
   }
 
@@ -136,7 +145,11 @@ final class Rescue {
           : confirmed(turn, service, stopped);
     }
     Doubt doubt = code == StatusRule.MASTER ? Doubt.STILL_MASTER : Doubt.STATUS_UNFIT;
-    return unconfirmed(turn, service, doubt, end.lastLine());
+    ServiceRun blocked =
+        code == StatusRule.MASTER
+            ? blockedBy(service, Action.STATUS, "still says master", "exit code 90")
+            : stopped ? service.withPromotion(Demotion.promotion(service).with(end.obstacle())) : service;
+    return unconfirmed(turn, blocked, doubt, end.lastLine());
   }
 
   /** The service after it was looked which of its processes live. */
@@ -152,7 +165,8 @@ final class Rescue {
     }
     Moment until = survey.until();
     if (until != null && !turn.now.isBefore(until)) {
-      return unconfirmed(turn, service, Doubt.PROCESS_LIVES, null);
+      ServiceRun blocked = blockedBy(service, Action.PROMOTE, "left a process", "it survives SIGKILL");
+      return unconfirmed(turn, blocked, Doubt.PROCESS_LIVES, null);
     }
     turn.kill(service, left);
     Moment end = until == null ? turn.now.plus(turn.settings.killGrace()) : until;
@@ -164,6 +178,11 @@ final class Rescue {
     Proof byStop = service.script(Action.STOP) == null ? Proof.KILLED : Proof.STOPPED;
     turn.say(new RunnerReason.Confirmed(service.name(), stopped ? byStop : Proof.SAYS_SO));
     return Endings.down(service.withPromotion(null));
+  }
+
+  private static ServiceRun blockedBy(ServiceRun service, Action action, String verb, String detail) {
+    return service.withPromotion(
+        Demotion.promotion(service).with(new Promotion.Obstacle(action, verb, detail)));
   }
 
   private static ServiceRun unconfirmed(

@@ -31,7 +31,8 @@ record ServiceRun(
     Health health,
     Set<Long> sessions,
     @Nullable Pruning pruning,
-    @Nullable String message) {
+    @Nullable String message,
+    StartBackoff backoff) {
 
   ServiceRun {
     sessions = Collections.unmodifiableSet(new TreeSet<>(sessions));
@@ -60,7 +61,8 @@ record ServiceRun(
 
   static ServiceRun found(ServiceSpec spec) {
     return new ServiceRun(
-        spec, false, new Phase.Stopped(), null, null, null, Health.UNKNOWN, Set.of(), null, null);
+        spec, false, new Phase.Stopped(), null, null, null, Health.UNKNOWN, Set.of(), null, null,
+        StartBackoff.NONE);
   }
 
   ServiceName name() {
@@ -113,41 +115,48 @@ record ServiceRun(
 
   ServiceRun with(ServiceSpec nextSpec, boolean nextGone) {
     return new ServiceRun(
-        nextSpec, nextGone, phase, running, promotion, failure, health, sessions, pruning, message);
+        nextSpec, nextGone, phase, running, promotion, failure, health, sessions, pruning, message, backoff);
   }
 
   ServiceRun with(Phase next) {
     return new ServiceRun(
-        spec, gone, next, running, promotion, failure, health, sessions, pruning, message);
+        spec, gone, next, running, promotion, failure, health, sessions, pruning, message, backoff);
   }
 
   ServiceRun with(Health next) {
     return new ServiceRun(
-        spec, gone, phase, running, promotion, failure, next, sessions, pruning, message);
+        spec, gone, phase, running, promotion, failure, next, sessions, pruning, message, backoff);
+  }
+
+  ServiceRun with(StartBackoff next) {
+    return next.equals(backoff)
+        ? this
+        : new ServiceRun(
+            spec, gone, phase, running, promotion, failure, health, sessions, pruning, message, next);
   }
 
   ServiceRun withRunning(@Nullable Running next) {
     return new ServiceRun(
-        spec, gone, phase, next, promotion, failure, health, sessions, pruning, message);
+        spec, gone, phase, next, promotion, failure, health, sessions, pruning, message, backoff);
   }
 
   ServiceRun withPromotion(@Nullable Promotion next) {
     return new ServiceRun(
-        spec, gone, phase, running, next, failure, health, sessions, pruning, message);
+        spec, gone, phase, running, next, failure, health, sessions, pruning, message, backoff);
   }
 
   ServiceRun withFailure(@Nullable Failure next) {
     return new ServiceRun(
-        spec, gone, phase, running, promotion, next, health, sessions, pruning, message);
+        spec, gone, phase, running, promotion, next, health, sessions, pruning, message, backoff);
   }
 
   ServiceRun withSessions(Set<Long> next, @Nullable Pruning nextPruning) {
     return new ServiceRun(
-        spec, gone, phase, running, promotion, failure, health, next, nextPruning, message);
+        spec, gone, phase, running, promotion, failure, health, next, nextPruning, message, backoff);
   }
 
   ServiceRun withMessage(@Nullable String next) {
     return new ServiceRun(
-        spec, gone, phase, running, promotion, failure, health, sessions, pruning, next);
+        spec, gone, phase, running, promotion, failure, health, sessions, pruning, next, backoff);
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param priority lower goes first on start and promote; null: waits for nobody
  * @param single one executable that gets the action as its first argument, instead of a folder
  * @param folder where its scripts run
- * @param scripts those that are there and executable; an absent one succeeds at once
+ * @param scripts those that are there, see {@link Script#executable}; an absent one succeeds at once
  * @param disabled a file named {@code disabled} is there: it is stopped and its node counts as failed
  */
 public record ServiceSpec(

@@ -38,7 +38,8 @@ final class StatusRule {
     if (answer == Phase.Answer.READY && service.health().answer() == Phase.Answer.LIVE) {
       turn.say(new RunnerReason.Promotable(service.name()));
     }
-    return service.with(new ServiceRun.Health(answer, turn.now.plus(turn.settings.statusInterval())));
+    ServiceRun settled = answer == Phase.Answer.MASTER ? service : service.with(StartBackoff.NONE);
+    return settled.with(new ServiceRun.Health(answer, turn.now.plus(turn.settings.statusInterval())));
   }
 
   private static ServiceRun master(Turn turn, ServiceRun service) {

@@ -156,20 +156,20 @@ class GroupRunnerTest {
   }
 
   @Test
-  void ofAPromotedServiceTheScriptsThatWereThereThenAreTheDuties() {
+  void ofAPromotedServiceAScriptThatHasVanishedIsStillADuty() {
     stage.goal = new Goal.Master(new Epoch(7), true);
     Map<Action, String> then = Map.of(Action.PROMOTE, "original", Action.DEMOTE, "original");
     stage.step(found(Stage.spec("db", 10, then, false)));
     RunnerState promoted = stage.state;
-    stage.step(found(Stage.spec("db", 10, Map.of(Action.DEMOTE, "changed"), false)));
+    stage.step(found(Stage.spec("db", 10, Map.of(Action.PROMOTE, "original"), false)));
 
     assertThat(stage.runner.duties(stage.state, new Epoch(7)))
         .singleElement()
-        .satisfies(duty -> assertThat(duty.script().hash()).isEqualTo("original"));
+        .satisfies(duty -> assertThat(duty.script()).isEqualTo(Script.whatever("/services/db/demote")));
     assertThat(promoted.needsTheSameDuties(promoted)).isTrue();
   }
 
-  /** As the daemon itself would: only what demotes must be what was there at promote. */
+  /** As the daemon itself would: each script is run in the form that it has when it is needed. */
   @Test
   void theGuardsRunAStopThatWasMendedAndADemoteThatWasRenamed() {
     stage.goal = new Goal.Master(new Epoch(7), true);
@@ -182,7 +182,7 @@ class GroupRunnerTest {
 
     assertThat(stage.runner.duties(stage.state, new Epoch(7)))
         .extracting(Duty::script)
-        .containsExactly(demote, Script.whatever("/moved/stop"));
+        .containsExactly(Script.whatever("/moved/demote"), Script.whatever("/moved/stop"));
   }
 
   @Test

@@ -190,6 +190,9 @@ final class Transcript {
               + (report.failed() ? ", failed" : "")
               + (report.message() == null ? "" : ", " + report.message()));
     }
+    RunnerProblems.of(state, Stage.SETTINGS, "a", stage.now())
+        .list()
+        .forEach(problem -> lines.add("  ! " + problem.text() + " -- " + problem.advice()));
   }
 
   private void step(RunnerInput input) {

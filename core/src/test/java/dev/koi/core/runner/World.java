@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Services with scripts that succeed, fail, hang and lie about nothing but their own success, and a
  * goal that changes at random; it watches what the runner does to them.
  *
- * <p>What a promote does is a flag or a process, from its first instant: {@code demote}, if it is the
- * one that was there then and stays, and {@code stop} end both when they end with 0; a kill ends the process
+ * <p>What a promote does is a flag or a process, from its first instant: {@code demote}, if one
+ * was there then and it is not edited while it runs, and {@code stop} end both when they end with 0; a kill ends the process
  * only. Status says 90 while the flag is up. A service without {@code stop} does all in processes: of
  * anything else nobody could tell that it is gone.
  */
@@ -247,8 +247,7 @@ final class World {
   private boolean isReplaced(RunnerAction.Launch launch) {
     String wanted = effect(launch.service()).demotedBy;
     boolean same =
-        wanted.equals(begunAs.get(launch.id()))
-            && wanted.equals(hash(launch.service(), launch.action()));
+        !wanted.isEmpty() && hash(launch.service(), launch.action()).equals(begunAs.get(launch.id()));
     return launch.action() == Action.DEMOTE && !same;
   }
 

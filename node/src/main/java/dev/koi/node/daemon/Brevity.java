@@ -1,5 +1,6 @@
 package dev.koi.node.daemon;
 
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,7 +26,45 @@ final class Brevity {
   /** What says how many were left out. */
   private static final int NOTE_BYTES = 64;
 
+  /** With the longest texts, they take 6 KB. */
+  private static final int MAX_PROBLEMS = 8;
+
+  private static final int MAX_TEXT_BYTES = 450;
+  private static final int MAX_ADVICE_BYTES = 300;
+
   private Brevity() {}
+
+  /** The most serious problems, and how many more there are. */
+  static List<ServiceProblem> ofProblems(List<ServiceProblem> scripts, List<ServiceProblem> folder) {
+    if (scripts.isEmpty() && folder.isEmpty()) {
+      return List.of();
+    }
+    List<ServiceProblem> all = new ArrayList<>(scripts);
+    all.addAll(folder);
+    all.sort(Comparator.comparing(ServiceProblem::impact).reversed());
+    List<ServiceProblem> kept = new ArrayList<>();
+    for (ServiceProblem p : all.subList(0, Math.min(all.size(), MAX_PROBLEMS))) {
+      String text = truncate(p.text(), MAX_TEXT_BYTES);
+      kept.add(new ServiceProblem(p.impact(), text, truncate(p.advice(), MAX_ADVICE_BYTES)));
+    }
+    if (all.size() > MAX_PROBLEMS) {
+      String text = (all.size() - MAX_PROBLEMS) + " more problems with services are not shown";
+      kept.add(new ServiceProblem(all.get(MAX_PROBLEMS).impact(), text, "see the log there"));
+    }
+    return kept;
+  }
+
+  private static String truncate(String text, int maxBytes) {
+    if (bytes(text) <= maxBytes) {
+      return text;
+    }
+    byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
+    int end = maxBytes;
+    while ((encoded[end] & 0xC0) == 0x80) {
+      end--; // not within a character
+    }
+    return new String(encoded, 0, end, StandardCharsets.UTF_8) + "…";
+  }
 
   static List<ServiceReport> of(List<ServiceReport> services) {
     if (fits(services)) {

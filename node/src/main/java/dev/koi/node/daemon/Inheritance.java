@@ -77,19 +77,28 @@ final class Inheritance {
    * here can demote these, so they stay in doubt as any that vanishes while it is promoted.
    */
   List<ServiceSpec> withMissing(List<ServiceSpec> found) {
-    List<ServiceSpec> all = new ArrayList<>(found);
-    found.forEach(spec -> promoted.remove(spec.name()));
+    List<ServiceSpec> all = new ArrayList<>();
+    for (ServiceSpec spec : found) {
+      boolean bare = !spec.scripts().containsKey(Action.PROMOTE) && !spec.scripts().containsKey(Action.DEMOTE);
+      all.add(promoted.remove(spec.name()) && bare ? withDemote(spec) : spec);
+    }
     promoted.forEach(name -> all.add(missing(name)));
     promoted.clear();
     return all;
   }
 
+  /** It had something to confirm when it was promoted, and has lost those scripts or their mode since. */
+  private static ServiceSpec withDemote(ServiceSpec spec) {
+    Map<Action, Script> scripts = new EnumMap<>(Action.class);
+    scripts.putAll(spec.scripts());
+    scripts.put(Action.DEMOTE, Script.whatever(spec.folder() + "/demote"));
+    return new ServiceSpec(spec.name(), spec.priority(), false, spec.folder(), scripts, spec.disabled());
+  }
+
   private ServiceSpec missing(ServiceName name) {
     String folder = self.configuration().service().folder() + "/" + name;
     Map<Action, Script> scripts = new EnumMap<>(Action.class);
-    for (Action action : List.of(Action.DEMOTE, Action.STOP)) { // neither can begin, so neither confirms
-      scripts.put(action, Script.whatever(folder + "/" + action.word()));
-    }
+    scripts.put(Action.DEMOTE, Script.whatever(folder + "/demote")); // it cannot begin, so confirms nothing
     return new ServiceSpec(name, null, false, "/", scripts, false);
   }
 

@@ -73,7 +73,7 @@ final class RunnerSide {
     this.diary = gear.diary();
     this.renewing = new Renewing(self, gear, memory, GROUP);
     this.runner = new GroupRunner(GroupSettings.of(self));
-    this.selfReport = new SelfReport(self, GROUP, gear.ports().clock());
+    this.selfReport = new SelfReport(self, GROUP, gear.ports().clock(), diary);
     this.declining = new Declining(self.began());
     this.guards = new GuardSide(self, gear, sealed, GROUP, before);
     this.launching = new Launching(gear.ports(), guards, GROUP);
@@ -180,7 +180,7 @@ final class RunnerSide {
   void found(List<ServiceSpec> folder, Moment now) {
     List<ServiceSpec> all = earlier.withMissing(folder);
     feed(new RunnerInput.Found(all), now);
-    if (all.size() > folder.size()) {
+    if (!all.equals(folder)) {
       feed(new RunnerInput.Found(folder), now);
     }
   }
@@ -293,7 +293,7 @@ final class RunnerSide {
   List<GroupReport> report(Moment now) {
     boolean able = stopping == null && memory.isPrompt(now) && guards.isAble(now);
     boolean haunted = haunts() != null || !guards.isCleared() || earlier.isSuspect();
-    return selfReport.of(services, memory.tenure(GROUP), able, haunted, now);
+    return selfReport.of(services, runner.settings(), memory.tenure(GROUP), able, haunted, now);
   }
 
   /** Whether the clean-up after an unclean run waits for the folder: nothing is reported until then. */

@@ -11,6 +11,8 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.FailureEntry;
 import dev.koi.core.runner.Goal;
+import dev.koi.core.runner.RunnerProblems;
+import dev.koi.core.runner.RunnerSettings;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.tenure.Tenure;
 import dev.koi.core.time.Moment;
@@ -29,17 +31,20 @@ final class SelfReport {
   private final Self self;
   private final GroupName group;
   private final Clock clock;
+  private final Diary diary;
 
   /** Dated once, so that a clock that is set does not change what was said. */
   private final Map<Long, Long> dates = new HashMap<>();
   private @Nullable Basis basis;
   private List<GroupReport> latest = List.of();
   private List<ServiceProblem> folderProblems = List.of();
+  private RunnerProblems scriptProblems = new RunnerProblems(List.of(), null);
 
-  SelfReport(Self self, GroupName group, Clock clock) {
+  SelfReport(Self self, GroupName group, Clock clock, Diary diary) {
     this.self = self;
     this.group = group;
     this.clock = clock;
+    this.diary = diary;
   }
 
   void folderProblems(List<ServiceProblem> problems) {
@@ -75,17 +80,34 @@ final class SelfReport {
    * @param haunted what was promoted may be so still, as an address that is left
    */
   List<GroupReport> of(
-      RunnerState services, Tenure tenure, boolean able, boolean haunted, Moment now) {
+      RunnerState services,
+      RunnerSettings settings,
+      Tenure tenure,
+      boolean able,
+      boolean haunted,
+      Moment now) {
     Epoch dead = tenure.durable().dead();
     Basis next = new Basis(services, tenure.marks(), dead, held(services, tenure), able, haunted);
     Duration failed = services.sinceFailure(now);
-    if (!next.isSameAs(basis)) {
+    Moment validUntil = scriptProblems.validUntil();
+    if (!next.isSameAs(basis) || (validUntil != null && !now.isBefore(validUntil))) {
       basis = next;
+      update(RunnerProblems.of(services, settings, self.settings().name().text(), now));
       latest = List.of(self.isRunner() ? runner(next, now) : elector(next));
     } else if (self.isRunner() && !Objects.equals(failed, latest.getFirst().sinceFailure())) {
       latest = List.of(latest.getFirst().since(failed)); // this grows by itself
     }
     return latest;
+  }
+
+  /** What blocks a failover is in the log already, with the reasons of the runner. */
+  private void update(RunnerProblems next) {
+    for (ServiceProblem problem : next.list()) {
+      if (problem.impact() == ServiceProblem.Impact.DEGRADED && !scriptProblems.list().contains(problem)) {
+        diary.warn(problem.text());
+      }
+    }
+    scriptProblems = next;
   }
 
   private GroupReport runner(Basis b, Moment now) {
@@ -105,7 +127,7 @@ final class SelfReport {
         services.sinceFailure(now),
         Brevity.of(services.report()),
         failures(services, now),
-        folderProblems);
+        Brevity.ofProblems(scriptProblems.list(), folderProblems));
   }
 
   private List<FailureNote> failures(RunnerState services, Moment now) {

@@ -8,7 +8,9 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
+import dev.koi.core.message.ServiceState;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView.Problem;
@@ -39,7 +41,15 @@ final class ServiceProblems {
                 "nothing; if it lasts, see the log there"));
       }
       for (GroupReport group : peer.report() == null ? List.<GroupReport>of() : peer.report().groups()) {
-        leftover(problems, node, group);
+        for (ServiceProblem problem : group.problems()) {
+          problems.add(ProblemList.problem(problem.text(), node, problem.advice()));
+        }
+        if (!group.has(ServiceProblem.Impact.BLOCKS_FAILOVER)) {
+          leftover(problems, node, group);
+        } else if (!running(group).isEmpty()) {
+          String text = "it tries again to demote " + group.group() + running(group);
+          problems.add(ProblemList.problem(text, node, "nothing while the script runs"));
+        }
         idle(problems, node, group, now);
         lacking(problems, peer, group, now);
         for (ServiceReport service : group.services()) {
@@ -64,17 +74,30 @@ final class ServiceProblems {
       problems.add(
           ProblemList.problem(
               group.group() + " may still be promoted there, though it has no lease: it is demoted,"
-                  + " and nobody else promotes anything before",
+                  + " and nobody else promotes anything before" + running(group),
               node,
               "nothing; if it lasts, look at its status, demote and stop scripts, and at what cannot be"
                   + " removed: its log says so"));
     } else if (group.cleaning()) {
       problems.add(
           ProblemList.problem(
-              "it cleans up " + group.group() + ": what may be left from before is demoted first",
+              "it cleans up " + group.group() + ": what may be left from before is demoted first"
+                  + running(group),
               node,
               "nothing; if it lasts, look at its demote and stop scripts"));
     }
+  }
+
+  /** The first script that is taking the group down just now, as the end of a sentence. */
+  private static String running(GroupReport group) {
+    for (ServiceReport service : group.services()) {
+      Action action = service.action();
+      boolean down = service.state() == ServiceState.DEMOTING || service.state() == ServiceState.STOPPING;
+      if (action != null && down) {
+        return "; " + service.name() + "/" + action.word() + " is running";
+      }
+    }
+    return "";
   }
 
   private void idle(List<Problem> problems, String node, GroupReport group, Moment now) {

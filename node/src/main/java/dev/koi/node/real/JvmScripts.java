@@ -5,22 +5,26 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
+import dev.koi.wire.services.Defect;
+import dev.koi.wire.services.ScriptHeader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -37,8 +41,17 @@ public final class JvmScripts implements Scripts, AutoCloseable {
 
   private static final int MOST_KILLS = 100;
 
+  private static final int CHUNK_BYTES = 64 * 1024;
+  private static final int TAIL_BYTES = 4096;
+
+  /** After so many reads of one script's output each is followed by a pause: its writer waits, not we. */
+  private static final int UNPACED_READS = 32;
+
+  private static final Duration READ_PAUSE = Duration.ofMillis(5);
+
   private final Consumer<Event> inbox;
   private final BiConsumer<String, String> log;
+  private final ScriptLog scriptLog;
 
   /** Obeys in order, and not on the loop; nobody else touches {@link #leaders}. */
   private final ScheduledExecutorService worker =
@@ -55,6 +68,7 @@ public final class JvmScripts implements Scripts, AutoCloseable {
   public JvmScripts(Consumer<Event> inbox, BiConsumer<String, String> log) {
     this.inbox = inbox;
     this.log = log;
+    this.scriptLog = new ScriptLog(log, System::nanoTime);
     // An empty session is forgotten before its number can come round to a stranger.
     var _ = worker.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.SECONDS);
   }
@@ -85,23 +99,45 @@ public final class JvmScripts implements Scripts, AutoCloseable {
       throw new IOException("it needs koi-guard, which is missing");
     }
     List<String> command = new ArrayList<>(launch.command());
+    if (needsShell(Path.of(program))) {
+      command.addAll(0, List.of("/bin/sh", "--"));
+    }
     command.addFirst("setsid");
     ProcessBuilder script =
         new ProcessBuilder(command)
             .directory(new File(launch.folder()))
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true);
+    UserLocale.restore(script.environment());
     script.environment().putAll(launch.environment());
     return ProcessBuilder.startPipeline(List.of(script, new ProcessBuilder("setsid", "cat")));
   }
 
+  /**
+   * Whether it is a script without {@code #!}.
+   *
+   * @throws IOException with the cause, if it cannot be run
+   */
+  private static boolean needsShell(Path program) throws IOException {
+    if (!program.isAbsolute() || !Files.isRegularFile(program) || !Files.isReadable(program)) {
+      return false;
+    }
+    ScriptHeader header = ScriptHeader.read(program);
+    Defect defect = header.defect();
+    if (defect != null) {
+      throw new IOException(defect.cause() + "; " + defect.remedy());
+    }
+    return header.needsShell() && Files.isExecutable(program);
+  }
+
   private void await(Launch launch, Process script, Process cat) {
-    Deque<String> last = new ConcurrentLinkedDeque<>();
+    AtomicReference<byte[]> last = new AtomicReference<>(new byte[0]);
     Thread reader = Thread.ofPlatform().daemon().start(() -> read(launch, cat, last));
     try {
       int code = script.waitFor();
       reader.join(LAST_WORDS);
-      ended(launch, ending(code), List.copyOf(last));
+      byte[] tail = Objects.requireNonNull(last.get());
+      ended(launch, ending(code), OutputLines.lastOf(tail, tail.length == TAIL_BYTES));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -115,25 +151,36 @@ public final class JvmScripts implements Scripts, AutoCloseable {
     return code > 128 && code <= 192 ? new Ending.Signalled(code - 128) : new Ending.Exited(code);
   }
 
-  private void read(Launch launch, Process cat, Deque<String> last) {
-    OutputLines lines =
-        new OutputLines(
-            line -> {
-              log.accept(launch.label(), line);
-              if (last.size() == OutputLines.REPORTED_LINES) {
-                last.removeFirst();
-              }
-              last.addLast(OutputLines.cut(line));
-            });
-    byte[] chunk = new byte[8192];
+  private void read(Launch launch, Process cat, AtomicReference<byte[]> last) {
+    ScriptLog.Output lines = scriptLog.open(launch.label());
+    byte[] chunk = new byte[CHUNK_BYTES];
+    byte[] tail = new byte[0];
+    long reads = 0;
     try (InputStream output = cat.getInputStream()) {
       for (int length = output.read(chunk); length >= 0; length = output.read(chunk)) {
-        lines.add(Arrays.copyOf(chunk, length));
+        byte[] bytes = Arrays.copyOf(chunk, length);
+        tail = tailOf(tail, bytes);
+        last.set(tail);
+        lines.add(bytes);
+        if (++reads > UNPACED_READS) {
+          Thread.sleep(READ_PAUSE);
+        }
       }
     } catch (IOException e) {
       log.accept(launch.label(), "(its output cannot be read: " + e.getMessage() + ")");
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
     lines.finish();
+  }
+
+  private static byte[] tailOf(byte[] before, byte[] more) {
+    int fresh = Math.min(more.length, TAIL_BYTES);
+    int kept = Math.min(before.length, TAIL_BYTES - fresh);
+    byte[] tail = new byte[kept + fresh];
+    System.arraycopy(before, before.length - kept, tail, 0, kept);
+    System.arraycopy(more, more.length - fresh, tail, kept, fresh);
+    return tail;
   }
 
   private void ended(Launch launch, Ending ending, List<String> last) {

@@ -9,7 +9,6 @@ import dev.koi.node.guard.Seats;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -45,7 +44,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
 
   /** A launch of which something may be left. */
   private static final class Launched {
-    final OutputLines lines;
+    final ScriptLog.Output lines;
 
     /** 0: not known to have begun. */
     int session;
@@ -55,7 +54,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
     /** Its launcher died before it told whether it began: a survey must never find it gone. */
     boolean untraceable;
 
-    Launched(OutputLines lines) {
+    Launched(ScriptLog.Output lines) {
       this.lines = lines;
     }
   }
@@ -67,6 +66,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
   private final @Nullable Seats seats;
   private final Consumer<Event> inbox;
   private final BiConsumer<String, String> log;
+  private final ScriptLog scriptLog;
   private final Map<Long, Launched> launched = new TreeMap<>();
   private final Map<Long, Set<Long>> surveys = new HashMap<>();
   private final Map<Long, Frame> whoIsLeft = new HashMap<>();
@@ -87,7 +87,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
    * @param home binary and folder
    * @param seats the guards' cells, null: there are no guards, and nothing runs in a tree. With guards, both
    *     have begun
-   * @param log gets each line of output, with the label of its launch; a slow one loses lines
+   * @param log gets each line of output, with the label of its launch; see {@link ScriptLog} for the limit
    * @throws IOException if the launcher cannot be begun
    */
   public RealScripts(
@@ -98,6 +98,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
     this.seats = seats;
     this.inbox = inbox;
     this.log = log;
+    this.scriptLog = new ScriptLog(log, System::nanoTime);
     this.launcher = Companion.begin(plan, listener());
   }
 
@@ -136,7 +137,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
       notBegun(launch.id(), String.valueOf(e.getMessage()));
       return;
     }
-    launched.put(launch.id(), new Launched(new OutputLines(line -> log.accept(launch.label(), line))));
+    launched.put(launch.id(), new Launched(scriptLog.open(launch.label())));
     launcher.send(frame);
   }
 
@@ -220,7 +221,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
     switch (report) {
       case Report.Begun(long id, int session) -> begun(id, session);
       case Report.Output(long id, byte[] bytes) -> withLaunch(id, l -> l.lines.add(bytes));
-      case Report.Dropped(long id, long bytes) -> withLaunch(id, l -> admit(l, bytes));
+      case Report.Dropped(long id, long bytes) -> withLaunch(id, l -> l.lines.dropped(bytes));
       case Report.Exited(long id, int code, byte[] tail) -> ended(id, new Ending.Exited(code), tail);
       case Report.Signalled(long id, int signal, byte[] tail) ->
           ended(id, new Ending.Signalled(signal), tail);
@@ -251,12 +252,6 @@ public final class RealScripts implements Scripts, AutoCloseable {
 
   private synchronized void begun(long id, int session) {
     withLaunch(id, l -> l.session = session);
-  }
-
-  private static void admit(Launched l, long bytes) {
-    l.lines.finish();
-    String gap = "(" + bytes + " bytes of output were dropped)\n";
-    l.lines.add(gap.getBytes(StandardCharsets.UTF_8));
   }
 
   private void ended(long id, Ending ending, byte[] tail) {

@@ -1,38 +1,29 @@
 package dev.koi.node.real;
 
 import dev.koi.core.message.Action;
-import dev.koi.core.name.ServiceName;
 import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.node.port.Event;
+import dev.koi.wire.services.Defect;
+import dev.koi.wire.services.FolderScan;
+import dev.koi.wire.services.ScriptFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the services folder (the original's rules: contract, section 3). */
 public final class ServiceFolder {
-
-  /** One or two digits and a hyphen are the priority. */
-  private static final Pattern NAME = Pattern.compile("(?:(\\d{1,2})-)?(.+)", Pattern.DOTALL);
 
   /**
    * How much of a script is hashed. Scripts are shorter; a big binary that serves as one would cost a
@@ -61,126 +52,45 @@ public final class ServiceFolder {
   /** What it holds now, by name. It blocks. */
   public Event.Look scan() {
     try {
-      return read(list(folder));
+      FolderScan scan = FolderScan.of(folder);
+      List<ServiceSpec> services = new ArrayList<>();
+      for (FolderScan.Service service : scan.services()) {
+        services.add(spec(service));
+      }
+      List<String> complaints = new ArrayList<>(scan.notes());
+      scan.problems().forEach(problem -> complaints.add(problem.text() + "; " + problem.advice()));
+      return new Event.Found(services, complaints);
     } catch (IOException e) {
       return new Event.Unread("the services folder " + folder + " cannot be read: " + e);
     }
   }
 
-  private Event.Found read(List<Path> entries) throws IOException {
-    List<String> complaints = new ArrayList<>();
-    List<ServiceSpec> services = new ArrayList<>();
-    Map<ServiceName, Path> taken = new HashMap<>();
-    for (Path entry : entries) {
-      ServiceSpec spec = read(entry, complaints);
-      if (spec == null) {
-        continue;
-      }
-      Path first = taken.putIfAbsent(spec.name(), entry);
-      if (first == null) {
-        services.add(spec);
-      } else {
-        complaints.add(entry + " is ignored: " + first.getFileName() + " is the service " + spec.name());
-      }
-    }
-    return new Event.Found(services, complaints);
-  }
-
-  private static List<Path> list(Path folder) throws IOException {
-    List<Path> entries = new ArrayList<>();
-    try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder)) {
-      stream.forEach(entries::add);
-    } catch (DirectoryIteratorException e) {
-      throw e.getCause();
-    }
-    entries.sort(Comparator.comparing(entry -> entry.getFileName().toString()));
-    return entries;
-  }
-
-  private @Nullable ServiceSpec read(Path entry, List<String> complaints) throws IOException {
-    String fileName = entry.getFileName().toString();
-    String unfit = unfit(fileName);
-    if (unfit != null) {
-      complaints.add(entry + " is ignored: " + unfit);
-      return null;
-    }
-    Matcher parts = NAME.matcher(fileName);
-    if (!parts.matches()) {
-      throw new IllegalStateException("a file without a name: " + entry);
-    }
-    ServiceName name = new ServiceName(parts.group(2));
-    @Nullable Integer priority = parts.group(1) == null ? null : Integer.valueOf(parts.group(1));
+  private ServiceSpec spec(FolderScan.Service service) throws IOException {
     Map<Action, Script> scripts = new EnumMap<>(Action.class);
-    BasicFileAttributes known = attributes(entry);
-    if (known != null && known.isDirectory()) {
-      for (Action action : Action.values()) {
-        put(scripts, action, script(entry.resolve(action.word()), complaints));
-      }
-      boolean disabled = attributes(entry.resolve("disabled")) != null;
-      return new ServiceSpec(name, priority, false, entry.toString(), scripts, disabled);
+    Map<Path, Script> hashed = new HashMap<>(); // a single executable serves all actions
+    for (Map.Entry<Action, ScriptFile> entry : service.scripts().entrySet()) {
+      Path path = entry.getValue().path();
+      Script script = hashed.containsKey(path) ? hashed.get(path) : script(entry.getValue());
+      hashed.put(path, script);
+      scripts.put(entry.getKey(), script);
     }
-    Script single = script(entry, complaints);
-    if (single == null) {
-      return null;
-    }
-    for (Action action : Action.values()) {
-      scripts.put(action, single);
-    }
-    return new ServiceSpec(name, priority, true, workingDir.toString(), scripts, false);
+    Path runsIn = service.single() ? workingDir : service.path();
+    return new ServiceSpec(
+        service.name(), service.priority(), service.single(), runsIn.toString(), scripts, service.disabled());
   }
 
-  private static void put(Map<Action, Script> scripts, Action action, @Nullable Script script) {
-    if (script != null) {
-      scripts.put(action, script);
+  private static Script script(ScriptFile file) throws IOException {
+    String path = file.path().toString();
+    Defect defect = file.defect();
+    String cause = defect == null ? null : defect.cause();
+    if (!file.executable()) {
+      return new Script(path, 0, 0, "", false, cause);
     }
-  }
-
-  private static @Nullable String unfit(String fileName) {
-    if (fileName.indexOf('.') >= 0) {
-      return "a service's name has no period";
-    }
-    if (fileName.endsWith("~") || (fileName.startsWith("#") && fileName.endsWith("#"))) {
-      return "an editor's backup";
-    }
-    return null;
-  }
-
-  /**
-   * What is known of a file; null if it is not there.
-   *
-   * @throws IOException if nobody can tell: then it must not count as removed
-   */
-  private static @Nullable BasicFileAttributes attributes(Path file) throws IOException {
     try {
-      return Files.readAttributes(file, BasicFileAttributes.class);
+      Map<String, Object> facts = Files.readAttributes(file.path(), "unix:dev,ino");
+      return new Script(path, number(facts, "dev"), number(facts, "ino"), hash(file.path()), true, cause);
     } catch (NoSuchFileException _) {
-      return null;
-    }
-  }
-
-  /**
-   * Null: not there, or not executable, which is the same.
-   *
-   * @throws IOException if nobody can tell
-   */
-  private static @Nullable Script script(Path file, List<String> complaints) throws IOException {
-    BasicFileAttributes known = attributes(file);
-    if (known == null) {
-      if (Files.isSymbolicLink(file)) {
-        complaints.add(file + " counts as absent: it links to nothing");
-      }
-      return null;
-    }
-    if (!known.isRegularFile() || !Files.isExecutable(file)) {
-      complaints.add(file + " counts as absent: it is no executable file");
-      return null;
-    }
-    try {
-      Map<String, Object> facts = Files.readAttributes(file, "unix:dev,ino");
-      return new Script(file.toString(), number(facts, "dev"), number(facts, "ino"), hash(file));
-    } catch (NoSuchFileException | AccessDeniedException e) {
-      complaints.add(file + " counts as absent: " + e);
-      return null;
+      return Script.whatever(path); // removed just now, which the next scan will find
     }
   }
 

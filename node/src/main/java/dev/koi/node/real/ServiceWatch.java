@@ -38,6 +38,9 @@ public final class ServiceWatch implements AutoCloseable {
   /** But with many services not all the time: after a look it rests so many times as long as that took. */
   private static final int REST = 4;
 
+  /** More changes than this before a look are no edit: a script writes a file in its folder. */
+  private static final int MAX_WAKE_UPS = 200;
+
   /** What could not be read is soon looked at again: nobody tells when it can be. */
   private static final Duration AGAIN = Duration.ofSeconds(1);
 
@@ -128,7 +131,13 @@ public final class ServiceWatch implements AutoCloseable {
   private void drain(@Nullable WatchKey first, long earliest) throws InterruptedException {
     long latest = System.nanoTime() + MOST_NANOS;
     @Nullable WatchKey key = first;
-    while (key != null) {
+    for (int wakeUps = 0; key != null; wakeUps++) {
+      if (wakeUps == MAX_WAKE_UPS) {
+        keys.forEach(WatchKey::cancel); // the next look watches again, before it reads
+        keys.clear();
+        TimeUnit.NANOSECONDS.sleep(Math.max(latest - System.nanoTime(), earliest - System.nanoTime()));
+        return;
+      }
       key.pollEvents();
       key.reset();
       long now = System.nanoTime();

@@ -1,0 +1,102 @@
+package dev.koi.core.runner;
+
+import dev.koi.core.message.Action;
+import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.message.ServiceProblem.Impact;
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an administrator should know about a group's scripts on this node. A text stays the same while its
+ * cause lasts, since every change is sent to the electors.
+ *
+ * @param validUntil when the list changes by time alone; null if it does not
+ */
+public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUntil) {
+
+  private static final int HUNG_AFTER_INTERVALS = 3;
+
+  /** With a short interval, a check that is merely slow must not count as hung. */
+  private static final Duration MIN_HUNG_AFTER = Duration.ofSeconds(3);
+
+  public RunnerProblems {
+    list = List.copyOf(list);
+  }
+
+  /** The problems as of now, those that block a failover first. */
+  public static RunnerProblems of(RunnerState state, RunnerSettings settings, String node, Moment now) {
+    List<ServiceProblem> problems = blocking(state, settings, node);
+    Duration intervals = settings.statusInterval().multipliedBy(HUNG_AFTER_INTERVALS);
+    Duration limit = intervals.compareTo(MIN_HUNG_AFTER) < 0 ? MIN_HUNG_AFTER : intervals;
+    Moment validUntil = null;
+    for (ServiceRun service : state.services().values()) {
+      Running running = service.running();
+      if (running != null && running.action() == Action.STATUS && running.fate() != Running.Fate.DROPPED) {
+        Moment hungAt = running.begun().plus(limit);
+        if (now.isBefore(hungAt)) {
+          validUntil = validUntil == null ? hungAt : validUntil.min(hungAt);
+        } else {
+          problems.add(hung(service, running, limit));
+        }
+      }
+      if (service.backoff().isLooping() && service.failure() == null) {
+        problems.add(looping(service));
+      }
+    }
+    return new RunnerProblems(problems, validUntil);
+  }
+
+  private static ServiceProblem hung(ServiceRun service, Running check, Duration limit) {
+    return new ServiceProblem(
+        Impact.DEGRADED,
+        "%s/status hangs: it has not answered for more than %s s, so a failure would go unnoticed"
+            .formatted(service.name(), limit.toSeconds()),
+        "see what %s waits for; after service.status_timeout (%s s) the service counts as failed"
+            .formatted(check.script().path(), check.given().toSeconds()));
+  }
+
+  private static ServiceProblem looping(ServiceRun service) {
+    return new ServiceProblem(
+        Impact.DEGRADED,
+        "%s is started again and again: after each start, %s/status says stopped (92) or master (90)"
+            .formatted(service.name(), service.name()),
+        "see the log there, and check the start and status scripts; the starts are slowed down");
+  }
+
+  /** The guards do not say which service they failed to demote, so without a known cause all are named. */
+  private static List<ServiceProblem> blocking(RunnerState state, RunnerSettings settings, String node) {
+    List<String> causes = new ArrayList<>();
+    List<String> suspects = new ArrayList<>();
+    for (ServiceRun service : state.services().values()) {
+      Promotion promotion = service.promotion();
+      if (promotion == null || !promotion.doubtful() || promotion.bare()) {
+        continue;
+      }
+      Promotion.Obstacle obstacle = promotion.obstacle();
+      if (obstacle == null) {
+        suspects.add(service.name() + "/demote");
+      } else {
+        causes.add(
+            "%s/%s %s on %s (%s), so %s may still be promoted"
+                .formatted(
+                    service.name(), obstacle.action().word(), obstacle.verb(), node, obstacle.detail(),
+                    service.name()));
+      }
+    }
+    if (causes.isEmpty() && !suspects.isEmpty()) {
+      causes.add(
+          "the guards on %s could not confirm %s, so it may still be promoted"
+              .formatted(node, String.join(", ", suspects)));
+    }
+    String advice = "fix the script, then run `koi recover " + node + "`";
+    List<ServiceProblem> problems = new ArrayList<>();
+    for (String cause : causes) {
+      String text = "Failover of " + settings.group() + " is blocked: " + cause;
+      problems.add(new ServiceProblem(Impact.BLOCKS_FAILOVER, text, advice));
+    }
+    return problems;
+  }
+}
