@@ -12,8 +12,8 @@ enum {
   SWEEP = 128,             /* ended launches before their sessions are looked at unasked */
 };
 
-/* Output is read at a bounded rate, so a script that writes without end waits for its pipe and does not keep a
-   real-time process busy; and only a part of that is passed on to the daemon. Times are in nanoseconds. */
+/* Output is read at a bounded rate, so a script that writes without end waits for its pipe and does not keep
+   a real-time process busy; and only a part of that is passed on to the daemon. Times are in nanoseconds. */
 enum {
   READ_COST = 600 * 1000,        /* of one read, for all scripts together: at most 27 MB a second */
   READ_BURST = 16 * READ_COST,
@@ -351,7 +351,9 @@ static int live(const char *folder) {
     await_all(polls, signals);
     uint64_t owed = debt(reads_paid_at);
     bool paused = owed > READ_BURST;
-    for (int i = 0; i < used; i++) polls[3 + i] = (struct pollfd){paused ? -1 : launches[i].output, POLLIN, 0};
+    for (int i = 0; i < used; i++) {
+      polls[3 + i] = (struct pollfd){paused ? -1 : launches[i].output, POLLIN, 0};
+    }
     int millis = kill_looks != 0 ? 2 : waiting && may_serve() ? 0 : paused ? (int) (owed / MILLI) : -1;
     must(poll(polls, 3 + (nfds_t) used, millis), "poll");
     drain(&polls[2]);

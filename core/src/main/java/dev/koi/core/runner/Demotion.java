@@ -113,8 +113,8 @@ final class Demotion {
   }
 
   /**
-   * A demote that was replaced since promote counts in its new form. One that was edited in place while it ran
-   * does not: a shell reads its script as it goes.
+   * A demote that was replaced since promote counts in its new form. One that was edited in place while it
+   * ran does not: a shell reads its script as it goes.
    */
   private static boolean isTrusted(ServiceRun service, Script begun) {
     Script now = service.script(Action.DEMOTE);

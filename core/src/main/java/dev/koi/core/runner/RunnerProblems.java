@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an administrator should know about a group's scripts on this node. A text stays the same while its
- * cause lasts, since every change is sent to the electors.
+ * What an administrator should know about a group's scripts on this node. A text stays the same
+ * while its cause lasts, since every change is sent to the electors.
  *
  * @param validUntil when the list changes by time alone; null if it does not
  */
@@ -27,14 +27,17 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
   }
 
   /** The problems as of now, those that block a failover first. */
-  public static RunnerProblems of(RunnerState state, RunnerSettings settings, String node, Moment now) {
+  public static RunnerProblems of(
+      RunnerState state, RunnerSettings settings, String node, Moment now) {
     List<ServiceProblem> problems = blocking(state, settings, node);
     Duration intervals = settings.statusInterval().multipliedBy(HUNG_AFTER_INTERVALS);
     Duration limit = intervals.compareTo(MIN_HUNG_AFTER) < 0 ? MIN_HUNG_AFTER : intervals;
     Moment validUntil = null;
     for (ServiceRun service : state.services().values()) {
       Running running = service.running();
-      if (running != null && running.action() == Action.STATUS && running.fate() != Running.Fate.DROPPED) {
+      if (running != null
+          && running.action() == Action.STATUS
+          && running.fate() != Running.Fate.DROPPED) {
         Moment hungAt = running.begun().plus(limit);
         if (now.isBefore(hungAt)) {
           validUntil = validUntil == null ? hungAt : validUntil.min(hungAt);
@@ -66,8 +69,12 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
         "see the log there, and check the start and status scripts; the starts are slowed down");
   }
 
-  /** The guards do not say which service they failed to demote, so without a known cause all are named. */
-  private static List<ServiceProblem> blocking(RunnerState state, RunnerSettings settings, String node) {
+  /**
+   * The guards do not say which service they failed to demote, so without a known cause all are
+   * named.
+   */
+  private static List<ServiceProblem> blocking(
+      RunnerState state, RunnerSettings settings, String node) {
     List<String> causes = new ArrayList<>();
     List<String> suspects = new ArrayList<>();
     for (ServiceRun service : state.services().values()) {
@@ -82,7 +89,11 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
         causes.add(
             "%s/%s %s on %s (%s), so %s may still be promoted"
                 .formatted(
-                    service.name(), obstacle.action().word(), obstacle.verb(), node, obstacle.detail(),
+                    service.name(),
+                    obstacle.action().word(),
+                    obstacle.verb(),
+                    node,
+                    obstacle.detail(),
                     service.name()));
       }
     }

@@ -5,8 +5,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Slows down the starts of a service that does not stay up. The answer of a status leads to the next action
- * at once, so without it a status that always says "stopped" would start the service in a tight loop.
+ * Slows down the starts of a service that does not stay up. The answer of a status leads to the
+ * next action at once, so without it a status that always says "stopped" would start the service in
+ * a tight loop.
  *
  * @param starts since the service was last found healthy
  * @param notBefore the earliest next start; null if it may be at once

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Services with scripts that succeed, fail, hang and lie about nothing but their own success, and a
  * goal that changes at random; it watches what the runner does to them.
  *
- * <p>What a promote does is a flag or a process, from its first instant: {@code demote}, if one
- * was there then and it is not edited while it runs, and {@code stop} end both when they end with 0; a kill ends the process
- * only. Status says 90 while the flag is up. A service without {@code stop} does all in processes: of
+ * <p>What a promote does is a flag or a process, from its first instant: {@code demote}, if one was there
+ * then and it is not edited while it runs, and {@code stop} end both when they end with 0; a kill ends the
+ * process only. Status says 90 while the flag is up. A service without {@code stop} does all in processes: of
  * anything else nobody could tell that it is gone.
  */
 final class World {

@@ -79,7 +79,8 @@ final class Inheritance {
   List<ServiceSpec> withMissing(List<ServiceSpec> found) {
     List<ServiceSpec> all = new ArrayList<>();
     for (ServiceSpec spec : found) {
-      boolean bare = !spec.scripts().containsKey(Action.PROMOTE) && !spec.scripts().containsKey(Action.DEMOTE);
+      boolean bare =
+          !spec.scripts().containsKey(Action.PROMOTE) && !spec.scripts().containsKey(Action.DEMOTE);
       all.add(promoted.remove(spec.name()) && bare ? withDemote(spec) : spec);
     }
     promoted.forEach(name -> all.add(missing(name)));

@@ -7,9 +7,9 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Writes script output to the log at a bounded rate. Each label (service and action) has a token bucket that
- * all of its runs share, so neither one loud run nor many short ones fill the log, and other scripts are still
- * heard.
+ * Writes script output to the log at a bounded rate. Each label (service and action) has a token
+ * bucket that all of its runs share, so neither one loud run nor many short ones fill the log, and
+ * other scripts are still heard.
  */
 final class ScriptLog {
 
@@ -100,7 +100,9 @@ final class ScriptLog {
     bucket.skippedBytes = line.length() + 1L;
     log.accept(
         label,
-        "(too much output: it is not logged for " + PAUSE.toSeconds() + " s; redirect it to a file to keep it)");
+        "(too much output: it is not logged for "
+            + PAUSE.toSeconds()
+            + " s; redirect it to a file to keep it)");
   }
 
   /** Whether these bytes fall into a pause. The first that come after it end it. */

@@ -6,7 +6,10 @@ import dev.koi.core.runner.Ending;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
 import dev.koi.node.port.Scripts.Launch;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +109,38 @@ abstract class ScriptsContractTest {
     assertThat(alive(1)).containsExactly(1L);
     scripts().kill(Set.of(1L));
     awaitNobody(1);
+  }
+
+  @Test
+  void aScriptWithoutAnInterpreterLineRunsUnderShWithItsArguments() throws IOException {
+    launch(1, List.of(script("echo \"$1\"; exit 91\n"), "status"), Map.of());
+    assertThat(inbox.ending(1)).isEqualTo(new Ending.Report(new Ending.Exited(91), List.of("status")));
+  }
+
+  @Test
+  void aScriptSavedOnWindowsIsNotBegunAndTheCauseIsNamed() throws IOException {
+    List<String> texts =
+        List.of("#!/bin/sh\r\n", "#!/usr/bin/env sh\r\n", "echo done\r\n", "\uFEFF#!/bin/sh\n");
+    for (int i = 0; i < texts.size(); i++) {
+      launch(i + 1, List.of(script(texts.get(i))), Map.of());
+      assertThat(inbox.ending(i + 1).ending())
+          .isInstanceOf(Ending.NotBegun.class)
+          .asString()
+          .contains(texts.get(i).contains("\r") ? "CRLF" : "byte order mark");
+    }
+  }
+
+  @Test
+  void aFloodOfOutputReachesTheLogOnlyInPartAndItsEndIsReported() {
+    assertThat(run("yes | head -c 2000000; echo the end").lastLines()).endsWith("y", "the end");
+    assertThat(lines.size()).isLessThan(5000);
+    assertThat(lines).anyMatch(line -> line.contains("too much output"));
+  }
+
+  private String script(String text) throws IOException {
+    Path file = Files.writeString(Files.createTempFile(folder, "script", ""), text);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+    return file.toString();
   }
 
   Ending.Report run(String script) {
