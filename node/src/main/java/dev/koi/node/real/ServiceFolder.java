@@ -59,7 +59,7 @@ public final class ServiceFolder {
       }
       List<String> complaints = new ArrayList<>(scan.notes());
       scan.problems().forEach(problem -> complaints.add(problem.text() + "; " + problem.advice()));
-      return new Event.Found(services, complaints);
+      return new Event.Found(services, complaints, scan.problems());
     } catch (IOException e) {
       return new Event.Unread("the services folder " + folder + " cannot be read: " + e);
     }

@@ -92,7 +92,7 @@ public final class ServiceWatch implements AutoCloseable {
         String unwatched = watchAll(); // before the scan, so that no change falls between
         Event.Look now = folder.scan();
         if (now instanceof Event.Found f && !unwatched.isEmpty()) {
-          now = new Event.Found(f.services(), append(f.complaints(), unwatched));
+          now = new Event.Found(f.services(), append(f.complaints(), unwatched), f.problems());
         }
         if (!now.equals(before)) {
           before = now;
@@ -120,7 +120,8 @@ public final class ServiceWatch implements AutoCloseable {
   private Event.Found fresh(Event.Found now) {
     List<String> before = known;
     known = now.complaints();
-    return new Event.Found(now.services(), known.stream().filter(c -> !before.contains(c)).toList());
+    List<String> news = known.stream().filter(c -> !before.contains(c)).toList();
+    return new Event.Found(now.services(), news, now.problems());
   }
 
   private static List<String> append(List<String> list, String last) {
