@@ -5,6 +5,7 @@ import dev.koi.node.port.Datagrams;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Names;
 import dev.koi.wire.config.Configuration.Endpoint;
+import dev.koi.wire.seal.Header;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -177,6 +178,10 @@ final class SimNetwork {
     Place place = places.get(to);
     if (place == null) {
       scene.oracle().violated(scene.now(), "a datagram to nobody's address: " + to);
+      return;
+    }
+    if (datagram.length > Header.MAX_SMALL_DATAGRAM) {
+      scene.oracle().violated(scene.now(), "a datagram of " + datagram.length + " bytes exceeds the MTU");
       return;
     }
     Link link = link(place.network, from, place.node);

@@ -44,8 +44,13 @@ final class Post {
 
   void send(List<Packet> packets) {
     for (Packet packet : packets) {
-      datagrams.send(packet.to(), packet.datagram());
+      datagrams.send(packet.to(), packet.datagram(), packet.priority());
     }
+  }
+
+  /** See {@link Datagrams#sendFailures}. */
+  List<String> sendFailures() {
+    return datagrams.sendFailures();
   }
 
   boolean hasMailForSelf() {

@@ -2,9 +2,11 @@ package dev.koi.node.links;
 
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
+import dev.koi.wire.frame.Priority;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,6 +31,9 @@ final class AddressBook {
   /** With many routes each is probed less often: 200 probes a second at most. */
   private static final Duration PROBE_SPACING = Duration.ofMillis(5);
 
+  /** More probes than this may not fit the send buffer at once, so they take turns in being first. */
+  private static final int PROBE_BATCH = 16;
+
   private static final Comparator<Route> QUICKEST_FIRST =
       Comparator.comparing(AddressBook::quickness);
 
@@ -39,6 +44,7 @@ final class AddressBook {
   private final Set<InetSocketAddress> written;
   private boolean everyNameIsKnown = true;
   private long revision;
+  private int probeRotation;
 
   /** Probes that may still be answered, in the order of their sending, by number. */
   private final Map<Long, Asked> asked = new LinkedHashMap<>();
@@ -126,6 +132,19 @@ final class AddressBook {
   boolean isLive(InetSocketAddress from, NodeId peer, Moment now) {
     Route route = routes.get(from);
     return route != null && peer.equals(route.peer) && route.isLive(now);
+  }
+
+  /** See {@link Route#priority}. An address without a route has just been heard, or is a caller's. */
+  Priority priority(InetSocketAddress to, Priority wanted, Moment now) {
+    Route route = routes.get(to);
+    return route == null ? wanted : route.priority(wanted, now);
+  }
+
+  void messageSent(InetSocketAddress to) {
+    Route route = routes.get(to);
+    if (route != null) {
+      route.messageSent();
+    }
   }
 
   /**
@@ -222,9 +241,17 @@ final class AddressBook {
 
   /** The routes that are to be probed now; the caller does so, and says it. */
   List<Route> dueProbes(Moment now) {
-    return routes.values().stream()
-        .filter(route -> isProbed(route, now) && !now.isBefore(route.nextProbe))
-        .toList();
+    List<Route> due = new ArrayList<>();
+    for (Route route : routes.values()) {
+      if (isProbed(route, now) && !now.isBefore(route.nextProbe)) {
+        due.add(route);
+      }
+    }
+    if (due.size() > PROBE_BATCH) {
+      probeRotation = (probeRotation + PROBE_BATCH) % due.size();
+      Collections.rotate(due, -probeRotation);
+    }
+    return due;
   }
 
   /** A probe with this number leaves on the route. */

@@ -4,6 +4,7 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Entropy;
 import dev.koi.wire.frame.Assembler;
+import dev.koi.wire.frame.DatagramSize;
 import dev.koi.wire.frame.ReplayWindow;
 import dev.koi.wire.seal.Start;
 import java.net.InetSocketAddress;
@@ -55,6 +56,7 @@ final class Callers {
     final Start start;
     final SecretKey key;
     final ReplayWindow window;
+    final DatagramSize size;
     final Assembler assembler = new Assembler();
     private InetSocketAddress from;
     private Moment heard;
@@ -64,6 +66,7 @@ final class Callers {
       this.start = start;
       this.key = key;
       this.window = new ReplayWindow(counter);
+      this.size = DatagramSize.acceptedBy(counter);
       this.from = from;
       this.heard = now;
     }

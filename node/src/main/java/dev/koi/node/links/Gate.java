@@ -151,6 +151,11 @@ final class Gate {
     return gone;
   }
 
+  Peer.@Nullable Session session(NodeId node) {
+    Peer peer = peers.get(node);
+    return peer == null ? null : peer.session();
+  }
+
   boolean isKnown(NodeId node) {
     return peers.containsKey(node);
   }

@@ -4,9 +4,11 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Entropy;
 import dev.koi.wire.frame.Assembler;
+import dev.koi.wire.frame.DatagramSize;
 import dev.koi.wire.frame.Frame;
 import dev.koi.wire.frame.Outbox;
 import dev.koi.wire.frame.Packet;
+import dev.koi.wire.frame.Priority;
 import dev.koi.wire.seal.KeyRing;
 import dev.koi.wire.seal.Salt;
 import dev.koi.wire.seal.Sealer;
@@ -25,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Small messages leave on all live paths of the peer and the first copy counts, so a path that
  * dies costs nothing. Large ones leave in fragments on the quickest path, but for the first
  * fragment, which leaves on all: a receiver that has any fragment asks for the others, on a path
- * that works.
+ * that works. Each packet has a {@link Priority}, so that neither large messages nor silent paths take
+ * the send buffer from control traffic.
  */
 public final class Links {
 
@@ -72,7 +75,10 @@ public final class Links {
   public List<Packet> broadcast(byte[] message, Moment now) {
     last = new Broadcast(message, now);
     List<InetSocketAddress> everywhere = addresses.everywhere(now);
-    return everywhere.isEmpty() ? List.of() : outgoing(null, message, everywhere, everywhere, now);
+    // Heartbeats are control traffic however large they are.
+    return everywhere.isEmpty()
+        ? List.of()
+        : outgoing(null, message, sizeForAll(now), Priority.CONTROL, everywhere, everywhere, now);
   }
 
   /**
@@ -83,9 +89,10 @@ public final class Links {
    */
   public List<Packet> send(NodeId to, byte[] message, Moment now) {
     List<InetSocketAddress> paths = addresses.of(to, now);
+    Priority priority = message.length <= Frame.MAX_WHOLE ? Priority.CONTROL : Priority.BULK;
     return paths.isEmpty()
         ? List.of()
-        : outgoing(to, message, paths, List.of(paths.getFirst()), now);
+        : outgoing(to, message, sizeFor(to), priority, paths, List.of(paths.getFirst()), now);
   }
 
   /**
@@ -100,7 +107,7 @@ public final class Links {
       return List.of();
     }
     List<InetSocketAddress> there = List.of(known.from());
-    return outgoing(caller, message, there, there, now);
+    return outgoing(caller, message, known.size, Priority.BULK, there, there, now);
   }
 
   /** What this start says in advance, for someone else to send. */
@@ -147,7 +154,8 @@ public final class Links {
       long nonce = entropy.draw();
       addresses.probed(route, nonce, now);
       NodeId there = route.isLive(now) ? route.peer : null;
-      out.add(packet(there, new Frame.Probe(nonce), route.address));
+      Priority priority = route.isLive(now) || route.isMulticast() ? Priority.CONTROL : Priority.DISCOVERY;
+      out.add(packet(there, new Frame.Probe(nonce), route.address, priority));
     }
     due = addresses.nextProbe(now);
     late = due.plus(PROBE_SLACK);
@@ -247,8 +255,9 @@ public final class Links {
         wakeFor(entry.session().assembler);
       }
       case Frame.Missing missing -> {
+        Priority priority = outbox.isBroadcast(missing.id()) ? Priority.CONTROL : Priority.BULK;
         for (Frame.Fragment fragment : outbox.missing(peer, missing)) {
-          replies.add(packet(peer, fragment, from));
+          replies.add(packet(peer, fragment, from, addresses.priority(from, priority, now)));
         }
       }
       case Frame.Challenge challenge -> replies.addAll(prove(peer, challenge, from, now));
@@ -276,7 +285,7 @@ public final class Links {
       }
       case Frame.Missing missing -> {
         for (Frame.Fragment fragment : outbox.missing(caller.id(), missing)) {
-          replies.add(packet(caller.id(), fragment, from));
+          replies.add(packet(caller.id(), fragment, from, Priority.BULK));
         }
       }
       case Frame.Probe probe ->
@@ -319,8 +328,7 @@ public final class Links {
 
   private void ask(Peer peer, Assembler assembler, List<Packet> out, Moment now) {
     for (Frame.Missing missing : assembler.due(now)) {
-      byte[] datagram = sealer.seal(Frame.write(peer.id, missing));
-      addresses.of(peer.id, now).forEach(path -> out.add(new Packet(path, datagram)));
+      spread(peer.id, missing, Priority.CONTROL, addresses.of(peer.id, now), out, now);
     }
     wakeFor(assembler);
   }
@@ -333,9 +341,33 @@ public final class Links {
     }
   }
 
+  private DatagramSize sizeFor(NodeId node) {
+    Peer.Session session = gate.session(node);
+    return session == null ? DatagramSize.SMALL : session.size;
+  }
+
+  /** One size for all: a receiver that got a broadcast in two sizes would deliver it twice. */
+  private DatagramSize sizeForAll(Moment now) {
+    for (Peer peer : gate.peers()) {
+      Peer.Session session = peer.session();
+      if (session != null
+          && session.size == DatagramSize.LEGACY
+          && now.since(session.heard).compareTo(Peer.SILENT) <= 0) {
+        return DatagramSize.LEGACY;
+      }
+    }
+    return DatagramSize.SMALL;
+  }
+
+  /**
+   * The first datagram of the message goes to {@code all}, the others to those of {@code best} that are not
+   * silent: a receiver that is there after all asks for them.
+   */
   private List<Packet> outgoing(
       @Nullable NodeId to,
       byte[] message,
+      DatagramSize size,
+      Priority priority,
       List<InetSocketAddress> all,
       List<InetSocketAddress> best,
       Moment now) {
@@ -344,27 +376,42 @@ public final class Links {
           "a message of " + message.length + " bytes; at most " + Frame.MAX_MESSAGE);
     }
     List<Packet> out = new ArrayList<>();
-    if (message.length <= Frame.MAX_WHOLE) {
-      spread(to, new Frame.Whole(message), all, out);
+    all.forEach(addresses::messageSent);
+    if (message.length <= size.maxWhole()) {
+      spread(to, new Frame.Whole(message), priority, all, out, now);
       return out;
     }
-    for (Frame.Fragment fragment : outbox.add(to, message, now)) {
-      spread(to, fragment, fragment.index() == 0 ? all : best, out);
+    List<InetSocketAddress> heard =
+        best.stream().filter(path -> addresses.priority(path, priority, now) != Priority.SILENT).toList();
+    for (Frame.Fragment fragment : outbox.add(to, message, size, now)) {
+      spread(to, fragment, priority, fragment.index() == 0 ? all : heard, out, now);
     }
     return out;
   }
 
   /** The same bytes to all: sealed once, and a receiver takes one copy. */
   private void spread(
-      @Nullable NodeId to, Frame frame, List<InetSocketAddress> paths, List<Packet> out) {
+      @Nullable NodeId to,
+      Frame frame,
+      Priority priority,
+      List<InetSocketAddress> paths,
+      List<Packet> out,
+      Moment now) {
+    if (paths.isEmpty()) {
+      return;
+    }
     byte[] datagram = sealer.seal(Frame.write(to, frame));
     for (InetSocketAddress path : paths) {
-      out.add(new Packet(path, datagram));
+      out.add(new Packet(path, datagram, addresses.priority(path, priority, now)));
     }
   }
 
   private Packet packet(@Nullable NodeId to, Frame frame, InetSocketAddress path) {
-    return new Packet(path, sealer.seal(Frame.write(to, frame)));
+    return packet(to, frame, path, Priority.CONTROL);
+  }
+
+  private Packet packet(@Nullable NodeId to, Frame frame, InetSocketAddress path, Priority priority) {
+    return new Packet(path, sealer.seal(Frame.write(to, frame)), priority);
   }
 
   @SuppressWarnings("ArrayRecordComponent") // ours alone, and never compared

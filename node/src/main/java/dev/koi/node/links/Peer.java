@@ -4,6 +4,7 @@ import dev.koi.core.heard.Heard;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.frame.Assembler;
+import dev.koi.wire.frame.DatagramSize;
 import dev.koi.wire.frame.ReplayWindow;
 import dev.koi.wire.seal.Salt;
 import java.net.InetSocketAddress;
@@ -104,6 +105,7 @@ final class Peer {
     final Salt salt;
     final SecretKey key;
     final ReplayWindow window;
+    final DatagramSize size;
     final Assembler assembler = new Assembler();
     Moment heard;
 
@@ -111,6 +113,7 @@ final class Peer {
       this.salt = salt;
       this.key = key;
       window = new ReplayWindow(counter);
+      size = DatagramSize.acceptedBy(counter);
       heard = now;
     }
   }

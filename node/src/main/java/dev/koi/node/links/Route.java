@@ -2,6 +2,7 @@ package dev.koi.node.links;
 
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
+import dev.koi.wire.frame.Priority;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,9 @@ final class Route {
   static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration FIRST_INTERVAL = Duration.ofMillis(100);
 
+  /** So many messages may leave without a sign of life before the path loses its priority. */
+  static final int MAX_UNANSWERED = 64;
+
   final InetSocketAddress address;
   final Probes probes = new Probes();
   boolean configured;
@@ -23,6 +27,7 @@ final class Route {
   Moment nextProbe;
   private Duration interval = FIRST_INTERVAL;
   private @Nullable Moment ours;
+  private int unanswered;
 
   Route(InetSocketAddress address, boolean configured, Moment nextProbe) {
     this.address = address;
@@ -42,7 +47,27 @@ final class Route {
     return heard != null && now.since(heard).compareTo(within) <= 0;
   }
 
+  /** The priority that a datagram gets here, if it has {@code wanted} on a path that answers. */
+  Priority priority(Priority wanted, Moment now) {
+    if (isMulticast()) {
+      return wanted; // needs no address resolution, so it never waits for a host
+    }
+    if (!isLive(now)) {
+      return Priority.SILENT;
+    }
+    return unanswered > MAX_UNANSWERED ? Priority.UNCONFIRMED : wanted;
+  }
+
+  /** A message leaves on this path. */
+  void messageSent() {
+    unanswered = Math.min(unanswered + 1, MAX_UNANSWERED + 1);
+  }
+
   void hear(Moment now) {
+    // A peer that is heard but answers no probe may be unreachable from here.
+    if (!isLive(now) || isTwoWay(now)) {
+      unanswered = 0;
+    }
     heard = now;
     ours = null;
   }

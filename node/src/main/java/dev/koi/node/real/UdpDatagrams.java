@@ -2,6 +2,7 @@ package dev.koi.node.real;
 
 import dev.koi.node.port.Datagrams;
 import dev.koi.node.port.Event;
+import dev.koi.wire.frame.Priority;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -48,6 +49,8 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
   private static final int MOST_AT_ONCE = 64;
 
   private final DatagramChannel channel;
+  private final SendBuffer sendBuffer;
+  private final SendFailures failures = new SendFailures();
   private final Selector selector;
   private final int port;
   private final Consumer<Event> inbox;
@@ -89,13 +92,15 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
 
   private UdpDatagrams(Opened opened, Settings settings, Consumer<Event> inbox) {
     this.channel = opened.channel;
+    this.sendBuffer = opened.sendBuffer;
     this.selector = opened.selector;
     this.port = opened.port;
     this.inbox = inbox;
     this.multicast = Multicast.begin(settings.groups, opened.sharing, door());
   }
 
-  private record Opened(DatagramChannel channel, Selector selector, Sharing sharing, int port) {}
+  private record Opened(
+      DatagramChannel channel, SendBuffer sendBuffer, Selector selector, Sharing sharing, int port) {}
 
   /**
    * Binds the port, joins the groups, and receives from now on. A group that cannot be joined is no
@@ -112,7 +117,7 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
       int bound = bind(channel, sharing, settings);
       Selector selector = Selector.open();
       channel.register(selector, SelectionKey.OP_READ);
-      Opened opened = new Opened(channel, selector, sharing, bound);
+      Opened opened = new Opened(channel, new SendBuffer(channel), selector, sharing, bound);
       return new UdpDatagrams(opened, settings, inbox);
     } catch (IOException | RuntimeException e) {
       channel.close();
@@ -172,22 +177,33 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
     return whyUnsent;
   }
 
-  /** From one thread at a time: the loop's, as {@link #await}. */
+  /** From the loop's thread. */
+  @Override
+  public List<String> sendFailures() {
+    return failures.persistent(System.nanoTime());
+  }
+
   @Override
   public void send(InetSocketAddress to, byte[] datagram) {
+    send(to, datagram, Priority.CONTROL);
+  }
+
+  /** From one thread at a time: the loop's, as {@link #await}. */
+  @Override
+  public void send(InetSocketAddress to, byte[] datagram, Priority priority) {
     if (to.isUnresolved() || datagram.length > sending.capacity()) {
       count("no address, or longer than a datagram can be: " + to);
       return;
     }
     if (to.getAddress().isMulticastAddress()) {
-      sendToGroup(to, datagram);
+      sendToGroup(to, datagram, priority);
     } else {
-      put(to, datagram);
+      put(to, datagram, priority);
     }
   }
 
   @SuppressWarnings("ReferenceEquality") // an interface that went and returned may be its own equal
-  private void sendToGroup(InetSocketAddress group, byte[] datagram) {
+  private void sendToGroup(InetSocketAddress group, byte[] datagram, Priority priority) {
     for (Multicast.Outlet outlet : multicast.outlets(group)) {
       try {
         if (outlet.card() != chosen) {
@@ -199,22 +215,32 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
         multicast.poke();
         continue;
       }
-      if (!put(outlet.to(), datagram)) {
+      if (!put(outlet.to(), datagram, priority)) {
         multicast.poke();
       }
     }
   }
 
-  private boolean put(InetSocketAddress to, byte[] datagram) {
+  private boolean put(InetSocketAddress to, byte[] datagram, Priority priority) {
     try {
       sending.clear().put(datagram).flip();
-      if (channel.send(sending, to) == 0) {
+      if (sendBuffer.send(sending, to, priority)) {
+        failures.sent(to, priority);
+      } else {
         count("the socket's buffer is full");
+        failed(to, priority, "the socket's send buffer is full");
       }
       return true;
     } catch (IOException e) { // no route, interface down: what a network does that loses
       count(e + " to " + to);
+      failed(to, priority, e.getMessage() == null ? e.toString() : e.getMessage());
       return false;
+    }
+  }
+
+  private void failed(InetSocketAddress to, Priority priority, String cause) {
+    if (!to.getAddress().isMulticastAddress()) { // Multicast reports the interfaces that it cannot use
+      failures.failed(to, priority, cause, System.nanoTime());
     }
   }
 

@@ -36,6 +36,10 @@ final class Network {
   Moment now = Moment.ofMillis(1000);
   double loss;
   double repeats;
+
+  /** Longer datagrams are dropped without a sign. */
+  int maxDatagram = Integer.MAX_VALUE;
+
   Duration jitter = Duration.ZERO;
 
   private final Random random;
@@ -128,6 +132,9 @@ final class Network {
 
   void send(Host from, List<Packet> packets) {
     for (Packet packet : packets) {
+      if (packet.datagram().length > maxDatagram) {
+        continue;
+      }
       InetSocketAddress source = sourceFor(from, packet.to());
       if (random.nextDouble() >= loss) {
         fly(source, packet);

@@ -4,6 +4,7 @@ import dev.koi.core.message.Message;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.datagram.MalformedMessage;
 import dev.koi.wire.datagram.MessageCodec;
+import dev.koi.wire.frame.DatagramSize;
 import dev.koi.wire.frame.Frame;
 import dev.koi.wire.frame.Outbox;
 import dev.koi.wire.frame.Packet;
@@ -130,7 +131,8 @@ public final class Call {
     if (key == null || opened == null || !plan.self().node().equals(opened.to())) {
       return List.of();
     }
-    Server speaker = known == null ? new Server(header.start(), key, from, now) : known;
+    DatagramSize size = DatagramSize.acceptedBy(header.counter());
+    Server speaker = known == null ? new Server(header.start(), key, size, from, now) : known;
     speaker.window.use(header.counter());
     if (known != null) {
       known.at = from;
@@ -190,11 +192,11 @@ public final class Call {
 
   private void ask(Server whom, List<Packet> out, Moment now) {
     whom.pause.said(now);
-    if (question.length <= Frame.MAX_WHOLE) {
+    if (question.length <= whom.size.maxWhole()) {
       out.add(packet(whom, new Frame.Whole(question)));
       return;
     }
-    for (Frame.Fragment fragment : outbox.add(whom.id(), question, now)) {
+    for (Frame.Fragment fragment : outbox.add(whom.id(), question, whom.size, now)) {
       out.add(packet(whom, fragment));
     }
   }

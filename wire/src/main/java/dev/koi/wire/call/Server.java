@@ -3,6 +3,7 @@ package dev.koi.wire.call;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.frame.Assembler;
+import dev.koi.wire.frame.DatagramSize;
 import dev.koi.wire.frame.ReplayWindow;
 import dev.koi.wire.seal.Start;
 import java.net.InetSocketAddress;
@@ -17,6 +18,7 @@ final class Server {
 
   final Start start;
   final SecretKey key;
+  final DatagramSize size;
   final Assembler assembler = new Assembler();
   final Pause pause;
   InetSocketAddress at;
@@ -28,9 +30,10 @@ final class Server {
   private long proven;
   private Moment provenAt;
 
-  Server(Start start, SecretKey key, InetSocketAddress at, Moment now) {
+  Server(Start start, SecretKey key, DatagramSize size, InetSocketAddress at, Moment now) {
     this.start = start;
     this.key = key;
+    this.size = size;
     this.at = at;
     this.heard = now;
     this.pause = new Pause(now);

@@ -49,7 +49,13 @@ public final class Assembler {
     }
     open.remove(fragment.id());
     closed.use(fragment.id());
-    return assembly.whole();
+    byte[] whole = assembly.whole();
+    // The last fragment does not say how long the others are, so only now is the length known.
+    if (whole.length > Frame.MAX_MESSAGE) {
+      abandoned++;
+      return null;
+    }
+    return whole;
   }
 
   /** What is to be asked for now. What has waited too long is given up. */

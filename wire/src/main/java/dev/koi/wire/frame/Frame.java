@@ -1,6 +1,7 @@
 package dev.koi.wire.frame;
 
 import dev.koi.core.name.NodeId;
+import dev.koi.wire.seal.Header;
 import dev.koi.wire.seal.Salt;
 import dev.koi.wire.seal.Sealer;
 import java.nio.BufferUnderflowException;
@@ -41,11 +42,17 @@ public sealed interface Frame {
 
   int HEAD = 17;
 
-  /** The longest message that travels in one piece. */
-  int MAX_WHOLE = Sealer.MAX_PLAIN - HEAD;
+  /** Message number, index and count. */
+  int FRAGMENT_HEAD = 12;
+
+  /** The longest message that travels in one small datagram. */
+  int MAX_WHOLE = Header.MAX_SMALL_DATAGRAM - Header.OVERHEAD - HEAD;
 
   /** Every fragment but the last is this long: then an index says where it belongs. */
-  int CHUNK = MAX_WHOLE - 12;
+  int CHUNK = MAX_WHOLE - FRAGMENT_HEAD;
+
+  /** The same in messages from and to the first release: see {@link DatagramSize#LEGACY}. */
+  int LEGACY_CHUNK = Sealer.MAX_PLAIN - HEAD - FRAGMENT_HEAD;
 
   /** The longest message. */
   int MAX_MESSAGE = 65_536;
@@ -54,7 +61,7 @@ public sealed interface Frame {
     return switch (frame) {
       case Whole f -> head(to, 1, f.message().length).put(f.message()).array();
       case Fragment f ->
-          head(to, 2, 12 + f.chunk().length)
+          head(to, 2, FRAGMENT_HEAD + f.chunk().length)
               .putLong(f.id())
               .putShort((short) f.index())
               .putShort((short) f.count())
@@ -105,9 +112,11 @@ public sealed interface Frame {
 
   private static @Nullable Frame fragment(long id, int index, int count, byte[] chunk) {
     boolean last = index == count - 1;
-    boolean fits = last ? chunk.length >= 1 && chunk.length <= CHUNK : chunk.length == CHUNK;
+    boolean full = chunk.length == CHUNK || chunk.length == LEGACY_CHUNK;
+    boolean fits = last ? chunk.length >= 1 && chunk.length <= LEGACY_CHUNK : full;
     boolean ranged = index >= 0 && index < count && count >= 2;
-    boolean bounded = (count - 1) * CHUNK + (last ? chunk.length : 1) <= MAX_MESSAGE;
+    int shortest = last ? (count - 1) * CHUNK + chunk.length : (count - 1) * chunk.length + 1;
+    boolean bounded = shortest <= MAX_MESSAGE;
     return fits && ranged && bounded ? new Fragment(id, index, count, chunk) : null;
   }
 

@@ -19,13 +19,13 @@ public final class Outbox {
   private long lastId;
 
   /** The fragments of a message, which is kept for as long as a receiver may ask. */
-  public List<Frame.Fragment> add(@Nullable NodeId to, byte[] message, Moment now) {
+  public List<Frame.Fragment> add(@Nullable NodeId to, byte[] message, DatagramSize size, Moment now) {
     if (sent.size() >= KEPT) {
       sent.remove(sent.keySet().iterator().next());
     }
     lastId++;
-    sent.put(lastId, new Sent(to, message, now));
-    return fragments(lastId, message, -1L);
+    sent.put(lastId, new Sent(to, message, size, now));
+    return fragments(lastId, message, size, -1L);
   }
 
   /** The fragments that {@code asker} misses; none of a message that was not for it. */
@@ -34,7 +34,13 @@ public final class Outbox {
     if (message == null || (message.to != null && !message.to.equals(asker))) {
       return List.of();
     }
-    return fragments(missing.id(), message.bytes, missing.pieces());
+    return fragments(missing.id(), message.bytes, message.size, missing.pieces());
+  }
+
+  /** Whether this message is still kept, and was for everyone. */
+  public boolean isBroadcast(long id) {
+    Sent message = sent.get(id);
+    return message != null && message.to == null;
   }
 
   /** Forgets what nobody asks for any more. */
@@ -42,13 +48,13 @@ public final class Outbox {
     sent.values().removeIf(old -> now.since(old.at).compareTo(Assembler.GIVE_UP) > 0);
   }
 
-  private static List<Frame.Fragment> fragments(long id, byte[] message, long wanted) {
-    int count = Math.ceilDiv(message.length, Frame.CHUNK);
+  private static List<Frame.Fragment> fragments(long id, byte[] message, DatagramSize size, long wanted) {
+    int count = Math.ceilDiv(message.length, size.chunk());
     List<Frame.Fragment> fragments = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       if ((wanted & 1L << i) != 0) {
-        int begin = i * Frame.CHUNK;
-        int end = Math.min(message.length, begin + Frame.CHUNK);
+        int begin = i * size.chunk();
+        int end = Math.min(message.length, begin + size.chunk());
         fragments.add(new Frame.Fragment(id, i, count, Arrays.copyOfRange(message, begin, end)));
       }
     }
@@ -56,5 +62,5 @@ public final class Outbox {
   }
 
   @SuppressWarnings("ArrayRecordComponent") // ours alone, and never compared
-  private record Sent(@Nullable NodeId to, byte[] bytes, Moment at) {}
+  private record Sent(@Nullable NodeId to, byte[] bytes, DatagramSize size, Moment at) {}
 }

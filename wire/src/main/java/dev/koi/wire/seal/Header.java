@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *   8   4  key hint: which cluster key
  *  12  16  node id of the sender
  *  28  16  salt of this start of the sender
- *  44   8  counter: 1, 2, 3 ... in this start; with four zero bytes before it, the nonce
+ *  44   8  counter: grows by 1 in this start; with four zero bytes before it, the nonce
  *  52   n  sealed
  *  52+n 16 tag
  * </pre>
@@ -53,8 +53,17 @@ public record Header(int cluster, int hint, Start start, long counter, Kind kind
     }
   }
 
-  /** The longest datagram: it passes every tunnel that is left of an Ethernet frame. */
+  /** The longest datagram that is accepted. Only the first release is sent any that long. */
   public static final int MAX_DATAGRAM = 1400;
+
+  /** The longest datagram that fits IPv6's minimum MTU of 1,280 bytes, with IPv6 and UDP headers. */
+  public static final int MAX_SMALL_DATAGRAM = 1280 - 40 - 8;
+
+  /**
+   * Set in the counter of a sender that reassembles the fragments of small datagrams. The first release
+   * counts from 1 and accepts any positive counter, but refuses every other change to header or frames.
+   */
+  public static final long ACCEPTS_SMALL_FRAGMENTS = 1L << 62;
 
   static final int BYTES = 52;
   static final int TAG = 16;

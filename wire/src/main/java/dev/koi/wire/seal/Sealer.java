@@ -26,6 +26,7 @@ public final class Sealer {
     this.cluster = cluster;
     this.start = start;
     this.kind = kind;
+    counter = kind == Header.Kind.TICKET ? 0 : Header.ACCEPTS_SMALL_FRAGMENTS;
     hint = ring.sealingHint();
     key =
         Objects.requireNonNull(
@@ -65,7 +66,7 @@ public final class Sealer {
     if (plain.length > MAX_PLAIN) {
       throw new IllegalArgumentException(plain.length + " bytes do not fit into a datagram");
     }
-    // 2^63 datagrams outlast the machine, so the counter never comes round.
+    // 2^62 datagrams outlast the machine, so the counter never comes round.
     counter++;
     byte[] datagram = new byte[Header.OVERHEAD + plain.length];
     new Header(cluster, hint, start, counter, kind).write(ByteBuffer.wrap(datagram));

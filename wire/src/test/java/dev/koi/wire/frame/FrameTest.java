@@ -3,8 +3,8 @@ package dev.koi.wire.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.name.NodeId;
+import dev.koi.wire.seal.Header;
 import dev.koi.wire.seal.Salt;
-import dev.koi.wire.seal.Sealer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -64,16 +64,17 @@ class FrameTest {
     assertNone(-1, 2, new byte[Frame.CHUNK]);
     assertNone(0, 2, new byte[Frame.CHUNK - 1]);
     assertNone(1, 2, new byte[0]);
-    assertNone(0, 52, new byte[Frame.CHUNK]);
+    assertNone(0, 59, new byte[Frame.CHUNK]);
+    assertNone(0, 52, new byte[Frame.LEGACY_CHUNK]);
     assertNone(0, -3, new byte[Frame.CHUNK]);
   }
 
   @Test
   void theLongestFrameFillsADatagram() {
     assertThat(Frame.write(null, new Frame.Whole(new byte[Frame.MAX_WHOLE])))
-        .hasSize(Sealer.MAX_PLAIN);
+        .hasSize(Header.MAX_SMALL_DATAGRAM - Header.OVERHEAD);
     assertThat(Frame.write(null, new Frame.Fragment(1, 0, 2, new byte[Frame.CHUNK])))
-        .hasSize(Sealer.MAX_PLAIN);
+        .hasSize(Header.MAX_SMALL_DATAGRAM - Header.OVERHEAD);
   }
 
   private static void assertNone(int index, int count, byte[] chunk) {

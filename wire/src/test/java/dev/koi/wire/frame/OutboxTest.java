@@ -18,7 +18,7 @@ class OutboxTest {
 
   @Test
   void whatIsMissingIsSentAgainToWhomItWasForAndToNobodyElse() {
-    List<Frame.Fragment> sent = outbox.add(id(1), MESSAGE, now);
+    List<Frame.Fragment> sent = outbox.add(id(1), MESSAGE, DatagramSize.SMALL, now);
     assertThat(sent).hasSize(3);
     Frame.Missing second = new Frame.Missing(sent.getFirst().id(), 0b010);
     assertThat(outbox.missing(id(1), second))
@@ -29,16 +29,16 @@ class OutboxTest {
 
   @Test
   void whatWasForEveryoneIsSentAgainToAnyone() {
-    long id = outbox.add(null, MESSAGE, now).getFirst().id();
+    long id = outbox.add(null, MESSAGE, DatagramSize.SMALL, now).getFirst().id();
     assertThat(outbox.missing(id(2), new Frame.Missing(id, -1))).hasSize(3);
     assertThat(outbox.missing(id(2), new Frame.Missing(id + 1, -1))).isEmpty();
   }
 
   @Test
   void oldMessagesAndTheOldestOfTooManyAreForgotten() {
-    long first = outbox.add(null, MESSAGE, now).getFirst().id();
+    long first = outbox.add(null, MESSAGE, DatagramSize.SMALL, now).getFirst().id();
     for (int i = 0; i < Outbox.KEPT; i++) {
-      outbox.add(null, MESSAGE, now);
+      outbox.add(null, MESSAGE, DatagramSize.SMALL, now);
     }
     assertThat(outbox.missing(id(1), new Frame.Missing(first, 1))).isEmpty();
     assertThat(outbox.missing(id(1), new Frame.Missing(first + 1, 1))).hasSize(1);

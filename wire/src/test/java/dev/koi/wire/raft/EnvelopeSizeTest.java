@@ -14,6 +14,7 @@ import dev.koi.core.raft.RaftSettings;
 import dev.koi.core.raft.Snapshot;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.frame.Assembler;
+import dev.koi.wire.frame.DatagramSize;
 import dev.koi.wire.frame.Frame;
 import dev.koi.wire.frame.Outbox;
 import dev.koi.wire.proto.RaftProto;
@@ -149,7 +150,7 @@ class EnvelopeSizeTest {
     Moment now = Moment.ofNanos(0);
     Assembler assembler = new Assembler();
     byte[] whole = null;
-    for (Frame.Fragment fragment : new Outbox().add(null, message, now)) {
+    for (Frame.Fragment fragment : new Outbox().add(null, message, DatagramSize.SMALL, now)) {
       var read = Objects.requireNonNull(Frame.read(Frame.write(null, fragment)));
       whole = assembler.add((Frame.Fragment) read.frame(), now);
     }

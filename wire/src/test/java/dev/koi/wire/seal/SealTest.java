@@ -25,7 +25,8 @@ class SealTest {
 
   @Test
   void whatIsSealedIsOpenedWithTheSenderAndACounterThatGrows() {
-    for (long counter = 1; counter <= 3; counter++) {
+    long first = Header.ACCEPTS_SMALL_FRAGMENTS + 1;
+    for (long counter = first; counter < first + 3; counter++) {
       byte[] datagram = sealer.seal(TEXT);
       Header header = Header.parse(datagram, CLUSTER);
       assertThat(header).isEqualTo(new Header(CLUSTER, ring.sealingHint(), START, counter, Header.Kind.NODE));
@@ -35,7 +36,12 @@ class SealTest {
 
   @Test
   void aDatagramIsTheGoldenOne() throws IOException {
-    new Golden("seal").assertWritten("datagram", sealer.seal(TEXT));
+    new Golden("seal").assertWritten("datagram-small-fragments", sealer.seal(TEXT));
+  }
+
+  @Test
+  void aDatagramOfTheFirstReleaseIsOpened() throws IOException {
+    assertThat(opened(new Golden("seal").read("datagram"), ring)).isEqualTo(TEXT);
   }
 
   @Test
