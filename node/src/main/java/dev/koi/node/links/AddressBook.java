@@ -129,6 +129,21 @@ final class AddressBook {
     }
   }
 
+  boolean isConfigured(InetSocketAddress address) {
+    Route route = routes.get(address);
+    return route != null && route.configured;
+  }
+
+  /** A configured address that is this node's own, null if none is known to be. */
+  @Nullable InetSocketAddress own(Moment now) {
+    for (Route route : routes.values()) {
+      if (route.isOurs(OURS_KEPT, now)) {
+        return route.address;
+      }
+    }
+    return null;
+  }
+
   boolean isLive(InetSocketAddress from, NodeId peer, Moment now) {
     Route route = routes.get(from);
     return route != null && peer.equals(route.peer) && route.isLive(now);

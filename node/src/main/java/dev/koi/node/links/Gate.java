@@ -45,11 +45,16 @@ final class Gate {
   private final SourceLimits limits = new SourceLimits();
   private final Stubs stubs = new Stubs();
   private final Map<NodeId, Peer> peers = new LinkedHashMap<>();
+
+  /** Other starts with this node's own id. They are challenged, and never believed. */
+  private final Peer ownId;
+
   private @Nullable SecretKey ownKey;
 
   Gate(int cluster, Start self, KeyRing ring, AddressBook addresses, Entropy entropy) {
     this.cluster = cluster;
     this.self = self;
+    this.ownId = new Peer(self.node());
     this.ring = ring;
     this.addresses = addresses;
     this.entropy = entropy;
@@ -112,14 +117,28 @@ final class Gate {
     if (peer == null) {
       return unproven(arrival, header, new Peer(header.start().node()));
     }
-    if (peer.isRetired(salt, arrival.now())) {
-      tally.retired++;
-      return null;
-    }
     Peer.Session session = peer.session();
-    return session != null && session.salt.equals(salt)
-        ? proven(arrival, header, new Believed(peer, session))
-        : unproven(arrival, header, peer);
+    if (session != null && session.salt.equals(salt)) {
+      return proven(arrival, header, new Believed(peer, session));
+    }
+    tally.retired += peer.isRetired(salt) ? 1 : 0;
+    return unproven(arrival, header, peer);
+  }
+
+  /** The start of a node whose messages are delivered, null if there is none. */
+  @Nullable Salt believed(NodeId node) {
+    Peer peer = peers.get(node);
+    Peer.Session session = peer == null ? null : peer.session();
+    return session == null ? null : session.salt;
+  }
+
+  List<Duplicate> duplicates(Moment now) {
+    List<Duplicate> all = new ArrayList<>();
+    ownId.duplicates(all, () -> addresses.own(now));
+    for (Peer peer : peers.values()) {
+      peer.duplicates(all, () -> null);
+    }
+    return all;
   }
 
   /** All that are or may be there, in the order in which they came. */
@@ -140,6 +159,7 @@ final class Gate {
   List<NodeId> expire(Moment now) {
     strangers.expire(now);
     callers.expire(now);
+    ownId.expire(now);
     List<NodeId> gone = new ArrayList<>();
     for (Peer peer : peers.values()) {
       peer.expire(now);
@@ -165,7 +185,7 @@ final class Gate {
   private @Nullable Entry ours(Arrival arrival, Header header) {
     if (!header.start().equals(self)) {
       tally.impostors++;
-      return null;
+      return unproven(arrival, header, ownId);
     }
     if (!limits.charge(arrival.from(), arrival.now())) {
       tally.limited++;
@@ -195,7 +215,7 @@ final class Gate {
       return null;
     }
     session.window.use(header.counter());
-    session.heard = arrival.now();
+    session.heardAt(arrival.from(), arrival.now());
     if (saysWhereItIs(opened)) {
       addresses.heard(arrival.from(), id, arrival.now());
     }
@@ -215,19 +235,29 @@ final class Gate {
     if (key == null || opened == null || !isForUs(opened)) {
       return null;
     }
+    boolean own = peer.id.equals(self.node());
     if (pending != null
         && opened.frame() instanceof Frame.Echo echo
         && echo.nonce() == pending.nonce) {
-      peer.prove(pending, header.counter(), now);
+      if (own || !peer.accepts(salt, arrival.from(), addresses::isConfigured, now)) {
+        peer.refuse(pending, arrival.from(), now);
+        return new Entry.Unproven(peer.id, opened.frame(), null);
+      }
+      peer.prove(pending, header.counter(), arrival.from(), now);
       addresses.heard(arrival.from(), peer.id, now);
       Peer.Session session = peer.session();
       return session == null ? null : new Entry.Proven(peer, session, opened.frame());
     }
+    if (peer.wasJustRefused(salt, now)) {
+      return new Entry.Unproven(peer.id, opened.frame(), null);
+    }
     if (pending == null) {
-      if (peers.size() >= PEERS && !peers.containsKey(peer.id)) {
-        return null;
+      if (!own) {
+        if (peers.size() >= PEERS && !peers.containsKey(peer.id)) {
+          return null;
+        }
+        peers.put(peer.id, peer);
       }
-      peers.put(peer.id, peer);
       pending = peer.begin(salt, key, entropy.draw(), now);
     }
     boolean ask = pending.ask(arrival.from(), now);

@@ -218,6 +218,16 @@ public final class Links {
     return gate.strangers.addresses();
   }
 
+  /** Names the process whose messages are delivered as this node's; null if there is none. */
+  public @Nullable Salt believed(NodeId node) {
+    return gate.believed(node);
+  }
+
+  /** Processes that used the id of another live process within the last seconds, this node's id included. */
+  public List<Duplicate> duplicates(Moment now) {
+    return gate.duplicates(now);
+  }
+
   /** What was dropped since the start. */
   public LinkCounts counts() {
     long abandoned = 0;
