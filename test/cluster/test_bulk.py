@@ -29,13 +29,22 @@ class BulkTest(StoreCase):
             network.connect(name, "lan", f"fd00:9::{number}/64")
             cls.site[name].configure(configuration(transport, cluster=cls.cluster, rest=LONG_LEASE))
             cls.site[name].service("1-witness")
-        run("ip", "netns", "exec", network.middle, "nft", "-f", "-", given="""table bridge mtu {
+        run(
+            "ip",
+            "netns",
+            "exec",
+            network.middle,
+            "nft",
+            "-f",
+            "-",
+            given="""table bridge mtu {
   chain forward {
     type filter hook forward priority 0
     ip6 length > 1240 counter drop
   }
 }
-""")
+""",
+        )
 
     def oversized(self):
         table = run("ip", "netns", "exec", self.site.network.middle, "nft", "list", "table", "bridge", "mtu")

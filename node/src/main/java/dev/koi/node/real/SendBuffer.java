@@ -10,17 +10,19 @@ import java.nio.channels.DatagramChannel;
 /**
  * Sends on one socket with a limit of the send buffer for each {@link Priority}.
  *
- * <p>Linux compares what a socket has queued with SO_SNDBUF at each send, so the option itself is the limit.
- * It is lowered before a datagram of a lower priority and raised only when a send is refused: while the
- * buffer is nearly empty, as it normally is, no option is set. Separate sockets would isolate as well, but
- * all datagrams must leave from node.port.
+ * <p>Linux compares what a socket has queued with SO_SNDBUF at each send, so the option itself is
+ * the limit. It is lowered before a datagram of a lower priority and raised only when a send is
+ * refused: while the buffer is nearly empty, as it normally is, no option is set. Separate sockets
+ * would isolate as well, but all datagrams must leave from node.port.
  */
 final class SendBuffer {
 
   /** Linux grants at most net.core.wmem_max, often 208 KiB, and doubles it for its bookkeeping. */
   private static final int REQUESTED_BYTES = 1 << 20;
 
-  /** The lower priorities share no more than this: on a slow link control traffic waits behind them. */
+  /**
+   * The lower priorities share no more than this: on a slow link control traffic waits behind them.
+   */
   private static final int MAX_SHARED_BYTES = 256 << 10;
 
   private final DatagramChannel channel;

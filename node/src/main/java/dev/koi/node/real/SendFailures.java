@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tracks addresses that are heard, but to which the kernel keeps refusing datagrams. Silent addresses are
- * left out: the status shows them as paths that are down.
+ * Tracks addresses that are heard, but to which the kernel keeps refusing datagrams. Silent
+ * addresses are left out: the status shows them as paths that are down.
  *
  * <p>Not thread-safe. Times are readings of {@link System#nanoTime}.
  */
@@ -54,7 +54,12 @@ final class SendFailures {
     expire(now);
     return streaks.entrySet().stream()
         .filter(entry -> entry.getValue().last - entry.getValue().first >= REPORTED_AFTER.toNanos())
-        .map(entry -> "cannot send to " + AddressText.of(entry.getKey().to) + ": " + entry.getValue().cause)
+        .map(
+            entry ->
+                "cannot send to "
+                    + AddressText.of(entry.getKey().to)
+                    + ": "
+                    + entry.getValue().cause)
         .distinct()
         .toList();
   }

@@ -37,10 +37,14 @@ class DatagramSizeTest {
   private static final InetSocketAddress A = at("10.0.0.1", 42012);
   private static final InetSocketAddress B = at("10.0.0.2", 42012);
   private static final List<InetSocketAddress> BOTH = List.of(A, B);
-  private static final int[] LENGTHS = {1, 1147, 1148, 1315, 1316, 2270, 2606, 30_000, 65_535, 65_536};
+  private static final int[] LENGTHS = {
+    1, 1147, 1148, 1315, 1316, 2270, 2606, 30_000, 65_535, 65_536
+  };
 
   private static final int HINT =
-      ByteBuffer.wrap(Sealer.ofNode(Network.RING, 0, new Start(Network.id(1), new Salt(0, 0))).seal(new byte[0]))
+      ByteBuffer.wrap(
+              Sealer.ofNode(Network.RING, 0, new Start(Network.id(1), new Salt(0, 0)))
+                  .seal(new byte[0]))
           .getInt(8);
 
   private final Network net = new Network(1);
@@ -67,18 +71,20 @@ class DatagramSizeTest {
     Start self = new Start(Network.id(9), new Salt(9, 9));
     Plan.Times times = new Plan.Times(Duration.ofSeconds(5), Duration.ofSeconds(5));
     Plan plan = new Plan(Network.CLUSTER, self, new Message.Ask(7, text), false, List.of(A), times);
+    InetSocketAddress caller = at("10.0.0.9", 5555);
     Call call = new Call(plan, Network.RING);
     List<Packet> all = new ArrayList<>(call.due(net.now));
     for (int i = 0; i < all.size(); i++) {
       Packet packet = all.get(i);
-      if (packet.to().equals(B)) {
+      if (packet.to().equals(caller)) {
         all.addAll(call.receive(A, packet.datagram(), net.now));
         continue;
       }
-      Inbound inbound = net.inject(a, B, packet.datagram());
+      Inbound inbound = net.inject(a, caller, packet.datagram());
       all.addAll(inbound.replies());
       if (!inbound.questions().isEmpty()) {
-        all.addAll(a.links.answer(self.node(), MessageCodec.encode(new Message.Answer(7, text)), net.now));
+        all.addAll(
+            a.links.answer(self.node(), MessageCodec.encode(new Message.Answer(7, text)), net.now));
       }
     }
     assertThat(call.outcome()).isEqualTo(new Outcome.Answered(a.id, A, text));
@@ -100,7 +106,8 @@ class DatagramSizeTest {
     FirstRelease old = new FirstRelease();
     byte[] message = noise(5000);
     Frame.Fragment first = (Frame.Fragment) open(a.links.send(old.id, message, net.now).getFirst());
-    assertThat(old.reassemble(old.say(new Frame.Missing(first.id(), -1)).replies())).isEqualTo(message);
+    assertThat(old.reassemble(old.say(new Frame.Missing(first.id(), -1)).replies()))
+        .isEqualTo(message);
   }
 
   @Test
@@ -141,11 +148,15 @@ class DatagramSizeTest {
 
   private static Frame open(Packet packet) {
     Header header = requireNonNull(Header.parse(packet.datagram(), Network.CLUSTER));
-    byte[] plain = requireNonNull(new Opener().open(packet.datagram(), header, keyOf(header.start())));
+    byte[] plain =
+        requireNonNull(new Opener().open(packet.datagram(), header, keyOf(header.start())));
     return requireNonNull(Frame.read(plain)).frame();
   }
 
-  /** A peer of a at B that counts from 1, and has the fragment sizes and limits of the first release. */
+  /**
+   * A peer of a at B that counts from 1, and has the fragment sizes and limits of the first
+   * release.
+   */
   private final class FirstRelease {
 
     private static final int WHOLE = 1315;
@@ -156,7 +167,8 @@ class DatagramSizeTest {
     private long messages;
 
     FirstRelease() {
-      Frame.Challenge challenge = (Frame.Challenge) open(say(new Frame.Probe(1)).replies().getFirst());
+      Frame.Challenge challenge =
+          (Frame.Challenge) open(say(new Frame.Probe(1)).replies().getFirst());
       say(new Frame.Echo(challenge.nonce()));
     }
 
@@ -185,7 +197,8 @@ class DatagramSizeTest {
       messages++;
       int count = Math.ceilDiv(message.length, CHUNK);
       for (int i = 0; i < count; i++) {
-        byte[] chunk = Arrays.copyOfRange(message, i * CHUNK, Math.min(message.length, (i + 1) * CHUNK));
+        byte[] chunk =
+            Arrays.copyOfRange(message, i * CHUNK, Math.min(message.length, (i + 1) * CHUNK));
         say(new Frame.Fragment(messages, i, count, chunk));
       }
     }

@@ -70,7 +70,8 @@ class PriorityTest {
   void aPeerThatHasJustDiedLosesItsPriorityAfterSoManyMessages() {
     net.stop(c);
     assertThat(countControl(c, 1000)).isEqualTo(Route.MAX_UNANSWERED);
-    assertThat(priorities(a.links.send(c.id, LARGE, net.now), C)).containsOnly(Priority.UNCONFIRMED);
+    assertThat(priorities(a.links.send(c.id, LARGE, net.now), C))
+        .containsOnly(Priority.UNCONFIRMED);
     assertThat(countControl(b, 1)).as("others keep theirs").isOne();
     net.route(c, C);
     net.send(c, c.links.send(a.id, SMALL, net.now));
@@ -93,7 +94,8 @@ class PriorityTest {
 
   @Test
   void eachOfManyAddressesIsAmongTheFirstToBeProbedInTurn() {
-    List<InetSocketAddress> many = IntStream.rangeClosed(1, 100).mapToObj(i -> at("10.0.1." + i, 1)).toList();
+    List<InetSocketAddress> many =
+        IntStream.rangeClosed(1, 100).mapToObj(i -> at("10.0.1." + i, 1)).toList();
     Host lone = net.start(4, many, at("10.0.0.4", 42012));
     Set<InetSocketAddress> early = new HashSet<>();
     for (int second = 0; second < 7; second++) {

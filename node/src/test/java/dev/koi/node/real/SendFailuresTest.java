@@ -20,7 +20,8 @@ class SendFailuresTest {
     fail(Priority.CONTROL, 0, 4);
     assertThat(failures.persistent(4 * SECOND)).isEmpty();
     fail(Priority.CONTROL, 5, 5);
-    assertThat(failures.persistent(5 * SECOND)).containsExactly("cannot send to 10.0.0.2:42012: refused");
+    assertThat(failures.persistent(5 * SECOND))
+        .containsExactly("cannot send to 10.0.0.2:42012: refused");
     failures.sent(PEER, Priority.CONTROL);
     assertThat(failures.persistent(5 * SECOND)).isEmpty();
   }
