@@ -4,6 +4,8 @@ import dev.koi.core.message.NodeState;
 import dev.koi.core.message.ServiceState;
 import io.avaje.jsonb.JsonType;
 import io.avaje.jsonb.Jsonb;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -113,57 +115,67 @@ public final class ApiJson {
 
   /** One line, without the line's end. */
   public static String write(Request request) {
-    return REQUEST.toJson(request);
+    return toJson(REQUEST, request);
   }
 
   /** One line, without the line's end. */
   public static String write(Response response) {
-    return RESPONSE.toJson(response);
+    return toJson(RESPONSE, response);
   }
 
   /** What {@code koi status -o json} prints. */
   public static String write(StatusView view) {
-    return STATUS.toJson(view);
+    return toJson(STATUS, view);
   }
 
   /** What {@code koi local -o json} prints. */
   public static String write(LocalView view) {
-    return LOCAL.toJson(view);
+    return toJson(LOCAL, view);
   }
 
   /** What {@code koi failures -o json} prints. */
   public static String write(FailuresView view) {
-    return FAILURES.toJson(view);
+    return toJson(FAILURES, view);
   }
 
   /** A line of {@code koi events -o json}. */
   public static String write(EventView view) {
-    return EVENT.toJson(view);
+    return toJson(EVENT, view);
   }
 
   /** What {@code koi config ... -o json} prints. */
   public static String write(ConfigView view) {
-    return CONFIG.toJson(view);
+    return toJson(CONFIG, view);
   }
 
   /** What {@code koi kv get -o json} prints. */
   public static String write(KvView view) {
-    return KV.toJson(view);
+    return toJson(KV, view);
   }
 
   /** What {@code koi kv watch -o json} prints for each change. */
   public static String write(KvView.Item item) {
-    return ITEM.toJson(item);
+    return toJson(ITEM, item);
   }
 
   /** A line of {@code koi kv export}. */
   public static String write(KvPair pair) {
-    return PAIR.toJson(pair);
+    return toJson(PAIR, pair);
   }
 
   /** What {@code koi member list -o json} prints. */
   public static String write(MembersView view) {
-    return MEMBERS.toJson(view);
+    return toJson(MEMBERS, view);
+  }
+
+  /**
+   * Through a stream. When it writes to a string, avaje-jsonb 3.11 grows its buffer too little for a long
+   * text of control characters and throws ArrayIndexOutOfBoundsException.
+   */
+  private static <T> String toJson(JsonType<T> type, T value) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
+    type.toJson(value, bytes);
+    return bytes.toString(StandardCharsets.UTF_8);
   }
 
   /** The innermost cause's first line: the outer ones only say that reading failed. */
