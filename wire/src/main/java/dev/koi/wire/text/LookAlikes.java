@@ -25,19 +25,19 @@ public final class LookAlikes {
   }
 
   private static @Nullable String describe(char c) {
+    if (Character.isSpaceChar(c)) {
+      String kind = c == 0xA0 || c == 0x2007 || c == 0x202F ? "non-breaking" : "Unicode";
+      return "a " + kind + " space (U+%04X) does not separate words: use a plain space";
+    }
+    if (isBlank(c)) {
+      return "an invisible character (U+%04X) is part of the text: remove it";
+    }
     return switch (c) {
       case 0xAB, 0xBB, 0x2018, 0x2019, 0x201A, 0x201C, 0x201D, 0x201E ->
           "a typographic quote (U+%04X) does not quote: use \"";
       case 0x2010, 0x2011, 0x2012, 0x2013, 0x2014, 0x2212 ->
           "a typographic dash (U+%04X) is not a hyphen: use -";
-      case 0xA0, 0x2007, 0x202F ->
-          "a non-breaking space (U+%04X) does not separate words: use a plain space";
-      default -> {
-        if (Character.isSpaceChar(c)) {
-          yield "a Unicode space (U+%04X) does not separate words: use a plain space";
-        }
-        yield isBlank(c) ? "an invisible character (U+%04X) is part of the text: remove it" : null;
-      }
+      default -> null;
     };
   }
 }

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.koi.wire.text;
+
+import org.jspecify.annotations.NullMarked;
