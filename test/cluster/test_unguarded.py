@@ -46,6 +46,6 @@ class NoPrivilegesTest(ClusterCase):
         self.site.koinode = wrapper
         self.settle()
         for lack in ("real-time priority", "cgroup"):
-            self.assertIn(f"a: its guards do without {lack}", "\n".join(problems(machine)))
+            self.assertIn(lack, "\n".join(machine.status()["nodes"][0]["limitations"]))
         machine.kill_daemon()
         self.eventually(lambda: not self.site.log.masters(), "it is demoted")
