@@ -9,6 +9,7 @@ import dev.koi.node.port.SeededEntropy;
 import dev.koi.wire.frame.Packet;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +18,7 @@ class HandshakeTest {
 
   private static final InetSocketAddress A = at("10.0.0.1", 42012);
   private static final InetSocketAddress B = at("10.0.0.2", 42012);
+  private static final InetSocketAddress CLONE = at("10.0.0.9", 42012);
 
   private final Links b = links(2, 20);
   private Moment now = Moment.ofMillis(1000);
@@ -41,10 +43,71 @@ class HandshakeTest {
     Links copy = links(1, 11);
     assertThat(told(receive(node, B, receive(b, A, node.broadcast(bytes("node"), now))))).contains("node");
     assertThat(told(receive(copy, B, receive(b, A, copy.broadcast(bytes("copy"), now))))).contains("copy");
-    assertThat(receive(b, A, node.broadcast(bytes("over"), now))).as("while the other lives").isEmpty();
-    now = now.plus(Peer.SILENT).plus(Duration.ofMillis(1));
     assertThat(told(receive(node, B, receive(b, A, node.broadcast(bytes("back"), now))))).contains("back");
     assertThat(told(node.broadcast(bytes("still here"), now))).containsExactly("still here");
+  }
+
+  @Test
+  void aCloneAtAnotherAddressIsReportedAndNotBelievedWhileItsSourceIsHeard() {
+    Links source = links(1, 10);
+    Links clone = links(1, 11);
+    for (int i = 0; i < 10; i++) {
+      assertThat(exchange(source, A, "source")).contains("source");
+      assertThat(exchange(clone, CLONE, "clone")).isEmpty();
+      now = now.plus(Duration.ofMillis(500));
+    }
+    Moment heard = now.minus(Duration.ofMillis(500));
+    assertThat(b.duplicates(now)).containsExactly(new Duplicate(Network.id(1), A, CLONE, heard, true));
+    now = now.plus(Peer.SILENT);
+    assertThat(exchange(clone, CLONE, "moved")).contains("moved");
+    assertThat(b.duplicates(now)).isEmpty();
+  }
+
+  @Test
+  void theStartAtTheConfiguredAddressWinsThoughTheCloneWasHeardFirst() {
+    Links source = links(1, 10);
+    Links clone = links(1, 11);
+    assertThat(exchange(clone, CLONE, "clone")).contains("clone");
+    assertThat(exchange(source, A, "source")).contains("source");
+    assertThat(exchange(clone, CLONE, "clone")).isEmpty();
+  }
+
+  @Test
+  void aCloneAtTheSameAddressIsBelievedOnlyUntilItsSourceSpeaksAgain() {
+    Links source = links(1, 10);
+    Links clone = links(1, 11);
+    exchange(source, A, "source");
+    assertThat(exchange(clone, A, "clone")).contains("clone");
+    for (int i = 0; i < 3; i++) {
+      assertThat(exchange(source, A, "source")).contains("source");
+      assertThat(exchange(clone, A, "clone")).isEmpty();
+      now = now.plus(Duration.ofMillis(500));
+    }
+  }
+
+  @Test
+  void aNodeNoticesALiveProcessWithItsOwnIdButNotAReplay() {
+    Links clone = links(2, 21);
+    List<Packet> challenge = receive(b, CLONE, clone.broadcast(bytes("clone"), now));
+    assertThat(b.duplicates(now)).isEmpty();
+    receive(b, CLONE, receive(clone, B, challenge));
+    assertThat(b.duplicates(now)).containsExactly(new Duplicate(Network.id(2), null, CLONE, now, true));
+  }
+
+  /** What b delivers of a broadcast from this address, after the challenge that it may ask. */
+  private List<String> exchange(Links sender, InetSocketAddress from, String text) {
+    List<String> delivered = new ArrayList<>();
+    List<Packet> packets = sender.broadcast(bytes(text), now);
+    while (!packets.isEmpty()) {
+      List<Packet> replies = new ArrayList<>();
+      for (Packet packet : packets) {
+        Inbound inbound = b.receive(from, packet.datagram(), now);
+        inbound.deliveries().forEach(delivery -> delivered.add(new String(delivery.message(), UTF_8)));
+        replies.addAll(inbound.replies());
+      }
+      packets = receive(sender, B, replies);
+    }
+    return delivered;
   }
 
   @Test
