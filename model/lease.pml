@@ -1,5 +1,5 @@
 /* The lease of one group, as SAFETY.md has it: who may be promoted, and when another. README.md comes first.
- * Scopes: the core, and TICKETS, MAINTENANCE, UNCONFIRMED, FIRST, PERSON, FENCE. Mutants: rules.pml.
+ * Scopes: the core, and TICKETS, MAINTENANCE, UNCONFIRMED, FIRST, PERSON, FENCE, CLONE. Mutants: rules.pml.
  * Each step is one instant at one place. Time passes only in Clock; a step may wait as long as it likes. */
 #include "sizes.pml"
 
@@ -35,6 +35,8 @@ bit nf[R * N];                    /* RENEW says that the guard is armed again (M
 
 bit rel[EPOCHS + 1];    /* RELEASED(g, e, i) is in flight: i is that of the grant */
 byte he[R]; byte hi[R]; /* HELLO in flight: the epoch applied when its nonce was made; the sender */
+bit booted[R];          /* its machine has booted since the first incarnation */
+#define CLONED 9        /* the incarnation of a clone of its disk */
 bit unc[EPOCHS + 1]; bit bad[R];    /* UNCONFIRMED is committed; a demotion cannot be confirmed */
 byte phase; byte held;              /* committed: 0 before maintenance, 1 in it, 2 after; its epoch */
 byte vphase[V]; bit rearmed[V];     /* leader: the phase it applied; the holder renewed armed again (M3) */
@@ -124,6 +126,11 @@ proctype Elector(byte v) {
 #ifdef TICKETS
   PROPOSE(0, 2)
   HELLO(0)
+#ifdef CLONE
+  /* E6b: a clone of runner 0 boots elsewhere, and differs from it in nothing but the boot id. */
+  :: d_step { lead[v] && (he[0] != view[v] || hi[0] != CLONED) ->
+      he[0] = view[v]; hi[0] = CLONED; E6B_CLONE_SAYS(0) }
+#endif
 #if EPOCHS > 2
   PROPOSE(1, 2)
   HELLO(1)
@@ -246,7 +253,8 @@ proctype Runner(byte r) {
   :: d_step { !alive[r] && disarmed[r] && AGAIN(r) -> alive[r] = 1; inc[r]++; unclean[r] = 1 }
   /* The machine boots, and its next daemon begins. The latch is lost; tickets that left are not. */
   :: d_step { AGAIN(r) ->
-      prom[r] = 0; latch[r] = 0; bad[r] = 0; unclean[r] = 0; lay_down(r); alive[r] = 1; inc[r]++ }
+      prom[r] = 0; latch[r] = 0; bad[r] = 0; unclean[r] = 0; lay_down(r); alive[r] = 1; inc[r]++;
+      booted[r] = 1 }
 #endif
   od
 }

@@ -105,7 +105,21 @@
 #else
 #define E6B_NONCE(v) he[HOLDER(v)] == view[v]
 #endif
-#define RESTARTED(v) (hi[HOLDER(v)] != 0 && hi[HOLDER(v)] != gi[view[v]] && E6B_NONCE(v))
+#define ANOTHER_RUN(v) (hi[HOLDER(v)] != 0 && hi[HOLDER(v)] != gi[view[v]] && E6B_NONCE(v))
+/* A new boot id may be a clone's: it never shortens W. Only incarnation 1 has the first boot id. */
+#define NEW_BOOT(v) (hi[HOLDER(v)] == CLONED || (booted[HOLDER(v)] && hi[HOLDER(v)] > gi[view[v]]))
+#ifdef MUT_NEW_BOOT_SHORTENS_W
+#define E6B_WAITS(v) true
+#else
+#define E6B_WAITS(v) last[v] > W - FAST
+#endif
+#define RESTARTED(v) (ANOTHER_RUN(v) && (!NEW_BOOT(v) || E6B_WAITS(v)))
+/* What a run of another boot says of the epochs in its state file is not believed. */
+#ifdef MUT_CLONE_RELEASES
+#define E6B_CLONE_SAYS(r) rel[seen[r]] = 1
+#else
+#define E6B_CLONE_SAYS(r) skip
+#endif
 #ifdef MUT_R7_DOES_NOT_WAIT
 #define R7(r) true
 #else

@@ -148,7 +148,7 @@ class GuardWordsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aHolderThatBootsHandsItsEpochOnAtOnceWhateverItsGuardsSaid(boolean store)
+  void aBootEndsAnUnconfirmedEpochOnceItsGuardsAreSilent(boolean store)
       throws MalformedResponse {
     Distance far = new Distance(9, store);
     Downed held = down(holder(far));
@@ -157,8 +157,12 @@ class GuardWordsTest {
     far.pass(Duration.ofSeconds(5));
     held.node.powerOn();
     held.node.startDaemon();
-    // Its services are cleaned up first, which takes longer: nobody waits for that.
-    passUntilHeldByAnother(far, held, far.timeline.now() + Duration.ofMillis(300).toNanos());
+    for (int i = 0; i < 4; i++) { // the guards are still heard, so what has booted is a clone
+      tell(far, held, others(far, held.node), new Message.Unconfirmed(GROUP, held.epoch, held.run));
+      far.pass(Duration.ofSeconds(1));
+      assertThat(far.nodes).noneMatch(node -> node.scripts().isMaster());
+    }
+    passUntilHeldByAnother(far, held, far.timeline.now() + Duration.ofSeconds(1).toNanos());
     assertThat(requireNonNull(answer(far, Command.FAILURES).failures()).failures())
         .anySatisfy(
             entry -> {

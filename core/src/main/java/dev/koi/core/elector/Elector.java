@@ -166,7 +166,8 @@ public final class Elector {
       return; // M1: nobody is taken for lost, and nobody is asked to run a script
     }
     NodeId node = holder.node();
-    Proof proof = new Homecoming(at, name, desk).proof(holder, lastSign(name, desk));
+    boolean pinned = group.unconfirmed() || ground.isPinned(name, group, desk);
+    Proof proof = new Homecoming(at, name, desk).proof(holder, lastSign(name, desk), pinned);
     ElectorReason lapse = proof == null ? lapse(name, desk, holder) : null;
     if (group.fencing() && proof == null) {
       return; // E7: its agent is at work, and nothing but proof ends the epoch

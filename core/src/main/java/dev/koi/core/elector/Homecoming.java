@@ -3,6 +3,7 @@ package dev.koi.core.elector;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Proof;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.lease.GroupClass;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
@@ -20,9 +21,13 @@ import org.jspecify.annotations.Nullable;
  *   <li>it spoke <em>after</em> the grant: its echo names a pulse that this leader made since. A delayed
  *       heartbeat of a run before the holder would say the same of itself;
  *   <li>it is the holder's machine, not a copy of its disk on another one;
- *   <li>it is not a container, which may have been moved while the first one lives on, or W is over;
- *   <li>nothing of the run before is left: the kernel has booted since, or the new run has cleaned up.
+ *   <li>nothing of the run before is left: the new run has cleaned up, or the kernel has booted since;
+ *   <li>after a boot, or in a container, the holder has been silent for W: a clone can equal its source in
+ *       everything but the boot id, and a container may have been moved while the first one lives on.
  * </ul>
+ *
+ * <p>A boot ends only what time does not: an unconfirmed epoch, or a hold from maintenance. It never replaces
+ * a fence.
  */
 final class Homecoming {
 
@@ -40,8 +45,9 @@ final class Homecoming {
    * The proof, null if there is none.
    *
    * @param lastSign when the holder can have been answered last
+   * @param pinned whether the epoch is unconfirmed, or held since maintenance
    */
-  @Nullable Proof proof(Holder holder, Moment lastSign) {
+  @Nullable Proof proof(Holder holder, Moment lastSign, boolean pinned) {
     Peer peer = at.heard().peer(holder.node());
     Incarnation granted = holder.incarnation();
     if (peer == null || peer.card().incarnation().equals(granted) || !spokeSinceTheGrant(peer)) {
@@ -52,11 +58,12 @@ final class Homecoming {
       return null;
     }
     Duration wait = holder.timing().electorWait();
-    if (machine.contained() && at.now().waitedSince(lastSign).compareTo(wait) <= 0) {
-      return null;
-    }
+    boolean silent = at.now().waitedSince(lastSign).compareTo(wait) > 0 && peer.isSoleFor(wait);
     if (!peer.card().incarnation().boot().equals(granted.boot())) {
-      return new Proof.Rebooted();
+      return silent && pinned && holder.timing().kind() != GroupClass.FENCE ? new Proof.Rebooted() : null;
+    }
+    if (machine.contained() && !silent) {
+      return null;
     }
     return isClearOf(desk.epoch(), peer.group(name)) ? new Proof.Restarted() : null;
   }

@@ -84,7 +84,11 @@ record PromisedGround(Situation at, int quorum) implements Ground {
   @Override
   public @Nullable Obstacle tooFew() {
     int followers = at.followers();
-    return followers < needed() ? new Obstacle.NoQuorum(followers, needed()) : null;
+    // The others ignore a clone, so with a quorum of one it would make itself master beside its source.
+    Peer self = at.heard().peer(at.settings().self());
+    boolean duplicated = self != null && self.isDuplicated(at.now(), at.settings().timing().electorWait());
+    int needed = duplicated ? Math.max(2, needed()) : needed();
+    return followers < needed ? new Obstacle.NoQuorum(followers, needed) : null;
   }
 
   @Override

@@ -70,7 +70,8 @@ public final class Testimony {
     Duration wait = holder.timing().electorWait();
     Peer peer = at.heard().peer(holder.node());
     // Then it is the holder's disk that came back, not the holder.
-    boolean elsewhere = peer != null && holder.isElsewhere(peer.card().machine());
+    boolean elsewhere =
+        peer != null && (holder.isElsewhere(peer.card().machine()) || isLaterBoot(peer, holder));
     Duration ago = peer == null || elsewhere ? null : at.now().waitedSince(peer.heardAt());
     if (ago != null && ago.compareTo(wait) <= 0) {
       return new Verdict.WasHeard(ago, wait);
@@ -87,6 +88,12 @@ public final class Testimony {
     Moment sign = desk == null ? since : new Elector(at).lastSign(name, desk).max(since);
     Duration waited = at.now().waitedSince(sign);
     return waited.compareTo(wait) <= 0 ? new Verdict.TooEarly(wait.minus(waited)) : null;
+  }
+
+  /** Under class fence a boot frees nothing by itself, so a person must be able to. */
+  private static boolean isLaterBoot(Peer peer, Holder holder) {
+    return !peer.card().incarnation().boot().equals(holder.incarnation().boot())
+        && peer.isSoleFor(holder.timing().electorWait());
   }
 
   /** Within W, and perhaps for another leader, whom the holder hears. */

@@ -77,7 +77,18 @@ public final class Heard {
 
   /** What this node itself says, and reports, just now. */
   public Heard self(Heartbeat heartbeat, Report report, Moment now) {
-    return with(Peer.begin(heartbeat, now).reported(report, now));
+    Peer before = peer(heartbeat.card().incarnation());
+    Moment first = before == null ? now : before.firstHeardAt();
+    Tempo tempo = Tempo.begin(now, heartbeat.card().uptime());
+    return with(
+        new Peer(heartbeat, now, report, now, tempo, first, before == null ? null : before.otherRunAt()));
+  }
+
+  /** Another run of the node than the one that is known here was alive at that moment. */
+  public Heard otherRunHeard(NodeId id, Moment at) {
+    Peer peer = peers.get(id);
+    Moment known = peer == null ? null : peer.otherRunAt();
+    return peer == null || (known != null && !known.isBefore(at)) ? this : with(peer.otherRunHeard(at));
   }
 
   /** A node said farewell, or is to be forgotten. */

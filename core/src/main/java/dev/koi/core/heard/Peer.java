@@ -22,13 +22,27 @@ import org.jspecify.annotations.Nullable;
  * @param report its latest report, null before the first of this start
  * @param reportedAt when that arrived; null before the first
  * @param tempo how fast its clock runs
+ * @param firstHeardAt when the first heartbeat of this run arrived
+ * @param otherRunAt when another run of the node was last known to live beside this one; null if none was
  */
 public record Peer(
     Heartbeat heartbeat,
     Moment heardAt,
     @Nullable Report report,
     @Nullable Moment reportedAt,
-    Tempo tempo) {
+    Tempo tempo,
+    Moment firstHeardAt,
+    @Nullable Moment otherRunAt) {
+
+  /** A run that is heard for the first time. */
+  public Peer(
+      Heartbeat heartbeat,
+      Moment heardAt,
+      @Nullable Report report,
+      @Nullable Moment reportedAt,
+      Tempo tempo) {
+    this(heartbeat, heardAt, report, reportedAt, tempo, heardAt, null);
+  }
 
   /** A node that is heard for the first time. */
   static Peer begin(Heartbeat heartbeat, Moment now) {
@@ -36,15 +50,34 @@ public record Peer(
   }
 
   Peer heard(Heartbeat next, Moment now) {
-    return new Peer(next, now, report, reportedAt, tempo.heard(now, next.card().uptime()));
+    Tempo compared = tempo.heard(now, next.card().uptime());
+    return new Peer(next, now, report, reportedAt, compared, firstHeardAt, otherRunAt);
   }
 
   Peer reported(Report next, Moment now) {
-    return new Peer(heartbeat, heardAt, next, now, tempo);
+    return new Peer(heartbeat, heardAt, next, now, tempo, firstHeardAt, otherRunAt);
   }
 
   Peer heardLast(Moment then) {
-    return new Peer(heartbeat, then, report, reportedAt, tempo);
+    return new Peer(heartbeat, then, report, reportedAt, tempo, firstHeardAt, otherRunAt);
+  }
+
+  Peer otherRunHeard(Moment at) {
+    return new Peer(heartbeat, heardAt, report, reportedAt, tempo, firstHeardAt, at);
+  }
+
+  /** Whether another run of its node was heard beside this one within that time. */
+  public boolean isDuplicated(Moment now, Duration within) {
+    return otherRunAt != null && now.since(otherRunAt).compareTo(within) <= 0;
+  }
+
+  /**
+   * Whether this run has been heard for longer than {@code wait}, and no other run of its node in that time.
+   * Until then it may be a clone whose source lives (SAFETY E6b).
+   */
+  public boolean isSoleFor(Duration wait) {
+    Moment since = otherRunAt == null ? firstHeardAt : firstHeardAt.max(otherRunAt);
+    return heardAt.waitedSince(since).compareTo(wait) > 0;
   }
 
   public Card card() {

@@ -41,6 +41,7 @@ final class ElectionSide {
   private final Pulses pulses;
   private final LastWords lastWords;
   private final KeptWords keptWords;
+  private final IdentityTracker identities;
 
   /** The run of each node that said farewell last. */
   private final Map<NodeId, Incarnation> farewells = new HashMap<>();
@@ -68,6 +69,7 @@ final class ElectionSide {
     this.office = new Office(self, gear, memory, rule);
     this.pulses = new Pulses(self.heartbeat(), self.began());
     this.keptWords = new KeptWords(post, self.heartbeat());
+    this.identities = new IdentityTracker(self.incarnation(), links);
     this.lastWords = new LastWords(self.id(), links.tickets(), this::heard);
     this.beaten = self.began().minus(self.heartbeat());
     // A start of its own range, so that an echo of another leader's pulse is never taken for ours.
@@ -89,6 +91,10 @@ final class ElectionSide {
   /** See {@link Office#term}. */
   long term() {
     return office.term();
+  }
+
+  IdentityTracker identities() {
+    return identities;
   }
 
   LastWords lastWords() {
@@ -157,6 +163,7 @@ final class ElectionSide {
     if (!speaker.node().equals(from) || from.equals(self.id()) || gone) {
       return false;
     }
+    identities.introduced(speaker);
     Peer before = heard.peer(from);
     heard = heard.heartbeat(heartbeat, now);
     if (heartbeat.claim() instanceof Claim.Leading leading) {
@@ -241,7 +248,7 @@ final class ElectionSide {
 
   /** Everything that follows from what was heard and from the time. */
   void step(Moment now, Report own) {
-    heard = heard.self(compose(now), own, now);
+    heard = identities.withOtherRuns(heard.self(compose(now), own, now), now);
     store.step(heard, now);
     agreement.step(heard, now);
     office.takeOver(heard, now);
@@ -342,6 +349,7 @@ final class ElectionSide {
     store.beat(heard, now);
     pulses.forgetAllBut(heard.peers().keySet());
     farewells.keySet().removeIf(node -> !links.isKnown(node));
+    identities.forgetUnknown();
     beaten = now;
     answers = false;
     claimed = heartbeat.claim();

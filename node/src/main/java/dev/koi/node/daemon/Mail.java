@@ -63,6 +63,9 @@ final class Mail {
         // Who speaks is not gone, and that another is says its own ticket alone.
         throw new MalformedMessage("that a daemon is gone, without its ticket");
       }
+      if (!election.identities().admits(from, message)) {
+        return false;
+      }
       return message instanceof Message.Letter letter
           ? store.received(from, letter, now)
           : take(from, message, now);
@@ -90,6 +93,7 @@ final class Mail {
       if (!self.isElector()) {
         return false;
       }
+      election.identities().ticket(message, now);
       election.ticket(from, message, now);
       return true;
     } catch (MalformedMessage e) {
@@ -103,7 +107,9 @@ final class Mail {
     boolean news = false;
     Message message = post.nextToSelf();
     while (message != null) {
-      news |= take(self.id(), message, now);
+      if (!(message instanceof Message.OfEpoch word) || election.identities().admitsOwn(word)) {
+        news |= take(self.id(), message, now);
+      }
       message = post.nextToSelf();
     }
     return news;

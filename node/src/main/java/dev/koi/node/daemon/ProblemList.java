@@ -38,6 +38,7 @@ final class ProblemList {
     List<Problem> problems = new ArrayList<>();
     masterless(problems, now);
     problems.addAll(new StoreProblems(cluster).list(now));
+    problems.addAll(DuplicateProblems.of(cluster, now));
     silent(problems, now);
     unconfirmed(problems, now);
     new ServiceProblems(cluster).list(problems, now);

@@ -30,6 +30,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +57,9 @@ final class PromisedLeases implements Leases {
 
   /** What a leader asked of each group before it was on the disk that it was promised. */
   private final Map<GroupName, Asked> early = new HashMap<>();
+
+  /** Nodes whose latest report names dead epochs that are not believed yet (SAFETY E6b). */
+  private final SortedSet<NodeId> unverified = new TreeSet<>();
 
   private Moment reminded;
 
@@ -136,6 +141,7 @@ final class PromisedLeases implements Leases {
     if (self.isElector()) {
       foresee(election.agreed(), now);
       answerEarly(now);
+      verifyAgain(election, now);
     }
     if (election.leadership() != null) {
       repeat(election, now);
@@ -324,10 +330,26 @@ final class PromisedLeases implements Leases {
 
   @Override
   public void reported(ElectionSide election, NodeId from, Report report, Moment now) {
+    unverified.remove(from);
     for (GroupReport group : report.groups()) {
       if (Witness.knows(election, from, group.group(), now)) {
         book = book.dead(group.group(), from, group.dead());
         note(group.group(), from, group.dead());
+      } else {
+        unverified.add(from);
+      }
+    }
+  }
+
+  /** A report is not repeated, and time alone can make it count. */
+  private void verifyAgain(ElectionSide election, Moment now) {
+    for (NodeId node : List.copyOf(unverified)) {
+      Peer peer = election.heard().peer(node);
+      Report report = peer == null ? null : peer.report();
+      if (report == null) {
+        unverified.remove(node);
+      } else {
+        reported(election, node, report, now);
       }
     }
   }

@@ -1,0 +1,284 @@
+package dev.koi.sim;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.node.daemon.Settings;
+import dev.koi.node.links.AddressText;
+import dev.koi.node.port.Datagrams;
+import dev.koi.node.port.Disk;
+import dev.koi.node.port.Event;
+import dev.koi.node.port.Ledger;
+import dev.koi.node.port.Ports;
+import dev.koi.wire.api.ApiJson;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.MalformedResponse;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.StatusView.Problem;
+import dev.koi.wire.config.Configuration;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A clone of a running node boots: same name, machine id, state file and journal, and another boot id (SAFETY
+ * E6b). {@link Distance#pass} fails by itself when two nodes are promoted.
+ */
+class ClonedNodeTest {
+
+  private static final int SEEDS = 3;
+
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void aCloneOfTheMasterIsReportedAndDisturbsNothing(boolean store, boolean sameAddress) throws Exception {
+    for (long seed = 0; seed < SEEDS; seed++) {
+      Lab lab = new Lab(seed, store, null);
+      SimNode master = lab.far.master();
+      Epoch epoch = epoch(master);
+      SimNode clone = lab.bootCloneOf(master, sameAddress);
+      lab.far.pass(Duration.ofSeconds(5));
+
+      assertThat(lab.far.master()).as("seed " + seed).isSameAs(master);
+      assertThat(epoch(master)).as("seed " + seed).isEqualTo(epoch);
+      assertThat(lab.duplicates(master))
+          .singleElement()
+          .satisfies(
+              problem -> {
+                assertThat(problem.text())
+                    .contains(lab.address(master), lab.address(sameAddress ? master : clone));
+                assertThat(problem.next()).contains("Stop koinode on the copy");
+              });
+
+      clone.crash();
+      lab.far.pass(Duration.ofSeconds(5));
+      assertThat(lab.duplicates(master)).isEmpty();
+      assertThat(epoch(master)).isEqualTo(epoch);
+    }
+  }
+
+  @Test
+  void aCloneOfAnyVoterLeavesTheStoreAndTheMasterAlone() throws Exception {
+    for (int voter = 0; voter < 5; voter++) {
+      Lab lab = new Lab(0, true, null);
+      SimNode master = lab.far.master();
+      Epoch epoch = epoch(master);
+      SimNode source = lab.far.nodes.get(voter);
+      lab.bootCloneOf(source, false);
+      lab.far.pass(Duration.ofSeconds(3));
+      assertThat(lab.duplicates(source)).hasSize(1);
+      lab.far.ask(Request.maintenance(true), List.of(lab.far.address(master.index())));
+      lab.far.pass(Duration.ofSeconds(1));
+      assertThat(requireNonNull(source.inspect()).agreed().maintenance()).isTrue();
+      assertThat(epoch(master)).isEqualTo(epoch);
+    }
+  }
+
+  /** To the others this looks exactly like a reboot. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCloneThatTakesOverTheMastersAddressDoesNotShortenItsLease(boolean store) {
+    for (long seed = 0; seed < SEEDS; seed++) {
+      Lab lab = new Lab(seed, store, null);
+      SimNode master = lab.far.master();
+      lab.bootCloneOf(master, true);
+      lab.far.cut(master, true);
+      lab.far.pass(Duration.ofSeconds(5));
+      lab.far.end();
+      assertThat(lab.far.master()).isNotSameAs(master);
+    }
+  }
+
+  @Test
+  void aNewBootIdDoesNotReplaceTheFence() {
+    Agent agent = new Agent();
+    agent.works = false;
+    Lab lab = new Lab(0, true, agent);
+    SimNode master = lab.far.master();
+    Epoch epoch = epoch(master);
+    SimNode clone = lab.bootCloneOf(master, true);
+    lab.far.cut(master, true);
+    lab.far.pass(Duration.ofSeconds(8));
+    assertThat(agent.asked).contains(master.name());
+    assertThat(lab.far.nodes)
+        .filteredOn(node -> node != clone)
+        .allSatisfy(node -> assertThat(epoch(node)).isEqualTo(epoch));
+  }
+
+  @Test
+  void withoutAQuorumAnIgnoredCloneDoesNotPromoteItself() {
+    Lab lab = new Lab(0, false, null);
+    SimNode master = lab.far.master();
+    lab.settings.computeIfPresent(master.name(), (_, settings) -> withoutQuorum(settings));
+    SimNode clone = lab.bootCloneOf(master, false);
+    lab.far.pass(Duration.ofSeconds(15));
+    lab.far.end();
+    assertThat(clone.scripts().isMaster()).isFalse();
+  }
+
+  private static Settings withoutQuorum(Settings s) {
+    Configuration c = s.configuration();
+    Configuration.Cluster old = c.cluster();
+    Configuration.Cluster cluster =
+        new Configuration.Cluster(
+            old.id(), 0, old.password(), null, old.transport(), old.electors(), old.snapshotPeriod());
+    Configuration changed = new Configuration(c.node(), cluster, c.service(), c.time());
+    return new Settings(changed, s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());
+  }
+
+  private static Epoch epoch(SimNode node) {
+    return requireNonNull(node.inspect()).agreed().group(GroupName.DEFAULT).epoch();
+  }
+
+  /** Five electors, whose disks are recorded so that one machine can boot as a clone of another. */
+  private static final class Lab {
+
+    private static final long LATENCY_NANOS = 200_000;
+
+    final Distance far;
+    final Map<String, Settings> settings = new HashMap<>();
+    private final Map<SimNode, byte[]> states = new HashMap<>();
+    private final Map<SimNode, Ledger.Found> journals = new HashMap<>();
+    private @Nullable SimNode clone;
+    private @Nullable InetSocketAddress shared;
+
+    Lab(long seed, boolean store, @Nullable Agent agent) {
+      var service = Distance.service("s", null, Distance.ALL);
+      far = new Distance(seed, new Site(5, List.of(service), store, false), agent);
+      far.configures =
+          given -> {
+            settings.put(given.name().text(), given);
+            return given;
+          };
+      far.gives = this::recording;
+      for (SimNode node : far.nodes) {
+        node.killDaemon();
+        node.startDaemon();
+        far.pass(Duration.ofSeconds(2));
+      }
+      far.pass(Duration.ofSeconds(3));
+    }
+
+    SimNode bootCloneOf(SimNode source, boolean sameAddress) {
+      SimNode machine =
+          far.nodes.stream()
+              .filter(node -> node != source && node != far.master())
+              .findFirst()
+              .orElseThrow();
+      machine.crash();
+      far.pass(Duration.ofSeconds(3));
+      Settings s = requireNonNull(settings.get(source.name()));
+      far.configures =
+          own ->
+              new Settings(
+                  s.configuration(), s.name(), s.keys(), s.transport(), own.boot(), s.machine(), s.version());
+      far.gives = (_, ports) -> copied(source, ports);
+      clone = machine;
+      shared = sameAddress ? far.address(source.index()) : null;
+      machine.powerOn();
+      machine.startDaemon();
+      return machine;
+    }
+
+    List<Problem> duplicates(SimNode asked) throws MalformedResponse {
+      var outcome = far.ask(Request.of(Command.STATUS), List.of(far.address(asked.index())));
+      return requireNonNull(ApiJson.response(Distance.line(outcome)).status()).problems().stream()
+          .filter(problem -> problem.text().startsWith("Two running nodes"))
+          .toList();
+    }
+
+    String address(SimNode node) {
+      return AddressText.of(far.address(node.index()));
+    }
+
+    private Ports recording(SimNode node, Ports p) {
+      Ledger ledger = p.ledger();
+      if (ledger != null) {
+        journals.put(node, requireNonNull(ledger.found()));
+      }
+      Disk disk =
+          new ForwardingDisk(p.disk()) {
+            @Override
+            public void save(String name, byte[] content, long ticket) {
+              states.put(node, content.clone());
+              super.save(name, content, ticket);
+            }
+          };
+      Datagrams datagrams =
+          (to, datagram) -> {
+            p.datagrams().send(to, datagram);
+            if (clone != null && to.equals(shared)) {
+              deliver(far.address(node.index()), clone, datagram);
+            }
+          };
+      return with(p, datagrams, disk, ledger);
+    }
+
+    private Ports copied(SimNode source, Ports p) {
+      Disk disk =
+          new ForwardingDisk(p.disk()) {
+            @Override
+            public byte @Nullable [] read(String name) throws IOException {
+              return requireNonNull(states.get(source)).clone();
+            }
+          };
+      Ledger own = p.ledger();
+      Ledger ledger = own == null ? null : new CopiedLedger(own, requireNonNull(journals.get(source)));
+      InetSocketAddress from = shared;
+      Datagrams datagrams =
+          from == null
+              ? p.datagrams()
+              : (to, datagram) -> {
+                int index = far.addresses().indexOf(to);
+                if (index >= 0 && far.nodes.get(index) != source) {
+                  deliver(from, far.nodes.get(index), datagram);
+                }
+              };
+      return with(p, datagrams, disk, ledger);
+    }
+
+    private void deliver(InetSocketAddress from, SimNode to, byte[] datagram) {
+      far.timeline.after(LATENCY_NANOS, () -> to.arrive(new Event.Arrived(from, datagram)));
+    }
+
+    private static Ports with(Ports p, Datagrams datagrams, Disk disk, @Nullable Ledger ledger) {
+      return new Ports(
+          p.clock(),
+          p.entropy(),
+          datagrams,
+          p.names(),
+          disk,
+          ledger,
+          p.scripts(),
+          p.guards(),
+          p.replies(),
+          p.files(),
+          p.journal());
+    }
+  }
+
+  /** Opens with another voter's journal. */
+  private static final class CopiedLedger extends ForwardingLedger {
+
+    private final Found copy;
+
+    CopiedLedger(Ledger real, Found copy) {
+      super(real);
+      this.copy = copy;
+    }
+
+    @Override
+    public Found found() {
+      return copy;
+    }
+  }
+}
