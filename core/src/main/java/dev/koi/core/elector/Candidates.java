@@ -5,6 +5,7 @@ import dev.koi.core.lease.Timing;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
 import dev.koi.core.message.NodeState;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
@@ -43,6 +44,7 @@ public final class Candidates {
           new Rank(Fitness.Fit.class, Preference.LONGEST_UP),
           new Rank(Fitness.FailedLately.class, Preference.NOBODY_ELSE),
           new Rank(Fitness.Lacks.class, Preference.ALL_LACK),
+          new Rank(Fitness.CannotDemote.class, Preference.ALL_CANNOT_DEMOTE),
           new Rank(Fitness.NotTaken.class, Preference.NOBODY_TAKES),
           new Rank(Fitness.GuardsLate.class, Preference.ALL_LATE));
 
@@ -73,6 +75,7 @@ public final class Candidates {
       case Fitness.Fit _,
           Fitness.FailedLately _,
           Fitness.Lacks _,
+          Fitness.CannotDemote _,
           Fitness.NotTaken _,
           Fitness.GuardsLate _ ->
           true;
@@ -155,6 +158,9 @@ public final class Candidates {
     Duration missed = withdrawn == null ? memory : situation.now().since(withdrawn);
     if (missed.compareTo(memory) < 0) {
       return new Fitness.NotTaken(missed, memory);
+    }
+    if (group.has(ServiceProblem.Impact.CANNOT_DEMOTE)) {
+      return new Fitness.CannotDemote();
     }
     ServiceName lacking = lacking(peer, name);
     if (lacking != null) {

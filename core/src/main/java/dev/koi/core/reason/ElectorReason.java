@@ -72,6 +72,8 @@ public sealed interface ElectorReason extends Reason {
     ALL_LATE,
     /** It lacks a service that others have, but nobody else is left. */
     ALL_LACK,
+    /** Its demote script cannot be run, but nobody else is left. */
+    ALL_CANNOT_DEMOTE,
   }
 
   /** Why a runner may or may not be master. */
@@ -90,6 +92,9 @@ public sealed interface ElectorReason extends Reason {
 
     /** Others have a service of the group that it has not; it may if nobody else is left. */
     record Lacks(ServiceName service) implements Fitness {}
+
+    /** A script that would demote it cannot be run; it may if nobody else is left. */
+    record CannotDemote() implements Fitness {}
 
     /** No lease is safe on it: its clock runs at another rate than the leader's. */
     record ClockApart() implements Fitness {}

@@ -46,6 +46,7 @@ public final class English {
               + millis(n.forgottenAfter());
       case Fitness.GuardsLate _ -> "its guards are late, so it comes last";
       case Fitness.Lacks l -> "it lacks " + l.service() + ", which others have, so they come first";
+      case Fitness.CannotDemote _ -> "a script that would demote it cannot be run, so others come first";
       case Fitness.ClockApart _ -> "its clock runs at another rate than the leader's, by 2 % or more";
       case Fitness.ClassTooWeak c ->
           "its koi.conf asks for class " + c.asked().word() + ", and the leader's for "
@@ -199,6 +200,7 @@ public final class English {
       case NOBODY_ELSE -> "it failed lately, but nobody else is left";
       case NOBODY_TAKES -> "it did not take its last grant, but nobody else is left";
       case ALL_LATE -> "its guards are late, but so are those of all others";
+      case ALL_CANNOT_DEMOTE -> "a script that would demote it cannot be run, but nobody else is left";
       case ALL_LACK -> "it lacks a service that others have, but nobody else is left";
     };
   }
