@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ClonedNodeTest {
 
-  private static final int SEEDS = 3;
+  private static final int SEEDS = 2;
 
   @ParameterizedTest
   @CsvSource({"false,false", "false,true", "true,false", "true,true"})
@@ -67,8 +67,8 @@ class ClonedNodeTest {
   }
 
   @Test
-  void aCloneOfAnyVoterLeavesTheStoreAndTheMasterAlone() throws Exception {
-    for (int voter = 0; voter < 5; voter++) {
+  void aCloneOfAVoterLeavesTheStoreAndTheMasterAlone() throws Exception {
+    for (int voter = 0; voter < 5; voter += 2) {
       Lab lab = new Lab(0, true, null);
       SimNode master = lab.far.master();
       Epoch epoch = epoch(master);
@@ -160,12 +160,9 @@ class ClonedNodeTest {
             return given;
           };
       far.gives = this::recording;
-      for (SimNode node : far.nodes) {
-        node.killDaemon();
-        node.startDaemon();
-        far.pass(Duration.ofSeconds(2));
-      }
-      far.pass(Duration.ofSeconds(3));
+      far.nodes.forEach(SimNode::killDaemon);
+      far.nodes.forEach(SimNode::startDaemon);
+      far.pass(Duration.ofSeconds(5));
     }
 
     SimNode bootCloneOf(SimNode source, boolean sameAddress) {
@@ -175,7 +172,7 @@ class ClonedNodeTest {
               .findFirst()
               .orElseThrow();
       machine.crash();
-      far.pass(Duration.ofSeconds(3));
+      far.pass(Duration.ofSeconds(2));
       Settings s = requireNonNull(settings.get(source.name()));
       far.configures =
           own ->

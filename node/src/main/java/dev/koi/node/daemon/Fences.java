@@ -8,6 +8,7 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.time.Moment;
@@ -16,8 +17,6 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
 import dev.koi.wire.config.Configuration;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -199,8 +198,8 @@ final class Fences {
       return;
     } else if (election.agreed().maintenance()) {
       task.next = now; // M1: who works on that machine, or on the agent, wants neither of them to act
-    } else if (agent == null) {
-      task.failure = "this leader has no fence agent: write fence.command";
+    } else if (agent == null || !agent.covers(name(holder))) {
+      task.failure = "this leader has no fence agent for " + name(holder) + " in its koi.conf";
       passOn(now);
     } else if (working.size() >= MOST) {
       task.failure = MOST + " fence agents hang";
@@ -231,17 +230,15 @@ final class Fences {
 
   private Scripts.Launch launch(
       Task task, GroupName group, Holder holder, Configuration.Fence agent) {
-    String node = name(holder);
-    List<String> command = new ArrayList<>(agent.command());
-    command.add(node);
-    diary.info(group + ": the fence agent begins: " + String.join(" ", command));
+    NodeName node = name(holder);
+    diary.info(group + ": the fence agent begins for " + node + ": " + FenceLaunch.describe(agent, node));
     Map<String, String> environment =
         Map.of(
-            "KOI_FENCE_NODE", node,
+            "KOI_FENCE_NODE", node.text(),
             "KOI_FENCE_ID", holder.node().toString(),
             "KOI_GROUP", group.text(),
             "KOI_EPOCH", task.epoch.toString());
-    return new Scripts.Launch(task.launch, command, "/", environment, "fence " + node, null);
+    return FenceLaunch.of(task.launch, agent, node, environment);
   }
 
   /** A round: enough electors answer what this leader said after it was agreed, and follow it. */
@@ -329,9 +326,9 @@ final class Fences {
   }
 
   /** Its name when it was granted the group: this leader may never have heard it. */
-  private String name(Holder holder) {
+  private NodeName name(Holder holder) {
     return holder.name() == null
-        ? election.heard().nameOf(holder.node(), election.agreed()).text()
-        : holder.name().text();
+        ? election.heard().nameOf(holder.node(), election.agreed())
+        : holder.name();
   }
 }

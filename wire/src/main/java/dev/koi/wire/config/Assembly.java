@@ -2,9 +2,11 @@ package dev.koi.wire.config;
 
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Profile;
+import dev.koi.core.name.NodeName;
 import dev.koi.wire.config.Configuration.Endpoint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the {@link Configuration} of what was written. */
@@ -29,16 +31,15 @@ final class Assembly {
     this.problems = problems;
   }
 
-  Configuration configuration() {
-    return new Configuration(node(), cluster(), service(), time(), fence());
+  Configuration configuration(Map<NodeName, FenceAgent> agents) {
+    return new Configuration(node(), cluster(), service(), time(), fence(agents));
   }
 
-  private Configuration.@Nullable Fence fence() {
-    String command = values.find(FenceSettings.COMMAND);
-    return command == null || command.isBlank()
+  private Configuration.@Nullable Fence fence(Map<NodeName, FenceAgent> agents) {
+    List<String> command = FenceSettings.command(values);
+    return command.isEmpty() && agents.isEmpty()
         ? null
-        : new Configuration.Fence(
-            List.of(command.strip().split("\\s+", -1)), values.get(FenceSettings.TIMEOUT));
+        : new Configuration.Fence(command, values.get(FenceSettings.TIMEOUT), agents);
   }
 
   private Configuration.Node node() {

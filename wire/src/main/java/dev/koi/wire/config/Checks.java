@@ -54,12 +54,12 @@ final class Checks {
    * @param complete whether everything that was written is known: else nothing can be called
    *     missing
    */
-  void run(Map<GroupName, Walk.Group> groups, Values ofDefault, boolean complete) {
+  void run(Map<GroupName, Walk.Group> groups, Values ofDefault, FenceSections fence, boolean complete) {
     secret(complete);
     roles();
     electors();
     transport();
-    groupClass(ofDefault);
+    groupClass(ofDefault, fence);
     withoutEffect();
     groups.forEach(this::group);
   }
@@ -198,11 +198,11 @@ final class Checks {
   }
 
   /** What a class needs of the file; of the machine only 'koi config check' and the guards can tell. */
-  private void groupClass(Values group) {
+  private void groupClass(Values group, FenceSections fence) {
     GroupClass kind = new LeaseRules(values, group, problems).kind();
     Position at = group.positionOf(ClassSettings.KIND, values.positionOf(TimeSettings.PROFILE, origin));
     if (kind == GroupClass.FENCE) {
-      fence(at);
+      fence(at, fence);
     } else if (kind != GroupClass.GRACEFUL
         && values.get(NodeSettings.RUNNER)
         && !values.get(NodeSettings.GUARD)) {
@@ -225,12 +225,15 @@ final class Checks {
   }
 
   /** Whoever leads calls the agent, and must know of those that another leader has called. */
-  private void fence(Position at) {
-    String agent = values.find(FenceSettings.COMMAND);
+  private void fence(Position at, FenceSections sections) {
     boolean elector = values.get(NodeSettings.ELECTOR);
-    if (elector && (agent == null || agent.isBlank())) {
+    if (elector && FenceSettings.command(values).isEmpty() && sections.nodes().isEmpty()) {
       problems.error(
-          at, "group.class fence cannot hold: each elector needs an agent, and fence.command names none");
+          at,
+          "group.class fence cannot hold: each elector needs an agent; write fence { node NAME { ... } } for"
+              + " each node, or fence.command");
+    } else if (elector) {
+      new FenceChecks(values, sections, problems).checkCoverage(at);
     }
     if (elector && values.or(ClusterSettings.ELECTORS, List.of()).isEmpty()) {
       problems.error(

@@ -7,6 +7,7 @@ import dev.koi.core.lease.Watchdog;
 import dev.koi.core.name.NodeName;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +31,24 @@ public record Configuration(
   /**
    * Section {@code fence}.
    *
-   * @param command the agent and its arguments
+   * @param command a program and its arguments, for nodes without an agent; empty: none
+   * @param agents the ClusterLabs agent of each node that has one
    */
-  public record Fence(List<String> command, Duration timeout) {
+  public record Fence(List<String> command, Duration timeout, Map<NodeName, FenceAgent> agents) {
 
     public Fence {
       command = List.copyOf(command);
+      agents = Map.copyOf(agents);
+    }
+
+    /** With one command for all nodes. */
+    public Fence(List<String> command, Duration timeout) {
+      this(command, timeout, Map.of());
+    }
+
+    /** Whether there is a way to fence this node. */
+    public boolean covers(NodeName node) {
+      return !command.isEmpty() || agents.containsKey(node);
     }
   }
 

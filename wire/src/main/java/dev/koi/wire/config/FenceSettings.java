@@ -11,9 +11,10 @@ final class FenceSettings {
               "fence.command",
               new Kind.Text("command"),
               "none",
-              "The fence agent of `class fence`, needed on every elector: a program and its arguments,"
-                  + " separated by blanks, without a shell. The node's name comes behind them. It ends with 0"
-                  + " when that machine is off, or was reset, for certain.")
+              "A program of your own that fences the nodes without a section `node NAME` (see Fence agents):"
+                  + " its path and arguments, separated by blanks, without a shell. The node's name is appended."
+                  + " It must exit with 0 only when that machine is off or was reset. Not for `fence_*` agents,"
+                  + " which ignore the appended name.")
           .inPlace();
 
   static final Setting<Duration> TIMEOUT =
@@ -28,4 +29,10 @@ final class FenceSettings {
   static final List<Setting<?>> ALL = List.of(COMMAND, TIMEOUT);
 
   private FenceSettings() {}
+
+  /** The words of {@code fence.command}; none if it is not written. */
+  static List<String> command(Values values) {
+    String command = values.find(COMMAND);
+    return command == null || command.isBlank() ? List.of() : List.of(command.strip().split("\\s+", -1));
+  }
 }

@@ -46,6 +46,9 @@ public final class KeyBook {
       Parsed parsed = InfoText.read(file, instead);
       entries.addAll(parsed.entries());
       mistakes.addAll(parsed.mistakes());
+      if (!parsed.mistakes().isEmpty()) {
+        mistakes.addAll(parsed.warnings()); // they often name the cause
+      }
     }
     return new KeyBook(List.copyOf(files), entries, mistakes);
   }
@@ -77,6 +80,7 @@ public final class KeyBook {
         group.values().all().forEach(written -> rows.add(row(written.setting(), name.text())));
       }
     });
+    rows.addAll(walk.fence().rows());
     return rows;
   }
 
@@ -86,6 +90,12 @@ public final class KeyBook {
    * @throws KeyChange.Refused if there is none of this name
    */
   public KeyRow row(String name) throws KeyChange.Refused {
+    if (FenceSections.isParameter(name)) {
+      return walk.fence().rows().stream()
+          .filter(row -> row.name().equals(name))
+          .findFirst()
+          .orElseThrow(() -> new KeyChange.Refused(name + " is not set ('koi config list' shows what is)"));
+    }
     KeyName key = KeyName.parse(name);
     return row(key.setting(), key.group());
   }
@@ -97,6 +107,9 @@ public final class KeyBook {
    *     cannot be edited
    */
   public KeyChange set(String name, String value) throws KeyChange.Refused {
+    if (FenceSections.isParameter(name)) {
+      throw new KeyChange.Refused(name + " cannot be set by command: edit section fence in koi.conf");
+    }
     return new KeyEditor(this).set(KeyName.parse(name), value);
   }
 

@@ -75,7 +75,7 @@ public final class Loader {
       parsed.add(InfoText.read(file, instead));
     }
     Position origin = new Position(files.getFirst().toString(), 1, 1);
-    return check(parsed, problems, origin, otherwise, instead.isEmpty() ? OpenFile::isOpen : _ -> false);
+    return check(parsed, problems, origin, otherwise, instead.isEmpty());
   }
 
   /**
@@ -86,7 +86,7 @@ public final class Loader {
   public static Loaded parse(String file, String text) {
     Problems problems = new Problems();
     problems.file(file);
-    return check(List.of(InfoText.parse(file, text)), problems, new Position(file, 1, 1), null, _ -> false);
+    return check(List.of(InfoText.parse(file, text)), problems, new Position(file, 1, 1), null, false);
   }
 
   private static Loaded check(
@@ -94,20 +94,28 @@ public final class Loader {
       Problems problems,
       Position origin,
       @Nullable NodeName otherwise,
-      Predicate<String> open) {
+      boolean onDisk) {
+    Predicate<String> open = onDisk ? OpenFile::isOpen : _ -> false;
     Walk walk = new Walk(problems);
     boolean complete = true;
     for (Parsed file : files) {
       file.mistakes().forEach(problems::syntax);
+      file.warnings().forEach(warning -> problems.warning(warning.at(), warning.text()));
       complete &= file.mistakes().isEmpty();
       walk.file(file.entries());
     }
     new Checks(walk.values(), problems, origin, otherwise, open)
-        .run(walk.groups(), walk.ofDefault(), complete);
+        .run(walk.groups(), walk.ofDefault(), walk.fence(), complete);
+    FenceChecks fence = new FenceChecks(walk.values(), walk.fence(), problems);
+    fence.checkText();
+    if (onDisk) {
+      fence.checkMachine(open);
+    }
+    Map<NodeName, FenceAgent> agents = walk.fence().agents();
     Configuration configuration =
-        new Assembly(walk.values(), walk.ofDefault(), problems).configuration();
+        new Assembly(walk.values(), walk.ofDefault(), problems).configuration(agents);
     return problems.hasErrors()
         ? new Loaded(null, problems.inOrder(), null)
-        : new Loaded(configuration, problems.inOrder(), new Stated(walk.values(), walk.ofDefault()));
+        : new Loaded(configuration, problems.inOrder(), new Stated(walk.values(), walk.ofDefault(), agents));
   }
 }

@@ -1,6 +1,7 @@
 package dev.koi.wire.config;
 
 import dev.koi.core.lease.Profile;
+import dev.koi.core.name.NodeName;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,16 +16,18 @@ import org.jspecify.annotations.Nullable;
 public final class Stated {
 
   /** Of files that leave everything as it is by default. */
-  public static final Stated NOTHING = new Stated(new Values(), new Values());
+  public static final Stated NOTHING = new Stated(new Values(), new Values(), Map.of());
 
   private final Map<Setting<?>, @Nullable Object> meant = new LinkedHashMap<>();
+  private final Map<NodeName, FenceAgent> agents;
 
   /**
    * What is written.
    *
    * @param group that of the flat services folder
    */
-  Stated(Values values, Values group) {
+  Stated(Values values, Values group, Map<NodeName, FenceAgent> agents) {
+    this.agents = agents;
     for (Setting<?> setting : Settings.ALL) {
       Values where = setting.section().equals(Settings.GROUP) ? group : values;
       Object written = where.find(setting);
@@ -43,6 +46,9 @@ public final class Stated {
             changes.add(new Changed(setting.name(), setting.reload()));
           }
         });
+    if (!agents.equals(next.agents)) {
+      changes.add(new Changed("fence.node", OnReload.IN_PLACE));
+    }
     return changes;
   }
 }

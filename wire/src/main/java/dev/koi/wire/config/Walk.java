@@ -15,11 +15,17 @@ final class Walk {
   record Group(Position at, Values values) {}
 
   private final Problems problems;
+  private final FenceSections fence;
   private final Values values = new Values();
   private final Map<GroupName, Group> groups = new LinkedHashMap<>();
 
   Walk(Problems problems) {
     this.problems = problems;
+    this.fence = new FenceSections(problems);
+  }
+
+  FenceSections fence() {
+    return fence;
   }
 
   Values values() {
@@ -90,7 +96,9 @@ final class Walk {
     Entry before = null;
     for (Entry entry : section.children()) {
       Setting<?> setting = Settings.find(section.key(), entry.key()).orElse(null);
-      if (setting == null) {
+      if (section.key().equals("fence") && FenceSections.handles(entry)) {
+        fence.read(entry);
+      } else if (setting == null) {
         unknownKey(section.key(), entry, before);
       } else if (entry.section()) {
         problems.error(entry.at(), setting.name() + " is a value, not a section");
@@ -133,6 +141,10 @@ final class Walk {
     if (isSpilled(entry, before)) {
       return;
     }
+    if (!problems.listsWarnings()) {
+      problems.warning(entry.at(), "unknown key"); // only counted: skip the costly search for a suggestion
+      return;
+    }
     if (entry.section()) {
       problems.warning(
           entry.at(),
@@ -152,6 +164,10 @@ final class Walk {
 
   private void unknownKey(String section, Entry entry, @Nullable Entry before) {
     if (isSpilled(entry, before)) {
+      return;
+    }
+    if (!problems.listsWarnings()) {
+      problems.warning(entry.at(), "unknown key"); // only counted: skip the costly search for a suggestion
       return;
     }
     problems.warning(

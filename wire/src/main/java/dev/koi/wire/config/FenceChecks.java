@@ -1,0 +1,150 @@
+package dev.koi.wire.config;
+
+import dev.koi.core.name.NodeName;
+import dev.koi.wire.config.FenceSections.Parameter;
+import dev.koi.wire.info.Position;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Finds fence configurations that would fence the wrong machine, or none. */
+final class FenceChecks {
+
+  /** After one of these options a ClusterLabs agent does use the node's name. */
+  private static final Set<String> TAKES_THE_NAME = Set.of("-n", "--plug", "-a", "--ip");
+
+  private final Values values;
+  private final FenceSections sections;
+  private final Problems problems;
+  private final Map<NodeName, FenceAgent> agents;
+
+  FenceChecks(Values values, FenceSections sections, Problems problems) {
+    this.values = values;
+    this.sections = sections;
+    this.problems = problems;
+    this.agents = sections.agents();
+  }
+
+  /** What can be told from the text alone. */
+  void checkText() {
+    checkCommand();
+    Map<FenceAgent, NodeName> devices = new HashMap<>();
+    sections.nodes().forEach((node, section) -> checkNode(node, section.at(), devices));
+    FenceSections.Section defaults = sections.defaults();
+    if (defaults != null && sections.nodes().isEmpty()) {
+      problems.warning(defaults.at(), "fence.defaults is not used: add a section node NAME { ... } for each node");
+    }
+  }
+
+  private void checkCommand() {
+    List<String> words = FenceSettings.command(values);
+    Written written = values.written(FenceSettings.COMMAND);
+    if (written == null || words.isEmpty() || TAKES_THE_NAME.contains(words.getLast())) {
+      return;
+    }
+    words.stream()
+        .filter(word -> !word.startsWith("-"))
+        .map(word -> word.substring(word.lastIndexOf('/') + 1))
+        .filter(name -> name.matches("fence_\\w+"))
+        .findFirst()
+        .ifPresent(
+            name ->
+                problems.warning(
+                    written.valueAt(),
+                    "fence.command runs %s: a ClusterLabs agent ignores the node name that koi appends, fences"
+                            .formatted(name)
+                        + " the same machine whichever node has failed, and exits with 0. Write"
+                        + " fence { node NAME { agent %s ... } } for each node instead".formatted(name)));
+  }
+
+  private void checkNode(NodeName node, Position at, Map<FenceAgent, NodeName> devices) {
+    FenceAgent agent = agents.get(node);
+    if (agent == null) {
+      problems.error(at, "fence.node." + node + " has no agent: write `agent NAME` there or in fence.defaults");
+      return;
+    }
+    NodeName same = devices.putIfAbsent(new FenceAgent(agent.program(), "off", agent.parameters()), node);
+    if (same != null) {
+      problems.error(
+          at,
+          "fence.node.%s has the same agent and parameters as fence.node.%s, so both would fence one machine:"
+                  .formatted(node, same)
+              + " give each its own ip or plug");
+    }
+    if (agent.action().equals("reboot") && "cycle".equalsIgnoreCase(agent.parameters().get("method"))) {
+      problems.warning(
+          at,
+          "fence.node." + node + ": with `method cycle` the agent can report success before the machine is"
+              + " off; write `method onoff`");
+    }
+  }
+
+  /** Under class fence. An elector without an agent may be one that runs no services, so this only warns. */
+  void checkCoverage(Position at) {
+    if (agents.isEmpty() || !FenceSettings.command(values).isEmpty()) {
+      return;
+    }
+    for (NodeName node : values.or(ClusterSettings.ELECTORS, List.of())) {
+      if (!sections.nodes().containsKey(node)) {
+        problems.warning(
+            at,
+            "%s has no fence agent: if it fails as master, failover waits for `koi confirm-dead`. Unless it has"
+                    .formatted(node)
+                + " `runner false`, add fence { node %s { ... } }".formatted(node));
+      }
+    }
+  }
+
+  /**
+   * What depends on this machine. Warnings only: a file is often checked elsewhere than it is used.
+   *
+   * @param open which files everyone on this machine may read
+   */
+  void checkMachine(Predicate<String> open) {
+    Set<String> programs = new HashSet<>();
+    Set<String> files = new HashSet<>();
+    Written command = values.written(FenceSettings.COMMAND);
+    List<String> words = FenceSettings.command(values);
+    if (command != null && !words.isEmpty() && words.getFirst().startsWith("/")) {
+      checkProgram(words.getFirst(), command.valueAt());
+    }
+    for (Map.Entry<NodeName, FenceSections.Section> node : sections.nodes().entrySet()) {
+      FenceAgent agent = agents.get(node.getKey());
+      for (Map.Entry<String, Parameter> each : sections.effective(node.getValue()).entrySet()) {
+        Position at = each.getValue().at();
+        if (agent != null && each.getKey().equals(FenceSections.AGENT) && programs.add(agent.program())) {
+          checkProgram(agent.program(), at);
+        } else if (FenceAgent.isSecret(each.getKey()) && files.add(at.file()) && open.test(at.file())) {
+          problems.warning(
+              at,
+              "the fence parameter %s can be read by everyone on this machine: chmod o= %s"
+                  .formatted(each.getKey(), at.file()));
+        }
+      }
+    }
+  }
+
+  private void checkProgram(String program, Position at) {
+    if (values.get(NodeSettings.ELECTOR) && !isExecutable(program)) {
+      problems.warning(
+          at,
+          "the fence agent " + program + " is missing or not executable, so this node cannot fence with it:"
+              + " install it on every elector");
+    }
+  }
+
+  private static boolean isExecutable(String program) {
+    try {
+      Path path = Path.of(program);
+      return Files.isRegularFile(path) && Files.isExecutable(path);
+    } catch (InvalidPathException _) {
+      return false;
+    }
+  }
+}
