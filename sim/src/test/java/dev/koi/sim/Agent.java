@@ -28,6 +28,9 @@ final class Agent {
   /** Of whom it turned off, those that were master just then. */
   final List<String> masters = new ArrayList<>();
 
+  Configuration.Fence fence =
+      new Configuration.Fence(List.of("/usr/sbin/fence", "--off"), Duration.ofSeconds(30));
+
   Duration takes = Duration.ofMillis(500);
   boolean works = true;
   boolean hangs;
@@ -56,8 +59,6 @@ final class Agent {
             t.failcountReset(),
             t.failurePromotionTimeout(),
             t.election());
-    Configuration.Fence fence =
-        new Configuration.Fence(List.of("/usr/sbin/fence", "--off"), Duration.ofSeconds(30));
     Configuration with =
         new Configuration(c.node(), c.cluster(), c.service(), fenced, fence);
     return new Settings(

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /** Who is heard, who leads, and (on the leader) who holds each group. */
 final class ElectionSide {
 
+  private static final long PULSE_RANGE = 0x3fff_ffff_0000_0000L;
+
   private final Self self;
   private final Post post;
   private final Diary diary;
@@ -73,7 +75,7 @@ final class ElectionSide {
     this.lastWords = new LastWords(self.id(), links.tickets(), this::heard);
     this.beaten = self.began().minus(self.heartbeat());
     // A start of its own range, so that an echo of another leader's pulse is never taken for ours.
-    this.pulse = self.incarnation().start() & 0x3fff_ffff_0000_0000L;
+    this.pulse = self.incarnation().start() & PULSE_RANGE;
   }
 
   Heard heard() {
@@ -164,6 +166,9 @@ final class ElectionSide {
       return false;
     }
     identities.introduced(speaker);
+    if (followsAnotherRun(from, heartbeat, now)) {
+      return false;
+    }
     Peer before = heard.peer(from);
     heard = heard.heartbeat(heartbeat, now);
     if (heartbeat.claim() instanceof Claim.Leading leading) {
@@ -176,6 +181,19 @@ final class ElectionSide {
         || before == null
         || !before.isFresh(now, patience())
         || !heartbeat.saysTheSameAs(before.heartbeat());
+  }
+
+  /**
+   * Without a store, followers name their leader by node id, so the leader's clone would count them as its
+   * own. Their echoes tell them apart, once those of the run before a restart are gone.
+   */
+  private boolean followsAnotherRun(NodeId from, Heartbeat heartbeat, Moment now) {
+    long echo = heartbeat.echo();
+    return echo != 0
+        && (echo < (self.incarnation().start() & PULSE_RANGE) || echo > pulse)
+        && heartbeat.seat() == null
+        && self.id().equals(heartbeat.claim().leader(from))
+        && now.since(self.began()).compareTo(patience().multipliedBy(2)) > 0;
   }
 
   /** Whether what is agreed comes from a leader that is there: itself, or one that it hears. */

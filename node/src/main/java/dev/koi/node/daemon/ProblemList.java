@@ -4,7 +4,6 @@ import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.Leadership;
 import dev.koi.core.heard.Peer;
-import dev.koi.core.lease.GroupClass;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
 import dev.koi.core.name.GroupName;
@@ -15,7 +14,6 @@ import dev.koi.core.reason.English;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Clock;
 import dev.koi.wire.api.StatusView.Problem;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -43,7 +41,6 @@ final class ProblemList {
     problems.addAll(DuplicateProblems.of(cluster, now));
     silent(problems, now);
     unconfirmed(problems, now);
-    unfenceable(problems, now);
     new ServiceProblems(cluster).list(problems, now);
     problems.addAll(OwnProblems.of(cluster, now));
     String self = cluster.self().settings().name().text();
@@ -163,25 +160,6 @@ final class ProblemList {
                     "start koinode there; if the machine will never come back: " + confirm(node)));
           }
         });
-  }
-
-  /** Only a running cluster knows its runners: koi.conf lists electors alone. */
-  private void unfenceable(List<Problem> problems, Moment now) {
-    Configuration configuration = cluster.self().configuration();
-    Configuration.Fence fence = configuration.fence();
-    if (fence == null || configuration.time().lease().kind() != GroupClass.FENCE) {
-      return;
-    }
-    for (Peer peer : cluster.election().heard().fresh(now, cluster.self().patience())) {
-      NodeName name = peer.card().name();
-      if (peer.card().runner() && !fence.covers(name)) {
-        problems.add(
-            problem(
-                "No fence agent is configured for " + name + ": if it fails as master, there is no failover",
-                name.text(),
-                "Add fence { node " + name + " { ... } } to koi.conf on every elector and reload"));
-      }
-    }
   }
 
   private Problem fencing(GroupName group, Holder holder) {
