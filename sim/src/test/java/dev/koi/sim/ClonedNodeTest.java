@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A clone of a running node boots: same name, machine id, state file and journal, and another boot id (SAFETY
- * E6b). {@link Distance#pass} fails by itself when two nodes are promoted.
+ * A clone of a running node boots: same name, machine id, state file and journal, and another boot
+ * id (SAFETY E6b). {@link Distance#pass} fails by itself when two nodes are promoted.
  */
 class ClonedNodeTest {
 
@@ -40,7 +40,8 @@ class ClonedNodeTest {
 
   @ParameterizedTest
   @CsvSource({"false,false", "false,true", "true,false", "true,true"})
-  void aCloneOfTheMasterIsReportedAndDisturbsNothing(boolean store, boolean sameAddress) throws Exception {
+  void aCloneOfTheMasterIsReportedAndDisturbsNothing(boolean store, boolean sameAddress)
+      throws Exception {
     for (long seed = 0; seed < SEEDS; seed++) {
       Lab lab = new Lab(seed, store, null);
       SimNode master = lab.far.master();
@@ -130,9 +131,16 @@ class ClonedNodeTest {
     Configuration.Cluster old = c.cluster();
     Configuration.Cluster cluster =
         new Configuration.Cluster(
-            old.id(), 0, old.password(), null, old.transport(), old.electors(), old.snapshotPeriod());
+            old.id(),
+            0,
+            old.password(),
+            null,
+            old.transport(),
+            old.electors(),
+            old.snapshotPeriod());
     Configuration changed = new Configuration(c.node(), cluster, c.service(), c.time());
-    return new Settings(changed, s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());
+    return new Settings(
+        changed, s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());
   }
 
   private static Epoch epoch(SimNode node) {
@@ -177,7 +185,13 @@ class ClonedNodeTest {
       far.configures =
           own ->
               new Settings(
-                  s.configuration(), s.name(), s.keys(), s.transport(), own.boot(), s.machine(), s.version());
+                  s.configuration(),
+                  s.name(),
+                  s.keys(),
+                  s.transport(),
+                  own.boot(),
+                  s.machine(),
+                  s.version());
       far.gives = (_, ports) -> copied(source, ports);
       clone = machine;
       shared = sameAddress ? far.address(source.index()) : null;
@@ -229,7 +243,8 @@ class ClonedNodeTest {
             }
           };
       Ledger own = p.ledger();
-      Ledger ledger = own == null ? null : new CopiedLedger(own, requireNonNull(journals.get(source)));
+      Ledger ledger =
+          own == null ? null : new CopiedLedger(own, requireNonNull(journals.get(source)));
       InetSocketAddress from = shared;
       Datagrams datagrams =
           from == null

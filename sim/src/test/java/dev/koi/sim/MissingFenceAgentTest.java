@@ -24,17 +24,20 @@ class MissingFenceAgentTest {
     Agent agent = new Agent();
     FenceAgent another = new FenceAgent("/usr/sbin/fence", "off", Map.of());
     agent.fence =
-        new Configuration.Fence(List.of(), Duration.ofSeconds(30), Map.of(new NodeName("other"), another));
+        new Configuration.Fence(
+            List.of(), Duration.ofSeconds(30), Map.of(new NodeName("other"), another));
     Distance far = new Distance(0, agent);
     SimNode master = far.master();
     StatusView before = status(far);
     assertThat(before.verdict()).isEqualTo(Verdict.DEGRADED);
-    assertThat(before.problems()).anyMatch(p -> p.text().matches("Cannot fence .*\\b" + master.name() + "\\b.*"));
+    assertThat(before.problems())
+        .anyMatch(p -> p.text().matches("Cannot fence .*\\b" + master.name() + "\\b.*"));
 
     master.crash();
     far.pass(Duration.ofSeconds(5));
     assertThat(far.nodes).noneMatch(node -> node.scripts().isMaster());
-    assertThat(status(far).problems()).anyMatch(p -> p.text().contains("no fence agent for " + master.name()));
+    assertThat(status(far).problems())
+        .anyMatch(p -> p.text().contains("no fence agent for " + master.name()));
   }
 
   private static StatusView status(Distance far) throws MalformedResponse {

@@ -12,8 +12,8 @@ import java.util.List;
 final class DuplicateProblems {
 
   private static final String NEXT =
-      "Stop koinode on the copy. To use the copy as a new node, empty its node.state_dir and give it its own"
-          + " node.name";
+      "Stop koinode on the copy. To use the copy as a new node, empty its node.state_dir and give"
+          + " it its own node.name";
 
   private DuplicateProblems() {}
 
@@ -27,14 +27,16 @@ final class DuplicateProblems {
   /** For this node's report: the leader cannot hear a clone that has the leader's own address. */
   static List<Finding> findings(Cluster cluster, Moment now) {
     return cluster.links().duplicates(now).stream()
-        .filter(duplicate -> duplicate.certain() && duplicate.ignored().equals(duplicate.believed()))
+        .filter(
+            duplicate -> duplicate.certain() && duplicate.ignored().equals(duplicate.believed()))
         .filter(duplicate -> duplicate.node().equals(cluster.election().leader()))
         .map(duplicate -> new Finding(text(cluster, duplicate), NEXT, false))
         .toList();
   }
 
   private static Problem problem(Cluster cluster, Duplicate duplicate) {
-    return ProblemList.problem(text(cluster, duplicate), cluster.nameOf(duplicate.node()).text(), NEXT);
+    return ProblemList.problem(
+        text(cluster, duplicate), cluster.nameOf(duplicate.node()).text(), NEXT);
   }
 
   private static String text(Cluster cluster, Duplicate duplicate) {

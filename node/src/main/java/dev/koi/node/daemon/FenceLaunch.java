@@ -9,14 +9,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Builds the process that fences one node: its ClusterLabs agent, or else {@code fence.command}. */
+/**
+ * Builds the process that fences one node: its ClusterLabs agent, or else {@code fence.command}.
+ */
 final class FenceLaunch {
 
   /**
-   * Runs the agent ($0) without arguments, because with any it would not read its standard input, and exits
-   * with the agent's code. Parameters come through the environment, which only this user can read, and only
-   * shell builtins touch them. Agents print the lines that they do not understand, and in verbose mode their
-   * commands, so each line of output is cut where a secret begins.
+   * Runs the agent ($0) without arguments, because with any it would not read its standard input,
+   * and exits with the agent's code. Parameters come through the environment, which only this user
+   * can read, and only shell builtins touch them. Agents print the lines that they do not
+   * understand, and in verbose mode their commands, so each line of output is cut where a secret
+   * begins.
    */
   private static final String WRAPPER =
       """
@@ -41,7 +44,8 @@ final class FenceLaunch {
   private FenceLaunch() {}
 
   /** For a node that {@code fence} covers. */
-  static Scripts.Launch of(long id, Configuration.Fence fence, NodeName node, Map<String, String> variables) {
+  static Scripts.Launch of(
+      long id, Configuration.Fence fence, NodeName node, Map<String, String> variables) {
     FenceAgent agent = fence.agents().get(node);
     Map<String, String> environment = new HashMap<>(variables);
     List<String> command;
@@ -59,6 +63,8 @@ final class FenceLaunch {
   /** For the log: without arguments and parameters, which may be passwords. */
   static String describe(Configuration.Fence fence, NodeName node) {
     FenceAgent agent = fence.agents().get(node);
-    return agent == null ? fence.command().getFirst() : agent.program() + ", action " + agent.action();
+    return agent == null
+        ? fence.command().getFirst()
+        : agent.program() + ", action " + agent.action();
   }
 }

@@ -6,7 +6,10 @@ import dev.koi.core.time.Moment;
 import dev.koi.wire.config.Configuration;
 import java.util.List;
 
-/** Reports the runners that this elector could not fence. koi.conf alone cannot tell: it lists only electors. */
+/**
+ * Reports the runners that this elector could not fence. koi.conf alone cannot tell: it lists only
+ * electors.
+ */
 final class FenceProblems {
 
   private FenceProblems() {}
@@ -30,8 +33,11 @@ final class FenceProblems {
         ? List.of()
         : List.of(
             new Finding(
-                "Cannot fence " + String.join(", ", names) + ": koi.conf on this elector has no agent for that",
-                "Add fence { node NAME { ... } } to koi.conf on every elector, then run `koi reconfigure`",
+                "Cannot fence "
+                    + String.join(", ", names)
+                    + ": koi.conf on this elector has no agent for that",
+                "Add fence { node NAME { ... } } to koi.conf on every elector, then run `koi"
+                    + " reconfigure`",
                 true));
   }
 }

@@ -16,8 +16,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which run of each node is speaking, so that a clone's messages are never taken for those of its
- * source (SAFETY E6b).
+ * Tracks which run of each node is speaking, so that a clone's messages are never taken for those
+ * of its source (SAFETY E6b).
  */
 final class IdentityTracker {
 
@@ -46,8 +46,8 @@ final class IdentityTracker {
   }
 
   /**
-   * Whether a message that has just been delivered is to be handled. Reports and words about an epoch are
-   * repeated, so those of a process whose heartbeat has not arrived yet can be dropped.
+   * Whether a message that has just been delivered is to be handled. Reports and words about an
+   * epoch are repeated, so those of a process whose heartbeat has not arrived yet can be dropped.
    */
   boolean admits(NodeId from, Message message) {
     return switch (message) {
@@ -92,6 +92,8 @@ final class IdentityTracker {
 
   private @Nullable Incarnation current(NodeId node) {
     Speaker speaker = speakers.get(node);
-    return speaker != null && Objects.equals(speaker.session(), links.believed(node)) ? speaker.run() : null;
+    return speaker != null && Objects.equals(speaker.session(), links.believed(node))
+        ? speaker.run()
+        : null;
   }
 }

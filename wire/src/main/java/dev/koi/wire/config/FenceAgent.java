@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
  *
  * @param program an absolute path
  * @param action {@code off} or {@code reboot}
- * @param parameters in the order in which the agent gets them; no value contains a control character
+ * @param parameters in the order in which the agent gets them; no value contains a control
+ *     character
  */
 public record FenceAgent(String program, String action, Map<String, String> parameters) {
 
@@ -31,13 +32,17 @@ public record FenceAgent(String program, String action, Map<String, String> para
 
   /** The values that belong in no log. */
   public List<String> secrets() {
-    return parameters.entrySet().stream().filter(p -> isSecret(p.getKey())).map(Map.Entry::getValue).toList();
+    return parameters.entrySet().stream()
+        .filter(p -> isSecret(p.getKey()))
+        .map(Map.Entry::getValue)
+        .toList();
   }
 
   /** The agent's standard input. */
   public String input() {
     StringBuilder lines = new StringBuilder();
-    parameters.forEach((name, value) -> lines.append(name).append('=').append(protect(value)).append('\n'));
+    parameters.forEach(
+        (name, value) -> lines.append(name).append('=').append(protect(value)).append('\n'));
     return lines.append("action=").append(action).append('\n').toString();
   }
 
@@ -51,6 +56,7 @@ public record FenceAgent(String program, String action, Map<String, String> para
   /** Without the values, which may be passwords. */
   @Override
   public String toString() {
-    return "FenceAgent[program=%s, action=%s, parameters=%s]".formatted(program, action, parameters.keySet());
+    return "FenceAgent[program=%s, action=%s, parameters=%s]"
+        .formatted(program, action, parameters.keySet());
   }
 }

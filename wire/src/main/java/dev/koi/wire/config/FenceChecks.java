@@ -38,7 +38,9 @@ final class FenceChecks {
     sections.nodes().forEach((node, section) -> checkNode(node, section.at(), devices));
     FenceSections.Section defaults = sections.defaults();
     if (defaults != null && sections.nodes().isEmpty()) {
-      problems.warning(defaults.at(), "fence.defaults is not used: add a section node NAME { ... } for each node");
+      problems.warning(
+          defaults.at(),
+          "fence.defaults is not used: add a section node NAME { ... } for each node");
     }
   }
 
@@ -60,16 +62,20 @@ final class FenceChecks {
                     "fence.command runs %s: a ClusterLabs agent ignores the node name that koi appends, fences"
                             .formatted(name)
                         + " the same machine whichever node has failed, and exits with 0. Write"
-                        + " fence { node NAME { agent %s ... } } for each node instead".formatted(name)));
+                        + " fence { node NAME { agent %s ... } } for each node instead"
+                            .formatted(name)));
   }
 
   private void checkNode(NodeName node, Position at, Map<FenceAgent, NodeName> devices) {
     FenceAgent agent = agents.get(node);
     if (agent == null) {
-      problems.error(at, "fence.node." + node + " has no agent: write `agent NAME` there or in fence.defaults");
+      problems.error(
+          at,
+          "fence.node." + node + " has no agent: write `agent NAME` there or in fence.defaults");
       return;
     }
-    NodeName same = devices.putIfAbsent(new FenceAgent(agent.program(), "off", agent.parameters()), node);
+    NodeName same =
+        devices.putIfAbsent(new FenceAgent(agent.program(), "off", agent.parameters()), node);
     if (same != null) {
       problems.error(
           at,
@@ -77,15 +83,21 @@ final class FenceChecks {
                   .formatted(node, same)
               + " give each its own ip or plug");
     }
-    if (agent.action().equals("reboot") && "cycle".equalsIgnoreCase(agent.parameters().get("method"))) {
+    if (agent.action().equals("reboot")
+        && "cycle".equalsIgnoreCase(agent.parameters().get("method"))) {
       problems.warning(
           at,
-          "fence.node." + node + ": with `method cycle` the agent can report success before the machine is"
+          "fence.node."
+              + node
+              + ": with `method cycle` the agent can report success before the machine is"
               + " off; write `method onoff`");
     }
   }
 
-  /** Under class fence. An elector without an agent may be one that runs no services, so this only warns. */
+  /**
+   * Under class fence. An elector without an agent may be one that runs no services, so this only
+   * warns.
+   */
   void checkCoverage(Position at) {
     if (agents.isEmpty() || !FenceSettings.command(values).isEmpty()) {
       return;
@@ -118,9 +130,13 @@ final class FenceChecks {
       FenceAgent agent = agents.get(node.getKey());
       for (Map.Entry<String, Parameter> each : sections.effective(node.getValue()).entrySet()) {
         Position at = each.getValue().at();
-        if (agent != null && each.getKey().equals(FenceSections.AGENT) && programs.add(agent.program())) {
+        if (agent != null
+            && each.getKey().equals(FenceSections.AGENT)
+            && programs.add(agent.program())) {
           checkProgram(agent.program(), at);
-        } else if (FenceAgent.isSecret(each.getKey()) && files.add(at.file()) && open.test(at.file())) {
+        } else if (FenceAgent.isSecret(each.getKey())
+            && files.add(at.file())
+            && open.test(at.file())) {
           problems.warning(
               at,
               "the fence parameter %s can be read by everyone on this machine: chmod o= %s"
@@ -134,7 +150,9 @@ final class FenceChecks {
     if (values.get(NodeSettings.ELECTOR) && !isExecutable(program)) {
       problems.warning(
           at,
-          "the fence agent " + program + " is missing or not executable, so this node cannot fence with it:"
+          "the fence agent "
+              + program
+              + " is missing or not executable, so this node cannot fence with it:"
               + " install it on every elector");
     }
   }

@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads {@code defaults { ... }} and {@code node NAME { ... }} in section {@code fence}. Their keys are the
- * agent's parameters, so they are not in the table of {@link Settings}. No message repeats a parameter's value.
+ * Reads {@code defaults { ... }} and {@code node NAME { ... }} in section {@code fence}. Their keys
+ * are the agent's parameters, so they are not in the table of {@link Settings}. No message repeats
+ * a parameter's value.
  */
 final class FenceSections {
 
@@ -25,7 +26,10 @@ final class FenceSections {
   private static final String AGENT_FOLDER = "/usr/sbin/";
   private static final Pattern PARAMETER = Pattern.compile("[A-Za-z][A-Za-z0-9_-]*");
 
-  /** With one of these an agent can exit with 0 and fence nothing; {@code option} is an old name of action. */
+  /**
+   * With one of these an agent can exit with 0 and fence nothing; {@code option} is an old name of
+   * action.
+   */
   private static final Set<String> FORBIDDEN = Set.of("help", "version", "option");
 
   /** A parameter as it is written. */
@@ -55,15 +59,18 @@ final class FenceSections {
     Section fresh = new Section(entry.at(), new LinkedHashMap<>());
     if (entry.key().equals(DEFAULTS)) {
       if (!entry.section() || !name.isEmpty()) {
-        problems.error(entry.at(), "fence.defaults is a section without a name: expected defaults { ... }");
+        problems.error(
+            entry.at(), "fence.defaults is a section without a name: expected defaults { ... }");
         return;
       }
       defaults = defaults == null ? fresh : defaults;
       parameters(entry, "fence.defaults", defaults);
     } else if (entry.section() && NodeName.isLegal(name)) {
-      parameters(entry, "fence.node." + name, nodes.computeIfAbsent(new NodeName(name), _ -> fresh));
+      parameters(
+          entry, "fence.node." + name, nodes.computeIfAbsent(new NodeName(name), _ -> fresh));
     } else {
-      problems.error(entry.at(), "fence.node: expected node NAME { ... }, with the name of one node");
+      problems.error(
+          entry.at(), "fence.node: expected node NAME { ... }, with the name of one node");
     }
   }
 
@@ -75,21 +82,26 @@ final class FenceSections {
       if (error != null) {
         problems.error(entry.at(), error);
       } else if (value != null) {
-        Parameter earlier = into.parameters().put(entry.key(), new Parameter(value, entry.valueAt()));
+        Parameter earlier =
+            into.parameters().put(entry.key(), new Parameter(value, entry.valueAt()));
         if (earlier != null && earlier.at().file().equals(entry.at().file())) {
           String name = prefix + "." + entry.key();
-          problems.warning(entry.at(), name + " is also set in line " + earlier.at().line() + ": this one counts");
+          problems.warning(
+              entry.at(),
+              name + " is also set in line " + earlier.at().line() + ": this one counts");
         }
       }
       before = entry;
     }
   }
 
-  private static @Nullable String error(String prefix, Entry entry, String value, @Nullable Entry before) {
+  private static @Nullable String error(
+      String prefix, Entry entry, String value, @Nullable Entry before) {
     if (before != null
         && before.valueAt().line() == entry.at().line()
         && before.valueAt().file().equals(entry.at().file())) {
-      return prefix + ": write one parameter per line, as NAME VALUE; a value of several words needs quotes";
+      return prefix
+          + ": write one parameter per line, as NAME VALUE; a value of several words needs quotes";
     }
     if (!PARAMETER.matcher(entry.key()).matches() || entry.section()) {
       return prefix + ": expected NAME VALUE, without '=' or leading dashes, such as: ip 10.0.0.1";
@@ -99,7 +111,8 @@ final class FenceSections {
       return name + " has no value; a flag is switched on with 1";
     }
     if (value.chars().anyMatch(Character::isISOControl)) {
-      return name + " contains a line break or another control character; a backslash is written \\\\";
+      return name
+          + " contains a line break or another control character; a backslash is written \\\\";
     }
     if (FORBIDDEN.contains(entry.key())) {
       return name + " is not allowed: with it an agent can exit with 0 without fencing";
@@ -107,8 +120,11 @@ final class FenceSections {
     if (entry.key().equals(ACTION) && !value.equals("off") && !value.equals("reboot")) {
       return name + ": expected off or reboot; other actions exit with 0 without fencing";
     }
-    if (entry.key().equals(AGENT) && !value.startsWith("/") && !PARAMETER.matcher(value).matches()) {
-      return name + ": expected a name such as fence_ipmilan or an absolute path, without arguments";
+    if (entry.key().equals(AGENT)
+        && !value.startsWith("/")
+        && !PARAMETER.matcher(value).matches()) {
+      return name
+          + ": expected a name such as fence_ipmilan or an absolute path, without arguments";
     }
     return null;
   }
@@ -123,7 +139,8 @@ final class FenceSections {
 
   /** The defaults, overlaid with the node's own parameters. */
   Map<String, Parameter> effective(Section node) {
-    Map<String, Parameter> all = new LinkedHashMap<>(defaults == null ? Map.of() : defaults.parameters());
+    Map<String, Parameter> all =
+        new LinkedHashMap<>(defaults == null ? Map.of() : defaults.parameters());
     all.putAll(node.parameters());
     return all;
   }
@@ -162,7 +179,12 @@ final class FenceSections {
             (name, p) ->
                 rows.add(
                     new KeyRow(
-                        prefix + name, p.value(), p.at().file(), p.at().line(), "", FenceAgent.isSecret(name))));
+                        prefix + name,
+                        p.value(),
+                        p.at().file(),
+                        p.at().line(),
+                        "",
+                        FenceAgent.isSecret(name))));
   }
 
   /** Whether a full key name lies in one of these sections. */

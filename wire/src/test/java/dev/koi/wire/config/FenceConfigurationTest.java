@@ -87,7 +87,10 @@ class FenceConfigurationTest {
   void twoNodesCannotShareOneDevice() {
     Loaded loaded = Loader.parse("c", CLUSTER + AGENTS + "fence { node d { ip 10.0.1.1 } }");
     assertThat(loaded.configuration()).isNull();
-    assertThat(loaded.problems()).singleElement().asString().contains("both would fence one machine");
+    assertThat(loaded.problems())
+        .singleElement()
+        .asString()
+        .contains("both would fence one machine");
   }
 
   @Test
@@ -127,8 +130,10 @@ class FenceConfigurationTest {
   @Test
   void aReloadTakesChangedParametersInPlace() {
     Stated before = requireNonNull(Loader.parse("c", CLUSTER + AGENTS).stated());
-    Stated after = requireNonNull(Loader.parse("c", CLUSTER + AGENTS.replace("hunter2", "x")).stated());
-    assertThat(before.changesTo(after)).containsExactly(new Changed("fence.node", OnReload.IN_PLACE));
+    Stated after =
+        requireNonNull(Loader.parse("c", CLUSTER + AGENTS.replace("hunter2", "x")).stated());
+    assertThat(before.changesTo(after))
+        .containsExactly(new Changed("fence.node", OnReload.IN_PLACE));
   }
 
   private Path file(String fence) throws IOException {
