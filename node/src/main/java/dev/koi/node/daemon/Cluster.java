@@ -13,6 +13,7 @@ record Cluster(
     StoreSide store,
     Watchmen watchmen,
     Links links,
+    Post post,
     Neighbourhood neighbourhood,
     Memory memory,
     Shelf shelf) {

@@ -121,7 +121,7 @@ public final class Daemon implements Handler {
     this.fromAfar = new FromAfar(links, gear);
     this.departure = new Departure(self, diary, memory, election, runner);
     Cluster cluster =
-        new Cluster(self, election, fences, store, watchmen, links, neighbourhood, memory, shelf);
+        new Cluster(self, election, fences, store, watchmen, links, post, neighbourhood, memory, shelf);
     this.health = new HealthMonitor(cluster, diary, reporting::health);
     this.counter = new Counter(gear, fromAfar, cluster, chronicle, reloading, health);
     this.telling = new Telling(self, post, chronicle);

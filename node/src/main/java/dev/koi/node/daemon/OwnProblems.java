@@ -89,6 +89,9 @@ final class OwnProblems {
     for (String complaint : cluster.neighbourhood().unjoined()) {
       add("multicast: " + complaint, "see 'ip address' there; it is tried again by itself");
     }
+    for (String failure : cluster.post().sendFailures()) {
+      add(failure, "check this node's firewall, routes and net.core.wmem_max; koi keeps trying");
+    }
   }
 
   private void guards(Moment now) {
