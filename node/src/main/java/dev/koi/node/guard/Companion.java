@@ -1,5 +1,6 @@
 package dev.koi.node.guard;
 
+import dev.koi.node.real.UserLocale;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -77,6 +78,7 @@ public final class Companion {
     List<String> command = new ArrayList<>(List.of(plan.binary.toString()));
     command.addAll(plan.arguments);
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(complaints.toFile());
+    UserLocale.restore(builder.environment());
     builder.environment().putAll(plan.environment);
     Process process;
     try {
