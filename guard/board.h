@@ -11,6 +11,7 @@
 #include <limits.h>
 #include <linux/rtnetlink.h>
 #include <linux/watchdog.h>
+#include <mntent.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -20,6 +21,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/mount.h>
@@ -52,7 +54,8 @@ static struct board {
   word daemon, k, end, handover, feed, timeout, launcher;
   struct { word pid, beat, late, spare; } guards[2];
   word mode, fed, slow; /* mode of the trees: 0 not known yet, 1 cgroup v2, 2 without */
-  word former, gap[4]; /* the launcher of a run before, whose descendants may live; 0: none */
+  word former; /* the launcher of a run before, whose descendants may live; 0: none */
+  word feeder, gap[3]; /* the guard that opened the watchdog device last; 0: none */
   char node[64], trees[1024];
   word promotes[CELLS]; /* of each cell: from when on, in ticks since boot, << 16; how many are at work */
   char rest[4096 - 1280 - 8 * CELLS];

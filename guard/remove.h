@@ -67,14 +67,31 @@ static bool remove_address(unsigned char family, const void *address) {
   return there == 0;
 }
 
+/* Whether the mount table has this path, or cannot be read. It asks no file system. */
+static bool is_listed(const char *path) {
+  FILE *table = setmntent("/proc/self/mounts", "re");
+  if (table == NULL) return true;
+  size_t length = strlen(path);
+  while (length > 1 && path[length - 1] == '/') length--;
+  bool listed = false;
+  for (const struct mntent *entry; !listed && (entry = getmntent(table)) != NULL;) {
+    listed = strlen(entry->mnt_dir) == length && memcmp(entry->mnt_dir, path, length) == 0;
+  }
+  endmntent(table);
+  return listed;
+}
+
 /* Never lazily: a mount that only its users still see is still written to. */
 static bool unmount(const char *path) {
   for (int i = 0; i < UNMOUNT_TRIES; i++) {
     struct statx s;
-    if (statx(AT_FDCWD, path, AT_NO_AUTOMOUNT, 0, &s) != 0) return errno == ENOENT || errno == ENOTDIR;
-    if ((s.stx_attributes_mask & STATX_ATTR_MOUNT_ROOT) == 0) return errno = ENOSYS, false;
-    if ((s.stx_attributes & STATX_ATTR_MOUNT_ROOT) == 0) return true;
+    /* A file system that has failed (EIO, ESTALE, ENOTCONN) does not answer, but can be unmounted. */
+    bool answers = statx(AT_FDCWD, path, AT_NO_AUTOMOUNT | AT_STATX_DONT_SYNC, 0, &s) == 0;
+    if (!answers && (errno == ENOENT || errno == ENOTDIR)) return true;
+    if (answers && (s.stx_attributes_mask & STATX_ATTR_MOUNT_ROOT) == 0) return errno = ENOSYS, false;
+    if (answers && (s.stx_attributes & STATX_ATTR_MOUNT_ROOT) == 0) return true;
     if (umount2(path, 0) == 0) i = 0; /* there may be another below it */
+    else if (errno == EINVAL && !answers) return !is_listed(path) || (errno = EINVAL, false); /* no mount? */
     else if (errno != EBUSY) return false;
     else nanosleep(&(struct timespec){0, 5 * MILLI}, NULL);
   }
