@@ -15,11 +15,11 @@ from pathlib import Path
 import native
 from board import (CONFIRMED, MILLI, Board, Frames, boot, command, datagram, epoch_body, frame, words)
 
-PATIENCE = 20.0  # bounded, not awaited: how long something may take on a machine that does much else
+PATIENCE = 60.0  # bounded, not awaited: how long something may take on a machine that does much else
 GROUP = "shop"
 EPOCH = 7
-SOFT, HARD, CUT, W = 500 * MILLI, 700 * MILLI, 4700 * MILLI, 1000 * MILLI  # a busy machine's scripts
-SOON = HARD + 500 * MILLI  # for Lcut, where a test waits for it
+SOFT, HARD, CUT, W = 2000 * MILLI, 2200 * MILLI, 12_200 * MILLI, 1000 * MILLI  # a busy machine's scripts
+SOON = HARD + 2000 * MILLI  # for Lcut, where a test waits for it
 FAR = 3600 * 1000 * MILLI
 
 
@@ -132,7 +132,7 @@ class GuardCase(unittest.TestCase):
                 states = {name: lives(pid) for name, pid in self.pids.items()}
                 said = [path.read_text(encoding="utf-8") for path in self.folder.glob("*.log")]
                 self.fail(f"not within {seconds} s: {what}; {self.log()}, {seen}, {states}, {said}")
-            time.sleep(0.002)
+            time.sleep(0.01)
 
     def beats_after(self, moment, *guards):
         """Awaits that the guards looked at their cells after that moment: twice, one may be under way."""

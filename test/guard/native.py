@@ -1,5 +1,6 @@
 """koi-guard compiled for the tests, where rebooting writes a file: once plain, once with the sanitizers."""
 
+import fcntl
 import os
 import shutil
 import subprocess
@@ -19,11 +20,13 @@ def compiled(sanitized):
     target = ROOT / "build" / ("koi-guard-sanitized" if sanitized else "koi-guard-tested")
     target.parent.mkdir(exist_ok=True)
     sources = [Path(__file__), *SOURCE.parent.glob("*.[ch]")]
-    if not target.exists() or target.stat().st_mtime < max(source.stat().st_mtime for source in sources):
-        fresh = target.with_suffix(f".{os.getpid()}")
-        subprocess.run([compiler(), *OPTIONS, *(SANITIZERS if sanitized else ["-O2"]), "-o", fresh, SOURCE],
-                       check=True)
-        fresh.rename(target)
+    with open(target.parent / f"{target.name}.lock", "w", encoding="ascii") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # modules that run side by side compile it once
+        if not target.exists() or target.stat().st_mtime < max(source.stat().st_mtime for source in sources):
+            fresh = target.with_suffix(f".{os.getpid()}")
+            subprocess.run([compiler(), *OPTIONS, *(SANITIZERS if sanitized else ["-O2"]), "-o", fresh,
+                            SOURCE], check=True)
+            fresh.rename(target)
     return target
 
 
