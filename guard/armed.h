@@ -19,8 +19,10 @@ struct job {
   enum kind kind, verdict; /* what runs or ran last; GOOD, BAD, or 0: not done */
   bool stopped;            /* its stop ran, instead of its demote or after it */
   bool demoted;            /* in this cut: its demote ended with 0, or it has none */
+  bool skipped;            /* the same: it has a demote, which did not start or could not be executed */
   bool cleared;            /* the same: its leftover is gone, or it is none */
   uint64_t until;
+  struct failure failure; /* why the last command did not start; written by the child */
 };
 enum stage {
   NONE, DEMOTE_ALL, KILL_PROMOTED, DEMOTE_AGAIN, ASK_ALL, CLEAR,
@@ -29,6 +31,7 @@ enum stage {
 static struct watch {
   uint64_t epoch; /* 0: not armed. The rest is as handed over, fixed for it */
   uint64_t soft, hard, cut, w, class, retry;
+  uint64_t refused; /* an epoch that the guard before us had armed, and we could not */
   struct moment t0;
   unsigned char *data;
   size_t size;

@@ -3,7 +3,12 @@
  * stage), next (one service).
  */
 
-/* What a job does next in this stage, after its `kind` ended with `code` (-1: did not end by itself). */
+enum { KILLED = -1, NOT_STARTED = -2 }; /* in place of an exit code */
+
+/* 126 and 127 are how `env` and shells report a program that they could not execute. */
+static bool could_not_run(int code) { return code == NOT_STARTED || code == 126 || code == 127; }
+
+/* What a job does next in this stage, after its `kind` ended with `code` (< 0: did not end by itself). */
 static enum kind next(struct job *j, enum stage stage, bool first, int code) {
   #define OR(kind, other) (j->command[kind] != NULL ? kind : (other))
   switch (stage) {
@@ -13,8 +18,10 @@ static enum kind next(struct job *j, enum stage stage, bool first, int code) {
       return j->cleared ? GOOD : first ? LEFTOVER : BAD;
     case CUT_DEMOTE:
       j->demoted = first ? j->command[DEMOTE] == NULL : code == 0;
+      j->skipped = first ? !j->demoted : could_not_run(code); /* until `follow` starts it */
       return first ? OR(DEMOTE, GOOD) : GOOD;
     case CUT_STOP: /* SAFETY G4: no stop is one that worked; after a failed demote its status may object */
+      if (first && j->skipped) return OR(STOP, BAD); /* SAFETY R5: what did not run confirms nothing */
       if (first) return OR(STOP, j->demoted ? GOOD : OR(STATUS, GOOD));
       if (j->kind == STOP) return code == 0 ? GOOD : OR(STATUS, BAD);
       if (j->command[STOP] == NULL) return code >= 0 && code != 90 ? GOOD : BAD;
@@ -25,7 +32,7 @@ static enum kind next(struct job *j, enum stage stage, bool first, int code) {
       return code == 0 ? GOOD : OR(STOP, BAD);
     case DEMOTE_AGAIN: /* it has just worked: if it fails now, it finds nothing to undo */
       if (first) return j->stopped ? STOP : OR(DEMOTE, OR(STOP, GOOD));
-      return code >= 0 ? GOOD : BAD;
+      return code >= 0 && !could_not_run(code) ? GOOD : BAD;
     case ASK_ALL: /* what a promote did that was still at work is done, or never will be */
       if (first) return OR(STATUS, GOOD);
       if (j->kind == STOP) return j->stopped = true, code == 0 ? OR(STATUS, GOOD) : BAD;
@@ -36,20 +43,18 @@ static enum kind next(struct job *j, enum stage stage, bool first, int code) {
   return GOOD;
 }
 
-static _Noreturn void become_command(const struct seat *seat, unsigned char *body, size_t size) {
+/* Runs the file that is at the path now, also if it was replaced since the promotion (SAFETY R5). */
+static _Noreturn void become_command(const struct seat *seat, struct job *j, enum kind kind) {
   static struct order order;
+  unsigned char *body = j->command[kind];
+  struct failure *failure = &j->failure;
   uint32_t user = number(body + 8), group = number(body + 12);
-  struct stat s;
-  step(parse((char *) body + COMMAND, size - COMMAND, &order) ? 0 : -1, "", NULL);
-  step(stat(order.arguments[0], &s), "", NULL);
-  bool other = (long_number(body + 24) != 0 && s.st_ino != long_number(body + 24))
-      || (long_number(body + 16) != 0 && s.st_dev != long_number(body + 16));
-  step(other ? -1 : 0, "", NULL);
+  step(parse((char *) body + COMMAND, j->size[kind] - COMMAND, &order) ? 0 : -1, "read its command", failure);
   write_text("/proc/self/oom_score_adj", "0");
-  sit(seat, NULL);
-  if (group != UINT32_MAX) step(setgroups(0, NULL) | setgid(group), "", NULL);
-  if (user != UINT32_MAX) step(setuid(user), "", NULL);
-  become(&order, null_device, &(struct seat){0}, NULL);
+  sit(seat, failure);
+  if (group != UINT32_MAX) step(setgroups(0, NULL) | setgid(group), "change its group", failure);
+  if (user != UINT32_MAX) step(setuid(user), "change its user", failure);
+  become(&order, null_device, &(struct seat){0}, failure);
 }
 
 static void follow(struct watch *w, struct job *j, enum kind kind) {
@@ -59,23 +64,37 @@ static void follow(struct watch *w, struct job *j, enum kind kind) {
   }
   j->kind = kind;
   j->until = w->elapsed + number(j->command[kind] + 4) * MILLI;
+  j->failure = (struct failure){NULL, 0};
+  if (kind == DEMOTE) j->skipped = false;
   struct seat seat = seat_of(w, w->stage < KILL_ALL ? BASE : EMERGENCY);
   pid_t pid = fork_into(&seat); /* not at once into the job, whose memory the child shares */
-  if (pid == 0) become_command(&seat, j->command[kind], j->size[kind]);
+  if (pid == 0) become_command(&seat, j, kind);
   j->pid = pid > 0 ? pid : 0;
-  if (pid < 0) follow(w, j, next(j, w->stage, false, -1));
+  if (pid < 0) follow(w, j, next(j, w->stage, false, NOT_STARTED));
+}
+
+static void report_job(const struct watch *w, const struct job *j, int status) {
+  static const char *const names[] = {"removal of leftover", "demote", "stop", "status"};
+  char text[512];
+  int index = (int) (j - w->jobs);
+  if (j->failure.step != NULL) {
+    const char *folder = (const char *) j->command[j->kind] + COMMAND + 4, *path = strchr(folder, 0) + 1;
+    snprintf(text, sizeof text, "%s %d: %.256s did not run: cannot %s: %s", names[j->kind], index, path,
+        j->failure.step, strerror(j->failure.error));
+  } else if (WIFEXITED(status)) {
+    snprintf(text, sizeof text, "%s %d: exit code %d", names[j->kind], index, WEXITSTATUS(status));
+  } else {
+    snprintf(text, sizeof text, "%s %d: killed by signal %d", names[j->kind], index, WTERMSIG(status));
+  }
+  say('M', w, text, strlen(text));
 }
 
 static void end_job(pid_t pid, int status) {
-  static const char *const names[] = {"removal of leftover", "demote", "stop", "status"};
   for (struct watch *w = watches; w < watches + CELLS; w++) {
     EACH_JOB(j, w) {
       if (j->pid != pid) continue;
-      int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
-      char text[96];
-      int length = snprintf(text, sizeof text, "%s %d: %s %d", names[j->kind], (int) (j - w->jobs),
-          code < 0 ? "killed by signal" : "exit code", code < 0 ? WTERMSIG(status) : code);
-      say('M', w, text, (size_t) length);
+      int code = j->failure.step != NULL ? NOT_STARTED : WIFEXITED(status) ? WEXITSTATUS(status) : KILLED;
+      report_job(w, j, status);
       j->pid = 0;
       w->rests = 0;
       follow(w, j, next(j, w->stage, false, code));
@@ -103,6 +122,7 @@ static enum kind run(struct watch *w, uint64_t end, bool hasty) {
     if (j->verdict != 0 || j->rank != rank) continue;
     bool over = w->elapsed >= end;
     if (over || w->elapsed >= j->until) kill_job(j);
+    if (over && j->pid != 0 && j->kind == DEMOTE) j->skipped = j->failure.step != NULL; /* not reaped yet */
     if (over) j->pid = 0, j->verdict = BAD; /* not awaited: it may hang in the kernel */
     else if (j->pid == 0) follow(w, j, next(j, w->stage, true, 0));
   }

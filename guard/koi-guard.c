@@ -3,6 +3,7 @@
  *   daemon    begins the daemon, ahead of all that could make it late, and becomes it
  *   launcher  begins the services' scripts, carries their output, tells how they end (launcher.h)
  *   guard     two of them: what the lease demands when the daemon does not (SAFETY, Guard)
+ *   hold      keeps the watchdog device open when its guard ends (holder.h)
  *   remove    takes away what outlives the services' processes (remove.h)
  *
  * Reading order: main; keep_guard (the guard's loop), watch (one cell), then emergency.h, armed.h, trees.h.
@@ -16,7 +17,9 @@
 #include "launcher.h"
 #include "armed.h"
 #include "emergency.h"
+#include "holder.h"
 #include "device.h"
+#include "reboot.h"
 #include "remove.h"
 
 /* ---- Tickets ---- */
@@ -141,6 +144,7 @@ static void begin_guard(void) {
     atomic_compare_exchange_strong(&c->owner, &mine, 0);
     c->armed[me] = 0; /* that was the guard before us */
     if (armed) arm_and_say(&watches[i], epoch, true);
+    if (armed && watches[i].epoch == 0) watches[i].refused = epoch;
   }
 }
 
@@ -148,10 +152,13 @@ static bool is_over(void) {
   bool busy = false, hour = gone_since != 0 && at.boot - gone_since > 3600 * SECOND;
   if (board->guards[me].pid != (uint64_t) getpid()) return true; /* another took our place */
   for (struct watch *w = watches; w < watches + CELLS; w++) {
-    if (board->end != 0 && w->epoch != 0) disarm(w);
+    /* An unconfirmed epoch stays armed in its cell: the daemon that ends us may die before it notes that. */
+    bool unconfirmed = board->end >= 2 && w != watches && cell_of(w)->phase != CONFIRMED;
+    if (board->end != 0 && w->epoch != 0) unconfirmed ? forget(w) : disarm(w);
     busy |= w->epoch != 0 && w != watches && cell_of(w)->phase != CONFIRMED;
   }
-  if (board->end < 2 && (device >= 0 || (board->end == 0 && (busy || !hour)))) return false;
+  if (board->end < 2 && (stays_for_device() || (board->end == 0 && (busy || !hour)))) return false;
+  leave_device();
   board->guards[me].pid = 0;
   tidy_all();
   leave_cgroup();
@@ -174,6 +181,12 @@ static void look_at_peer(struct pollfd *polled) {
   *polled = (struct pollfd){dead ? -1 : handle, POLLIN, 0};
 }
 
+static void end_child(pid_t pid, int status) {
+  if (pid != holder) return end_job(pid, status);
+  holder = 0;
+  if (WIFEXITED(status)) complain("cannot start the process that keeps it open");
+}
+
 static int keep_guard(const char *folder) {
   struct pollfd polls[5] = {{0}};
   uint64_t planned = UINT64_MAX, worst[2] = {0}, turned = 0, worked = 0;
@@ -193,7 +206,7 @@ static int keep_guard(const char *folder) {
     if (gone_since == 0 && getppid() != (pid_t) board->daemon) gone_since = at.boot;
     look_at_peer(&polls[4]);
     serve(serve_guard);
-    reap(end_job);
+    reap(end_child);
     if (is_over()) return 0;
     for (struct watch *w = watches; w < watches + CELLS; w++) watch(w);
     feed();
@@ -229,6 +242,7 @@ int main(int count, char **arguments) {
   const char *use = count > 2 ? arguments[1] : "";
   if (strcmp(use, "daemon") == 0) return become_daemon(arguments + 2);
   if (count == 3 && strcmp(use, "launcher") == 0) return live(arguments[2]);
+  if (count == 3 && strcmp(use, "hold") == 0) return hold();
   if (count == 3 && strcmp(use, "remove") == 0) return remove_leftover(arguments[2]);
   const char *which = count > 3 && strcmp(use, "guard") == 0 ? arguments[3] : "";
   bool sound = strcmp(which, "0") == 0 || strcmp(which, "1") == 0;
@@ -240,6 +254,7 @@ int main(int count, char **arguments) {
   if (sound) return me = which[0] - '0', keep_guard(arguments[2]);
   fprintf(stderr, "usage: koi-guard launcher RUN_DIR (begun by koinode, which talks to it)\n"
                   "       koi-guard guard RUN_DIR 0|1 [device PATH] [reboot] (the same)\n"
+                  "       koi-guard hold RUN_DIR (started by a guard, keeps the watchdog device open)\n"
                   "       koi-guard daemon COMMAND... (begun by bin/koinode, which it becomes)\n"
                   "       koi-guard remove ADDRESS|MOUNT|UNIT (ends with 0 when it is gone)\n");
   return 2;

@@ -51,8 +51,7 @@ static int fall_back(void) {
 
 static void step(int result, const char *what, struct failure *failure) {
   if (result >= 0) return;
-  if (failure != NULL) *failure = (struct failure){what, errno};
-  else raise(SIGKILL); /* a guard's: what did not run confirms nothing, not even by its exit code */
+  *failure = (struct failure){what, errno};
   _exit(127);
 }
 

@@ -184,17 +184,6 @@ class DaemonGoneTest(Armed):
         self.confirmed()
         self.eventually(lambda: b"released" in self.received(), "its ticket")
 
-    def test_one_that_was_replaced_is_not_run(self):
-        made = self.script("demote")
-        program = (made.stat().st_dev, made.stat().st_ino)
-        demote = command("D", 0, words(self.folder, made), program=(program[0], program[1] + 1))
-        same = command("S", 0, words(self.folder, self.script("stop")),
-                       program=((self.folder / "stop").stat().st_dev, (self.folder / "stop").stat().st_ino))
-        self.arm(demote, same, soft=FAR, hard=FAR, cut=FAR)
-        self.daemon.kill()
-        self.confirmed()
-        self.assertEqual(["stop"], self.names())
-
     def test_crash_only_runs_nothing(self):
         self.arm(soft=FAR, hard=FAR, cut=FAR, **{"class": 0})
         pids = [self.running(1, BASE, EPOCH), self.running(2, PROMOTED, EPOCH)]

@@ -6,6 +6,7 @@ import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.node.port.Guards;
 import dev.koi.node.port.Scripts;
+import dev.koi.sim.guard.Machine;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -359,8 +360,7 @@ final class SimScripts {
 
   /** A guard's own program. */
   Runnable run(Guards.Program program, Scripts.Place place, IntConsumer ended) {
-    SimProcess.Parent guard =
-        (_, report) -> ended.accept(report.ending() instanceof Ending.Exited(int code) ? code : -1);
+    SimProcess.Parent guard = (_, report) -> ended.accept(guardCode(report.ending()));
     if (program.use() == Guards.Use.LEFTOVER) {
       return remove(report -> guard.ended(0, report));
     }
@@ -368,5 +368,12 @@ final class SimScripts {
     Command command = new Command(program.command(), program.environment());
     begin(order(guard, id, command, place), "of a guard: " + program.use());
     return () -> kill(guard, Set.of(id));
+  }
+
+  private static int guardCode(Ending ending) {
+    if (ending instanceof Ending.Exited(int code)) {
+      return code;
+    }
+    return ending instanceof Ending.NotBegun ? Machine.NOT_STARTED : Machine.KILLED;
   }
 }

@@ -4,7 +4,6 @@ import dev.koi.core.guard.Leftover;
 import dev.koi.core.guard.Removal;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
-import dev.koi.core.runner.Script;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Guards;
@@ -148,7 +147,6 @@ final class Clearing {
               first + programs.size(),
               each.rank(),
               patience(),
-              Script.whatever(Scripts.LAUNCHER),
               command(each),
               "/",
               Map.of()));

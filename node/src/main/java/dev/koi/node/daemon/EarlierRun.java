@@ -11,6 +11,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.node.port.DamagedFile;
+import dev.koi.node.port.Disk;
 import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Guards;
 import dev.koi.node.port.Ports;
@@ -25,7 +26,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** What the run before left on disk. */
-final class EarlierRun {
+public final class EarlierRun {
 
   private EarlierRun() {}
 
@@ -73,6 +74,23 @@ final class EarlierRun {
     Traces traces = loaded.traces();
     return new Before(
         !loaded.clean(), held, lives, lives ? traces : new Traces(traces.leftovers(), Set.of()));
+  }
+
+  /**
+   * The epoch that it held when it ended, in this boot and outside maintenance; else {@link Epoch#NONE}.
+   * Also that for a damaged state, with which {@link #load} refuses to start.
+   *
+   * @throws IOException if the state cannot be read
+   */
+  public static Epoch heldUnderLease(Disk disk, UUID boot) throws IOException {
+    try {
+      byte[] saved = disk.read(Memory.FILE);
+      DurableState state = saved == null ? null : StateCodec.decode(saved);
+      Released held = state == null || state.maintenance() ? null : held(state);
+      return held != null && held.holder().boot().equals(boot) ? held.epoch() : Epoch.NONE;
+    } catch (DamagedFile | DamagedState _) {
+      return Epoch.NONE;
+    }
   }
 
   /** What it held when it ended, null if nothing. */

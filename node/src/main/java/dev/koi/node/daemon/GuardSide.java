@@ -48,6 +48,8 @@ final class GuardSide {
   /** The epoch of which no process is left. */
   private Epoch emptied = Epoch.NONE;
 
+  /** An earlier run left an epoch, and the guards were not yet told that its demotion is confirmed. */
+  private boolean inheritedUnconfirmed;
 
   /** What was handed over last. */
   private record Handed(RunnerState services, long sealing) {}
@@ -64,6 +66,7 @@ final class GuardSide {
     this.group = group;
     this.guarding = Guarding.begin(EarlierRun.ended(guards, group));
     this.remains = EarlierRun.remains(guards, group, before.epoch());
+    this.inheritedUnconfirmed = !remains.areGone();
     this.clearing = new Clearing(self, gear, group, before);
     this.refusals = new Refusals(gear.diary(), group);
     this.sweep = new Sweep(gear.ports().scripts(), group);
@@ -234,9 +237,6 @@ final class GuardSide {
     }
     if (!remains.areGone()) {
       remains = Remains.NONE;
-      if (guards != null) {
-        guards.buried(group);
-      }
     } else if (clearing.isDone()) {
       obey(guarding.isEmpty(), null);
     } else {
@@ -279,6 +279,11 @@ final class GuardSide {
     if (guards == null) {
       clear(new Wish.Free(), null, services, now); // what a run before left that had guards
       return;
+    }
+    // Dead processes are not enough: the watchdog stays unfed until the demotion is confirmed (SAFETY G5).
+    if (inheritedUnconfirmed && remains.areGone() && services.releasable() && clearing.isDone()) {
+      inheritedUnconfirmed = false;
+      guards.buried(group);
     }
     kill(isTimeToKill(services), now);
     breach(tenure, services, now);

@@ -26,7 +26,6 @@ final class Programs {
               number,
               duty.rank(),
               duty.timeout(),
-              duty.script(),
               duty.command(),
               duty.folder(),
               duty.environment()));

@@ -2,6 +2,7 @@ package dev.koi.node.daemon;
 
 import dev.koi.core.lease.Safeguards;
 import dev.koi.core.lease.Timing;
+import dev.koi.core.status.OptionalPrivilege;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.GuardWord;
 import dev.koi.node.port.Guards;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Watchmen {
 
+  private static final String ABOUT_DEVICE = "the watchdog device: ";
+
   private final Self self;
   private final Diary diary;
   private final Sealed sealed;
@@ -24,6 +27,7 @@ final class Watchmen {
   private final List<List<String>> missing = new ArrayList<>(List.of(List.of(), List.of()));
 
   private @Nullable String lost;
+  private @Nullable String deviceComplaint;
   private long worded = -1;
 
   Watchmen(Self self, Gear gear, Sealed sealed) {
@@ -41,16 +45,43 @@ final class Watchmen {
         missing.set(hello.guard(), hello.missing());
         lacks().stream()
             .filter(line -> !known.contains(line))
-            .forEach(line -> diary.warn("the guards do without " + line));
+            .map(Watchmen::describeLack)
+            .forEach(diary::warn);
         lost = null;
       }
-      case GuardWord.Said said -> diary.info("guard " + said.guard() + ": " + said.text());
+      case GuardWord.Said said -> log(said);
       case GuardWord.Lost gone -> {
         diary.error("guard " + gone.guard() + " is lost: " + gone.why());
         lost = gone.forGood() ? gone.why() : lost;
       }
       case GuardWord.Armed _, GuardWord.Refused _, GuardWord.Disarmed _, GuardWord.Entered _ -> {}
     }
+  }
+
+  private static String describeLack(String line) {
+    String optional = OptionalPrivilege.describeGuardLine(line);
+    return optional == null ? "the guards do without " + line : optional;
+  }
+
+  private void log(GuardWord.Said said) {
+    String text = said.text();
+    String line = "guard " + said.guard() + ": " + text;
+    if (text.startsWith(ABOUT_DEVICE)) {
+      deviceComplaint = text;
+      diary.warn(line);
+    } else if (text.startsWith("last_resort: ") || text.contains(" did not run: ")) {
+      diary.error(line);
+    } else {
+      diary.info(line);
+    }
+  }
+
+  /** Why the watchdog device is not fed, as a guard reported it; null if it is fed, or none did. */
+  @Nullable String deviceTrouble(Moment now) {
+    if (guards != null && guards.watch(now).device() != null) {
+      deviceComplaint = null;
+    }
+    return deviceComplaint;
   }
 
   /** What they say for a dead daemon is kept up to date (SAFETY G4). */

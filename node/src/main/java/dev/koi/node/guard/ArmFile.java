@@ -63,8 +63,7 @@ final class ArmFile {
     body.putInt(program.rank());
     body.putInt((int) Math.clamp(program.timeout().toMillis(), 1, MOST_MILLIS));
     body.putInt(AS_THE_GUARD).putInt(AS_THE_GUARD);
-    body.putLong(program.file().device()).putLong(program.file().inode());
-    return body.put(words).array();
+    return body.position(BEFORE_WORDS).put(words).array();
   }
 
   private static byte[] frame(char kind, Datagram datagram) {

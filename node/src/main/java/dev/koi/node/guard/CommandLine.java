@@ -54,10 +54,19 @@ final class CommandLine {
 
   /** Asked first: for a command line the kernel may wait for the memory of a process that hangs. */
   private static boolean isOurProgram(ProcessHandle process) {
+    return isNamed(process, PROGRAM);
+  }
+
+  /** Whether it is the process that keeps the watchdog device open for a guard. */
+  static boolean isHolder(ProcessHandle process) {
+    return isNamed(process, PROGRAM + "-hold");
+  }
+
+  private static boolean isNamed(ProcessHandle process, String name) {
     try {
       return Files.readString(proc(process).resolve("comm"), StandardCharsets.ISO_8859_1)
           .strip()
-          .equals(PROGRAM);
+          .equals(name);
     } catch (IOException _) {
       return false;
     }

@@ -1,5 +1,7 @@
 package dev.koi.node.guard;
 
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
 import dev.koi.node.guard.Cells.Head;
 import dev.koi.node.guard.Cells.Word;
 import dev.koi.node.port.Guards.Earlier;
@@ -21,6 +23,19 @@ record Legacy(@Nullable Trees trees, List<Earlier> groups, LastMeans last) {
 
   Legacy {
     groups = List.copyOf(groups);
+  }
+
+  /**
+   * The same, unless the cells of the run before are lost: then nothing shows that its guards demoted what
+   * the node's state says it held, so that epoch counts as armed and unconfirmed.
+   *
+   * @param held {@link Epoch#NONE} if nothing
+   */
+  Legacy orUnconfirmed(Epoch held) {
+    if (trees != null || held.equals(Epoch.NONE)) {
+      return this;
+    }
+    return new Legacy(null, List.of(new Earlier(GroupName.DEFAULT, held, Epoch.NONE, true, null)), last);
   }
 
   /**

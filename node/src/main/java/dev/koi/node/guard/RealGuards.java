@@ -109,7 +109,21 @@ public final class RealGuards implements Guards, AutoCloseable {
    */
   public static RealGuards begin(Settings settings, Consumer<Event> inbox, Consumer<String> log)
       throws IOException, InterruptedException {
+    return begin(settings, Epoch.NONE, inbox, log);
+  }
+
+  /**
+   * The same, after a run that ended while it held an epoch.
+   *
+   * @param held that epoch by the node's state, {@link Epoch#NONE} if none. It keeps the watchdog device
+   *     unfed even if the run folder was emptied meanwhile (SAFETY G5)
+   */
+  public static RealGuards begin(Settings settings, Epoch held, Consumer<Event> inbox, Consumer<String> log)
+      throws IOException, InterruptedException {
     Legacy legacy = EarlierGuards.settle(settings.runDir, settings.lease.hard().plus(settings.budget()), log);
+    if (settings.last.after(legacy.last()).device() != null) {
+      legacy = legacy.orUnconfirmed(held);
+    }
     if (!settings.last.after(legacy.last()).equals(settings.last)) {
       log.accept("the watchdog device of the run before is fed on: else it would reset this machine");
     }

@@ -46,7 +46,9 @@ final class StrayGuards {
   LastMeans end(Duration cut) throws InterruptedException {
     Exits.await(guards, cut);
     LastMeans last = last();
-    List<ProcessHandle> scripts = guards.stream().flatMap(ProcessHandle::descendants).toList();
+    // Not the holder of the watchdog device: the last close would feed it (SAFETY G5).
+    List<ProcessHandle> scripts =
+        guards.stream().flatMap(ProcessHandle::descendants).filter(p -> !CommandLine.isHolder(p)).toList();
     guards.stream().filter(this::lives).forEach(ProcessHandle::destroyForcibly);
     scripts.forEach(ProcessHandle::destroyForcibly);
     if (!Exits.await(guards, PATIENCE) || !killAll()) {

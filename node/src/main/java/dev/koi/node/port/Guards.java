@@ -6,7 +6,6 @@ import dev.koi.core.lease.Timing;
 import dev.koi.core.lease.Watchdog;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
-import dev.koi.core.runner.Script;
 import dev.koi.core.time.Moment;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -23,7 +22,10 @@ public interface Guards {
   /** What the guards of the run before have to say; the same in every answer. */
   List<Earlier> earlier();
 
-  /** Nothing lives any more of what the runs before left of a group: the next run need not look for it. */
+  /**
+   * What the runs before left of a group is killed, and its demotion is confirmed: the watchdog device may be
+   * fed again (SAFETY G5), and the next run need not look for it.
+   */
   void buried(GroupName group);
 
   /**
@@ -98,14 +100,13 @@ public interface Guards {
    *
    * @param service a number for each service, 0 to 4095
    * @param rank lower ones first, equal ones together
-   * @param file which file it must be: another one in its place is not run (SAFETY R5)
+   * @param command whatever file is at its path by then is run, also a replaced one (SAFETY R5)
    */
   record Program(
       Use use,
       int service,
       int rank,
       Duration timeout,
-      Script file,
       List<String> command,
       String folder,
       Map<String, String> environment) {

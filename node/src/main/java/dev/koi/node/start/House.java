@@ -1,9 +1,11 @@
 package dev.koi.node.start;
 
 import dev.koi.core.lease.Timing;
+import dev.koi.core.name.Epoch;
 import dev.koi.core.time.Moment;
 import dev.koi.node.api.UnixSocketServer;
 import dev.koi.node.daemon.Daemon;
+import dev.koi.node.daemon.EarlierRun;
 import dev.koi.node.daemon.Owed;
 import dev.koi.node.daemon.Restart;
 import dev.koi.node.daemon.Settings;
@@ -83,7 +85,8 @@ final class House implements AutoCloseable {
       Addresses addresses = Addresses.of(plan.configuration().cluster().transport());
       datagrams = doors.opened(UdpDatagrams.open(udp(node, addresses), loop));
       // Last: it ends the guards of the run before, which may still try to demote. Nothing should fail after.
-      RealGuards guards = guard != null && node.guards().on() ? doors.opened(guards(plan, guard)) : null;
+      RealGuards guards =
+          guard != null && node.guards().on() ? doors.opened(guards(plan, guard, disk)) : null;
       Scripts scripts = scripts(guard, runDir, guards == null ? null : guards.seats());
       Transport transport = transport(node.port(), addresses);
       Ports ports =
@@ -275,7 +278,7 @@ final class House implements AutoCloseable {
     return ledger;
   }
 
-  private RealGuards guards(Reread.Fresh plan, Path binary) throws IOException {
+  private RealGuards guards(Reread.Fresh plan, Path binary, RealDisk disk) throws IOException {
     RealEntropy entropy = new RealEntropy();
     // Of this run and those after it in the same boot, which is how long process trees last.
     String node = new UUID(entropy.draw(), entropy.draw()).toString();
@@ -286,7 +289,8 @@ final class House implements AutoCloseable {
     RealGuards.Settings settings =
         new RealGuards.Settings(binary, runDir, node, lease, Map.of(), last);
     try {
-      return RealGuards.begin(settings, loop, text -> journal.say(Level.WARN, text));
+      Epoch held = EarlierRun.heldUnderLease(disk, BootId.read());
+      return RealGuards.begin(settings, held, loop, text -> journal.say(Level.WARN, text));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while the guards began", e);

@@ -6,7 +6,6 @@ import dev.koi.core.guard.GuardPhase;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
-import dev.koi.core.runner.Script;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.GuardWord;
@@ -31,7 +30,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -142,26 +140,8 @@ final class Bench implements AutoCloseable {
   }
 
   Program program(Use use, String name, String text) throws IOException {
-    Script file = file(script(name, text));
-    return new Program(
-        use,
-        0,
-        0,
-        Duration.ofSeconds(60),
-        file,
-        List.of(file.path()),
-        runDir.toString(),
-        Map.of("A", "b"));
-  }
-
-  /** As it is now. */
-  static Script file(String path) throws IOException {
-    Map<String, Object> facts = Files.readAttributes(Path.of(path), "unix:dev,ino");
-    return new Script(path, number(facts, "dev"), number(facts, "ino"), "");
-  }
-
-  private static long number(Map<String, Object> facts, String name) {
-    return ((Number) Objects.requireNonNull(facts.get(name))).longValue();
+    List<String> command = List.of(script(name, text));
+    return new Program(use, 0, 0, Duration.ofSeconds(60), command, runDir.toString(), Map.of("A", "b"));
   }
 
   String script(String name, String text) throws IOException {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.koi.core.lease.Timing;
-import dev.koi.core.runner.Script;
 import dev.koi.core.time.Moment;
 import dev.koi.node.guard.Cells.Head;
 import dev.koi.node.guard.Cells.Word;
@@ -170,20 +169,19 @@ class RealGuardsTest {
   }
 
   @Test
-  void aFileThatTookTheProgramsPlaceIsNotRun() throws IOException {
+  void aFileThatTookTheProgramsPlaceIsRun() throws IOException {
     Handover over = bench.handover(FIRST, bench.clock.now().minus(Bench.LONG.hard()));
     Path other = Files.copy(runDir.resolve("demote"), runDir.resolve("other"));
     Files.move(other, runDir.resolve("demote"), StandardCopyOption.REPLACE_EXISTING);
     bench.guards.arm(over);
-    bench.entered(FIRST, GuardPhase.CONFIRMED); // by stop
-    assertThat(bench.ran()).contains("stop b").doesNotContain("demote b");
+    bench.entered(FIRST, GuardPhase.CONFIRMED);
+    assertThat(bench.ran()).contains("demote b", "stop b");
   }
 
   @Test
   void whatCannotBeSaidIsRefused() throws IOException {
-    Script file = Bench.file(bench.script("stop", "exit 0"));
-    List<String> command = List.of(file.path(), "a\0b");
-    Program program = new Program(Use.STOP, 0, 0, second(1), file, command, "/", Map.of());
+    List<String> command = List.of(bench.script("stop", "exit 0"), "a\0b");
+    Program program = new Program(Use.STOP, 0, 0, second(1), command, "/", Map.of());
     Duties duties = new Duties(List.of(program), List.of(), List.of());
     bench.guards.arm(
         new Handover(GROUP, FIRST, Bench.LONG, bench.clock.now(), false, second(1), duties));

@@ -14,6 +14,9 @@ public interface Machine {
   /** A program that did not exit by itself. */
   int KILLED = -1;
 
+  /** A program that could not be executed. */
+  int NOT_STARTED = -2;
+
   Moment now();
 
   /**
@@ -27,7 +30,7 @@ public interface Machine {
   /**
    * Runs a program.
    *
-   * @param ended gets the exit code, or {@link #KILLED}, unless the machine dies
+   * @param ended gets the exit code, {@link #KILLED} or {@link #NOT_STARTED}, unless the machine dies
    * @return kills it
    */
   Runnable run(Guards.Program program, Scripts.Place place, IntConsumer ended);

@@ -212,8 +212,9 @@ final class Takedown {
       }
       if (next == Stage.CUT_DEMOTE) {
         job.isDemoted = !job.programs.containsKey(Use.DEMOTE);
+        job.isSkipped = !job.isDemoted;
       }
-      job.verdict = first(job, next) instanceof Done ? Boolean.TRUE : null;
+      job.verdict = first(job, next).equals(new Done(true)) ? Boolean.TRUE : null;
     }
   }
 
@@ -257,6 +258,7 @@ final class Takedown {
         }
         Child child = new Child(use);
         job.running = child;
+        job.isSkipped &= use != Use.DEMOTE;
         job.until = elapsed.plus(program.timeout());
         Tree tree = stage.isOfCut ? Tree.EMERGENCY : Tree.BASE;
         child.kill = vigil.run(program, tree, code -> ended(job, child, code));
@@ -281,7 +283,7 @@ final class Takedown {
           job.isStopped ? new Run(Use.STOP) : job.or(Use.DEMOTE, job.or(Use.STOP, new Done(true)));
       case CUT_STOP -> {
         Move ask = job.isDemoted ? new Done(true) : job.or(Use.STATUS, new Done(true));
-        yield job.or(Use.STOP, ask);
+        yield job.or(Use.STOP, job.isSkipped ? new Done(false) : ask); // SAFETY R5
       }
       case CLEAR -> job.or(Use.LEFTOVER, new Done(true));
       case CUT_CLEAR, CLEAR_AGAIN, CLEAR_LAST -> job.isCleared ? new Done(true) : new Run(Use.LEFTOVER);
@@ -304,7 +306,8 @@ final class Takedown {
         boolean isOver = code == 0 || job.isStopped;
         yield isOver ? new Done(code == 0) : job.or(Use.STOP, new Done(false));
       }
-      case DEMOTE_AGAIN -> new Done(code >= 0); // it has just worked: now it may find nothing to undo
+      // It has just worked: now it may find nothing to undo.
+      case DEMOTE_AGAIN -> new Done(code >= 0 && !couldNotRun(code));
       case ASK_ALL -> asked(job, ended, code);
       case CLEAR -> new Done(code == 0);
       case CUT_CLEAR, CLEAR_AGAIN, CLEAR_LAST -> {
@@ -313,10 +316,16 @@ final class Takedown {
       }
       case CUT_DEMOTE -> {
         job.isDemoted = code == 0;
+        job.isSkipped = couldNotRun(code);
         yield new Done(true);
       }
       case NONE, KILL_PROMOTED, KILL_ALL, REST -> new Done(true);
     };
+  }
+
+  /** 126 and 127 are how env and shells report a program that they could not execute. */
+  private static boolean couldNotRun(int code) {
+    return code == Machine.NOT_STARTED || code == 126 || code == 127;
   }
 
   /** What a promote did that was still at work is done by now, or never will be. */
@@ -360,6 +369,9 @@ final class Takedown {
     private boolean isStopped;
     private boolean isDemoted;
     private boolean isCleared;
+
+    /** In this cut its demote did not start, or could not be executed. */
+    private boolean isSkipped;
 
     private Job(int rank) {
       this.rank = rank;
