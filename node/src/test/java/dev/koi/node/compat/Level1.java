@@ -1,0 +1,49 @@
+package dev.koi.node.compat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+
+/** Access to the fixtures of level 1. */
+public final class Level1 {
+
+  public static final Path FOLDER = Path.of("..", "test", "fixtures", "level1");
+
+  private Level1() {}
+
+  /** The bytes of a fixture as the release wrote them; large ones are stored compressed. */
+  public static byte[] read(String name) throws IOException {
+    Path compressed = FOLDER.resolve(name + ".gz");
+    if (!Files.exists(compressed)) {
+      return Files.readAllBytes(FOLDER.resolve(name));
+    }
+    try (InputStream in = new GZIPInputStream(Files.newInputStream(compressed))) {
+      return in.readAllBytes();
+    }
+  }
+
+  /** The names of the files below a folder of the fixtures, relative to it and without ".gz". */
+  static List<String> files(String folder) throws IOException {
+    Path root = FOLDER.resolve(folder);
+    try (Stream<Path> paths = Files.walk(root)) {
+      return paths
+          .filter(Files::isRegularFile)
+          .map(path -> root.relativize(path).toString().replaceFirst("\\.gz$", ""))
+          .sorted()
+          .toList();
+    }
+  }
+
+  /** Copies a folder of the fixtures: opening a journal may write to it. */
+  static Path copy(String folder, Path target) throws IOException {
+    for (String name : files(folder)) {
+      Files.createDirectories(target.resolve(name).getParent());
+      Files.write(target.resolve(name), read(folder + "/" + name));
+    }
+    return target;
+  }
+}

@@ -1,0 +1,242 @@
+"""Upgrades a running cluster of the level 1 release to this checkout, node by node."""
+
+import itertools
+import json
+import threading
+
+from case import LONG_LEASE, PATIENCE, ClusterCase, configuration
+from machines import ROOT, demo, now
+from store_case import StoreCase
+from versions import VersionedMachine, add_machines, release
+
+
+class Writer(threading.Thread):
+    """Writes new keys through each node in turn, and remembers the acknowledged ones."""
+
+    def __init__(self, site):
+        super().__init__(daemon=True)
+        self.site = site
+        self.acknowledged = []
+        self.stopping = threading.Event()
+
+    def run(self):
+        for number, machine in enumerate(itertools.cycle(self.site.machines.values())):
+            if self.stopping.wait(0.05):  # limits the rate
+                return
+            key, value = f"load/{number}", f"Zürich € {number}"
+            answer = machine.ask("kv set", 3, kv={"key": key, "value": value}, timeoutMillis=2000)
+            if answer and answer["code"] == 0:
+                self.acknowledged.append((key, value, answer["kv"]["revision"]))
+
+    def stop(self):
+        self.stopping.set()
+        self.join()
+
+
+class UpgradeSteps:
+    """Steps for both backends. Each ends with a healthy cluster and a check of the scripts' log."""
+
+    names = ()
+
+    @classmethod
+    def build(cls):
+        cls.old, cls.new = release(), ROOT
+        add_machines(cls.site, VersionedMachine)
+        for machine in cls.site.machines.values():
+            machine.daemon_root = machine.cli_root = cls.old
+            machine.configure(
+                configuration("10.9.0.1, 10.9.0.2, 10.9.0.3", cluster=cls.cluster, rest=cls.rest)
+            )
+
+    def check(self):
+        self.settle()
+        self.judge()
+
+    def order(self, command, **fields):
+        answer = self.site["a"].ask(command, PATIENCE + 1, timeoutMillis=int(PATIENCE * 1000), **fields)
+        self.assertEqual(0, answer and answer["code"], f"{command} {fields}: {answer}")
+
+    def make_master(self, name):
+        self.order("promote", node=name)
+        self.assertEqual(name, self.settle())
+
+    def restart(self, name, root):
+        """Stops the daemon as a package upgrade does, and starts the one of this checkout."""
+        machine = self.site[name]
+        machine.terminate()
+        self.assertEqual(0, machine.exit_code(PATIENCE))
+        self.while_down(name)
+        machine.daemon_root = machine.cli_root = root
+        self.check()
+
+    def while_down(self, name):
+        self.eventually(lambda: self.site.settled_but(name), f"the cluster has a master without {name}")
+
+    def fail_over(self, name):
+        self.make_master(name)
+        since = now()
+        self.site[name].kill()
+        self.promoted(since, other_than=name)
+        self.while_down(name)
+        self.check()
+
+    def upgrade_after_crash(self, name):
+        """The new daemon starts while the guards of the killed old master still demote."""
+        self.make_master(name)
+        machine = self.site[name]
+        guards, since = machine.helpers("guard"), now()
+        self.assertEqual(2, len(guards))
+        machine.order("demote", "hangs")
+        machine.kill_daemon()
+        self.eventually(lambda: self.site.log.first("alive", "demote", name, since), "the guards demote")
+        machine.order("demote", None)  # only the running demote hangs
+        machine.daemon_root = machine.cli_root = self.new
+        machine.start()
+        self.assertFalse(all(map(demo.is_dead, guards)), "the old guards ended before the new daemon started")
+        self.promoted(since)
+        self.check()
+        self.eventually(lambda: all(map(demo.is_dead, guards)), "the old guards have ended")
+
+    def koi_json(self, machine, *words):
+        return json.loads(self.obeyed(machine, *words, "-o", "json"))
+
+    def use_other_cli(self, name):
+        """The CLI of the version that this node's daemon is not."""
+        machine = self.site[name]
+        machine.cli_root = self.new if machine.daemon_root == self.old else self.old
+        self.assertEqual(name, self.koi_json(machine, "local")["name"])
+        for words in (["status"], ["status", "-o", "wide"], ["tree"], ["events"], ["failures"]):
+            self.obeyed(machine, *words)
+        for number, other in enumerate(self.site.machines, 1):
+            self.assertEqual(other, self.koi_json(machine, "-H", f"10.9.0.{number}", "local")["name"])
+        self.obeyed(machine, "promote", name)
+        self.assertEqual(name, self.settle())
+        self.assertEqual(name, self.koi_json(machine, "status")["groups"][0]["master"])
+        self.use_backend_commands(machine)
+        machine.cli_root = machine.daemon_root
+
+    def use_backend_commands(self, machine):
+        self.obeyed(machine, "reconfigure")
+
+
+class StoreUpgrade(UpgradeSteps, StoreCase):
+    # Frequent snapshots: a node that was down needs one from a leader of either version.
+    snapshot_period = 20
+    rest = LONG_LEASE + f"store {{\n  snapshot_period {snapshot_period}\n}}\n"
+
+    def setUp(self):
+        self.settle()
+        self.writer = Writer(self.site)
+        self.writer.start()
+        self.addCleanup(self.writer.stop)
+
+    def await_writes(self, count):
+        wanted = len(self.writer.acknowledged) + count
+        self.eventually(lambda: len(self.writer.acknowledged) >= wanted, f"{count} more writes succeed")
+
+    def while_down(self, name):
+        super().while_down(name)
+        self.await_writes(2 * self.snapshot_period + 1)
+
+    def stored(self, machine):
+        """The node's own copy of the keys; empty if it does not answer."""
+        items, after = set(), None
+        while True:
+            answer = self.ask(machine, "kv export", stale=True, after=after)
+            if not answer or answer["code"] != 0:
+                return set()
+            items |= {(item["key"], item["value"], item["revision"]) for item in answer["kv"]["items"]}
+            if (after := answer["kv"]["next"]) is None:
+                return items
+
+    def check(self):
+        super().check()
+        self.await_writes(3)
+        acknowledged = set(self.writer.acknowledged.copy())
+        for machine in self.site.machines.values():
+            self.eventually(
+                lambda machine=machine: acknowledged <= self.stored(machine),
+                f"{machine.name} has all {len(acknowledged)} acknowledged writes",
+            )
+
+    def make_leader(self, name):
+        if self.leads() != name:
+            self.order("member transfer", node=name)
+        self.settle()
+
+    def fail_over_under(self, master, leader):
+        self.make_leader(leader)
+        self.fail_over(master)
+
+    def use_backend_commands(self, machine):
+        super().use_backend_commands(machine)
+        key = f"cli/{machine.name}"
+        self.obeyed(machine, "kv", "set", key, "first")
+        self.obeyed(machine, "kv", "if", key, "=", "first", "set", "second")
+        self.assertEqual("second\n", self.obeyed(machine, "kv", "get", key))
+        export = machine.folder / "export.jsonl"
+        export.write_text(self.obeyed(machine, "kv", "export", "cli"), encoding="utf-8")
+        self.obeyed(machine, "kv", "unset", key)
+        self.assertEqual(9, machine.koi("kv", "get", key).returncode)
+        self.obeyed(machine, "kv", "import", "--yes", str(export))
+        self.assertEqual("second", self.value(machine, key))
+        self.assertEqual(3, len(self.koi_json(machine, "member", "list")["members"]))
+
+    def test_rolling_upgrade_under_writes(self):
+        members = self.ids()
+        self.one_node_upgraded()
+        self.two_nodes_upgraded()
+        self.one_node_downgraded()
+        self.all_nodes_upgraded()
+        # A step that raises the cluster's level goes here: after it no node can be downgraded.
+        self.assertEqual(members, self.ids(), "a node lost its journal and joined as a new member")
+
+    def one_node_upgraded(self):
+        self.make_master("a")
+        self.make_leader("a")
+        self.restart("a", self.new)
+        self.use_other_cli("a")
+        self.use_other_cli("b")
+        self.fail_over_under(master="b", leader="a")
+        self.fail_over_under(master="a", leader="a")
+
+    def two_nodes_upgraded(self):
+        self.upgrade_after_crash("b")
+        self.fail_over_under(master="a", leader="c")
+        self.fail_over_under(master="c", leader="c")
+
+    def one_node_downgraded(self):
+        """The release opens the state file, journal and snapshot that this checkout wrote."""
+        self.make_master("a")
+        self.make_leader("a")
+        self.await_writes(self.snapshot_period + 1)
+        self.restart("a", self.old)
+        self.make_leader("a")
+        self.make_master("a")
+
+    def all_nodes_upgraded(self):
+        self.restart("a", self.new)
+        self.restart("c", self.new)
+        self.fail_over("c")
+
+
+class BullyUpgrade(UpgradeSteps, ClusterCase):
+    rest = LONG_LEASE
+
+    def test_rolling_upgrade(self):
+        self.check()
+        # The leader goes first, so that the old nodes follow a new one when it is elected again.
+        first = self.leads()
+        second, third = (machine.name for machine in self.site.others(first))
+        self.restart(first, self.new)
+        self.use_other_cli(first)
+        self.use_other_cli(second)
+        self.fail_over(first)
+        self.upgrade_after_crash(second)
+        self.fail_over(third)
+        self.restart(first, self.old)
+        self.make_master(first)
+        self.restart(first, self.new)
+        self.restart(third, self.new)
+        self.make_master(third)
+        # A step that raises the cluster's level goes here.
