@@ -36,6 +36,8 @@ final class OwnProblems {
     own.files();
     own.network();
     own.guards(now);
+    own.findings.addAll(DuplicateProblems.findings(cluster, now));
+    own.findings.addAll(FenceProblems.findings(cluster, now));
     return own.findings;
   }
 
@@ -98,6 +100,10 @@ final class OwnProblems {
     String absence = cluster.watchmen().absence(now);
     if (absence != null) {
       add(absence + ": nothing is promoted meanwhile", "see the log there");
+    }
+    String device = cluster.watchmen().deviceTrouble(now);
+    if (device != null) {
+      add(device, "run `koi config check` there");
     }
     for (String lack : cluster.watchmen().lacks()) {
       if (OptionalPrivilege.describeGuardLine(lack) == null) {
