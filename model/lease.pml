@@ -35,7 +35,7 @@ bit nf[R * N];                    /* RENEW says that the guard is armed again (M
 
 bit rel[EPOCHS + 1];    /* RELEASED(g, e, i) is in flight: i is that of the grant */
 byte he[R]; byte hi[R]; /* HELLO in flight: the epoch applied when its nonce was made; the sender */
-bit booted[R];          /* its machine has booted since the first incarnation */
+bit booted[R];          /* CLONE: its machine has booted since the first incarnation */
 #define CLONED 9        /* the incarnation of a clone of its disk */
 bit unc[EPOCHS + 1]; bit bad[R];    /* UNCONFIRMED is committed; a demotion cannot be confirmed */
 byte phase; byte held;              /* committed: 0 before maintenance, 1 in it, 2 after; its epoch */
@@ -254,7 +254,7 @@ proctype Runner(byte r) {
   /* The machine boots, and its next daemon begins. The latch is lost; tickets that left are not. */
   :: d_step { AGAIN(r) ->
       prom[r] = 0; latch[r] = 0; bad[r] = 0; unclean[r] = 0; lay_down(r); alive[r] = 1; inc[r]++;
-      booted[r] = 1 }
+      E6B_BOOTED(r) }
 #endif
   od
 }

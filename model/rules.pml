@@ -108,6 +108,12 @@
 #define ANOTHER_RUN(v) (hi[HOLDER(v)] != 0 && hi[HOLDER(v)] != gi[view[v]] && E6B_NONCE(v))
 /* A new boot id may be a clone's: it never shortens W. Only incarnation 1 has the first boot id. */
 #define NEW_BOOT(v) (hi[HOLDER(v)] == CLONED || (booted[HOLDER(v)] && hi[HOLDER(v)] > gi[view[v]]))
+/* Without clones a boot counts at once, like a restart: that allows more than the rule does. */
+#ifdef CLONE
+#define E6B_BOOTED(r) booted[r] = 1
+#else
+#define E6B_BOOTED(r) skip
+#endif
 #ifdef MUT_NEW_BOOT_SHORTENS_W
 #define E6B_WAITS(v) true
 #else

@@ -59,9 +59,10 @@ final class FenceChecks {
             name ->
                 problems.warning(
                     written.valueAt(),
-                    "fence.command runs %s: a ClusterLabs agent ignores the node name that koi appends, fences"
+                    "fence.command runs %s: a ClusterLabs agent ignores the node name that koi appends,"
                             .formatted(name)
-                        + " the same machine whichever node has failed, and exits with 0. Write"
+                        + " fences the same machine whichever node has failed, and exits with 0."
+                        + " Write"
                         + " fence { node NAME { agent %s ... } } for each node instead"
                             .formatted(name)));
   }
@@ -106,9 +107,9 @@ final class FenceChecks {
       if (!sections.nodes().containsKey(node)) {
         problems.warning(
             at,
-            "%s has no fence agent: if it fails as master, failover waits for `koi confirm-dead`. Unless it has"
+            "%s has no fence agent: if it fails as master, failover waits for `koi confirm-dead`."
                     .formatted(node)
-                + " `runner false`, add fence { node %s { ... } }".formatted(node));
+                + " Unless it has `runner false`, add fence { node %s { ... } }".formatted(node));
       }
     }
   }

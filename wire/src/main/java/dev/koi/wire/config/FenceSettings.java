@@ -12,9 +12,9 @@ final class FenceSettings {
               new Kind.Text("command"),
               "none",
               "A program of your own that fences the nodes without a section `node NAME` (see Fence agents):"
-                  + " its path and arguments, separated by blanks, without a shell. The node's name is appended."
-                  + " It must exit with 0 only when that machine is off or was reset. Not for `fence_*` agents,"
-                  + " which ignore the appended name.")
+                  + " its path and arguments, separated by blanks, without a shell. The node's name is"
+                  + " appended. It must exit with 0 only when that machine is off or was reset. Not for"
+                  + " `fence_*` agents, which ignore the appended name.")
           .inPlace();
 
   static final Setting<Duration> TIMEOUT =
