@@ -27,7 +27,7 @@ class HealthTest(unittest.TestCase):
             script.write_text(SERVICE, encoding="ascii")
             script.chmod(0o755)
             times = LONG_LEASE.partition("{")[2].rpartition("}")[0]
-            self.cluster = demo.Cluster(["a"], services, rule='electors "a"', times=times)
+            self.cluster = demo.Cluster(["a"], services, rule="quorum 1", times=times)
         self.addCleanup(self.cluster.remove)
         self.cluster.environment["KOI_PRIORITY"] = "normal"
         self.node = self.cluster.nodes["a"]
