@@ -4,7 +4,7 @@ import base64
 import random
 import re
 
-from case import LONG_LEASE, configuration
+from case import LONG_LEASE, configuration, slow
 from machines import now
 from network import run
 from store_case import StoreCase
@@ -62,3 +62,18 @@ class BulkTest(StoreCase):
         self.assertEqual(noise(20000), answer.strip())
         self.assertEqual(0, self.oversized())
         self.assertEqual([], self.site.log.moves(since))
+
+    @slow
+    def test_status_names_sends_that_the_local_firewall_refuses(self):
+        self.settle()
+        machine = self.site["a"]
+        nft = ("ip", "netns", "exec", self.site.network.machine("a"), "nft")
+        rule = "type filter hook output priority 0; ip6 daddr fd00:9::2 udp dport 42012 drop;"
+        run(*nft, "-f", "-", given=f"table ip6 refuse {{\n chain out {{ {rule} }}\n}}\n")
+
+        def reported():
+            return [text for text in self.problems(machine) if "cannot send to [fd00:9::2]:42012" in text]
+
+        self.assertIn("Operation not permitted", self.eventually(reported, "the failure is reported")[0])
+        run(*nft, "delete", "table", "ip6", "refuse")
+        self.eventually(lambda: not reported(), "the report is gone")
