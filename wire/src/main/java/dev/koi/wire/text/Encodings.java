@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 public final class Encodings {
 
   /**
-   * The byte order mark. No charset returned here removes it, so a file can be written back as it
-   * was.
+   * The byte order mark. Decoding and encoding again keeps it: the charsets for UTF-32 remove and add it,
+   * and the others leave it in the text.
    */
   public static final String BOM = "\uFEFF";
 
@@ -23,10 +23,10 @@ public final class Encodings {
   /** UTF-16 or UTF-32 if the first bytes show it, else UTF-8. */
   public static Charset ofStart(byte[] bytes) {
     if (startsWith(bytes, 0xFF, 0xFE, 0, 0)) {
-      return StandardCharsets.UTF_32LE;
+      return Charset.forName("X-UTF-32LE-BOM");
     }
     if (startsWith(bytes, 0, 0, 0xFE, 0xFF)) {
-      return StandardCharsets.UTF_32BE;
+      return Charset.forName("X-UTF-32BE-BOM");
     }
     if (startsWith(bytes, 0xFF, 0xFE) || isAsciiInUtf16(bytes, 0)) {
       return StandardCharsets.UTF_16LE;
