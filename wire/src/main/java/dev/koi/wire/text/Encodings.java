@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 public final class Encodings {
 
   /**
-   * The byte order mark. Decoding and encoding again keeps it: the charsets for UTF-32 remove and add it,
-   * and the others leave it in the text.
+   * The byte order mark. Decoding and encoding again keeps it: the charsets for UTF-32 remove and
+   * add it, and the others leave it in the text.
    */
   public static final String BOM = "\uFEFF";
 
