@@ -50,7 +50,19 @@ final class LogLevels {
           Level.WARN;
       case RunnerReason.CutNow _, RunnerReason.HandsOff _, RunnerReason.CleansUp _ -> Level.WARN;
       case RunnerReason.RecoversLater _, RunnerReason.Vanished _ -> Level.WARN;
-      default -> Level.INFO;
+      case RunnerReason.Runs _,
+          RunnerReason.Interrupted _,
+          RunnerReason.NotPromotable _,
+          RunnerReason.Promotable _,
+          RunnerReason.Confirmed _,
+          RunnerReason.KillsLeftovers _,
+          RunnerReason.Recovers _,
+          RunnerReason.Rests _,
+          RunnerReason.RestIsOver _,
+          RunnerReason.Joined _,
+          RunnerReason.Forgotten _,
+          RunnerReason.Disabled _ ->
+          Level.INFO;
     };
   }
 
@@ -63,7 +75,8 @@ final class LogLevels {
           };
       case HolderReason.Revoked _, HolderReason.GuardsDemoted _ -> Level.WARN;
       case HolderReason.GuardsFailed _ -> Level.ERROR;
-      default -> Level.INFO;
+      case HolderReason.Promotes _, HolderReason.IsMaster _, HolderReason.HasDemoted _ ->
+          Level.INFO;
     };
   }
 
@@ -76,7 +89,11 @@ final class LogLevels {
           Level.WARN;
       case ElectorReason.NeverTaken _, ElectorReason.NeverConfirmed _ -> Level.WARN;
       case ElectorReason.TargetUnfit _ -> Level.WARN;
-      default -> Level.INFO;
+      case ElectorReason.Granted _,
+          ElectorReason.Adopted _,
+          ElectorReason.Recalled _,
+          ElectorReason.TargetReached _ ->
+          Level.INFO;
     };
   }
 
@@ -93,7 +110,14 @@ final class LogLevels {
       case NodeReason.NotReloaded _, NodeReason.StateUnsaved _, NodeReason.StoreFull _ ->
           Level.ERROR;
       case NodeReason.DaemonGone _, NodeReason.Silent _ -> Level.WARN;
-      default -> Level.INFO;
+      case NodeReason.Begins _,
+          NodeReason.Stops _,
+          NodeReason.HeardAgain _,
+          NodeReason.Ordered _,
+          NodeReason.Rereads _,
+          NodeReason.Reloaded _,
+          NodeReason.RoomAgain _ ->
+          Level.INFO;
     };
   }
 
@@ -102,7 +126,15 @@ final class LogLevels {
       case BullyReason.LeaderSilent _, BullyReason.LeaderDeaf _, BullyReason.LeaderGone _ ->
           Level.WARN;
       case BullyReason.WasPaused _, BullyReason.StoreBeside _ -> Level.WARN;
-      default -> Level.INFO;
+      case BullyReason.HeardLeader _,
+          BullyReason.LeaderVouchedFor _,
+          BullyReason.NobodyLeads _,
+          BullyReason.LeaderGaveUp _,
+          BullyReason.BetterCandidate _,
+          BullyReason.Unopposed _,
+          BullyReason.BetterLeader _,
+          BullyReason.Named _ ->
+          Level.INFO;
     };
   }
 
@@ -111,7 +143,22 @@ final class LogLevels {
       case RaftReason.DiskFailed _ -> Level.ERROR;
       case RaftReason.NobodyLeads n -> n.lost() == null ? Level.INFO : Level.WARN;
       case RaftReason.QuorumLost _, RaftReason.HandoverFailed _, RaftReason.Forgot _ -> Level.WARN;
-      default -> Level.INFO;
+      case RaftReason.Stands _,
+          RaftReason.Bidden _,
+          RaftReason.Succeeds _,
+          RaftReason.Won _,
+          RaftReason.Follows _,
+          RaftReason.LaterTerm _,
+          RaftReason.VoteGiven _,
+          RaftReason.VoteRefused _,
+          RaftReason.Diverged _,
+          RaftReason.SnapshotBegun _,
+          RaftReason.SnapshotInstalled _,
+          RaftReason.MembersChanged _,
+          RaftReason.MembersVoided _,
+          RaftReason.Removed _,
+          RaftReason.HandsOver _ ->
+          Level.INFO;
     };
   }
 
@@ -119,7 +166,11 @@ final class LogLevels {
     return switch (reason) {
       case FoundingReason.NamedTwice _, FoundingReason.NotListed _, FoundingReason.TwoClusters _ ->
           Level.WARN;
-      default -> Level.INFO;
+      case FoundingReason.Founded _,
+          FoundingReason.Joining _,
+          FoundingReason.Missing _,
+          FoundingReason.NotYetAgreed _ ->
+          Level.INFO;
     };
   }
 }
