@@ -4,6 +4,7 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.Program;
 import java.io.PrintWriter;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,7 +15,9 @@ final class FullLine {
   private FullLine() {}
 
   static int run(String[] arguments, World world) {
-    return commandLine(world).execute(arguments);
+    // picocli reads further arguments from @FILE. A key or a value that begins with @ is text.
+    boolean takesValues = Stream.of(arguments).anyMatch(word -> word.equals("kv") || word.equals("set"));
+    return commandLine(world).setExpandAtFiles(!takesValues).execute(arguments);
   }
 
   static CommandLine commandLine(World world) {
@@ -45,7 +48,6 @@ final class FullLine {
     koi.setErr(new PrintWriter(world.err(), true, world.err().charset()));
     Ansi ansi = world.likesColour() ? Ansi.ON : Ansi.OFF;
     koi.setColorScheme(CommandLine.Help.defaultColorScheme(ansi));
-    koi.setExpandAtFiles(false); // a value that begins with @ is text, not the name of a file
     koi.setOverwrittenOptionsAllowed(true);
     koi.setUsageHelpWidth(Math.min(100, world.width()));
     koi.setParameterExceptionHandler((e, _) -> Complaint.print(e));

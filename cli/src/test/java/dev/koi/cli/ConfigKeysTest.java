@@ -40,6 +40,16 @@ class ConfigKeysTest {
   }
 
   @Test
+  void argumentsComeFromAnAtFileButAValueStaysText() throws IOException {
+    Path arguments = Files.writeString(folder.resolve("arguments"), "-f " + conf + "\n");
+    String word = "@" + arguments;
+    assertThat(Run.koi("config", "get", "node.port", word).out()).isEqualTo("42013\n");
+
+    assertThat(Run.koi("config", "set", "node.logfile", word, "-f", conf.toString()).code()).isZero();
+    assertThat(Files.readString(conf)).contains(word);
+  }
+
+  @Test
   void asJsonForPrograms() {
     String list = Run.koi("config", "list", "-o", "json", "-f", conf.toString()).out();
     assertThat(list)
