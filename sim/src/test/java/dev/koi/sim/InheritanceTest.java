@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.runner.Ending;
+import dev.koi.core.runner.ServiceSpec;
 import dev.koi.node.daemon.Settings;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
@@ -13,6 +14,7 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +53,30 @@ class InheritanceTest {
       assertThat(far.nodes).as("seed " + seed).anyMatch(node -> node.scripts().isMaster());
       far.end();
     }
+  }
+
+  /** A deployment has taken the execute bits: now it looks like a service with nothing to confirm. */
+  @Test
+  void aPromotedServiceWhoseScriptsCannotBeRunAnyMoreStillNeedsItsDemotion() {
+    Distance far = new Distance(113, new Site(3, List.of(DATABASE), false, true), null);
+    SimNode holder = far.master();
+    far.ask(Request.maintenance(true), far.addresses());
+    far.pass(Duration.ofSeconds(1));
+    far.gives = InheritanceTest::withoutScripts;
+    holder.killDaemon();
+    ServiceSpec spec = holder.scripts().specs().getFirst();
+    ServiceSpec bare = new ServiceSpec(spec.name(), null, false, spec.folder(), Map.of(), false);
+    holder.folder = new Event.Found(List.of(bare), List.of());
+    holder.startDaemon();
+    far.pass(Duration.ofSeconds(3));
+    far.ask(Request.maintenance(false), far.addresses());
+    far.pass(Duration.ofSeconds(10));
+    assertThat(far.nodes).filteredOn(node -> node.scripts().isMaster()).containsExactly(holder);
+    holder.folder = null;
+    holder.tell(new Event.Found(holder.scripts().specs(), List.of()));
+    far.pass(Duration.ofSeconds(20));
+    assertThat(far.nodes).anyMatch(node -> node.scripts().isMaster());
+    far.end(); // never two masters
   }
 
   @ParameterizedTest

@@ -21,6 +21,7 @@ import dev.koi.core.message.Message.ConfirmAsk;
 import dev.koi.core.message.Message.Released;
 import dev.koi.core.message.Message.Renew;
 import dev.koi.core.message.Message.Unconfirmed;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.Cast;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.Incarnation;
@@ -139,6 +140,9 @@ final class Court {
     switch (words[1]) {
       case "late", "punctual" -> subject.guards = new Safeguards(true, null, words[1].equals("late"));
       case "asks" -> subject.guards = subject.guards.asking(GroupClass.named(words[2]).orElseThrow());
+      case "undemotable" ->
+          subject.problems =
+              List.of(new ServiceProblem(ServiceProblem.Impact.CANNOT_DEMOTE, "0644", "chmod"));
       case "without" -> subject.guards = Safeguards.NONE;
       case "device" ->
           subject.guards = new Safeguards(true, new Watchdog(millis(words[2])), false);

@@ -20,6 +20,7 @@ import dev.koi.core.message.Message.Released;
 import dev.koi.core.message.Message.Report;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.Seat;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.message.ServiceState;
 import dev.koi.core.name.Cast;
@@ -157,6 +158,8 @@ final class Subject {
         seat);
   }
 
+  List<ServiceProblem> problems = List.of();
+
   Report report(Moment now) {
     if (!clean) {
       return new Report(pulse, List.of(), guards);
@@ -180,7 +183,8 @@ final class Subject {
                 false,
                 ago,
                 services,
-                List.of())),
+                List.of(),
+                problems)),
         guards);
   }
 

@@ -6,6 +6,7 @@ import dev.koi.core.lease.Safeguards;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.NodeState;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.message.ServiceState;
 import dev.koi.core.name.Epoch;
@@ -13,11 +14,22 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.wire.datagram.MessageCodec;
 import dev.koi.wire.frame.Frame;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BrevityTest {
+
+  @Test
+  void ofManyProblemsTheMostSeriousAreKeptAndTheRestIsCounted() {
+    ServiceProblem blocking = new ServiceProblem(ServiceProblem.Impact.BLOCKS_FAILOVER, "blocked", "fix it");
+    ServiceProblem huge = new ServiceProblem(ServiceProblem.Impact.DEGRADED, "x" + "€".repeat(9999), "y");
+    List<ServiceProblem> kept = Brevity.ofProblems(Collections.nCopies(100, huge), List.of(blocking));
+    assertThat(kept).hasSize(9).startsWith(blocking);
+    assertThat(kept.get(1).text()).hasSizeLessThan(200).endsWith("€…");
+    assertThat(kept.getLast().text()).startsWith("93 more problems");
+  }
 
   private static final String LONG = "ü".repeat(200);
 

@@ -7,6 +7,7 @@ import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.node.port.Event;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -165,6 +166,25 @@ class ServiceFolderTest {
       inbox.await(Event.Found.class, f -> f.services().getFirst().scripts().size() == 1);
       Files.setPosixFilePermissions(start, PosixFilePermissions.fromString("rw-r--r--"));
       inbox.await(Event.Found.class, f -> f.services().getFirst().scripts().isEmpty());
+      Files.createFile(services.resolve("web/disabled"));
+      inbox.await(Event.Found.class, f -> f.services().getFirst().disabled());
+    }
+  }
+
+  /** The watch is suspended while a script writes to its folder without a pause. */
+  @Test
+  void changesAreStillToldAfterAFloodOfWrites() throws IOException {
+    executable("web/start", "#!/bin/sh\n");
+    Inbox inbox = new Inbox();
+    try (ServiceWatch _ = ServiceWatch.begin(folder(), NEVER, inbox)) {
+      inbox.await(Event.Found.class);
+      try (OutputStream out = Files.newOutputStream(services.resolve("web/nohup.out"))) {
+        for (int i = 0; i < 50_000; i++) {
+          out.write('y');
+        }
+      }
+      executable("web/stop", "#!/bin/sh\n");
+      inbox.await(Event.Found.class, f -> f.services().getFirst().scripts().size() == 2);
       Files.createFile(services.resolve("web/disabled"));
       inbox.await(Event.Found.class, f -> f.services().getFirst().disabled());
     }

@@ -23,6 +23,7 @@ import dev.koi.core.message.Message;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.Promise;
 import dev.koi.core.message.Seat;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.message.ServiceState;
 import dev.koi.core.name.Machine;
@@ -212,6 +213,16 @@ final class MessageArbitraries {
                     flags.getLast(),
                     since,
                     all,
-                    failures));
+                    failures,
+                    all.stream().map(MessageArbitraries::problemOf).toList()));
+  }
+
+  /** Derived from a service, since {@code combine} takes no ninth argument. */
+  private static ServiceProblem problemOf(ServiceReport service) {
+    ServiceProblem.Impact impact =
+        service.failed()
+            ? ServiceProblem.Impact.BLOCKS_FAILOVER
+            : service.action() == null ? ServiceProblem.Impact.CANNOT_DEMOTE : ServiceProblem.Impact.DEGRADED;
+    return new ServiceProblem(impact, service.name().text(), String.valueOf(service.message()));
   }
 }
