@@ -1,9 +1,9 @@
 package dev.koi.sim;
 
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.Settings;
 import dev.koi.node.daemon.Daemon;
 import dev.koi.node.daemon.Inspection;
-import dev.koi.node.daemon.Settings;
 import dev.koi.node.port.Doze;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Handler;

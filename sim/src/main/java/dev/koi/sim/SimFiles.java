@@ -1,6 +1,6 @@
 package dev.koi.sim;
 
-import dev.koi.node.daemon.Settings;
+import dev.koi.node.base.Settings;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Reread;

@@ -1,6 +1,6 @@
 package dev.koi.sim;
 
-import dev.koi.node.daemon.Transport;
+import dev.koi.node.base.Transport;
 import dev.koi.node.port.Datagrams;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Names;

@@ -1,7 +1,7 @@
 package dev.koi.sim;
 
+import dev.koi.node.base.Settings;
 import dev.koi.node.daemon.Inspection;
-import dev.koi.node.daemon.Settings;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Ports;

@@ -3,7 +3,7 @@ package dev.koi.sim;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Watchdog;
 import dev.koi.core.runner.Ending;
-import dev.koi.node.daemon.Settings;
+import dev.koi.node.base.Settings;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
 import dev.koi.wire.config.Configuration;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
-import dev.koi.node.daemon.Settings;
+import dev.koi.node.base.Settings;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.port.Datagrams;
 import dev.koi.node.port.Disk;

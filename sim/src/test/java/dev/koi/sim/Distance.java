@@ -6,7 +6,7 @@ import dev.koi.core.message.Message.Ask;
 import dev.koi.core.name.Machine;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
-import dev.koi.node.daemon.Settings;
+import dev.koi.node.base.Settings;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Ports;

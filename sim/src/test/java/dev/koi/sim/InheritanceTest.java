@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.ServiceSpec;
-import dev.koi.node.daemon.Settings;
+import dev.koi.node.base.Settings;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Scripts;

@@ -2,6 +2,12 @@ package dev.koi.node.daemon;
 
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
+import dev.koi.node.admin.Counter;
+import dev.koi.node.base.Self;
+import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.events.Diary;
+import dev.koi.node.runner.RunnerSide;
+import dev.koi.node.state.Memory;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

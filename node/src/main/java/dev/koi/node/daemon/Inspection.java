@@ -7,6 +7,9 @@ import dev.koi.core.message.Claim;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.Self;
+import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.runner.RunnerSide;
 import java.util.Map;
 
 /**

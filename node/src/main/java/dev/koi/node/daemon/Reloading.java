@@ -2,6 +2,11 @@ package dev.koi.node.daemon;
 
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
+import dev.koi.node.admin.Outcomes;
+import dev.koi.node.admin.Owed;
+import dev.koi.node.base.Gear;
+import dev.koi.node.base.Self;
+import dev.koi.node.events.Diary;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Reread;
@@ -20,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * once, and moves nobody; for the rest the inside ends in good order and another begins. A file with a
  * mistake changes nothing.
  */
-final class Reloading {
+public final class Reloading {
 
   private final Self self;
   private final ConfigFiles files;
@@ -58,7 +63,7 @@ final class Reloading {
   }
 
   /** A person's order, which is answered by then; without {@code owed} before this inside ends. */
-  void order(@Nullable String by, @Nullable Owed owed, Moment until, Consumer<Response> answer) {
+  public void order(@Nullable String by, @Nullable Owed owed, Moment until, Consumer<Response> answer) {
     if (over) {
       answer.accept(stopping());
       return;
@@ -95,12 +100,12 @@ final class Reloading {
   }
 
   /** Whose time is over is told so; what was ordered goes on. */
-  void step(Moment now) {
+  public void step(Moment now) {
     tellLate(waiting, now);
     tellLate(leaving, now);
   }
 
-  Moment nextWake(Moment atLatest) {
+  public Moment nextWake(Moment atLatest) {
     Moment next = atLatest;
     for (Waiting one : all()) {
       next = next.min(one.until());
@@ -221,7 +226,7 @@ final class Reloading {
     all.forEach(w -> w.answer().accept(response));
   }
 
-  static Response stopping() {
+  public static Response stopping() {
     return Response.refused(
         Refusal.STOPPING, "this node stops meanwhile; koi status shows how far it is");
   }

@@ -1,5 +1,6 @@
 package dev.koi.node.daemon;
 
+import dev.koi.node.admin.Owed;
 import dev.koi.node.port.Reread;
 import java.util.List;
 

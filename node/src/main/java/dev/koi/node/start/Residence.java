@@ -1,7 +1,7 @@
 package dev.koi.node.start;
 
+import dev.koi.node.admin.Owed;
 import dev.koi.node.api.UnixSocketServer;
-import dev.koi.node.daemon.Owed;
 import dev.koi.node.daemon.Restart;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Journal;

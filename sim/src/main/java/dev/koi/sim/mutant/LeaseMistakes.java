@@ -11,7 +11,7 @@ import java.util.List;
 final class LeaseMistakes {
 
   private static final String CORE = "core/src/main/java/dev/koi/core/";
-  private static final String DAEMON = "node/src/main/java/dev/koi/node/daemon/";
+  private static final String NODE = "node/src/main/java/dev/koi/node/";
   private static final String GUARD = "sim/src/main/java/dev/koi/sim/guard/";
   private static final String STORED = "edge-stored";
   private static final String INSTANTS = "instants";
@@ -22,25 +22,25 @@ final class LeaseMistakes {
           of(
               "renewal-answered-without-a-round",
               STORED,
-              DAEMON + "StoredLeases.java",
+              NODE + "quorum/raft/StoredLeases.java",
               "long ruling = election.term();",
               "long ruling = election.term(); answer(election, from, renew);"),
           of(
               "new-leader-does-not-wait",
               STORED,
-              DAEMON + "StoreAgreement.java",
+              NODE + "quorum/raft/StoreAgreement.java",
               "new Takeover(store.agreed(), store.confirmed())",
               "new Takeover(store.agreed(), now.minus(java.time.Duration.ofDays(1)))"),
           of(
               "released-before-it-is-demoted",
               STORED,
-              DAEMON + "RunnerSide.java",
+              NODE + "runner/RunnerSide.java",
               "boolean free = services.releasable() && guards.isFree();",
               "boolean free = guards.isFree();"),
           of(
               "hint-obeyed-as-authority",
               STORED,
-              DAEMON + "Aim.java",
+              NODE + "runner/Aim.java",
               "return switch (standing) {",
               "if (lease.answered() == null) { return new Goal.Master(lease.epoch(), true); }"
                   + " return switch (standing) {"),
@@ -65,7 +65,7 @@ final class LeaseMistakes {
           of(
               "maintenance-releases-what-was-not-demoted",
               AMBUSHES,
-              DAEMON + "RunnerSide.java",
+              NODE + "runner/RunnerSide.java",
               "boolean free = services.releasable() && guards.isFree();",
               "boolean free = memory.isMaintained() || (services.releasable() && guards.isFree());"),
           of(
@@ -77,7 +77,7 @@ final class LeaseMistakes {
           of(
               "lease-counted-from-the-answer",
               INSTANTS,
-              DAEMON + "RunnerSide.java",
+              NODE + "runner/RunnerSide.java",
               "Tenure answered = tenure.withLease(held.answered(lease.nonce(), lease.contested(), now));",
               "RunnerLease next = held.answered(lease.nonce());"
                   + " Tenure answered = tenure.withLease(took == null ? next : new RunnerLease(next.epoch(),"
@@ -107,7 +107,7 @@ final class LeaseMistakes {
           of(
               "ticket-good-for-any-epoch",
               AMBUSHES,
-              DAEMON + "StoredLeases.java",
+              NODE + "quorum/raft/StoredLeases.java",
               "Change.Released release = witness.release(election, word);",
               "word = new Released(word.group(), election.agreed().group(word.group()).epoch(),"
                   + " word.holder()); Change.Released release = witness.release(election, word);"),
@@ -141,7 +141,7 @@ final class LeaseMistakes {
           new Mutant(
               "receipt-by-an-older-clock",
               INSTANTS,
-              DAEMON + "Daemon.java",
+              NODE + "daemon/Daemon.java",
               List.of(
                   new Edit("private boolean begun;", "private boolean begun; private @Nullable Moment read;"),
                   new Edit(

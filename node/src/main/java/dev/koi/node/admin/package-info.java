@@ -1,0 +1,5 @@
+/** Requests from the socket and from other nodes: routing, forwarding, orders and their outcomes. */
+@NullMarked
+package dev.koi.node.admin;
+
+import org.jspecify.annotations.NullMarked;

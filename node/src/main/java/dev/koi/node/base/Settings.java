@@ -1,0 +1,32 @@
+package dev.koi.node.base;
+
+import dev.koi.core.name.Machine;
+import dev.koi.core.name.NodeName;
+import dev.koi.node.port.Reread;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.seal.KeyRing;
+import java.util.UUID;
+
+/**
+ * What a daemon goes by. Exchanged whole, and in one place ({@link Self#goBy}), when the configuration
+ * is read again.
+ *
+ * @param boot the kernel's boot id
+ * @param machine on which it runs
+ * @param version of the program, for people
+ */
+public record Settings(
+    Configuration configuration,
+    NodeName name,
+    KeyRing keys,
+    Transport transport,
+    UUID boot,
+    Machine machine,
+    String version) {
+
+  /** The same run by what was read later. */
+  public Settings with(Reread.Fresh fresh) {
+    return new Settings(
+        fresh.configuration(), fresh.name(), fresh.keys(), transport, boot, machine, version);
+  }
+}

@@ -1,0 +1,215 @@
+package dev.koi.node.controller;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.Freed;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.HighWater;
+import dev.koi.core.elector.Decision;
+import dev.koi.core.elector.Elector;
+import dev.koi.core.elector.Impasse;
+import dev.koi.core.elector.Leadership;
+import dev.koi.core.elector.Remembrance;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Heard;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Gear;
+import dev.koi.node.base.Self;
+import dev.koi.node.events.Diary;
+import dev.koi.node.port.Clock;
+import dev.koi.node.quorum.Agreement;
+import dev.koi.node.state.Memory;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** What is agreed, and while this node leads, what it decides. */
+final class Office {
+
+  /** Decisions that follow from one another in one event; more means that two rules disagree. */
+  private static final int LONGEST_CHAIN = 16;
+
+  private final Self self;
+  private final Clock clock;
+  private final Diary diary;
+  private final Memory memory;
+  private final Agreement agreement;
+  private final Leases leases;
+
+  private Agreed agreed;
+  private @Nullable Leadership leadership;
+  private long term;
+  private Impasse impasse = Impasse.NONE;
+
+  Office(Self self, Gear gear, Memory memory, Rule rule) {
+    this.self = self;
+    this.clock = gear.ports().clock();
+    this.diary = gear.diary();
+    this.memory = memory;
+    this.agreement = rule.agreement();
+    this.leases = rule.leases();
+    this.agreed = Agreed.remembered(memory.isMaintained());
+  }
+
+  Agreed agreed() {
+    return agreed;
+  }
+
+  @Nullable Leadership leadership() {
+    return leadership;
+  }
+
+  /** Of this node's leadership: another number with each. */
+  long term() {
+    return term;
+  }
+
+  /** What this node has heard to be agreed, on its disk. */
+  HighWater highWater() {
+    return memory.highWater();
+  }
+
+  /** A RENEW of the holder arrived, or a quorum confirmed it. */
+  void note(Leadership next) {
+    leadership = next;
+  }
+
+  /** This leader wants it; under Bully it is agreed with that. */
+  void commit(Change change, Moment now) {
+    if (leadership == null) {
+      throw new IllegalStateException("only a leader commits: " + change);
+    }
+    switch (change) { // E4, E7: first the silence, then the entry
+      case Change.Lapsed c -> leases.close(c.group(), c.epoch());
+      case Change.Fencing c -> leases.close(c.group(), c.epoch());
+      case Change.OfGroup _, Change.Maintained _, Change.Spared _, Change.Wished _ -> {}
+    }
+    agreement.propose(change);
+    follow(now);
+  }
+
+  /**
+   * The same, unless something is undecided: for what is asked again anyway until it is done.
+   *
+   * @return whether it was
+   */
+  boolean commitOnce(Change change, Moment now) {
+    boolean settled = agreement.isSettled();
+    if (settled) {
+      commit(change, now);
+    }
+    return settled;
+  }
+
+  /** What is agreed by now. */
+  void follow(Moment now) {
+    for (Change change : agreement.committed()) {
+      Leadership ruling = leadership;
+      if (ruling != null) {
+        agreed = agreed.replay(change);
+        memory.heard(HighWater.of(agreed)); // one write with what a holder writes down that is this node
+        leadership = ruling.replay(change, now);
+        forget(change);
+      }
+    }
+  }
+
+  /** A round of the holder before means nothing any more. */
+  private void forget(Change change) {
+    switch (change) {
+      case Change.Granted c -> leases.drop(c.group());
+      case Change.Adopted c -> leases.drop(c.group());
+      case Change.Released c -> {
+        leases.drop(c.group());
+        leases.freed(c.group(), c.epoch(), c.incarnation());
+      }
+      case Change.Lapsed c -> leases.drop(c.group());
+      case Change.Fencing c -> leases.drop(c.group());
+      case Change.Unconfirmed _, Change.Recalled _, Change.Steered _, Change.Armed _ -> {}
+      case Change.Maintained _, Change.Spared _, Change.Wished _ -> {}
+    }
+  }
+
+  /** Begins to lead, or ceases, as the agreement has it. */
+  void takeOver(Heard heard, Moment now) {
+    boolean goesOn = leadership != null && term == agreement.term();
+    if (agreement.leads() && !goesOn) {
+      leases.dropAll();
+      agreement.committed(); // it is in what this leader begins with
+      Agreement.Takeover begin = agreement.takeOver(agreed, heard, now);
+      term = agreement.term();
+      agreed = begin.agreed();
+      memory.heard(HighWater.of(agreed));
+      leadership = Leadership.begin(agreed, self.began(), begin.confirmed(), now);
+    } else if (!agreement.leads() && leadership != null) {
+      leadership = null;
+      leases.dropAll();
+    }
+  }
+
+  /** Follows the leader, whose copy this is; null if it says none. */
+  void copy(@Nullable Agreed leaders) {
+    boolean knows = leaders != null && leaders.revision() > 0;
+    Agreed next = agreement.copy(agreed, knows ? leaders : null);
+    if (next.revision() != agreed.revision()) {
+      next.groups().forEach(this::learn);
+      memory.heard(HighWater.of(next));
+    }
+    agreed = next;
+  }
+
+  private void learn(GroupName name, GroupState state) {
+    for (Freed freed : state.freed()) {
+      leases.freed(name, freed.epoch(), freed.holder());
+    }
+  }
+
+  /** What a decision looks at. */
+  Situation situation(Heard heard, boolean everyone, Leadership ruling, Moment now) {
+    return new Situation(
+        self.elector(agreement.backing()),
+        agreed,
+        heard,
+        ruling,
+        everyone,
+        now,
+        clock.wall().toEpochMilli());
+  }
+
+  private void leaveImpasse(Situation at, Decision decision) {
+    Impasse.Step step = impasse.step(at, decision, agreement::mayLead);
+    impasse = step.next();
+    if (step.leader() != null) {
+      diary.info(step.leader().card().name() + " shall lead: nobody can be master while this node does");
+      agreement.letLead(step.leader());
+    }
+  }
+
+  /** Everything that follows for the groups. */
+  void decide(BiFunction<Leadership, Moment, Situation> situation, Moment now) {
+    for (int i = 0; i < LONGEST_CHAIN; i++) {
+      Leadership ruling = leadership;
+      if (ruling == null || !agreement.isSettled()) {
+        return;
+      }
+      ruling = Elector.counted(situation.apply(ruling, now));
+      leadership = ruling;
+      if (agreed.revision() == 0) {
+        Boolean maintained = Remembrance.ofMaintenance(situation.apply(ruling, now));
+        if (maintained == null) {
+          return;
+        }
+        commit(new Change.Maintained(maintained), now);
+        continue;
+      }
+      Decision decision = Elector.decide(situation.apply(ruling, now));
+      decision.reasons().forEach(diary::note);
+      if (decision.changes().isEmpty()) {
+        leaveImpasse(situation.apply(ruling, now), decision);
+        return;
+      }
+      decision.changes().forEach(change -> commit(change, now));
+    }
+    throw new IllegalStateException("the elector's rules disagree about " + agreed);
+  }
+}

@@ -1,0 +1,135 @@
+package dev.koi.node.events;
+
+import dev.koi.core.event.Told;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.Happening;
+import dev.koi.core.message.Message.News;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.time.Moment;
+import dev.koi.node.port.Clock;
+import dev.koi.wire.api.EventsRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this node knows of what happened: what it did and saw itself, and, on an elector, what the others
+ * tell. The latest of it, since the daemon began; the log has the rest.
+ */
+public final class Chronicle {
+
+  /** So that a node whose services fail all the time does not drive out what the others tell. */
+  private static final int MOST_OF_ONE = 250;
+
+  /** In one message: with the longest sentences that is a sixth of what fits. */
+  private static final int MOST_AT_ONCE = 16;
+
+  private final Told.Teller self;
+  private final Clock clock;
+  private final List<Told> own = new ArrayList<>();
+
+  /** In the order in which they became known. */
+  private final List<Told> all = new ArrayList<>();
+
+  /** How many were known before the first that is kept. */
+  private long forgotten;
+
+  private final Map<NodeId, Known> known = new HashMap<>();
+
+  /** How much of what a run of a node tells is known. */
+  private record Known(long start, long last, @Nullable Moment at) {}
+
+  public Chronicle(Told.Teller self, Clock clock) {
+    this.self = self;
+    this.clock = clock;
+  }
+
+  /** It happened here, just now. */
+  public void add(Happening happening) {
+    Told told = new Told(self, last() + 1, dated(clock.now()), Duration.ZERO, happening);
+    own.add(told);
+    if (own.size() > MOST_OF_ONE) {
+      own.removeFirst();
+    }
+    keep(told);
+  }
+
+  /** The number of the last thing that happened here, 0 if nothing did. */
+  long last() {
+    return own.isEmpty() ? 0 : own.getLast().number();
+  }
+
+  /** What comes after this number, or a part of it; there is something. */
+  News after(long number) {
+    Moment now = clock.now(); // not that of the event at hand, which may have made some of it
+    List<Told> next =
+        own.stream().filter(told -> told.number() > number).limit(MOST_AT_ONCE).toList();
+    List<News.Item> items =
+        next.stream().map(told -> new News.Item(now.since(told.at()), told.happening())).toList();
+    return new News(self.start(), next.getFirst().number(), items);
+  }
+
+  /**
+   * Another node tells what happened there.
+   *
+   * @return the number up to which all of it is known now
+   */
+  public long told(Peer by, News news, Moment now) {
+    Told.Teller teller = new Told.Teller(by.id(), news.start(), by.card().name());
+    Known before = known.get(by.id());
+    if (before == null || before.start() != news.start()) {
+      before = new Known(news.start(), 0, null);
+    }
+    long last = before.last();
+    Moment earliest = before.at();
+    long number = news.first();
+    for (News.Item item : news.items()) {
+      if (number > last) {
+        // Messages take now longer and now less; what comes later there is not earlier here for that.
+        Moment at = now.minus(item.age());
+        at = earliest == null ? at : at.max(earliest);
+        earliest = at;
+        keep(new Told(teller, number, dated(at), item.age(), item.happening()));
+        last = number;
+      }
+      number++;
+    }
+    known.put(by.id(), new Known(news.start(), last, earliest));
+    return last;
+  }
+
+  /** All that is known, in the order in which it became so. */
+  public List<Told> all() {
+    return List.copyOf(all);
+  }
+
+  /** How many of them, the first ones, were known at this count. */
+  public int upTo(long count) {
+    return Math.clamp(count - forgotten, 0, all.size());
+  }
+
+  /** How many have ever been known when there are so many of {@link #all}. */
+  public long count(int size) {
+    return forgotten + size;
+  }
+
+  private Told.When dated(Moment at) {
+    return new Told.When(at, clock.wall().minus(clock.now().since(at)));
+  }
+
+  private void keep(Told told) {
+    all.add(told);
+    NodeId node = told.by().node();
+    long ofOne = all.stream().filter(t -> t.by().node().equals(node)).count();
+    if (ofOne > MOST_OF_ONE) {
+      all.remove(all.stream().filter(t -> t.by().node().equals(node)).findFirst().orElseThrow());
+      forgotten++;
+    } else if (all.size() > EventsRequest.MOST) {
+      all.removeFirst();
+      forgotten++;
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** The log and the history of events. */
+@NullMarked
+package dev.koi.node.events;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,396 @@
+package dev.koi.node.guarding;
+
+import dev.koi.core.guard.Demand;
+import dev.koi.core.guard.Guarding;
+import dev.koi.core.guard.Remains;
+import dev.koi.core.guard.Wish;
+import dev.koi.core.lease.GroupClass;
+import dev.koi.core.lease.RunnerLease;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.reason.HolderReason;
+import dev.koi.core.runner.Goal;
+import dev.koi.core.runner.GroupRunner;
+import dev.koi.core.runner.RunnerInput;
+import dev.koi.core.runner.RunnerState;
+import dev.koi.core.tenure.GiveUp;
+import dev.koi.core.tenure.Tenure;
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Gear;
+import dev.koi.node.base.Self;
+import dev.koi.node.events.Diary;
+import dev.koi.node.port.Event;
+import dev.koi.node.port.GuardWord;
+import dev.koi.node.port.Guards;
+import dev.koi.node.state.Before;
+import dev.koi.node.state.EarlierRun;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The guards of one group as the runner's side sees them. Without guards ({@code node.guard off}) it says
+ * yes to everything: then a daemon that dies leaves its services as they are.
+ */
+public final class GuardSide {
+
+  /** What is not demoted for certain is seen to that often: somebody else may be master by now. */
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  private final Diary diary;
+  private final Sealed sealed;
+  private final GroupName group;
+  private final @Nullable Guards guards;
+
+  private Guarding guarding;
+  private Remains remains;
+  private final Clearing clearing;
+  private final Refusals refusals;
+  private final Sweep sweep;
+  private final Terms terms;
+  private @Nullable Handed handed;
+
+  /** The epoch of which no process is left. */
+  private Epoch emptied = Epoch.NONE;
+
+  /** An earlier run left an epoch, and the guards were not yet told that its demotion is confirmed. */
+  private boolean inheritedUnconfirmed;
+
+  /** What was handed over last. */
+  private record Handed(RunnerState services, long sealing) {}
+
+  /**
+   * Of a daemon that begins.
+   *
+   * @param before how the run before ended
+   */
+  public GuardSide(Self self, Gear gear, Sealed sealed, GroupName group, Before before) {
+    this.diary = gear.diary();
+    this.guards = gear.ports().guards();
+    this.sealed = sealed;
+    this.group = group;
+    this.guarding = Guarding.begin(EarlierRun.ended(guards, group));
+    this.remains = EarlierRun.remains(guards, group, before.epoch());
+    this.inheritedUnconfirmed = !remains.areGone();
+    this.clearing = new Clearing(self, gear, group, before);
+    this.refusals = new Refusals(gear.diary(), group);
+    this.sweep = new Sweep(gear.ports().scripts(), group);
+    this.terms = new Terms(self, gear, group);
+  }
+
+  // What is asked.
+
+  /** What a lease demands of this node. */
+  public Terms terms() {
+    return terms;
+  }
+
+  /** Whether this node may take an epoch, as far as its guards go. */
+  public boolean isAble(Moment now) {
+    return guards == null
+        || (isFree() && !refusals.isFresh(now) && guards.watch(now).complete());
+  }
+
+  /** Whether something may be promoted under this epoch (SAFETY R3, G1). */
+  public boolean holds(Epoch epoch, Moment now) {
+    return guards == null || (guarding.holds(epoch) && guards.watch(now).complete());
+  }
+
+  /** Whether a RENEW may say that the deadlines hold: after maintenance not before they do (SAFETY M3). */
+  public boolean backs(RunnerLease lease) {
+    boolean rearmed = lease.arming() > 0 && !lease.isDisarmed();
+    return guards == null || !rearmed || guarding.holds(lease.epoch());
+  }
+
+  /** Whether nothing will ever be promoted under this epoch, for they do not take it. */
+  public boolean refuse(Epoch epoch) {
+    return guards != null && guarding.isRefused(epoch);
+  }
+
+  /** The highest epoch that the guards of this node have ended, as far as this run knows. */
+  public Epoch ended() {
+    return guarding.ended();
+  }
+
+  /** Whether a release may be written down: no guard acts for it any more, and nothing is left here. */
+  public boolean isFree() {
+    return isIdle() && isCleared();
+  }
+
+  /** Whether nothing is left that outlives its processes. */
+  public boolean isCleared() {
+    return clearing.isDone();
+  }
+
+  /** Whether the guards have nothing armed. */
+  public boolean isUnarmed() {
+    return guarding.isFree();
+  }
+
+  /** Whether there is nothing to end, for the guards or of an earlier run. */
+  boolean isIdle() {
+    return guarding.isFree() && remains.areGone();
+  }
+
+  /** Why the daemon keeps its hands off, null if it need not. */
+  public @Nullable String handsOff() {
+    return guarding.isTheirs()
+        ? "the guards take the group down: epoch " + guarding.epoch() + " is theirs to end"
+        : null;
+  }
+
+  /** Why nothing begins before what the run before left is killed, null if nothing is left. */
+  public @Nullable String haunting() {
+    return !remains.urgent()
+        ? null
+        : "what epoch " + remains.epoch() + " left here is killed first: its guards died with their daemon";
+  }
+
+  /**
+   * Whether they end this epoch at Lhard: it is with them, and one of them has just beaten. Else the daemon
+   * does, for guards that stand still end nothing; that they beat every K/8 tells it within K/4.
+   */
+  public boolean willEnd(RunnerLease lease, Moment now) {
+    Duration patience = lease.timing().budget().dividedBy(4);
+    return guards != null
+        && guarding.isHandedOver()
+        && guards.watch(now).silent().compareTo(patience) <= 0;
+  }
+
+  /** Whether they are ending this epoch, or have: what is left of it is to be given up. */
+  public boolean ends(Epoch epoch) {
+    return guarding.epoch().equals(epoch)
+        && (guarding.isTheirs() || guarding.stage() == Guarding.Stage.CONFIRMED);
+  }
+
+  /** Whether nobody guards what is promoted: both are silent for K (SAFETY G1), or its device is not fed. */
+  public boolean isAbandoned(RunnerLease lease, Moment now) {
+    boolean silent =
+        guards != null && guards.watch(now).silent().compareTo(lease.timing().budget()) > 0;
+    return guarding.isHandedOver() && (silent || !terms.keep(lease.timing(), now));
+  }
+
+  /** See {@link RunnerInput.Tree}. */
+  public boolean isInhabited(Tenure tenure, RunnerState services) {
+    boolean ends = tenure.givingUp() != null && guarding.isHandedOver();
+    return sweep.mayFind(ends ? guarding.epoch() : Epoch.NONE, services);
+  }
+
+  // What happens.
+
+  /** A LEASE was answered. */
+  public void renewed(RunnerLease lease) {
+    Moment answered = lease.answered();
+    if (guards != null && answered != null) {
+      guards.renewed(group, lease.epoch(), answered);
+    }
+  }
+
+  /**
+   * A guard says something about this group.
+   *
+   * @return whether the epoch that it ended is demoted for certain; null: it has not ended, or not just now
+   */
+  public @Nullable Boolean word(GuardWord word, Moment now) {
+    Guarding before = guarding;
+    guarding =
+        switch (word) {
+          case GuardWord.Armed w -> guarding.armed(w.guard(), w.epoch());
+          case GuardWord.Refused w -> guarding.refused(w.guard(), w.epoch(), w.why());
+          case GuardWord.Disarmed w -> guarding.disarmed(w.guard(), w.epoch());
+          case GuardWord.Entered w -> guarding.entered(w.epoch(), w.phase());
+          case GuardWord.Lost w -> guarding.lost(w.guard());
+          case GuardWord.Hello _, GuardWord.Said _ -> guarding;
+        };
+    if (word instanceof GuardWord.Armed || word instanceof GuardWord.Refused) {
+      refusals.heard(guarding, now);
+    }
+    tell(before);
+    if (guarding.stage() == before.stage()) {
+      return null;
+    }
+    return switch (guarding.stage()) {
+      case CONFIRMED -> {
+        clearing.done();
+        yield true;
+      }
+      case UNCONFIRMED -> false;
+      case FREE, ARMED, SWEEPING, FREEING, ENDING -> null;
+    };
+  }
+
+  private void tell(Guarding before) {
+    if (guarding.stage() == before.stage()) {
+      return;
+    }
+    switch (guarding.stage()) {
+      case CONFIRMED -> diary.note(new HolderReason.GuardsDemoted(group, guarding.epoch()));
+      case UNCONFIRMED -> diary.note(new HolderReason.GuardsFailed(group, guarding.epoch()));
+      case FREE, ARMED, SWEEPING, FREEING, ENDING -> {}
+    }
+  }
+
+  /** A status is about to confirm a demotion. */
+  public void peek() {
+    sweep.peek();
+  }
+
+  /** It was looked who is left in the tree of promote, or in all. */
+  public void left(Event.Left answer, RunnerState services) {
+    if (!sweep.isOver(answer) || services.awaitsSweep()) {
+      return;
+    }
+    if (!remains.areGone()) {
+      remains = Remains.NONE;
+    } else if (clearing.isDone()) {
+      obey(guarding.isEmpty(), null);
+    } else {
+      emptied = guarding.epoch();
+    }
+  }
+
+  /**
+   * A program ended.
+   *
+   * @return whether it was to remove a leftover
+   */
+  public boolean removed(Event.Ended end, Moment now) {
+    return clearing.ended(end, now);
+  }
+
+  /**
+   * R5: what promote left outside its processes goes when nobody can bring it back: these are dead by then.
+   * The guards, if there is anything to guard, hold the epoch until it is gone, and end it if that fails.
+   * What an unclean run left goes before its services are demoted: somebody else may have the address by now.
+   */
+  private void clear(Wish wish, @Nullable RunnerLease lease, RunnerState services, Moment now) {
+    boolean strays = services.strays(); // whoever promoted it by hand may have added the address too
+    boolean holds = wish instanceof Wish.Hold;
+    boolean mayPromote = holds && lease != null && lease.answered() != null;
+    if (mayPromote || strays) {
+      clearing.expect();
+    }
+    emptied = holds ? Epoch.NONE : emptied;
+    boolean swept = guarding.stage() == Guarding.Stage.SWEEPING && guarding.epoch().equals(emptied);
+    boolean first = clearing.isInherited() && !(services.goal() instanceof Goal.Rest);
+    boolean alone = isIdle() && wish instanceof Wish.Free && (first || (!strays && isTimeToKill(services)));
+    if (swept || alone) {
+      clearing.step(now);
+    }
+  }
+
+  /** Everything that follows from the lease and from how the services are. */
+  public void step(Tenure tenure, RunnerState services, GroupRunner runner, Moment now) {
+    if (guards == null) {
+      clear(new Wish.Free(), null, services, now); // what a run before left that had guards
+      return;
+    }
+    // Dead processes are not enough: the watchdog stays unfed until the demotion is confirmed (SAFETY G5).
+    if (inheritedUnconfirmed && remains.areGone() && services.releasable() && clearing.isDone()) {
+      inheritedUnconfirmed = false;
+      guards.buried(group);
+    }
+    kill(isTimeToKill(services), now);
+    breach(tenure, services, now);
+    Handed before = handed;
+    boolean afresh =
+        before == null
+            || refusals.isDue(guarding, now)
+            || before.sealing() != sealed.revision()
+            || !services.needsTheSameDuties(before.services());
+    Wish wish = Wish.of(tenure, services.releasable() || services.awaitsSweep(), afresh, now);
+    RunnerLease lease = tenure.lease();
+    clear(wish, lease, services, now);
+    Guarding.Step step = guarding.step(wish, now);
+    if (wish instanceof Wish.Rest && step.demand() instanceof Demand.Disarm disarm) {
+      remains = Remains.unseen(disarm.epoch());
+    } else if (wish instanceof Wish.Hold && !remains.urgent()) {
+      remains = Remains.NONE; // the guards have it again, and it is looked when it ends
+    }
+    obey(step, lease == null ? null : () -> handover(lease, services, runner));
+  }
+
+  /** First of all, or last; never in maintenance, when nothing is touched. */
+  private boolean isTimeToKill(RunnerState services) {
+    boolean isDown = !services.cleaning() && services.releasable();
+    return remains.urgent()
+        ? services.goal() instanceof Goal.HandsOff
+        : isDown && !(services.goal() instanceof Goal.Rest);
+  }
+
+  /** Only while it is the aim: maintenance may have come between. */
+  private void kill(boolean isAim, Moment now) {
+    if (!isAim) {
+      remains = remains.looked(null);
+    } else if (remains.isDue(now)) {
+      boolean first = remains.looked() == null;
+      remains = remains.looked(now);
+      sweep.look(remains.urgent() ? Epoch.NONE : remains.epoch(), first, now);
+    }
+  }
+
+  /** A breach, or a demotion that the daemon could not bring about: the guards cut now (SAFETY R4, R5). */
+  private void breach(Tenure tenure, RunnerState services, Moment now) {
+    boolean revoked = tenure.givingUp() == GiveUp.REVOKED && services.anythingPromoted();
+    Guarding cut = guarding.cut();
+    boolean stuck =
+        guarding.stage() == Guarding.Stage.SWEEPING
+            && (clearing.failure() != null || sweep.isStuck(now));
+    boolean failed = services.unconfirmed() || stuck;
+    if (guards != null && (revoked || failed) && cut.stage() != guarding.stage()) {
+      guarding = cut;
+      guards.cut(group, guarding.epoch());
+    }
+  }
+
+  /** Someone says: try again. */
+  public void recover() {
+    if (guards != null && guarding.stage() == Guarding.Stage.UNCONFIRMED) {
+      guards.recover(group, guarding.epoch());
+    }
+  }
+
+  public @Nullable Moment nextWake() {
+    Moment next = remains.areGone() ? guarding.nextWake() : remains.nextWake();
+    return next == null ? refusals.nextWake(guarding) : next;
+  }
+
+  private void obey(Guarding.Step step, @Nullable Supplier<Guards.Handover> what) {
+    boolean sweeping = guarding.stage() == Guarding.Stage.SWEEPING;
+    guarding = step.next();
+    if (guards == null) {
+      return;
+    }
+    switch (step.demand()) {
+      case Demand.Nothing _ -> {}
+      case Demand.Arm _ -> {
+        if (what != null) {
+          guards.arm(what.get());
+        }
+      }
+      case Demand.Disarm disarm -> guards.disarm(group, disarm.epoch());
+      case Demand.Sweep empty -> {
+        Moment now = guarding.swept();
+        if (now != null) {
+          sweep.look(empty.epoch(), !sweeping, now);
+        }
+      }
+    }
+  }
+
+  private Guards.Handover handover(RunnerLease lease, RunnerState services, GroupRunner runner) {
+    handed = new Handed(services, sealed.revision());
+    Moment answered = lease.answered();
+    return new Guards.Handover(
+        group,
+        lease.epoch(),
+        lease.timing(),
+        answered == null ? lease.taken() : answered,
+        lease.timing().kind() == GroupClass.CRASH_ONLY,
+        RETRY,
+        new Guards.Duties(
+            Programs.of(runner.duties(services, lease.epoch()), clearing),
+            sealed.released(group, lease.epoch()),
+            sealed.unconfirmed(group, lease.epoch())));
+  }
+}

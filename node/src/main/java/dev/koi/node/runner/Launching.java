@@ -1,0 +1,54 @@
+package dev.koi.node.runner;
+
+import dev.koi.core.lease.RunnerLease;
+import dev.koi.core.message.Action;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.reason.RunnerReason;
+import dev.koi.core.runner.RunnerAction;
+import dev.koi.core.tenure.Tenure;
+import dev.koi.core.time.Moment;
+import dev.koi.node.guarding.GuardSide;
+import dev.koi.node.port.Ports;
+import dev.koi.node.port.Scripts;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Does what the runner of a group has decided: scripts begin in their trees, and are told of the lease. */
+record Launching(Ports ports, GuardSide guards, GroupName group) {
+
+  void act(RunnerAction action, Tenure tenure, @Nullable NodeName master, Moment now) {
+    switch (action) {
+      case RunnerAction.Launch l -> launch(l, tenure, master, now);
+      case RunnerAction.Terminate t -> ports.scripts().terminate(t.id());
+      case RunnerAction.Kill k -> ports.scripts().kill(k.ids());
+      case RunnerAction.Survey s -> ports.scripts().survey(s.ids(), s.ticket());
+    }
+  }
+
+  private void launch(RunnerAction.Launch l, Tenure tenure, @Nullable NodeName master, Moment now) {
+    if (l.reason() instanceof RunnerReason.Runs runs && runs.why() == RunnerReason.Why.TO_CONFIRM) {
+      guards.peek(); // the launcher obeys in order, so its answer need not be waited for
+    }
+    String label = l.service() + " " + l.action().word();
+    Map<String, String> environment = new TreeMap<>(l.environment());
+    environment.put("KOI_MASTER", master == null ? "" : master.text());
+    environment.put("KOI_LEASE_MS", Long.toString(tenure.millisLeft(now)));
+    Scripts.Place place = place(l.action(), tenure);
+    ports.scripts().launch(new Scripts.Launch(l.id(), l.command(), l.folder(), environment, label, place));
+  }
+
+  /** In which tree a script runs; null: in none. */
+  private Scripts.@Nullable Place place(Action action, Tenure tenure) {
+    if (ports.guards() == null) {
+      return null;
+    }
+    RunnerLease lease = tenure.lease();
+    Epoch held = lease == null ? tenure.marks().dead().next() : lease.epoch();
+    return action == Action.PROMOTE
+        ? new Scripts.Place(group, Scripts.Tree.PROMOTED, held)
+        : new Scripts.Place(group, Scripts.Tree.BASE, held.max(guards.ended().next()));
+  }
+}

@@ -1,0 +1,44 @@
+package dev.koi.node.runner;
+
+import dev.koi.core.runner.ServiceSpec;
+import dev.koi.node.events.Diary;
+import dev.koi.node.port.Event;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is known of the services folder. A look that fails, as on a disk that does not answer, says nothing
+ * of what it holds: services that run go on, and before the first look that succeeds nothing is begun, taken
+ * or given up.
+ */
+public final class Shelf {
+
+  private final Diary diary;
+  private @Nullable String failure;
+
+  /** Nobody has looked yet. */
+  public Shelf(Diary diary) {
+    this.diary = diary;
+  }
+
+  /** What it holds; null: who knows, all stays as it is. */
+  public @Nullable List<ServiceSpec> look(Event.Look look) {
+    return switch (look) {
+      case Event.Found found -> {
+        found.complaints().forEach(diary::warn);
+        failure = null;
+        yield found.services();
+      }
+      case Event.Unread unread -> {
+        diary.warn(unread.why());
+        failure = unread.why();
+        yield null;
+      }
+    };
+  }
+
+  /** Why it cannot be read now, null if it can. */
+  public @Nullable String failure() {
+    return failure;
+  }
+}

@@ -1,0 +1,265 @@
+package dev.koi.node.state;
+
+import dev.koi.core.agreed.DurableState;
+import dev.koi.core.agreed.HighWater;
+import dev.koi.core.agreed.Marks;
+import dev.koi.core.agreed.Pledge;
+import dev.koi.core.agreed.Traces;
+import dev.koi.core.message.Message.ConfirmAsk;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.Incarnation;
+import dev.koi.core.tenure.Tenure;
+import dev.koi.core.time.Moment;
+import dev.koi.node.port.Disk;
+import dev.koi.wire.state.StateCodec;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What must outlive the process: the tenures' marks and what the elector may have promised. One save
+ * is under way at most; what changes meanwhile goes with the next one.
+ */
+public final class Memory {
+
+  static final String FILE = "state";
+
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /** Renewal intervals that a save may take: within three a grant is to be asked for (SAFETY E4). */
+  private static final int RENEWS_TO_SAVE = 2;
+
+  private final Disk disk;
+  private final Incarnation self;
+  private final Duration patience;
+  private final SortedMap<GroupName, Tenure> tenures = new TreeMap<>();
+  private DurableState wanted;
+  private @Nullable DurableState underWay;
+  private Moment begun = Moment.ofNanos(0);
+  private @Nullable DurableState saved;
+
+  /** As it is on the disk for certain, whatever became of a later save. */
+  private HighWater highWater;
+  private long ticket;
+  private @Nullable String failure;
+  private boolean changed = true;
+
+  /** Not before then is tried again what failed. */
+  private @Nullable Moment again;
+
+  /**
+   * Begins with what is on disk.
+   *
+   * @param renew the interval I of leases
+   * @param loaded what an earlier run left, or a fresh state that is not on disk yet
+   */
+  public Memory(Disk disk, Incarnation self, Duration renew, DurableState loaded) {
+    this.disk = disk;
+    this.patience = renew.multipliedBy(RENEWS_TO_SAVE);
+    this.self = self;
+    this.wanted = loaded;
+    this.highWater = loaded.highWater();
+    loaded.groups().forEach((name, marks) -> tenures.put(name, Tenure.begin(name, self, marks)));
+  }
+
+  public Tenure tenure(GroupName group) {
+    Tenure known = tenures.get(group);
+    return known == null ? begun(group) : known;
+  }
+
+  private Tenure begun(GroupName group) {
+    Tenure fresh = Tenure.begin(group, self, Marks.FRESH);
+    tenures.put(group, fresh);
+    return fresh;
+  }
+
+  public void put(Tenure tenure) {
+    Tenure before = tenures.put(tenure.group(), tenure);
+    changed |= before == null || !before.marks().equals(tenure.marks());
+  }
+
+  Collection<Tenure> tenures() {
+    return List.copyOf(tenures.values());
+  }
+
+  /**
+   * Whether it may be confirmed: the epoch, its W and whose it is are on disk, and that time does not end
+   * it if so. If not, they are on their way. That time may end it again need not be: until that is written
+   * down this elector would only be stricter after a start.
+   */
+  public boolean remembers(ConfirmAsk ask, Pledge pledge) {
+    GroupName group = ask.group();
+    Duration electorWait = ask.timing().electorWait();
+    Tenure tenure = tenure(group);
+    boolean known =
+        !ask.epoch().isAfter(tenure.durable().highest())
+            && saved != null
+            && electorWait.compareTo(saved.highWater().electorWait()) <= 0
+            && covers(saved.pledges().get(group), pledge)
+            // Another that is just being written would be what a start finds.
+            && (underWay == null || covers(underWay.pledges().get(group), pledge));
+    if (!known) {
+      put(tenure.saw(ask.epoch()));
+      heard(new HighWater(ask.epoch(), electorWait));
+    }
+    pledge(group, pledge);
+    return known;
+  }
+
+  private static boolean covers(@Nullable Pledge saved, Pledge pledge) {
+    return saved != null
+        && saved.epoch().equals(pledge.epoch())
+        && saved.holder().equals(pledge.holder())
+        && (!pledge.arming().pinned() || saved.arming().equals(pledge.arming()));
+  }
+
+  /** Something is agreed, or about to be. */
+  public void heard(HighWater of) {
+    HighWater next = wanted.highWater().max(of);
+    if (!next.equals(wanted.highWater())) {
+      want(wanted.heard(next));
+    }
+  }
+
+  /**
+   * The guards of this boot began to end an epoch of which the state file may know nothing, if somebody has
+   * removed it: they take no epoch up to that one any more, so none is to be granted.
+   */
+  public void latched(GroupName group, Epoch epoch) {
+    if (epoch.isAfter(tenure(group).marks().highest())) {
+      put(tenure(group).saw(epoch));
+      heard(new HighWater(epoch, wanted.highWater().electorWait()));
+    }
+  }
+
+  /** What this node will know whatever becomes of its journal (SAFETY E11). */
+  public HighWater highWater() {
+    return highWater;
+  }
+
+  /** The epoch that the elector promised last, as it shall be on disk. */
+  public Epoch pledged(GroupName group) {
+    Pledge pledge = wanted.pledges().get(group);
+    return pledge == null ? Epoch.NONE : pledge.epoch();
+  }
+
+  /** What the elector promises for the group. */
+  public void pledge(GroupName group, Pledge pledge) {
+    if (!pledge.equals(wanted.pledges().get(group))) {
+      want(wanted.pledged(group, pledge));
+    }
+  }
+
+  /** Whether this node was in maintenance when it last heard a leader. */
+  public boolean isMaintained() {
+    return wanted.maintenance();
+  }
+
+  public void markMaintained(boolean on) {
+    if (on != wanted.maintenance()) {
+      want(wanted.maintained(on));
+    }
+  }
+
+  /** This run may leave something behind from now on, or (at its end) leaves nothing. */
+  public void markClean(boolean clean) {
+    want(wanted.ended(clean));
+  }
+
+  /** From now on held epochs are those of this run, and this is what it may leave. */
+  public void markThisRun(Traces traces) {
+    if (!self.equals(wanted.lastRun()) || !traces.equals(wanted.traces())) {
+      want(wanted.heldBy(self, traces));
+    }
+  }
+
+  /** Whether all that was wanted is on disk. */
+  public boolean isSettled() {
+    return underWay == null && collect().equals(saved);
+  }
+
+  /** Why the last save failed, null if it did not: then no epoch may be taken (SAFETY R1). */
+  public @Nullable String failure() {
+    return failure;
+  }
+
+  /** For how long the disk has not answered; zero while nothing is being saved. */
+  public Duration waiting(Moment now) {
+    return underWay == null ? Duration.ZERO : now.since(begun);
+  }
+
+  /**
+   * Whether an epoch that is granted now would be on disk in time, as far as can be known; else it is better
+   * granted to another node. A disk may hang for ever and report no failure. Only whether this node is a
+   * candidate goes by this: what is held already needs no disk, and must not be lost for a slow one.
+   */
+  public boolean isPrompt(Moment now) {
+    return failure == null && waiting(now).compareTo(patience) <= 0;
+  }
+
+  /**
+   * Saves what has changed. Called after each event. What could not be saved is tried again every now and
+   * then: the file is made anew each time, so an earlier failure says nothing about the next try.
+   */
+  public void flush(Moment now) {
+    boolean rests = failure != null && again != null && now.isBefore(again);
+    if (!changed || underWay != null || rests) {
+      return;
+    }
+    again = now.plus(RETRY);
+    changed = false;
+    DurableState next = collect();
+    if (!next.equals(saved)) {
+      underWay = next;
+      begun = now;
+      disk.save(FILE, StateCodec.encode(next), ++ticket);
+    }
+  }
+
+  public void saved(long which, Moment now) {
+    if (which != ticket || underWay == null) {
+      return;
+    }
+    saved = underWay;
+    highWater = underWay.highWater();
+    underWay = null;
+    failure = null;
+    for (Tenure tenure : tenures()) {
+      Marks marks = saved.groups().get(tenure.group());
+      if (marks != null) {
+        put(tenure.onDisk(marks, now));
+      }
+    }
+  }
+
+  /**
+   * A save failed.
+   *
+   * @return whether for another reason than the one before
+   */
+  public boolean failed(long which, String why) {
+    boolean news = !why.equals(failure);
+    if (which == ticket) {
+      underWay = null;
+      saved = null; // it may be there all the same
+      changed = true;
+      failure = why;
+    }
+    return news;
+  }
+
+  private DurableState collect() {
+    SortedMap<GroupName, Marks> marks = new TreeMap<>();
+    tenures.forEach((name, tenure) -> marks.put(name, tenure.marks()));
+    return wanted.marked(marks);
+  }
+
+  private void want(DurableState next) {
+    changed = true;
+    wanted = next;
+  }
+}

@@ -1,0 +1,104 @@
+package dev.koi.node.status;
+
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.lease.GroupClass;
+import dev.koi.core.lease.Timing;
+import dev.koi.core.time.Moment;
+import dev.koi.wire.api.StatusView.Problem;
+import dev.koi.wire.config.Durations;
+import java.util.List;
+
+/** What a person should know of how surely a group ends: its class, and the guards that see to it. */
+public final class ClassProblems {
+
+  private final Cluster cluster;
+
+  ClassProblems(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  void list(List<Problem> problems, Moment now) {
+    for (Peer peer : cluster.election().heard().fresh(now, cluster.self().patience())) {
+      if (peer.card().runner() && peer.report() != null) {
+        lacking(problems, peer);
+        unguarded(problems, peer);
+        late(problems, peer);
+      }
+    }
+    differing(problems);
+  }
+
+  /** By the class that would be granted next: so it is seen before the first grant. */
+  private void lacking(List<Problem> problems, Peer peer) {
+    Timing lease = cluster.self().configuration().time().lease();
+    GroupClass asked = peer.guards().asked();
+    if (!lease.kind().isAtLeast(asked)) {
+      problems.add(
+          ProblemList.problem(
+              "never master: its koi.conf asks for class " + asked.word() + ", and that of "
+                  + cluster.self().settings().name() + " for " + lease.kind().word(),
+              peer.card().name().text(),
+              "write the same class on every node: whichever leads grants its own"));
+    } else if (!peer.guards().keep(lease)) {
+      String needs =
+          lease.kind() == GroupClass.WATCHDOG
+              ? "a watchdog device, and its guards feed none of that time-out"
+              : "cgroup v2, and its guards have none";
+      problems.add(
+          ProblemList.problem(
+              "never master: class " + lease.kind().word() + " needs " + needs,
+              peer.card().name().text(),
+              "run 'koi config check' there; the log there says why too"));
+    }
+  }
+
+  private static void unguarded(List<Problem> problems, Peer peer) {
+    if (peer.guards().off()) {
+      problems.add(
+          ProblemList.problem(
+              "unguarded: a daemon that is killed or paused leaves its services running",
+              peer.card().name().text(),
+              "set node.guard to on"));
+    }
+  }
+
+  private static void late(List<Problem> problems, Peer peer) {
+    if (peer.guards().late()) {
+      problems.add(
+          ProblemList.problem(
+              "its guards were late in the last minute: it comes last when a master is chosen",
+              peer.card().name().text(),
+              "see what keeps its processors, or its hypervisor's"));
+    }
+  }
+
+  /** The P of an epoch never changes (SAFETY, Words), whatever a file says by now. */
+  private void differing(List<Problem> problems) {
+    Timing here = cluster.self().configuration().time().lease();
+    cluster.election().agreed().groups().forEach(
+        (group, state) -> {
+          Holder holder = state.holder();
+          if (holder != null && !holder.timing().equals(here)) {
+            problems.add(
+                ProblemList.problem(
+                    group + " is held by " + text(holder.timing()) + ", and koi.conf here says "
+                        + text(here),
+                    cluster.self().settings().name().text(),
+                    "nothing if it was changed just now: it counts from the next grant on; else write the"
+                        + " same on every node"));
+          }
+        });
+  }
+
+  public static String text(Timing timing) {
+    return "class %s, renew %s, soft %s, hard %s, guard %s, end %s"
+        .formatted(
+            timing.kind().word(),
+            Durations.text(timing.renew()),
+            Durations.text(timing.soft()),
+            Durations.text(timing.hard()),
+            Durations.text(timing.budget()),
+            Durations.text(timing.end()));
+  }
+}

@@ -1,0 +1,43 @@
+package dev.koi.node.status;
+
+import dev.koi.core.lease.GroupClass;
+import dev.koi.core.message.NodeHealth.Finding;
+import dev.koi.core.time.Moment;
+import dev.koi.wire.config.Configuration;
+import java.util.List;
+
+/**
+ * Reports the runners that this elector could not fence. koi.conf alone cannot tell: it lists only
+ * electors.
+ */
+final class FenceProblems {
+
+  private FenceProblems() {}
+
+  static List<Finding> findings(Cluster cluster, Moment now) {
+    Configuration configuration = cluster.self().configuration();
+    Configuration.Fence fence = configuration.fence();
+    if (fence == null
+        || !cluster.self().isElector()
+        || configuration.time().lease().kind() != GroupClass.FENCE) {
+      return List.of();
+    }
+    List<String> names =
+        cluster.election().heard().fresh(now, cluster.self().patience()).stream()
+            .filter(peer -> peer.card().runner() && !peer.id().equals(cluster.self().id()))
+            .map(peer -> peer.card().name())
+            .filter(name -> !fence.covers(name))
+            .map(name -> name.text())
+            .toList();
+    return names.isEmpty()
+        ? List.of()
+        : List.of(
+            new Finding(
+                "Cannot fence "
+                    + String.join(", ", names)
+                    + ": koi.conf on this elector has no agent for that",
+                "Add fence { node NAME { ... } } to koi.conf on every elector, then run `koi"
+                    + " reconfigure`",
+                true));
+  }
+}

@@ -1,0 +1,100 @@
+package dev.koi.node.status;
+
+import dev.koi.core.message.NodeHealth;
+import dev.koi.core.message.NodeHealth.Finding;
+import dev.koi.core.time.Moment;
+import dev.koi.node.events.Diary;
+import dev.koi.node.quorum.raft.StoreProgress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Collects this node's own problems, logs those that nothing else logs, and publishes them. */
+public final class HealthMonitor {
+
+  private static final Duration INTERVAL = Duration.ofMillis(250);
+
+  // The health shares one message with the report of the services.
+  private static final int MAX_FINDINGS = 8;
+  private static final int MAX_CHARACTERS = 300;
+
+  private final Cluster cluster;
+  private final Diary diary;
+  private final Consumer<NodeHealth> publisher;
+  private final StoreProgress store = new StoreProgress();
+  private List<Finding> resources = List.of();
+  private List<Finding> logged = List.of();
+  private @Nullable Moment sampled;
+
+  public HealthMonitor(Cluster cluster, Diary diary, Consumer<NodeHealth> publisher) {
+    this.cluster = cluster;
+    this.diary = diary;
+    this.publisher = publisher;
+  }
+
+  /** The files and folders that are lost now. */
+  public void resources(List<Finding> lost) {
+    resources = lost;
+    sampled = null;
+  }
+
+  public void step(Moment now) {
+    if (sampled != null && now.since(sampled).compareTo(INTERVAL) < 0) {
+      return;
+    }
+    sampled = now;
+    store.observe(cluster.store().member(), cluster.self().patience(), now);
+    log(monitored(now));
+    publisher.accept(shortened(health(now)));
+  }
+
+  NodeHealth health(Moment now) {
+    List<Finding> findings = monitored(now);
+    findings.addAll(OwnProblems.findings(cluster, now));
+    return new NodeHealth(findings, OwnProblems.limitations(cluster));
+  }
+
+  private List<Finding> monitored(Moment now) {
+    List<Finding> findings = new ArrayList<>(store.findings(now));
+    findings.addAll(resources);
+    return findings;
+  }
+
+  private void log(List<Finding> current) {
+    for (Finding finding : current) {
+      if (!logged.contains(finding)) {
+        Consumer<String> level = finding.endangersFailover() ? diary::error : diary::warn;
+        level.accept(finding.text() + "; " + finding.next());
+      }
+    }
+    logged.stream()
+        .filter(old -> !current.contains(old))
+        .forEach(old -> diary.info("Resolved: " + old.text()));
+    logged = current;
+  }
+
+  /** Keeps the findings that decide the verdict before the others. */
+  private static NodeHealth shortened(NodeHealth health) {
+    return new NodeHealth(
+        health.findings().stream()
+            .sorted((a, b) -> Boolean.compare(b.endangersFailover(), a.endangersFailover()))
+            .limit(MAX_FINDINGS)
+            .map(HealthMonitor::shortened)
+            .toList(),
+        health.limitations());
+  }
+
+  /** As other nodes show it. */
+  static Finding shortened(Finding finding) {
+    return new Finding(
+        shortened(finding.text()), shortened(finding.next()), finding.endangersFailover());
+  }
+
+  private static String shortened(String text) {
+    return text.codePointCount(0, text.length()) <= MAX_CHARACTERS
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, MAX_CHARACTERS)) + "...";
+  }
+}

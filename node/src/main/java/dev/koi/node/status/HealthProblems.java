@@ -1,0 +1,83 @@
+package dev.koi.node.status;
+
+import dev.koi.core.message.NodeHealth;
+import dev.koi.core.message.NodeState;
+import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.reason.English;
+import dev.koi.core.status.Assessment;
+import dev.koi.wire.api.ApiJson;
+import dev.koi.wire.api.MalformedResponse;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.api.StatusView;
+import dev.koi.wire.api.StatusView.Problem;
+import dev.koi.wire.api.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Turns the health of nodes, and missing standbys, into the problems of a status. */
+final class HealthProblems {
+
+  private HealthProblems() {}
+
+  static List<Problem> of(String node, NodeHealth health) {
+    return health.findings().stream().map(finding -> problem(node, finding)).toList();
+  }
+
+  static Problem problem(String node, NodeHealth.Finding finding) {
+    return new Problem(finding.text(), node, null, finding.next());
+  }
+
+  static Problem of(Assessment.Cause.NoStandby cause, Cluster cluster) {
+    String standbys =
+        cause.standbys().entrySet().stream()
+            .map(standby -> cluster.nameOf(standby.getKey()) + ": " + explain(standby.getValue()))
+            .sorted()
+            .collect(Collectors.joining("; "));
+    return new Problem(
+        "No standby can take over " + cause.group() + " (" + standbys + ")",
+        null,
+        null,
+        "run `koi status NODE` for each standby; do not stop the master until one is ready");
+  }
+
+  private static String explain(Fitness fitness) {
+    boolean servicesReady =
+        fitness instanceof Fitness.NotReady n && n.state().equals(NodeState.SLAVE.word());
+    return servicesReady
+        ? "its services are ready, but it is stopping or its disk or guards are not ready"
+        : English.of(fitness);
+  }
+
+  /**
+   * Adds the asked node's own health to the leader's answer. The leader may not have it: it may be
+   * of an older version, or the latest report may be lost.
+   */
+  static String addedTo(String answer, String node, NodeHealth health) {
+    if (health.equals(NodeHealth.NONE)) {
+      return answer;
+    }
+    StatusView view;
+    try {
+      view = ApiJson.response(answer).status();
+    } catch (MalformedResponse _) {
+      return answer; // of another version, which the client may know
+    }
+    if (view == null) {
+      return answer;
+    }
+    List<Problem> problems = new ArrayList<>(of(node, health));
+    List<Problem> others = new ArrayList<>(view.problems());
+    health
+        .findings()
+        .forEach(finding -> others.remove(problem(node, HealthMonitor.shortened(finding))));
+    problems.addAll(others);
+    boolean degrades = view.verdict() == Verdict.OK && health.endangersFailover();
+    List<StatusView.Node> nodes =
+        view.nodes().stream()
+            .map(n -> n.name().equals(node) ? n.with(health.limitations()) : n)
+            .toList();
+    return ApiJson.write(
+        Response.status(view.with(degrades ? Verdict.DEGRADED : view.verdict(), problems, nodes)));
+  }
+}

@@ -1,0 +1,70 @@
+package dev.koi.node.status;
+
+import dev.koi.core.event.Attendance;
+import dev.koi.core.event.Course;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Message.Report;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.reason.NodeReason;
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Self;
+import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.events.Diary;
+import dev.koi.node.state.Memory;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Notes what no single decision says: who is heard no more or again, how long a promotion took. */
+public final class Onlooker {
+
+  private final Self self;
+  private final Diary diary;
+  private final Memory memory;
+  private final ElectionSide election;
+  private final Map<GroupName, Course> courses = new HashMap<>();
+  private Attendance attendance = Attendance.FULL;
+
+  public Onlooker(Self self, Diary diary, Memory memory, ElectionSide election) {
+    this.self = self;
+    this.diary = diary;
+    this.memory = memory;
+    this.election = election;
+  }
+
+  /** Looks around, after an event in which this node said this of itself. */
+  public void step(Report own, Moment now) {
+    for (GroupReport group : own.groups()) {
+      GroupName name = group.group();
+      Course.Hold hold = new Course.Hold(group.held(), memory.tenure(name).givingUp());
+      Course.Step step = Course.step(name, courses.get(name), hold, now);
+      if (step.next() == null) {
+        courses.remove(name);
+      } else {
+        courses.put(name, step.next());
+      }
+      step.reasons().forEach(diary::note);
+    }
+    if (election.beats(now)) {
+      callTheRoll(now);
+    }
+  }
+
+  private void callTheRoll(Moment now) {
+    boolean leads = election.leadership() != null;
+    if (!leads && !election.hearsLeader(now)) {
+      return; // whoever leads next tells what happens meanwhile
+    }
+    // Others think of it as told when the leader has had the time to: it may be lost with the same rack. Told
+    // twice is shown once.
+    Duration patience = leads ? self.patience() : self.patience().multipliedBy(2);
+    Attendance.Call call = attendance.call(election.heard(), patience, now);
+    attendance = call.next();
+    for (NodeReason reason : call.reasons()) {
+      boolean told = reason instanceof NodeReason.Silent s && election.isGone(s.node());
+      if (leads && !told) {
+        diary.note(reason);
+      }
+    }
+  }
+}

@@ -1,0 +1,250 @@
+package dev.koi.node.status;
+
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.elector.Elector;
+import dev.koi.core.elector.Leadership;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Held;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.reason.ElectorReason;
+import dev.koi.core.reason.ElectorReason.Obstacle;
+import dev.koi.core.reason.English;
+import dev.koi.core.time.Moment;
+import dev.koi.node.port.Clock;
+import dev.koi.wire.api.StatusView.Problem;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What a person should look at, with the next step. */
+final class ProblemList {
+
+  private final Cluster cluster;
+  private final Clock clock;
+
+  ProblemList(Cluster cluster, Clock clock) {
+    this.cluster = cluster;
+    this.clock = clock;
+  }
+
+  List<Problem> list(Moment now) {
+    List<Problem> problems = new ArrayList<>();
+    masterless(problems, now);
+    problems.addAll(new StoreProblems(cluster).list(now));
+    problems.addAll(DuplicateProblems.of(cluster, now));
+    silent(problems, now);
+    unconfirmed(problems, now);
+    new ServiceProblems(cluster).list(problems, now);
+    problems.addAll(OwnProblems.of(cluster, now));
+    String self = cluster.self().settings().name().text();
+    strangers(problems, self);
+    if (!cluster.self().configuration().cluster().hasStore()) {
+      promises(problems);
+      stores(problems, self);
+    }
+    new ClassProblems(cluster).list(problems, now);
+    return problems;
+  }
+
+  private void masterless(List<Problem> problems, Moment now) {
+    Leadership term = cluster.election().leadership();
+    if (term == null) {
+      if (!cluster.election().hearsLeader(now) && cluster.store().waits() == null) {
+        problems.add(problem("no leader is heard", null, "see whether the other electors run"));
+      }
+      return;
+    }
+    for (ElectorReason reason : Elector.decide(cluster.election().situation(term, now)).reasons()) {
+      if (reason instanceof ElectorReason.Waiting waiting) {
+        String obstacle =
+            English.of(waiting.obstacle(), id -> cluster.nameOf(id).text());
+        problems.add(
+            problem(waiting.group() + " has no master: " + obstacle, null, next(waiting.obstacle())));
+      }
+    }
+  }
+
+  /** Null: the obstacle itself says it, or it is over by itself. */
+  private static @Nullable String next(Obstacle obstacle) {
+    return switch (obstacle) {
+      case Obstacle.NoCandidate _ ->
+          "see the list of candidates; 'koi start NODE' if it was stopped, 'koi recover NODE' if it failed";
+      case Obstacle.NoQuorum _ -> "start koinode on the other electors, or mend the network between";
+      case Obstacle.PromisesStand _ -> "nothing for some seconds; then start the electors that are not heard";
+      case Obstacle.Manual _, Obstacle.Maintenance _, Obstacle.Settling _, Obstacle.LeaseBefore _ -> null;
+      case Obstacle.PromotedElsewhere _, Obstacle.HeldBefore _ -> null;
+      case Obstacle.OtherMode _, Obstacle.OtherStore _ -> null;
+    };
+  }
+
+  private void silent(List<Problem> problems, Moment now) {
+    Map<NodeName, Integer> names = new HashMap<>();
+    for (Peer peer : cluster.election().heard().peers().values()) {
+      NodeName name = peer.card().name();
+      if (!peer.isFresh(now, cluster.self().patience())) {
+        problems.add(unheard(peer, now));
+        continue;
+      }
+      names.merge(name, 1, Integer::sum);
+      if (peer.card().elector() && peer.isMute(now)) {
+        problems.add(
+            problem(
+                "just started: this elector does not count for a lease yet",
+                name.text(),
+                "it does within seconds; until then stop no other elector"));
+      }
+    }
+    names.forEach(
+        (name, count) -> {
+          if (count > 1) {
+            problems.add(
+                problem(count + " nodes are called " + name, null, "give each its own node.name"));
+          }
+        });
+  }
+
+  private Problem unheard(Peer peer, Moment now) {
+    Instant since = clock.wall().minus(now.since(peer.heardAt())).truncatedTo(ChronoUnit.SECONDS);
+    String name = peer.card().name().text();
+    if (isReplaced(peer, now)) {
+      return new Problem(
+          "an earlier node of this name is not heard",
+          name,
+          since,
+          "nothing if its state was lost or its disk replaced: it is forgotten in half an hour");
+    }
+    return cluster.election().isGone(peer.id())
+        ? new Problem("its koinode has ended, its machine runs", name, since,
+            "start koinode there; the log there says why it ended")
+        : new Problem("not heard", name, since,
+            "see whether its machine and its koinode run, and the network between");
+  }
+
+  /** It is silent, and another one that is heard goes by its name: it begins anew, with an empty state. */
+  boolean isReplaced(Peer peer, Moment now) {
+    Duration patience = cluster.self().patience();
+    return !peer.isFresh(now, patience)
+        && cluster.election().heard().fresh(now, patience).stream()
+            .anyMatch(other -> other.card().name().equals(peer.card().name()));
+  }
+
+  /** What the holder reports itself, {@link ServiceProblems} tells. */
+  private void unconfirmed(List<Problem> problems, Moment now) {
+    cluster.election().agreed().groups().forEach(
+        (name, state) -> {
+          Holder holder = state.holder();
+          if (state.fencing() && holder != null) {
+            problems.add(fencing(name, holder));
+          } else if (state.unconfirmed() && holder != null && !reportsIt(holder, name, now)) {
+            String node = cluster.nameOf(holder.node()).text();
+            problems.add(
+                problem(
+                    "holder unconfirmed: " + name + " may still be promoted there, so nobody else gets it",
+                    node,
+                    "start koinode there, or 'koi recover " + node
+                        + "' if it runs: the demotion is tried again; else reboot the machine; if it will"
+                        + " never come back: " + confirm(node)));
+          } else if (holder != null && isWaitedForInVain(name, holder, now)) {
+            String node = cluster.nameOf(holder.node()).text();
+            problems.add(
+                problem(
+                    name + " was held there when maintenance began, so nobody else gets it",
+                    node,
+                    "start koinode there; if the machine will never come back: " + confirm(node)));
+          }
+        });
+  }
+
+  private Problem fencing(GroupName group, Holder holder) {
+    String node = cluster.nameOf(holder.node()).text();
+    String failure = cluster.fences().failure(group);
+    return problem(
+        "it is being fenced, and nobody else gets " + group + " before that is done"
+            + (failure == null ? "" : "; the agent failed: " + failure),
+        node,
+        failure == null
+            ? "nothing: the leader's log says how far it is"
+            : "mend the agent (section fence of koi.conf), it is called again; or turn the machine off: "
+                + confirm(node));
+  }
+
+  private static String confirm(String node) {
+    return "koi confirm-dead " + node + " --reason '...'";
+  }
+
+  /** Its holder is silent, and silence does not end it (SAFETY M3). */
+  private boolean isWaitedForInVain(GroupName name, Holder holder, Moment now) {
+    Leadership term = cluster.election().leadership();
+    Peer peer = cluster.election().heard().peer(holder.incarnation());
+    return term != null
+        && !cluster.election().agreed().maintenance()
+        && (peer == null || !peer.isFresh(now, cluster.self().patience()))
+        && !Elector.isEndedByTime(cluster.election().situation(term, now), name);
+  }
+
+  private boolean reportsIt(Holder holder, GroupName name, Moment now) {
+    Peer peer = cluster.election().heard().peer(holder.incarnation());
+    GroupReport report = peer == null ? null : peer.group(name);
+    return peer != null
+        && peer.isFresh(now, cluster.self().patience())
+        && report != null
+        && report.held() != null
+        && report.held().phase() == Held.Phase.UNCONFIRMED;
+  }
+
+  /** Everyone hears them, so that one line will do. */
+  private void strangers(List<Problem> problems, String self) {
+    for (String address : cluster.links().strangers()) {
+      problems.add(
+          problem(
+              "wrong key from " + address,
+              self,
+              "give it this cluster's password or key file, or another cluster.id"));
+    }
+  }
+
+  private void promises(List<Problem> problems) {
+    int quorum = cluster.self().configuration().cluster().quorum();
+    int electors = 0;
+    for (Peer peer : cluster.election().heard().peers().values()) {
+      electors += peer.card().elector() ? 1 : 0;
+    }
+    if (2 * Math.max(1, quorum) <= electors) {
+      problems.add(
+          problem(
+              "two masters are possible while nodes are cut apart: quorum " + quorum + " of "
+                  + electors + " electors",
+              null,
+              "set cluster.quorum to " + (electors / 2 + 1) + " everywhere"));
+    }
+  }
+
+  /** One forgotten line in one file, and its node is as good as alone. */
+  private void stores(List<Problem> problems, String self) {
+    List<String> names = new ArrayList<>();
+    for (Peer peer : cluster.election().heard().peers().values()) {
+      if (peer.heartbeat().seat() != null) {
+        names.add(peer.card().name().text());
+      }
+    }
+    if (!names.isEmpty()) {
+      problems.add(
+          problem(
+              "this node keeps no store, and " + String.join(", ", names)
+                  + (names.size() == 1 ? " does" : " do") + ": they elect without it",
+              self,
+              "write cluster.electors there as on the others, and restart it"));
+    }
+  }
+
+  static Problem problem(String text, @Nullable String node, @Nullable String next) {
+    return new Problem(text, node, null, next);
+  }
+}

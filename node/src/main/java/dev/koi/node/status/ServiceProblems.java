@@ -1,0 +1,167 @@
+package dev.koi.node.status;
+
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.elector.Candidates;
+import dev.koi.core.elector.Desk;
+import dev.koi.core.elector.Leadership;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.Action;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Held;
+import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.message.ServiceReport;
+import dev.koi.core.message.ServiceState;
+import dev.koi.core.name.ServiceName;
+import dev.koi.core.time.Moment;
+import dev.koi.wire.api.StatusView.Problem;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What is not well with the services of a node, by its own report. */
+final class ServiceProblems {
+
+  /** Scripts that are slow to promote have begun long before. */
+  private static final Duration BEGINS_WITHIN = Duration.ofSeconds(10);
+
+  private final Cluster cluster;
+
+  ServiceProblems(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  void list(List<Problem> problems, Moment now) {
+    for (Peer peer : cluster.election().heard().peers().values()) {
+      String node = peer.card().name().text();
+      if (peer.isStarting() && peer.isFresh(now, cluster.self().patience())) {
+        problems.add(
+            ProblemList.problem(
+                "just started: it has not told of its services yet",
+                node,
+                "nothing; if it lasts, see the log there"));
+      }
+      for (GroupReport group : peer.report() == null ? List.<GroupReport>of() : peer.report().groups()) {
+        for (ServiceProblem problem : group.problems()) {
+          problems.add(ProblemList.problem(problem.text(), node, problem.advice()));
+        }
+        if (!group.has(ServiceProblem.Impact.BLOCKS_FAILOVER)) {
+          leftover(problems, node, group);
+        } else if (!running(group).isEmpty()) {
+          String text = "it tries again to demote " + group.group() + running(group);
+          problems.add(ProblemList.problem(text, node, "nothing while the script runs"));
+        }
+        idle(problems, node, group, now);
+        lacking(problems, peer, group, now);
+        for (ServiceReport service : group.services()) {
+          service(problems, node, group, service);
+        }
+      }
+    }
+  }
+
+  private void leftover(List<Problem> problems, String node, GroupReport group) {
+    if (group.held() != null && group.held().phase() == Held.Phase.UNCONFIRMED) {
+      problems.add(
+          ProblemList.problem(
+              group.group() + " may still be promoted: its demotion is not confirmed",
+              node,
+              "look at its demote and stop scripts; they are tried again"));
+    }
+    if (cluster.election().agreed().maintenance()) {
+      return;
+    }
+    if (group.stray() && group.held() == null) {
+      problems.add(
+          ProblemList.problem(
+              group.group() + " may still be promoted there, though it has no lease: it is demoted,"
+                  + " and nobody else promotes anything before" + running(group),
+              node,
+              "nothing; if it lasts, look at its status, demote and stop scripts, and at what cannot be"
+                  + " removed: its log says so"));
+    } else if (group.cleaning()) {
+      problems.add(
+          ProblemList.problem(
+              "it cleans up " + group.group() + ": what may be left from before is demoted first"
+                  + running(group),
+              node,
+              "nothing; if it lasts, look at its demote and stop scripts"));
+    }
+  }
+
+  /** The first script that is taking the group down just now, as the end of a sentence. */
+  private static String running(GroupReport group) {
+    for (ServiceReport service : group.services()) {
+      Action action = service.action();
+      boolean down = service.state() == ServiceState.DEMOTING || service.state() == ServiceState.STOPPING;
+      if (action != null && down) {
+        return "; " + service.name() + "/" + action.word() + " is running";
+      }
+    }
+    return "";
+  }
+
+  private void idle(List<Problem> problems, String node, GroupReport group, Moment now) {
+    Duration idle = sinceGrant(group, now);
+    if (idle.compareTo(BEGINS_WITHIN) > 0) {
+      problems.add(
+          ProblemList.problem(
+              group.group() + " was granted to it " + idle.toSeconds()
+                  + " s ago, and it has not begun to promote",
+              node,
+              "see the log there: its answers may come too late; 'koi promote' gives it to another"));
+    }
+  }
+
+  /** How long the group has been where nothing of it is promoted; zero if it is, or goes down. */
+  private Duration sinceGrant(GroupReport group, Moment now) {
+    Leadership term = cluster.election().leadership();
+    Held held = group.held();
+    GroupState state = cluster.election().agreed().group(group.group());
+    Desk desk = term == null ? null : term.desk(group.group(), state);
+    boolean waits =
+        held != null && held.phase() == Held.Phase.GRANTED && state.epoch().equals(held.epoch());
+    return waits && desk != null && !cluster.election().agreed().maintenance()
+        ? now.since(desk.applied())
+        : Duration.ZERO;
+  }
+
+  /** A folder that was not copied: as master the node would serve less, and nothing would fail. */
+  private void lacking(List<Problem> problems, Peer peer, GroupReport group, Moment now) {
+    Leadership term = cluster.election().leadership();
+    boolean counts = peer.card().runner() && peer.isFresh(now, cluster.self().patience());
+    if (term == null || !counts) {
+      return;
+    }
+    Candidates candidates = new Candidates(cluster.election().situation(term, now));
+    @Nullable ServiceName lack = candidates.lacking(peer, group.group());
+    if (lack != null) {
+      String what = lack + ", which others have in " + group.group();
+      problems.add(
+          ProblemList.problem(
+              group.held() == null
+                  ? "it lacks " + what + ": they come first when a master is chosen"
+                  : "it is master without " + what,
+              peer.card().name().text(),
+              "put the same services into service.folder on every runner"));
+    }
+  }
+
+  private static void service(List<Problem> problems, String node, GroupReport group, ServiceReport service) {
+    if (service.failed()) {
+      String message = service.message() == null ? "" : ": " + service.message();
+      problems.add(
+          ProblemList.problem(
+              service.name() + " failed" + message,
+              node,
+              "mend the cause, then 'koi recover " + node
+                  + "': by itself it is tried only service.auto_recover times"));
+    } else if (group.held() != null && service.action() == Action.DEMOTE) {
+      problems.add(
+          ProblemList.problem(
+              group.group() + " waits for the demote of " + service.name()
+                  + ": nobody else is promoted before it has ended",
+              node,
+              "nothing; after service.demote_timeout it is killed, and stop runs"));
+    }
+  }
+}
