@@ -20,13 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param wishes of nodes for which a person wants something
  * @param fenceTargets nodes that a fence agent may turn off yet, whatever became of what they held: it cannot
  *     be called back, and who leads now may not have begun it. None is granted anything (SAFETY E7)
+ * @param spec the feature level, the declared groups, and orders for single groups and nodes
  */
 public record Agreed(
     long revision,
     boolean maintenance,
     SortedMap<GroupName, GroupState> groups,
     SortedMap<NodeId, Wish> wishes,
-    SortedSet<NodeId> fenceTargets) {
+    SortedSet<NodeId> fenceTargets,
+    ClusterSpec spec) {
 
   public static final Agreed EMPTY =
       new Agreed(0, false, new TreeMap<>(), new TreeMap<>(), new TreeSet<>());
@@ -40,6 +42,41 @@ public record Agreed(
     groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
     wishes = Collections.unmodifiableSortedMap(new TreeMap<>(wishes));
     fenceTargets = Collections.unmodifiableSortedSet(new TreeSet<>(fenceTargets));
+  }
+
+  /** At level 1. */
+  public Agreed(
+      long revision,
+      boolean maintenance,
+      SortedMap<GroupName, GroupState> groups,
+      SortedMap<NodeId, Wish> wishes,
+      SortedSet<NodeId> fenceTargets) {
+    this(revision, maintenance, groups, wishes, fenceTargets, ClusterSpec.INITIAL);
+  }
+
+  /** The active {@link FeatureLevel}. */
+  public int level() {
+    return spec.level();
+  }
+
+  /** Whether the group is in maintenance: the cluster is, the group itself, or its holder's node. */
+  public boolean maintenance(GroupName name) {
+    Holder holder = group(name).holder();
+    return maintenance
+        || spec.groupMaintenance().containsKey(name)
+        || (holder != null && spec.nodeMaintenance().containsKey(holder.node()));
+  }
+
+  /** Whether no script of the group may run on the node. */
+  public boolean maintenance(GroupName name, NodeId node) {
+    return maintenance(name) || spec.nodeMaintenance().containsKey(node);
+  }
+
+  /** What is wanted of a group on a node: the orders for the whole node and for the group together. */
+  public Wish wish(GroupName name, NodeId node) {
+    Wish all = wish(node);
+    Wish one = spec.wish(name, node);
+    return new Wish(all.stopped() || one.stopped(), all.recoveries() + one.recoveries());
   }
 
   public Wish wish(NodeId node) {
@@ -105,17 +142,25 @@ public record Agreed(
   public Agreed replay(Change change) {
     return switch (change) {
       case Change.OfGroup c -> replayed(c);
-      case Change.Maintained m -> new Agreed(revision + 1, m.on(), groups, wishes, fenceTargets);
+      case Change.Maintained m -> new Agreed(revision + 1, m.on(), groups, wishes, fenceTargets, spec);
+      case Change.OfSpec c -> {
+        if (c instanceof Change.LevelRaised raised) {
+          check(raised.level() > level(), "the level only rises", change);
+        } else {
+          check(level() >= FeatureLevel.GROUPS, "needs level 2", change);
+        }
+        yield new Agreed(revision + 1, maintenance, groups, wishes, fenceTargets, spec.apply(c));
+      }
       case Change.Wished w -> {
         SortedMap<NodeId, Wish> next = new TreeMap<>(wishes);
         next.put(w.node(), w.wish());
-        yield new Agreed(revision + 1, maintenance, groups, next, fenceTargets);
+        yield new Agreed(revision + 1, maintenance, groups, next, fenceTargets, spec);
       }
       case Change.Spared s -> {
         check(!isBeingFenced(s.node()), "spared though it is being fenced", change);
         SortedSet<NodeId> next = new TreeSet<>(fenceTargets);
         next.remove(s.node());
-        yield new Agreed(revision + 1, maintenance, groups, wishes, next);
+        yield new Agreed(revision + 1, maintenance, groups, wishes, next, spec);
       }
     };
   }
@@ -177,7 +222,7 @@ public record Agreed(
       aimedAt = new TreeSet<>(fenceTargets);
       aimedAt.add(fencing.incarnation().node());
     }
-    return new Agreed(revision + 1, maintenance, next, wishes, aimedAt);
+    return new Agreed(revision + 1, maintenance, next, wishes, aimedAt, spec);
   }
 
   public Agreed replay(Iterable<? extends Change> changes) {

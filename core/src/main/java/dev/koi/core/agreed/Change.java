@@ -69,4 +69,25 @@ public sealed interface Change {
 
   /** What a person wants of one node. */
   record Wished(NodeId node, Wish wish) implements Change {}
+
+  /** A change to the {@link ClusterSpec}. All but the first need level 2. */
+  sealed interface OfSpec extends Change {}
+
+  /** The cluster uses a higher {@link FeatureLevel} from now on. */
+  record LevelRaised(int level) implements OfSpec {}
+
+  /** A group is added, changed or removed. */
+  record GroupDeclared(GroupName group, GroupSpec spec) implements OfSpec {}
+
+  /** What a person wants of one group on one node. */
+  record GroupWished(GroupName group, NodeId node, Wish wish) implements OfSpec {}
+
+  /** A node gives up its groups and gets none, or gets them again. */
+  record Drained(NodeId node, boolean on) implements OfSpec {}
+
+  /** Maintenance of one group begins or ends; see {@link ClusterSpec#groupMaintenance}. */
+  record GroupMaintained(GroupName group, boolean on, long untilMillis) implements OfSpec {}
+
+  /** Maintenance of one node, and of the groups that it holds, begins or ends. */
+  record NodeMaintained(NodeId node, boolean on, long untilMillis) implements OfSpec {}
 }

@@ -86,7 +86,7 @@ public record Leadership(
         }
       }
       case Change.Unconfirmed _, Change.Fencing _, Change.Recalled _, Change.Steered _, Change.Armed _ -> {}
-      case Change.Maintained _, Change.Spared _, Change.Wished _ -> {}
+      case Change.Maintained _, Change.Spared _, Change.Wished _, Change.OfSpec _ -> {}
     }
     return new Leadership(began, since, next, released, pulses, missed);
   }

@@ -82,7 +82,7 @@ final class Office {
     switch (change) { // E4, E7: first the silence, then the entry
       case Change.Lapsed c -> leases.close(c.group(), c.epoch());
       case Change.Fencing c -> leases.close(c.group(), c.epoch());
-      case Change.OfGroup _, Change.Maintained _, Change.Spared _, Change.Wished _ -> {}
+      case Change.OfGroup _, Change.Maintained _, Change.Spared _, Change.Wished _, Change.OfSpec _ -> {}
     }
     agreement.propose(change);
     follow(now);
@@ -126,7 +126,7 @@ final class Office {
       case Change.Lapsed c -> leases.drop(c.group());
       case Change.Fencing c -> leases.drop(c.group());
       case Change.Unconfirmed _, Change.Recalled _, Change.Steered _, Change.Armed _ -> {}
-      case Change.Maintained _, Change.Spared _, Change.Wished _ -> {}
+      case Change.Maintained _, Change.Spared _, Change.Wished _, Change.OfSpec _ -> {}
     }
   }
 

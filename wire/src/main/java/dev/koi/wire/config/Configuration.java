@@ -21,7 +21,13 @@ public record Configuration(
     Cluster cluster,
     Service service,
     Time time,
-    @Nullable Fence fence) {
+    @Nullable Fence fence,
+    GroupsConfig groups) {
+
+  /** With the group {@code default} alone. */
+  public Configuration(Node node, Cluster cluster, Service service, Time time, @Nullable Fence fence) {
+    this(node, cluster, service, time, fence, GroupsConfig.NONE);
+  }
 
   /** Without a fence agent. */
   public Configuration(Node node, Cluster cluster, Service service, Time time) {

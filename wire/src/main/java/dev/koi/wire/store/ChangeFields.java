@@ -50,6 +50,7 @@ final class ChangeFields {
           b.setMaintained(StoreProto.Change.Maintenance.newBuilder().setOn(c.on()));
       case Change.Spared c -> b.setSpared(Fields.node(c.node()));
       case Change.Wished c -> b.setWished(AgreedFields.wish(c.node(), c.wish()));
+      case Change.OfSpec c -> throw new IllegalArgumentException("level 1 has no entry for " + c);
     }
     return b.build();
   }

@@ -1,0 +1,110 @@
+package dev.koi.core.agreed;
+
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What administrators have declared, beyond what level 1 knows. At level 1 it is {@link #INITIAL}.
+ *
+ * @param level the active {@link FeatureLevel}
+ * @param groups removed ones included; {@code default} needs no entry
+ * @param wishes stop, start and recover of one group on one node
+ * @param drained nodes that give up their groups and get none
+ * @param groupMaintenance groups in maintenance, each with its end in Unix milliseconds or {@link #NO_END}
+ * @param nodeMaintenance the same of nodes
+ */
+public record ClusterSpec(
+    int level,
+    SortedMap<GroupName, GroupSpec> groups,
+    SortedMap<GroupName, SortedMap<NodeId, Wish>> wishes,
+    SortedSet<NodeId> drained,
+    SortedMap<GroupName, Long> groupMaintenance,
+    SortedMap<NodeId, Long> nodeMaintenance) {
+
+  /** The maintenance lasts until it is switched off. */
+  public static final long NO_END = 0;
+
+  public static final ClusterSpec INITIAL =
+      new ClusterSpec(
+          FeatureLevel.INITIAL,
+          new TreeMap<>(),
+          new TreeMap<>(),
+          new TreeSet<>(),
+          new TreeMap<>(),
+          new TreeMap<>());
+
+  public ClusterSpec {
+    groups = copy(groups);
+    SortedMap<GroupName, SortedMap<NodeId, Wish>> byGroup = new TreeMap<>(wishes);
+    byGroup.replaceAll((_, byNode) -> copy(byNode));
+    wishes = Collections.unmodifiableSortedMap(byGroup);
+    drained = Collections.unmodifiableSortedSet(new TreeSet<>(drained));
+    groupMaintenance = copy(groupMaintenance);
+    nodeMaintenance = copy(nodeMaintenance);
+  }
+
+  /** The settings of a group; null if it has none or was removed. */
+  public @Nullable GroupSpec group(GroupName name) {
+    GroupSpec spec = groups.get(name);
+    return spec == null || spec.removed() ? null : spec;
+  }
+
+  /** Whether the group may be granted. */
+  public boolean isDeclared(GroupName name) {
+    return name.equals(GroupName.DEFAULT) || group(name) != null;
+  }
+
+  /** What is wanted of this one group on a node; see {@link Agreed#wish(GroupName, NodeId)}. */
+  public Wish wish(GroupName name, NodeId node) {
+    SortedMap<NodeId, Wish> byNode = wishes.get(name);
+    Wish wish = byNode == null ? null : byNode.get(node);
+    if (wish != null) {
+      return wish;
+    }
+    GroupSpec spec = groups.get(name);
+    return spec != null && spec.origin() == GroupSpec.Origin.COMMAND ? new Wish(true, 0) : Wish.NONE;
+  }
+
+  ClusterSpec apply(Change.OfSpec change) {
+    int nextLevel = level;
+    SortedMap<GroupName, GroupSpec> nextGroups = new TreeMap<>(groups);
+    SortedMap<GroupName, SortedMap<NodeId, Wish>> nextWishes = new TreeMap<>(wishes);
+    SortedSet<NodeId> nextDrained = new TreeSet<>(drained);
+    SortedMap<GroupName, Long> byGroup = new TreeMap<>(groupMaintenance);
+    SortedMap<NodeId, Long> byNode = new TreeMap<>(nodeMaintenance);
+    switch (change) {
+      case Change.LevelRaised c -> nextLevel = c.level();
+      case Change.GroupDeclared c -> {
+        nextGroups.put(c.group(), c.spec());
+        if (c.spec().removed()) {
+          nextWishes.remove(c.group());
+        }
+      }
+      case Change.GroupWished c -> {
+        SortedMap<NodeId, Wish> ofGroup = new TreeMap<>(wishes.getOrDefault(c.group(), new TreeMap<>()));
+        ofGroup.put(c.node(), c.wish());
+        nextWishes.put(c.group(), ofGroup);
+      }
+      case Change.Drained c -> {
+        if (c.on()) {
+          nextDrained.add(c.node());
+        } else {
+          nextDrained.remove(c.node());
+        }
+      }
+      case Change.GroupMaintained c -> byGroup.compute(c.group(), (_, _) -> c.on() ? c.untilMillis() : null);
+      case Change.NodeMaintained c -> byNode.compute(c.node(), (_, _) -> c.on() ? c.untilMillis() : null);
+    }
+    return new ClusterSpec(nextLevel, nextGroups, nextWishes, nextDrained, byGroup, byNode);
+  }
+
+  private static <K, V> SortedMap<K, V> copy(SortedMap<K, V> map) {
+    return Collections.unmodifiableSortedMap(new TreeMap<>(map));
+  }
+}

@@ -1,0 +1,19 @@
+package dev.koi.core.agreed;
+
+/**
+ * The formats and features that a cluster uses. The active level is replicated and never falls.
+ * Until it rises, every node writes exactly what the level before it wrote.
+ */
+public final class FeatureLevel {
+
+  /** The formats of the first release: only the group {@code default}. */
+  public static final int INITIAL = 1;
+
+  /** Named groups, packages, drain, renewal batches, deltas, and state file version 2. */
+  public static final int GROUPS = 2;
+
+  /** The highest level that this program supports. */
+  public static final int SUPPORTED = GROUPS;
+
+  private FeatureLevel() {}
+}
