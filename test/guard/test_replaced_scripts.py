@@ -57,8 +57,9 @@ class ReplacedTest(ChangedScripts):
     def test_a_replaced_folder_is_used_in_a_cut(self):
         self.release(self.current, "old")
         self.arm_all()
+        fresh = self.release(self.folder / "fresh", "new")  # first, so that it gets other inodes
         shutil.rmtree(self.current)
-        self.release(self.current, "new")
+        fresh.rename(self.current)
         self.cut()
         self.confirmed()
         self.assertEqual(["demote-new-new", "stop-new-new"], self.names())
