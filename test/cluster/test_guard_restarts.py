@@ -3,9 +3,10 @@
 import struct
 
 from case import LONG_LEASE, ClusterCase
+from machines import now
 
 LEFT = 4096 + 256 + 112  # of cell 1 in RUN_DIR/cells (guard/README.md)
-FED = 136
+DAEMON, BEAT, FED = 8, 72, 136
 
 
 class OneNode(ClusterCase):
@@ -63,11 +64,16 @@ class WatchdogRestartTest(OneNode):
 
     def restart_and_fail_to_demote(self):
         machine = self.site["a"]
-        since = len(machine.said())
         machine.start()
-        self.eventually(lambda: "demote" in machine.said(since), "the new daemon tries to demote")
-        beat = self.word(72)
-        self.eventually(lambda: self.word(72) > beat + 500_000_000, "its guards have had time to feed")
+        cells = machine.folder / "run/cells"
+        self.eventually(lambda: cells.exists() and self.word(DAEMON) == machine.process.pid, "new cells")
+        since = now()
+        self.eventually(
+            lambda: any(line.action == "stop" for line in self.site.log.lines(since)),
+            "the new daemon's demote has failed",
+        )
+        beat = self.word(BEAT)
+        self.eventually(lambda: self.word(BEAT) > beat + 500_000_000, "its guards have had time to feed")
         self.assertEqual(0, self.word(FED))
         self.assertNotEqual(0, self.word(LEFT))
 
