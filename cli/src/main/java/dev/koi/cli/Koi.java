@@ -1,5 +1,11 @@
 package dev.koi.cli;
 
+import dev.koi.cli.command.Asking;
+import dev.koi.cli.command.FullLine;
+import dev.koi.cli.command.Input;
+import dev.koi.cli.command.OldConfig;
+import dev.koi.cli.command.QuickLine;
+import dev.koi.cli.command.World;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.Program;
 import dev.koi.wire.text.Arguments;
@@ -38,7 +44,7 @@ public final class Koi {
   }
 
   /** Runs one command line and returns its exit code. */
-  static int run(String[] arguments, World world) {
+  public static int run(String[] arguments, World world) {
     if (arguments.length == 1 && isVersion(arguments[0])) {
       world.out().println("koi " + Program.VERSION);
       return ExitCode.DONE;

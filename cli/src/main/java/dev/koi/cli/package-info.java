@@ -1,8 +1,8 @@
 /**
- * The command {@code koi}. Start at {@link dev.koi.cli.Koi}: {@link dev.koi.cli.QuickLine} reads the
- * lines that scripts give often, without the cost of a command line library; {@link
- * dev.koi.cli.FullLine} reads all others and explains. Both end in {@link dev.koi.cli.Asking} or in
- * a command that needs no daemon.
+ * The command {@code koi}. Start at {@link dev.koi.cli.Koi}: {@code QuickLine} reads the lines that
+ * scripts give often, without the cost of a command line library; {@code FullLine} reads all others and
+ * explains. Package {@code command} uses {@code client}, {@code setup} and {@code render}, which do not
+ * use each other.
  */
 @NullMarked
 package dev.koi.cli;

@@ -1,8 +1,8 @@
 package dev.koi.cli.pages;
 
-import dev.koi.cli.CommandTree;
-import dev.koi.cli.CommandTree.Example;
-import dev.koi.cli.CommandTree.Option;
+import dev.koi.cli.command.CommandTree;
+import dev.koi.cli.command.CommandTree.Example;
+import dev.koi.cli.command.CommandTree.Option;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

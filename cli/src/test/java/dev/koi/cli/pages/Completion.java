@@ -1,7 +1,7 @@
 package dev.koi.cli.pages;
 
-import dev.koi.cli.CommandTree;
-import dev.koi.cli.CommandTree.Option;
+import dev.koi.cli.command.CommandTree;
+import dev.koi.cli.command.CommandTree.Option;
 import dev.koi.wire.config.KeyBook;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.koi.cli.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.koi.cli.CommandTree;
+import dev.koi.cli.command.CommandTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,150 @@
+package dev.koi.cli.command;
+
+import dev.koi.cli.setup.Machine;
+import dev.koi.cli.setup.Privileges;
+import dev.koi.core.name.NodeName;
+import dev.koi.wire.api.ExitCode;
+import dev.koi.wire.config.Bounds;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.HostName;
+import dev.koi.wire.config.KeyBook;
+import dev.koi.wire.config.KeyChange;
+import dev.koi.wire.config.KeyRow;
+import dev.koi.wire.config.Loaded;
+import dev.koi.wire.config.Loader;
+import dev.koi.wire.config.Problem;
+import dev.koi.wire.config.Severity;
+import dev.koi.wire.keys.KeyFile;
+import dev.koi.wire.services.FolderScan;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+
+/** {@code koi config check}: every problem, then what the configuration promises. */
+@Command
+final class ConfigCheck implements Callable<Integer> {
+
+  private final Options options;
+  private final World world;
+  private final List<Problem> problems = new ArrayList<>();
+
+  ConfigCheck(Options options, World world) {
+    this.options = options;
+    this.world = world;
+  }
+
+  @Override
+  public Integer call() {
+    List<Path> files = ConfigKeys.files(options);
+    Configuration configuration = load(files);
+    if (configuration != null) {
+      keyFile(files, configuration.cluster().keyfile());
+      if (configuration.node().runner()) {
+        services(files, Path.of(configuration.service().folder()));
+      }
+    }
+    boolean starts = errors() == 0;
+    String lacks = configuration == null || !starts ? null : Machine.here().lacks(configuration);
+    if (lacks != null) {
+      problems.add(new Problem(Severity.ERROR, files.getFirst().toString(), 1, 1, lacks));
+    }
+    List<String> bounds = new ArrayList<>();
+    if (configuration != null && starts) {
+      bounds.addAll(Bounds.describe(configuration));
+      bounds.addAll(limitations(configuration));
+    }
+    if (options.format == Options.Format.JSON) {
+      world.out().println(ConfigKeys.json(List.of(), problems, bounds.toArray(String[]::new)));
+      return errors() == 0 ? ExitCode.DONE : ExitCode.FAILED;
+    }
+    problems.forEach(world.out()::println);
+    if (!starts) {
+      String count = errors() == 1 ? "1 error" : errors() + " errors";
+      world.out().println(count + ": no node starts with it");
+    } else if (lacks != null) {
+      world.out().println("1 error: this node starts, and is never master");
+    }
+    if (!problems.isEmpty() && !bounds.isEmpty()) {
+      world.out().println();
+    }
+    bounds.forEach(world.out()::println);
+    return errors() == 0 ? ExitCode.DONE : ExitCode.FAILED;
+  }
+
+  /** Neither errors nor warnings: the file is right, and the node works without these privileges. */
+  private static List<String> limitations(Configuration configuration) {
+    List<String> missing = configuration.node().guards().on() ? Privileges.here().missing() : List.of();
+    List<String> lines = new ArrayList<>();
+    if (!missing.isEmpty()) {
+      lines.add("optional privileges that koinode lacks if you start it from here:");
+      missing.forEach(line -> lines.add("  " + line));
+    }
+    return lines;
+  }
+
+  private @Nullable Configuration load(List<Path> files) {
+    NodeName host = null;
+    String nameless = null;
+    try {
+      host = HostName.read();
+    } catch (IOException e) {
+      nameless = e.getMessage() + ": write node.name, or start koinode with -n";
+    }
+    Loaded loaded = Loader.load(files, host);
+    problems.addAll(loaded.problems());
+    Configuration configuration = loaded.configuration();
+    if (configuration != null && configuration.node().name() == null && nameless != null) {
+      problems.add(new Problem(Severity.WARNING, files.getFirst().toString(), 1, 1, nameless));
+    }
+    return configuration;
+  }
+
+  /** A node reads it when it starts, and does not start without. */
+  private void keyFile(List<Path> files, @Nullable String name) {
+    if (name == null) {
+      return;
+    }
+    try {
+      KeyFile.read(Path.of(name));
+    } catch (AccessDeniedException _) {
+      String text = name + " is not checked: only the daemon's user may read it";
+      told(files, "cluster.keyfile", Severity.WARNING, text);
+    } catch (IOException e) {
+      told(files, "cluster.keyfile", Severity.ERROR, Problems.of(e));
+    }
+  }
+
+  /** Never an error: a node starts without, and a file is often checked elsewhere than it is used. */
+  private void services(List<Path> files, Path folder) {
+    String key = "service.folder";
+    try {
+      List<String> found =
+          FolderScan.of(folder).problems().stream().map(p -> p.text() + "; " + p.advice()).toList();
+      found.forEach(text -> told(files, key, Severity.WARNING, text));
+    } catch (AccessDeniedException _) {
+      told(files, key, Severity.WARNING,
+          folder + " is not open to you: unless it is to the daemon's user, no service begins on this node");
+    } catch (IOException e) {
+      told(files, key, Severity.WARNING, Problems.of(e) + ": no service begins on this node");
+    }
+  }
+
+  private void told(List<Path> files, String key, Severity severity, String text) {
+    try {
+      KeyRow row = KeyBook.read(files).row(key);
+      String file = row.file() == null ? files.getFirst().toString() : row.file();
+      problems.add(new Problem(severity, file, Math.max(1, row.line()), 1, key + ": " + text));
+    } catch (KeyChange.Refused e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private long errors() {
+    return problems.stream().filter(problem -> problem.severity() == Severity.ERROR).count();
+  }
+}

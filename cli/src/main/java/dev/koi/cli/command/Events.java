@@ -1,0 +1,90 @@
+package dev.koi.cli.command;
+
+import dev.koi.cli.render.EventsText;
+import dev.koi.wire.api.ApiJson;
+import dev.koi.wire.api.EventView;
+import dev.koi.wire.api.EventsRequest;
+import dev.koi.wire.api.EventsView;
+import dev.koi.wire.api.ExitCode;
+import dev.koi.wire.api.Response;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code koi events}, once or until Ctrl-C. Who follows asks for what has come since, and is answered when
+ * something has; if another node answers than before, it says all, and what was printed is left out.
+ */
+final class Events {
+
+  /** Of what was printed: four times what another node can say again. */
+  private static final int REMEMBERED = 4 * EventsRequest.MOST;
+
+  private final World world;
+  private final Options options;
+  private final Asking asking;
+  private final EventsText text;
+  private final Trying trying;
+  private final LinkedHashSet<String> printed = new LinkedHashSet<>();
+
+  Events(World world, Options options, Asking asking, EventsText text) {
+    this.world = world;
+    this.options = options;
+    this.asking = asking;
+    this.text = text;
+    this.trying = new Trying(world, "events");
+  }
+
+  /**
+   * Prints what is known, then what comes.
+   *
+   * @param pause waits before it is tried again; false: it is over
+   */
+  int run(BooleanSupplier pause) {
+    Response first = ask(null);
+    EventsView view = first.events();
+    if (view == null) {
+      return asking.print(first);
+    }
+    print(view.events(), !options.follow);
+    while (options.follow) {
+      Response next = ask(view.mark());
+      if (next.events() != null) {
+        view = next.events();
+        trying.succeeded();
+        print(view.events(), false);
+      } else if (Trying.mayHelp(next)) {
+        trying.failed(next);
+        if (!pause.getAsBoolean()) {
+          return ExitCode.DONE;
+        }
+      } else {
+        return asking.print(next);
+      }
+      if (world.out().checkError()) {
+        return ExitCode.FAILED; // nobody reads any more
+      }
+    }
+    return ExitCode.DONE;
+  }
+
+  private Response ask(@Nullable String after) {
+    int last = options.last == null ? EventsRequest.USUAL : options.last;
+    long age = options.since == null ? 0 : options.since.toMillis();
+    return asking.answer(new EventsRequest(last, age, after));
+  }
+
+  private void print(List<EventView> events, boolean alone) {
+    List<EventView> fresh = events.stream().filter(event -> printed.add(event.id())).toList();
+    while (printed.size() > REMEMBERED) {
+      printed.removeFirst();
+    }
+    if (options.format == Options.Format.JSON) {
+      fresh.forEach(event -> world.out().println(ApiJson.write(event)));
+    } else {
+      world.out().print(fresh.isEmpty() && alone ? "no events\n" : text.lines(fresh));
+    }
+    world.out().flush();
+  }
+}

@@ -1,0 +1,75 @@
+package dev.koi.cli.command;
+
+import dev.koi.wire.api.Command;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.ISetter;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The options that only some commands take, each where it does something. */
+final class SomeOptions {
+
+  private final Options options;
+  private final CommandSpec spec;
+
+  private SomeOptions(Options options, CommandSpec spec) {
+    this.options = options;
+    this.spec = spec;
+  }
+
+  /**
+   * Gives a command those that it takes.
+   *
+   * @param command what a daemon is asked for; null: none is, or the options stand before the command
+   */
+  static void add(String path, @Nullable Command command, Options options, CommandSpec spec) {
+    SomeOptions some = new SomeOptions(options, spec);
+    boolean before = command == null && Manual.asksADaemon(path);
+    if (before || (command != null && Manual.isDoneLater(command))) {
+      some.flag("Return as soon as the order is accepted.", "--no-wait");
+    }
+    if (before || (command != null && Manual.keepsTheReason(command))) {
+      some.text("Why; the log and 'koi events' tell it.", "--reason");
+    }
+    if (Manual.isWatchable(path)) {
+      some.flag(
+          "Look again every second until Ctrl-C. On a terminal it is redrawn; elsewhere each change is"
+              + " printed.",
+          "-w", "--watch");
+    }
+    if (command != null && Manual.canBeStale(command)) {
+      some.flag(
+          "Take what the asked node knows, however old: also without a quorum. How old it is goes to"
+              + " standard error.",
+          "--stale");
+    }
+    if (command == Command.KV_CAS) {
+      some.flag("Remove the key, instead of NEW.", "--unset");
+    }
+  }
+
+  private void flag(String meaning, String... names) {
+    add(OptionSpec.builder(names).type(boolean.class).arity("0").description(meaning), names[0]);
+  }
+
+  private void text(String meaning, String name) {
+    add(OptionSpec.builder(name).type(String.class).paramLabel("TEXT").description(meaning), name);
+  }
+
+  /** The library also sets what was not given: to false, or to null. */
+  private void add(OptionSpec.Builder option, String name) {
+    ISetter setter =
+        new ISetter() {
+          @Override
+          public <T> @Nullable T set(@Nullable T value) {
+            if (value instanceof String text) {
+              options.value(name, text);
+            } else if (Boolean.TRUE.equals(value)) {
+              options.flag(name);
+            }
+            return null;
+          }
+        };
+    spec.addOption(option.setter(setter).build());
+  }
+}

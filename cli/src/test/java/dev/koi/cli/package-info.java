@@ -1,4 +1,0 @@
-@NullMarked
-package dev.koi.cli;
-
-import org.jspecify.annotations.NullMarked;
