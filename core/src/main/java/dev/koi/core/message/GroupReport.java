@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param sinceFailure time since a service of the group failed here, null if none did
  * @param failures the last ones of this start of the daemon, recovered from or not, oldest first
  * @param problems what an administrator should fix; empty from a node of an earlier version
+ * @param digests of its own settings and scripts for the group
  */
 public record GroupReport(
     GroupName group,
@@ -35,12 +36,33 @@ public record GroupReport(
     @Nullable Duration sinceFailure,
     List<ServiceReport> services,
     List<FailureNote> failures,
-    List<ServiceProblem> problems) {
+    List<ServiceProblem> problems,
+    GroupDigests digests) {
 
   public GroupReport {
     services = List.copyOf(services);
     failures = List.copyOf(failures);
     problems = List.copyOf(problems);
+  }
+
+  /** A report without digests. */
+  public GroupReport(
+      GroupName group,
+      NodeState state,
+      Epoch highest,
+      Epoch dead,
+      @Nullable Held held,
+      boolean ready,
+      boolean resting,
+      boolean stray,
+      boolean cleaning,
+      @Nullable Duration sinceFailure,
+      List<ServiceReport> services,
+      List<FailureNote> failures,
+      List<ServiceProblem> problems) {
+    this(
+        group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
+        problems, GroupDigests.NONE);
   }
 
   /** A report without problems. */
@@ -101,6 +123,12 @@ public record GroupReport(
   public GroupReport since(@Nullable Duration failure) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, failure, services, failures,
-        problems);
+        problems, digests);
+  }
+
+  public GroupReport with(GroupDigests next) {
+    return new GroupReport(
+        group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
+        problems, next);
   }
 }

@@ -8,6 +8,7 @@ import dev.koi.core.lease.Watchdog;
 import dev.koi.core.message.Card;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.FailureNote;
+import dev.koi.core.message.GroupDigests;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
 import dev.koi.core.message.Message;
@@ -241,7 +242,8 @@ final class Reader {
         p.hasSinceFailureNanos() ? Fields.duration(p.getSinceFailureNanos()) : null,
         p.getServicesList().stream().map(Reader::service).toList(),
         p.getFailuresList().stream().map(Reader::note).toList(),
-        p.getProblemsList().stream().map(Reader::problem).toList());
+        p.getProblemsList().stream().map(Reader::problem).toList(),
+        new GroupDigests(p.getSettingsDigest(), p.getScriptsDigest()));
   }
 
   private static ServiceProblem problem(Proto.ServiceProblem p) {

@@ -289,7 +289,9 @@ final class Writer {
             .setReady(group.ready())
             .setResting(group.resting())
             .setStray(group.stray())
-            .setCleaning(group.cleaning());
+            .setCleaning(group.cleaning())
+            .setSettingsDigest(group.digests().settings())
+            .setScriptsDigest(group.digests().scripts());
     if (group.held() != null) {
       b.setHeld(held(group.held()));
     }
