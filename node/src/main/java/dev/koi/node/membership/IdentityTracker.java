@@ -6,7 +6,6 @@ import dev.koi.core.message.Message;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
-import dev.koi.node.controller.Witness;
 import dev.koi.node.links.Duplicate;
 import dev.koi.node.links.Links;
 import dev.koi.wire.seal.Salt;
@@ -55,14 +54,14 @@ public final class IdentityTracker {
       case Message.Report _ -> current(from) != null;
       case Message.Farewell _ -> current(from) != null || !speakers.containsKey(from);
       case Message.OfEpoch word when word.holder().node().equals(from) ->
-          Witness.maySpeakOf(current(from), word);
+          maySpeakOf(current(from), word);
       default -> true;
     };
   }
 
   /** The same for a message of this node to itself. */
   public boolean admitsOwn(Message.OfEpoch word) {
-    return !word.holder().node().equals(self.node()) || Witness.maySpeakOf(self, word);
+    return !word.holder().node().equals(self.node()) || maySpeakOf(self, word);
   }
 
   /** Guards that report an unconfirmed demotion show that their machine has not booted. */
@@ -89,6 +88,14 @@ public final class IdentityTracker {
 
   public void forgetUnknown() {
     speakers.keySet().removeIf(node -> !links.isKnown(node));
+  }
+
+  /**
+   * A run may not speak of an epoch that was held under another boot id. Either nothing of that is
+   * left, or the speaker is a clone, and has the epoch from a copy of the state file.
+   */
+  private static boolean maySpeakOf(@Nullable Incarnation speaker, Message.OfEpoch word) {
+    return speaker != null && speaker.boot().equals(word.holder().boot());
   }
 
   private @Nullable Incarnation current(NodeId node) {

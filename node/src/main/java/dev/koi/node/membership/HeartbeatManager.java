@@ -1,0 +1,169 @@
+package dev.koi.node.membership;
+
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.Claim;
+import dev.koi.core.message.Message;
+import dev.koi.core.message.Message.Heartbeat;
+import dev.koi.core.message.Message.Pulse;
+import dev.koi.core.message.Message.Unheard;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Post;
+import dev.koi.node.base.Self;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when this node's heartbeat is due, sends it, and expands the short heartbeats of others.
+ */
+public final class HeartbeatManager {
+
+  /**
+   * Each run counts in its own range, so that an echo of another leader is never taken for ours.
+   */
+  private static final long PULSE_RANGE = 0x3fff_ffff_0000_0000L;
+
+  private final Self self;
+  private final Post post;
+  private final PeerTracker peers;
+  private final Pulses pulses;
+
+  private long pulse;
+  private Moment sentAt;
+  private @Nullable Claim sentClaim;
+  private long sentRevision = -1;
+  private boolean dueNow;
+  private boolean sentToLeaderOnly;
+
+  public HeartbeatManager(Self self, Post post, PeerTracker peers) {
+    this.self = self;
+    this.post = post;
+    this.peers = peers;
+    this.pulses = new Pulses(self.heartbeat(), self.began());
+    this.sentAt = self.began().minus(self.heartbeat());
+    this.pulse = self.incarnation().start() & PULSE_RANGE;
+  }
+
+  /** Keeps a whole heartbeat, to which later pulses refer. */
+  public void keep(NodeId from, Heartbeat heartbeat) {
+    pulses.heard(from, heartbeat);
+  }
+
+  /**
+   * The heartbeat that a pulse stands for; null if its base is missing, which is then requested.
+   */
+  public @Nullable Heartbeat expand(NodeId from, Pulse received, Moment now) {
+    Heartbeat whole = pulses.whole(from, received);
+    if (whole == null && pulses.lacks(from, received)) {
+      post.to(from, new Unheard(received.base()), now);
+    }
+    return whole;
+  }
+
+  /** A node lacks our last whole heartbeat; returns whether the next one is due at once. */
+  public boolean unheard(Unheard request, Moment now) {
+    boolean again = pulses.unheard(request, now);
+    dueNow |= again;
+    return again;
+  }
+
+  /**
+   * Without a store, followers name their leader by node id, so the leader's clone would count them
+   * as its own. Their echoes tell them apart, once those of the run before a restart are gone.
+   */
+  public boolean followsAnotherRun(NodeId from, Heartbeat heartbeat, Moment now) {
+    long echo = heartbeat.echo();
+    return echo != 0
+        && (echo < (self.incarnation().start() & PULSE_RANGE) || echo > pulse)
+        && heartbeat.seat() == null
+        && self.id().equals(heartbeat.claim().leader(from))
+        && now.since(self.began()).compareTo(self.patience().multipliedBy(2)) > 0;
+  }
+
+  /**
+   * The leader's heartbeat arrived: ours answers it, unless one left less than half an interval
+   * ago.
+   */
+  public void leaderHeard(Moment now) {
+    Duration age = now.since(sentAt);
+    dueNow |= age.plus(age).compareTo(self.heartbeat()) >= 0;
+  }
+
+  public void sendAtOnce() {
+    dueNow = true;
+  }
+
+  public boolean isDueAtOnce() {
+    return dueNow;
+  }
+
+  /**
+   * Whether a heartbeat is due: by time, on request, or because the claim or the revision changed.
+   */
+  public boolean isDue(Claim claim, long revision, @Nullable NodeId leader, Moment now) {
+    return dueNow
+        || !claim.equals(sentClaim)
+        || revision != sentRevision
+        || !now.isBefore(sentAt.plus(interval(leader, now)));
+  }
+
+  /**
+   * A follower answers its leader's heartbeat and waits a little longer by itself. So it wakes once
+   * per interval to receive and send, which saves a third of its idle CPU time.
+   */
+  public Duration interval(@Nullable NodeId leader, Moment now) {
+    long nanos = self.heartbeat().toNanos();
+    boolean follows = !self.id().equals(leader) && peers.leading(leader, now) != null;
+    return Duration.ofNanos(follows ? nanos * 5 / 4 : nanos);
+  }
+
+  public Moment sentAt() {
+    return sentAt;
+  }
+
+  /** The number of the latest heartbeat. */
+  public long pulse() {
+    return pulse;
+  }
+
+  /** Takes the number of the next heartbeat. */
+  public long nextPulse() {
+    return ++pulse;
+  }
+
+  /** The leader's latest pulse that reached this node, 0 if none (SAFETY E9). */
+  public long echo(@Nullable NodeId leader) {
+    if (leader == null || leader.equals(self.id())) {
+      return leader == null ? 0 : pulse;
+    }
+    Peer peer = peers.heard().peer(leader);
+    return peer == null ? 0 : peer.heartbeat().pulse();
+  }
+
+  /**
+   * Sends a heartbeat. While nothing changes and all hear the leader, a follower sends every second
+   * one to the leader only: what other followers need of it outlasts two intervals.
+   *
+   * @param revision of the agreed state that this node has
+   */
+  public void send(Heartbeat heartbeat, long revision, @Nullable NodeId leader, Moment now) {
+    peers.sending(heartbeat, now);
+    Message message = pulses.words(heartbeat, now);
+    sentToLeaderOnly =
+        message instanceof Pulse
+            && !sentToLeaderOnly
+            && leader != null
+            && !leader.equals(self.id())
+            && peers.heard().allHear(leader, now, self.patience());
+    if (sentToLeaderOnly && leader != null) {
+      post.to(leader, message, now);
+    } else {
+      post.toOthers(message, now);
+    }
+    pulses.forgetAllBut(peers.heard().peers().keySet());
+    sentAt = now;
+    dueNow = false;
+    sentClaim = heartbeat.claim();
+    sentRevision = revision;
+  }
+}
