@@ -1,7 +1,5 @@
 package dev.koi.cli.client;
 
-import dev.koi.cli.command.Options;
-import dev.koi.cli.command.World;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.config.Loaded;
@@ -26,7 +24,6 @@ record Afar(
 
   private static final int STANDARD_PORT = 42012;
   private static final int STANDARD_CLUSTER = 13;
-  private static final String SECRET = "KOI_SECRET";
 
   /** To make a key of a password takes its time, so it is made when it is clear that it is needed. */
   @FunctionalInterface
@@ -45,22 +42,21 @@ record Afar(
    * @throws IOException if the key or the configuration cannot be used; the message is for a person
    * @throws IllegalArgumentException if the options do not say enough, or -H names no host
    */
-  static Afar named(String host, Options options, World world) throws IOException {
-    String environment = world.environment().getOrDefault(SECRET, "");
-    String secret = options.secret == null && !environment.isEmpty() ? environment : options.secret;
-    boolean complete = secret != null && options.cluster != null && options.port != null;
-    List<Path> files = options.files.isEmpty() ? Loader.defaultFiles() : options.files;
+  static Afar named(String host, RemoteOptions options) throws IOException {
+    String secret = options.secret();
+    boolean complete = secret != null && options.cluster() != null && options.port() != null;
+    List<Path> files = options.files().isEmpty() ? Loader.defaultFiles() : options.files();
     Configuration conf = null;
     if (!complete && !files.isEmpty()) {
       // A file that lies about and cannot be read is no obstacle to who brings a secret.
-      conf = secret != null && options.files.isEmpty() ? find(files) : load(files);
+      conf = secret != null && options.files().isEmpty() ? find(files) : load(files);
     }
     if (secret == null && conf == null) {
       throw new IllegalArgumentException(
           "-H needs the cluster's key: of a koi.conf (-f), or by KOI_SECRET or --secret");
     }
-    int cluster = number(options.cluster, conf == null ? STANDARD_CLUSTER : conf.cluster().id());
-    int port = number(options.port, conf == null ? STANDARD_PORT : conf.node().port());
+    int cluster = number(options.cluster(), conf == null ? STANDARD_CLUSTER : conf.cluster().id());
+    int port = number(options.port(), conf == null ? STANDARD_PORT : conf.node().port());
     return new Afar(
         cluster,
         key(secret, cluster, conf),

@@ -1,8 +1,5 @@
 package dev.koi.cli.client;
 
-import dev.koi.cli.command.Options;
-import dev.koi.cli.command.Problems;
-import dev.koi.cli.command.World;
 import dev.koi.core.name.NodeId;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.MalformedResponse;
@@ -13,6 +10,7 @@ import dev.koi.wire.api.StatusView;
 import dev.koi.wire.call.Outcome;
 import dev.koi.wire.config.Configuration.Endpoint;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -25,20 +23,20 @@ import org.jspecify.annotations.Nullable;
 /** Asks nodes over the network: the one that -H names, or the others when the daemon here is down. */
 public final class AskingAfar {
 
-  private final World world;
-  private final Options options;
+  private final PrintStream err;
+  private final RemoteOptions options;
   private final Consumer<String> trace;
 
-  public AskingAfar(World world, Options options, Consumer<String> trace) {
-    this.world = world;
+  public AskingAfar(PrintStream err, RemoteOptions options, Consumer<String> trace) {
+    this.err = err;
     this.options = options;
     this.trace = trace;
   }
 
   /** Asks this host. */
-  public Response named(String host, Request request, Duration patience) {
+  public Response named(String host, Request request, Duration patience) throws IOException {
     try {
-      Afar afar = Afar.named(host, options, world);
+      Afar afar = Afar.named(host, options);
       List<InetSocketAddress> places = places(afar);
       if (places.isEmpty()) {
         return unreachable(host + " cannot be resolved, or is no node's address");
@@ -46,8 +44,6 @@ public final class AskingAfar {
       return ask(afar, places, request, patience).response();
     } catch (IllegalArgumentException e) {
       return Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage()));
-    } catch (IOException e) {
-      return Response.refused(Refusal.FAILED, Problems.of(e));
     }
   }
 
@@ -73,7 +69,7 @@ public final class AskingAfar {
     if (told.by() == null) {
       return unreachable(why + "\n" + response.message());
     }
-    world.err().println("koinode here is down (" + why + "), asked " + told.by());
+    err.println("koinode here is down (" + why + "), asked " + told.by());
     return response;
   }
 
@@ -81,7 +77,7 @@ public final class AskingAfar {
   private record Told(Response response, @Nullable String by) {}
 
   private List<InetSocketAddress> places(Afar afar) {
-    return new Names(InetAddress::getAllByName, options.reach, trace)
+    return new Names(InetAddress::getAllByName, options.reach(), trace)
         .resolve(afar.places(), afar.nodePort());
   }
 
@@ -93,7 +89,7 @@ public final class AskingAfar {
     trace.accept(all + " (" + afar.source() + ")");
     trace.accept("> " + question);
     Wire wire = new Wire(afar.cluster(), afar.key().ring(), trace);
-    Outcome outcome = wire.ask(new Wire.Task(question, order, places, options.reach, patience));
+    Outcome outcome = wire.ask(new Wire.Task(question, order, places, options.reach(), patience));
     String last = order ? "; the order may be done, 'koi status' shows it" : "";
     return switch (outcome) {
       case Outcome.Answered answered -> told(answered);
@@ -130,7 +126,7 @@ public final class AskingAfar {
   }
 
   private Told nobody(String all, Afar afar, @Nullable String whyUnsent) {
-    double seconds = options.reach.toMillis() / 1_000.0;
+    double seconds = options.reach().toMillis() / 1_000.0;
     String sent = whyUnsent == null ? "" : "; sending failed: " + whyUnsent;
     String what =
         """

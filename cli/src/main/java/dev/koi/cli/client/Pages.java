@@ -1,23 +1,23 @@
 package dev.koi.cli.client;
 
-import dev.koi.cli.command.Asking;
 import dev.koi.wire.api.KvRequest;
 import dev.koi.wire.api.KvView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A long answer of the store, page by page. */
 public final class Pages {
 
-  private final Asking asking;
+  private final Function<KvRequest, Response> asking;
   private final KvRequest question;
   private @Nullable KvView view;
   private @Nullable String warning;
   private @Nullable Response wrong;
 
-  public Pages(Asking asking, KvRequest question) {
+  public Pages(Function<KvRequest, Response> asking, KvRequest question) {
     this.asking = asking;
     this.question = question;
   }
@@ -28,7 +28,7 @@ public final class Pages {
     if (view != null && after == null) {
       return false;
     }
-    Response response = asking.answer(asking.about(question.after(after)));
+    Response response = asking.apply(question.after(after));
     KvView answer = response.kv();
     if (answer == null || response.refusal() != null) {
       wrong = response;

@@ -2,6 +2,8 @@ package dev.koi.cli.command;
 
 import dev.koi.cli.client.AskingAfar;
 import dev.koi.cli.client.Daemon;
+import dev.koi.cli.client.Pages;
+import dev.koi.cli.client.RemoteOptions;
 import dev.koi.cli.client.SocketPlace;
 import dev.koi.cli.render.EventsText;
 import dev.koi.cli.render.FailuresText;
@@ -132,8 +134,13 @@ public final class Asking {
   }
 
   /** The question about keys, with what the options say. */
-  public Request about(KvRequest kv) {
+  Request about(KvRequest kv) {
     return about(line.command(), kv);
+  }
+
+  /** The pages of the answer to this question. */
+  Pages pages(KvRequest question) {
+    return new Pages(page -> answer(about(page)), question);
   }
 
   /** The same by another command than the one that was typed. */
@@ -178,10 +185,14 @@ public final class Asking {
   }
 
   /** Asks this, and takes whatever is in the way for an answer. */
-  public Response answer(Request request) {
+  Response answer(Request request) {
     String host = options.host;
     if (host != null) {
-      return afar().named(host, request, patience(request));
+      try {
+        return afar().named(host, request, patience(request));
+      } catch (IOException e) {
+        return Response.refused(Refusal.FAILED, Problems.of(e));
+      }
     }
     if (options.port != null || options.secret != null || options.cluster != null) {
       return Response.refused(
@@ -227,7 +238,10 @@ public final class Asking {
   }
 
   private AskingAfar afar() {
-    return new AskingAfar(world, options, this::trace);
+    String environment = world.environment().getOrDefault("KOI_SECRET", "");
+    String secret = options.secret == null && !environment.isEmpty() ? environment : options.secret;
+    var remote = new RemoteOptions(options.files, secret, options.cluster, options.port, options.reach);
+    return new AskingAfar(world.err(), remote, this::trace);
   }
 
   private static String afterSilence(Request request) {

@@ -1,10 +1,9 @@
 package dev.koi.cli.command;
 
-import dev.koi.wire.keys.Key;
+import dev.koi.cli.setup.NewCluster;
 import dev.koi.wire.keys.KeyFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.concurrent.Callable;
@@ -18,7 +17,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code koi key new}. */
 @Command
-public final class KeyNew implements Callable<Integer> {
+final class KeyNew implements Callable<Integer> {
 
   private final Options options;
   private final World world;
@@ -43,7 +42,7 @@ public final class KeyNew implements Callable<Integer> {
   public Integer call() {
     KeyFile key;
     try {
-      key = fresh(id == null ? LocalDate.now(ZoneOffset.UTC).toString() : id);
+      key = NewCluster.freshKey(id == null ? LocalDate.now(ZoneOffset.UTC).toString() : id);
     } catch (IllegalArgumentException e) {
       if (spec == null) {
         throw e;
@@ -60,12 +59,5 @@ public final class KeyNew implements Callable<Integer> {
       return reply.failed(Problems.of(e));
     }
     return reply.done("wrote " + file + "; copy it to every node (mode 0600), as cluster.keyfile");
-  }
-
-  /** A key that nobody can guess. */
-  public static KeyFile fresh(String id) {
-    byte[] random = new byte[Key.LENGTH];
-    new SecureRandom().nextBytes(random);
-    return KeyFile.generate(random, id);
   }
 }

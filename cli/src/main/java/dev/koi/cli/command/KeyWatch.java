@@ -63,7 +63,7 @@ final class KeyWatch {
   }
 
   private @Nullable Response look() {
-    Pages pages = new Pages(asking, KvRequest.of(Keys.key(line)).since(seen));
+    Pages pages = asking.pages(KvRequest.of(Keys.key(line)).since(seen));
     SortedMap<String, KvView.Item> now = new TreeMap<>();
     Long revision = null;
     while (pages.next()) {

@@ -115,7 +115,7 @@ final class Keys {
   }
 
   private int names() {
-    Pages pages = new Pages(asking, reading());
+    Pages pages = asking.pages(reading());
     List<String> names = new ArrayList<>();
     while (pages.next()) {
       names.addAll(pages.view().names() == null ? List.of() : pages.view().names());
@@ -136,7 +136,7 @@ final class Keys {
   }
 
   private int export() {
-    Pages pages = new Pages(asking, reading());
+    Pages pages = asking.pages(reading());
     while (pages.next()) {
       for (KvView.Item item : Pages.items(pages.view())) {
         print(ApiJson.write(new KvPair(item.key(), String.valueOf(item.value()))));

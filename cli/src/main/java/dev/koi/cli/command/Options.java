@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The options that every command takes. One object reads them for both parsers, so that they cannot
  * differ.
  */
-public final class Options {
+final class Options {
 
   /** How an answer is printed. */
   enum Format {
@@ -26,8 +26,8 @@ public final class Options {
   static final Duration REACH = Duration.ofSeconds(6);
   private static final int HIGHEST_PORT = 65_535;
 
-  public final List<Path> files = new ArrayList<>();
-  public Duration reach = REACH;
+  final List<Path> files = new ArrayList<>();
+  Duration reach = REACH;
   @Nullable Duration timeout;
   @Nullable Boolean colour;
   boolean debug;
@@ -50,9 +50,9 @@ public final class Options {
   /** Who is asked from afar, null: the daemon of this machine. */
   @Nullable String host;
 
-  public @Nullable Integer port;
-  public @Nullable String secret;
-  public @Nullable Integer cluster;
+  @Nullable Integer port;
+  @Nullable String secret;
+  @Nullable Integer cluster;
 
   /** Takes an option without a value; false if there is none of this name. */
   boolean flag(String name) {

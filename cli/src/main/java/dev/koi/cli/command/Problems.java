@@ -8,11 +8,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
 /** Errors of the file system in words: the JDK's messages are often the bare path. */
-public final class Problems {
+final class Problems {
 
   private Problems() {}
 
-  public static String of(IOException e) {
+  static String of(IOException e) {
     return switch (e) { // a message with a reason is a sentence already
       case NoSuchFileException n -> n.getFile() + ": no such file or folder";
       case AccessDeniedException a -> a.getFile() + ": permission denied";

@@ -1,18 +1,20 @@
 package dev.koi.cli.setup;
 
-import dev.koi.cli.command.KeyNew;
 import dev.koi.wire.config.InitFile;
 import dev.koi.wire.config.InitOptions;
 import dev.koi.wire.config.InitOptions.Folders;
 import dev.koi.wire.config.Loaded;
 import dev.koi.wire.config.Loader;
 import dev.koi.wire.config.Problem;
+import dev.koi.wire.keys.Key;
+import dev.koi.wire.keys.KeyFile;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.function.Consumer;
@@ -45,7 +47,7 @@ public final class NewCluster {
       return file;
     }
     makeFolderOf(file);
-    KeyNew.fresh(LocalDate.now(ZoneOffset.UTC).toString()).writeNew(file);
+    freshKey(LocalDate.now(ZoneOffset.UTC).toString()).writeNew(file);
     told.accept("wrote " + file + " (0600); every node needs the same");
     return file;
   }
@@ -74,6 +76,13 @@ public final class NewCluster {
     if (ours && !Files.exists(services)) {
       Files.createDirectories(services);
     }
+  }
+
+  /** A key that nobody can guess. */
+  public static KeyFile freshKey(String id) {
+    byte[] random = new byte[Key.LENGTH];
+    new SecureRandom().nextBytes(random);
+    return KeyFile.generate(random, id);
   }
 
   /** Aside first: a full disk must not leave half a configuration. */

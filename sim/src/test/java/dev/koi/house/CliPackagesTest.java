@@ -1,0 +1,40 @@
+package dev.koi.house;
+
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The allowed dependencies between the packages of module cli. */
+@Tag("cold")
+class CliPackagesTest {
+
+  @Test
+  void onlyCommandsUseClientSetupAndRender() {
+    layeredArchitecture()
+        .consideringOnlyDependenciesInLayers()
+        .ensureAllClassesAreContainedInArchitecture()
+        .layer("main")
+        .definedBy("dev.koi.cli")
+        .layer("command")
+        .definedBy("dev.koi.cli.command..")
+        .layer("client")
+        .definedBy("dev.koi.cli.client..")
+        .layer("setup")
+        .definedBy("dev.koi.cli.setup..")
+        .layer("render")
+        .definedBy("dev.koi.cli.render..")
+        .whereLayer("main")
+        .mayNotBeAccessedByAnyLayer()
+        .whereLayer("command")
+        .mayOnlyBeAccessedByLayers("main")
+        .whereLayer("client")
+        .mayOnlyBeAccessedByLayers("command")
+        .whereLayer("setup")
+        .mayOnlyBeAccessedByLayers("command")
+        .whereLayer("render")
+        .mayOnlyBeAccessedByLayers("command")
+        .check(new ClassFileImporter().importPath(House.here().classes("cli")));
+  }
+}
