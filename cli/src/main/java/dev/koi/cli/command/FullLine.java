@@ -26,6 +26,9 @@ public final class FullLine {
     CommandLine kv = new CommandLine(new Verbs.Parent());
     CommandLine member = new CommandLine(new Verbs.Parent());
     for (Command command : Command.values()) {
+      if (!command.existsAtLevel1()) {
+        continue;
+      }
       String word = command.word();
       CommandLine parent = word.startsWith("kv ") ? kv : command.isAboutMembers() ? member : koi;
       String name = word.substring(word.indexOf(' ') + 1);

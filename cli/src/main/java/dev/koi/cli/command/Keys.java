@@ -46,10 +46,7 @@ final class Keys {
         case KV_IMPORT -> asking.print(new KeyImport(world, line, asking).run());
         case KV_SET, KV_UNSET, KV_IF, KV_CAS, NOOP ->
             asking.print(asking.answer(request(writing().by(UUID.randomUUID(), 1))));
-        case LOCAL, STATUS, PROMOTE, DEMOTE, ELECT, START, STOP, RECOVER, CONFIRM_DEAD, FAILURES,
-            EVENTS, MAINTENANCE,
-            RECONFIGURE, MEMBER_LIST, MEMBER_ADD, MEMBER_REMOVE, MEMBER_PROMOTE, MEMBER_TRANSFER ->
-            throw new IllegalStateException(line.command().word() + " is not about keys");
+        default -> throw new IllegalStateException(line.command().word() + " is not about keys");
       };
     } catch (IllegalArgumentException e) {
       return asking.print(Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage())));
@@ -76,11 +73,7 @@ final class Keys {
               words.get(0),
               QuickLine.revision(words.get(1)),
               options.unset ? null : text(words.get(2)));
-      case LOCAL, STATUS, PROMOTE, DEMOTE, ELECT, START, STOP, RECOVER, CONFIRM_DEAD, FAILURES,
-          EVENTS, MAINTENANCE,
-          RECONFIGURE, KV_GET, KV_LIST, KV_WATCH, KV_EXPORT, KV_IMPORT, NOOP, MEMBER_LIST,
-          MEMBER_ADD, MEMBER_REMOVE, MEMBER_PROMOTE, MEMBER_TRANSFER ->
-          KvRequest.of(null);
+      default -> KvRequest.of(null);
     };
   }
 

@@ -114,6 +114,7 @@ public record QuickLine(Command command, List<String> words, boolean tree, Optio
           RECONFIGURE, KV_GET, KV_LIST, KV_SET, KV_UNSET, KV_WATCH, KV_EXPORT, KV_IMPORT, NOOP,
           MEMBER_LIST, MEMBER_ADD, MEMBER_REMOVE, MEMBER_PROMOTE, MEMBER_TRANSFER ->
           null;
+      default -> null;
     };
   }
 

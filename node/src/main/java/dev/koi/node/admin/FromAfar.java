@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * People who ask from afar. Their questions go to the {@link Counter} as if they were asked on the
+ * People who ask from afar. Their questions go to the {@link RequestRouter} as if they were asked on the
  * local socket, and its answers go back to where the question came from. A question is repeated
  * until its answer arrives: while it is worked on the repetition says nothing new, and afterwards an
  * order is answered out of memory, so that it is done once.
@@ -75,14 +75,14 @@ public final class FromAfar implements Replies {
   }
 
   /** A caller asks, perhaps again. What else it says than a question is nothing to a node. */
-  public void asked(Counter counter, Question question) throws MalformedMessage {
+  public void asked(RequestRouter counter, Question question) throws MalformedMessage {
     Message message = MessageCodec.decode(question.message());
     if (message instanceof Ask ask) {
       asked(counter, new Call(question.caller(), ask.id()), question.from(), ask.request());
     }
   }
 
-  private void asked(Counter counter, Call call, InetSocketAddress from, String line) {
+  private void asked(RequestRouter counter, Call call, InetSocketAddress from, String line) {
     given.values().removeIf(this::isOver);
     Given before = given.get(call);
     if (before != null) {

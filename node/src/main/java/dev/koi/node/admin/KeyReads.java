@@ -54,11 +54,7 @@ final class KeyReads {
                   Refusal.NO_FOLDER, "nothing lies at or below " + kv.key() + " (koi kv list)")
               : items(kv, store, asOf);
       case KV_WATCH -> items(kv, store, asOf);
-      case LOCAL, STATUS, PROMOTE, DEMOTE, ELECT, START, STOP, RECOVER, CONFIRM_DEAD, FAILURES,
-          EVENTS, MAINTENANCE,
-          RECONFIGURE, KV_SET, KV_UNSET, KV_IF, KV_CAS, KV_IMPORT, NOOP, MEMBER_LIST, MEMBER_ADD,
-          MEMBER_REMOVE, MEMBER_PROMOTE, MEMBER_TRANSFER ->
-          throw new IllegalStateException(request.command().word() + " reads nothing");
+      default -> throw new IllegalStateException(request.command().word() + " reads nothing");
     };
   }
 

@@ -79,11 +79,7 @@ final class KeyWrites {
         yield new Command.Import(values);
       }
       case NOOP -> new Command.Nothing();
-      case LOCAL, STATUS, PROMOTE, DEMOTE, ELECT, START, STOP, RECOVER, CONFIRM_DEAD, FAILURES,
-          EVENTS, MAINTENANCE,
-          RECONFIGURE, KV_GET, KV_LIST, KV_WATCH, KV_EXPORT, MEMBER_LIST, MEMBER_ADD,
-          MEMBER_REMOVE, MEMBER_PROMOTE, MEMBER_TRANSFER ->
-          throw new IllegalStateException(request.command().word() + " writes nothing");
+      default -> throw new IllegalStateException(request.command().word() + " writes nothing");
     };
   }
 
@@ -125,11 +121,7 @@ final class KeyWrites {
           case KV_CAS -> kv.key() + (kv.value() == null ? " is removed" : " is set");
           case KV_IMPORT -> keys(said(kv.values())) + " imported";
           case NOOP -> "agreed";
-          case LOCAL, STATUS, PROMOTE, DEMOTE, ELECT, START, STOP, RECOVER, CONFIRM_DEAD, FAILURES,
-              EVENTS, MAINTENANCE,
-              RECONFIGURE, KV_GET, KV_LIST, KV_WATCH, KV_EXPORT, MEMBER_LIST, MEMBER_ADD,
-              MEMBER_REMOVE, MEMBER_PROMOTE, MEMBER_TRANSFER ->
-              throw new IllegalStateException(request.command().word() + " writes nothing");
+          default -> throw new IllegalStateException(request.command().word() + " writes nothing");
         };
     return about + " (revision " + revision + ")";
   }

@@ -49,11 +49,7 @@ final class MemberDesk {
       case MEMBER_REMOVE -> remove(name, now, reply);
       case MEMBER_PROMOTE -> promote(name, now, reply);
       case MEMBER_TRANSFER -> transfer(request.node(), now, reply);
-      case LOCAL, STATUS, PROMOTE, DEMOTE, ELECT, START, STOP, RECOVER, CONFIRM_DEAD, FAILURES,
-          EVENTS, MAINTENANCE,
-          RECONFIGURE, KV_GET, KV_LIST, KV_SET, KV_UNSET, KV_IF, KV_CAS, KV_WATCH, KV_EXPORT,
-          KV_IMPORT, NOOP ->
-          throw new IllegalStateException(request.command().word() + " is not about members");
+      default -> throw new IllegalStateException(request.command().word() + " is not about members");
     }
   }
 

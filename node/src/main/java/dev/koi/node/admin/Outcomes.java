@@ -49,10 +49,7 @@ public final class Outcomes {
           case RECOVER -> all(order, Outcomes::isWell, "it has recovered");
           case CONFIRM_DEAD -> confirmed(order);
           case MAINTENANCE -> maintained(order, now);
-          case LOCAL, STATUS, FAILURES, EVENTS, RECONFIGURE, KV_GET, KV_LIST, KV_SET, KV_UNSET, KV_IF, KV_CAS,
-              KV_WATCH, KV_EXPORT, KV_IMPORT, NOOP, MEMBER_LIST, MEMBER_ADD, MEMBER_REMOVE,
-              MEMBER_PROMOTE, MEMBER_TRANSFER ->
-              null;
+          default -> null;
         };
     if (done != null || now.isBefore(order.until())) {
       return done;

@@ -12,7 +12,7 @@ import dev.koi.core.reason.NodeReason;
 import dev.koi.core.runner.RunnerInput;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.time.Moment;
-import dev.koi.node.admin.Counter;
+import dev.koi.node.admin.RequestRouter;
 import dev.koi.node.admin.FromAfar;
 import dev.koi.node.admin.Owed;
 import dev.koi.node.base.Gear;
@@ -85,7 +85,7 @@ public final class Daemon implements Handler {
   private final Reloading reloading;
   private final FromAfar fromAfar;
   private final HealthMonitor health;
-  private final Counter counter;
+  private final RequestRouter counter;
   private final Mail mail;
   private final Telling telling;
   private final Onlooker onlooker;
@@ -150,7 +150,7 @@ public final class Daemon implements Handler {
     Cluster cluster =
         new Cluster(self, election, fences, store, watchmen, links, post, neighbourhood, memory, shelf);
     this.health = new HealthMonitor(cluster, diary, reporting::health);
-    this.counter = new Counter(gear, fromAfar, cluster, chronicle, reloading, health);
+    this.counter = new RequestRouter(gear, fromAfar, cluster, chronicle, reloading, health);
     this.telling = new Telling(self, post, chronicle);
     this.onlooker = new Onlooker(self, diary, memory, election);
     Mail.Sides sides = new Mail.Sides(election, runner, reporting, counter, chronicle, telling);

@@ -2,7 +2,7 @@ package dev.koi.node.daemon;
 
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
-import dev.koi.node.admin.Counter;
+import dev.koi.node.admin.RequestRouter;
 import dev.koi.node.base.Self;
 import dev.koi.node.controller.ElectionSide;
 import dev.koi.node.events.Diary;
@@ -53,7 +53,7 @@ final class Departure {
     }
   }
 
-  void step(Counter counter, Moment now) {
+  void step(RequestRouter counter, Moment now) {
     if (by == null) {
       return;
     }

@@ -6,7 +6,7 @@ import dev.koi.core.message.Message.Heartbeat;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
-import dev.koi.node.admin.Counter;
+import dev.koi.node.admin.RequestRouter;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.controller.ElectionSide;
@@ -36,7 +36,7 @@ final class Mail {
   private final ElectionSide election;
   private final RunnerSide runner;
   private final Reporting reporting;
-  private final Counter counter;
+  private final RequestRouter counter;
   private final Chronicle chronicle;
   private final Telling telling;
   private boolean others;
@@ -59,7 +59,7 @@ final class Mail {
       ElectionSide election,
       RunnerSide runner,
       Reporting reporting,
-      Counter counter,
+      RequestRouter counter,
       Chronicle chronicle,
       Telling telling) {}
 

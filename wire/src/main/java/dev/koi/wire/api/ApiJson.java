@@ -168,6 +168,21 @@ public final class ApiJson {
     return toJson(MEMBERS, view);
   }
 
+  /** What {@code koi group list|show -o json} prints. */
+  public static String write(GroupsView view) {
+    return toJson(JSON.type(GroupsView.class), view);
+  }
+
+  /** What {@code koi upgrade status -o json} prints. */
+  public static String write(UpgradeView view) {
+    return toJson(JSON.type(UpgradeView.class), view);
+  }
+
+  /** What {@code koi package status|check -o json} prints. */
+  public static String write(PackagesView view) {
+    return toJson(JSON.type(PackagesView.class), view);
+  }
+
   /**
    * Through a stream. When it writes to a string, avaje-jsonb 3.11 grows its buffer too little for a long
    * text of control characters and throws ArrayIndexOutOfBoundsException.

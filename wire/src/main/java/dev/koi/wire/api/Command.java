@@ -94,7 +94,25 @@ public enum Command {
   MEMBER_PROMOTE(
       "member promote", "NAME|UUID", "make a learner a voter", AnsweredBy.LEADER, Access.ORDER),
   MEMBER_TRANSFER(
-      "member transfer", "[NODE]", "another member leads", AnsweredBy.LEADER, Access.ORDER);
+      "member transfer", "[NODE]", "another member leads", AnsweredBy.LEADER, Access.ORDER),
+  GROUP_LIST("group list", "", "the groups and their masters", AnsweredBy.ANY_NODE, Access.READ),
+  GROUP_SHOW(
+      "group show", "GROUP", "a group's settings, master and candidates", AnsweredBy.ANY_NODE, Access.READ),
+  MOVE("move", "GROUP NODE", "move a group's master to a node, once", AnsweredBy.LEADER, Access.ORDER),
+  DRAIN("drain", "NODE", "move all groups off a node and give it none", AnsweredBy.LEADER, Access.ORDER),
+  UNDRAIN("undrain", "NODE", "let a drained node take groups again", AnsweredBy.LEADER, Access.ORDER),
+  UPGRADE_STATUS(
+      "upgrade status", "", "the feature level of the cluster and its nodes", AnsweredBy.ANY_NODE, Access.READ),
+  UPGRADE_FINALIZE(
+      "upgrade finalize", "", "enable the new formats; cannot be undone", AnsweredBy.LEADER, Access.ORDER),
+  PACKAGE_INIT("package init", "NAME", "declare a package as a group", AnsweredBy.NODE, Access.ORDER),
+  PACKAGE_RUN(
+      "package run", "NAME", "make this node a candidate for a package", AnsweredBy.LEADER, Access.ORDER),
+  PACKAGE_STOP("package stop", "NAME", "halt a package on this node", AnsweredBy.LEADER, Access.ORDER),
+  PACKAGE_STATUS("package status", "[NAME]", "owner and state of packages", AnsweredBy.LEADER, Access.READ),
+  PACKAGE_CHECK(
+      "package check", "[NAME]", "compare the control scripts of all nodes", AnsweredBy.LEADER, Access.READ),
+  PACKAGE_REMOVE("package remove", "NAME", "halt a package and remove it", AnsweredBy.LEADER, Access.ORDER);
 
   /** Which node can answer; any other passes the question on. */
   public enum AnsweredBy {
@@ -158,12 +176,22 @@ public enum Command {
   /** Whether it must name a node. */
   boolean needsNode() {
     return switch (this) {
-      case PROMOTE, CONFIRM_DEAD, MEMBER_ADD, MEMBER_REMOVE, MEMBER_PROMOTE -> true;
-      case LOCAL, STATUS, DEMOTE, ELECT, START, STOP, RECOVER, FAILURES, EVENTS, MAINTENANCE,
-          RECONFIGURE, KV_GET, KV_LIST, KV_SET, KV_UNSET, KV_IF, KV_CAS, KV_WATCH, KV_EXPORT, KV_IMPORT, NOOP,
-          MEMBER_LIST, MEMBER_TRANSFER ->
-          false;
+      case PROMOTE, CONFIRM_DEAD, MEMBER_ADD, MEMBER_REMOVE, MEMBER_PROMOTE, MOVE, DRAIN, UNDRAIN -> true;
+      default -> false;
     };
+  }
+
+  /** Whether it must name a group; a package is the group of its name. */
+  public boolean needsGroup() {
+    return switch (this) {
+      case GROUP_SHOW, MOVE, PACKAGE_INIT, PACKAGE_RUN, PACKAGE_STOP, PACKAGE_REMOVE -> true;
+      default -> false;
+    };
+  }
+
+  /** Whether daemons of feature level 1 know it. */
+  public boolean existsAtLevel1() {
+    return compareTo(MEMBER_TRANSFER) <= 0;
   }
 
   /** Whether it is about the store, and says what in a {@link KvRequest}. */
@@ -178,7 +206,7 @@ public enum Command {
 
   /** Whether it speaks of the asked node when it names none. */
   public boolean meansThisNode() {
-    return this == START || this == STOP;
+    return this == START || this == STOP || this == PACKAGE_RUN || this == PACKAGE_STOP;
   }
 
   /** Whether it says on or off instead of naming a node. */

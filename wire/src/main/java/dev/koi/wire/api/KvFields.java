@@ -79,10 +79,7 @@ final class KvFields {
       case KV_CAS -> CAS;
       case KV_IMPORT -> IMPORT;
       case NOOP -> NOOP;
-      case LOCAL, STATUS, PROMOTE, DEMOTE, ELECT, START, STOP, RECOVER, CONFIRM_DEAD, FAILURES,
-          EVENTS, MAINTENANCE,
-          RECONFIGURE, MEMBER_LIST, MEMBER_ADD, MEMBER_REMOVE, MEMBER_PROMOTE, MEMBER_TRANSFER ->
-          throw new IllegalStateException(command.word() + " is not about keys");
+      default -> throw new IllegalStateException(command.word() + " is not about keys");
     };
   }
 }

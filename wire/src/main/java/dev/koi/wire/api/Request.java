@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One question or order.
  *
- * @param version of this format: {@value #VERSION}
+ * @param version of this format: {@value #VERSION}. An order that is limited to a named group, and maintenance
+ *     of one group or node, is written with {@value #SCOPED_VERSION} and read with either: a daemon of feature
+ *     level 1 would ignore the limit and act on everything, and it refuses that version
  * @param node a name or a UUID, for the commands that take one
- * @param group null: the group {@code default}
+ * @param group null: {@code default} for the orders about one group, all groups for the other commands
  * @param reason why, for the log; at most {@value #LONGEST_REASON} characters
  * @param force overrides safety, nothing else
  * @param noWait answer as soon as the order is accepted
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param kv for the commands about the store: what about which key; null for all others
  * @param events for {@link Command#EVENTS}: which; null: the latest ones, and for all others
  * @param by who asks, for the log. The daemon that is asked writes it, whatever stood there
+ * @param forMillis for maintenance of a group or node: when it ends by itself; 0: it does not
+ * @param summary for a status of many groups: omit the candidates, and the services that are well and idle
+ * @param page the {@link PageView#next} of an answer to the same request; null: the answer from its start
  */
 @Json
 public record Request(
@@ -35,9 +40,14 @@ public record Request(
     @Nullable Boolean on,
     @Nullable KvRequest kv,
     @Nullable EventsRequest events,
-    @Nullable String by) {
+    @Nullable String by,
+    long forMillis,
+    boolean summary,
+    @Nullable String page) {
 
   public static final int VERSION = 1;
+  public static final int SCOPED_VERSION = 2;
+  public static final long LONGEST_MAINTENANCE_MILLIS = Duration.ofDays(365).toMillis();
   public static final int LONGEST_REASON = 1_000;
   public static final long LONGEST_TIMEOUT_MILLIS = 86_400_000;
 
@@ -50,8 +60,22 @@ public record Request(
    * @throws IllegalArgumentException if it does not; the message is one sentence for a person
    */
   public Request {
-    Checks.version(version, VERSION);
+    boolean scoped = command != null && isScoped(command, node, group);
+    if (!scoped || version != SCOPED_VERSION) {
+      Checks.version(version, VERSION);
+    }
+    version = scoped ? SCOPED_VERSION : VERSION;
     Checks.present(command, "command");
+    if (group == null && command.needsGroup()) {
+      throw new IllegalArgumentException(command.word() + " needs the name of a group");
+    }
+    if (command == Command.MAINTENANCE && node != null && group != null) {
+      throw new IllegalArgumentException("maintenance takes --group or --node, not both");
+    }
+    Checks.range(forMillis, 0, LONGEST_MAINTENANCE_MILLIS, "forMillis");
+    if (forMillis > 0 && !(Boolean.TRUE.equals(on) && scoped)) {
+      throw new IllegalArgumentException("--for is for maintenance on with --group or --node");
+    }
     if (node == null && command.needsNode()) {
       throw new IllegalArgumentException(command.word() + " needs a node: its name or UUID");
     }
@@ -89,6 +113,63 @@ public record Request(
     Checks.range(timeoutMillis, 0, LONGEST_TIMEOUT_MILLIS, "timeoutMillis");
   }
 
+  /** A request without a duration, for the whole answer. */
+  public Request(
+      int version,
+      Command command,
+      @Nullable String node,
+      @Nullable String group,
+      @Nullable String reason,
+      boolean force,
+      boolean noWait,
+      long timeoutMillis,
+      @Nullable Boolean on,
+      @Nullable KvRequest kv,
+      @Nullable EventsRequest events,
+      @Nullable String by) {
+    this(version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, 0, false, null);
+  }
+
+  private static boolean isScoped(Command command, @Nullable String node, @Nullable String group) {
+    if (command == Command.MAINTENANCE) {
+      return node != null || group != null;
+    }
+    boolean named = group != null && !group.equals(GroupName.DEFAULT.text());
+    return named && command.changesTheCluster() && command.existsAtLevel1();
+  }
+
+  /** Whether a daemon that supports only feature level 1 refuses it as malformed. */
+  public boolean isUnknownAtLevel1() {
+    return version == SCOPED_VERSION || !command.existsAtLevel1();
+  }
+
+  /** The command about a group, and about a node if one is named. */
+  public static Request ofGroup(Command command, String group, @Nullable String node) {
+    return new Request(VERSION, command, node, group, null, false, false, 0, null, null, null, null);
+  }
+
+  /** Maintenance of one group or one node; a duration of zero has no end. */
+  public static Request maintenance(
+      boolean on, @Nullable String group, @Nullable String node, Duration duration) {
+    return new Request(
+        VERSION, Command.MAINTENANCE, node, group, null, false, false, 0, on, null, null, null,
+        duration.toMillis(), false, null);
+  }
+
+  /** The same, asking for a summary. */
+  public Request summarized() {
+    return new Request(
+        version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
+        true, page);
+  }
+
+  /** The same, asking for a further page of its answer. */
+  public Request atPage(String next) {
+    return new Request(
+        version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
+        summary, next);
+  }
+
   /** The command about nothing in particular, waiting as long as the daemon thinks right. */
   public static Request of(Command command) {
     return about(command, null);
@@ -103,7 +184,8 @@ public record Request(
   /** The same, about a node that it did not name. */
   public Request aboutNode(String named) {
     return new Request(
-        version, command, named, group, reason, force, noWait, timeoutMillis, on, kv, events, by);
+        version, command, named, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
+        summary, page);
   }
 
   /** Maintenance on or off. */
@@ -125,13 +207,15 @@ public record Request(
   /** The same command with other words for the store. */
   public Request with(KvRequest words) {
     return new Request(
-        version, command, node, group, reason, force, noWait, timeoutMillis, on, words, events, by);
+        version, command, node, group, reason, force, noWait, timeoutMillis, on, words, events, by, forMillis,
+        summary, page);
   }
 
   /** The same, asked by this one; null: nobody knows by whom. */
   public Request by(@Nullable String who) {
     return new Request(
-        version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, who);
+        version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, who, forMillis,
+        summary, page);
   }
 
   /** Whether it does no harm to ask it again, of whomever, when no answer came. */

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param kv the answer to the commands about the store
  * @param members the answer to {@link Command#MEMBER_LIST}
  * @param events the answer to {@link Command#EVENTS}
+ * @param groups the answer to {@link Command#GROUP_LIST} and {@link Command#GROUP_SHOW}
+ * @param upgrade the answer to {@link Command#UPGRADE_STATUS}
+ * @param packages the answer to {@link Command#PACKAGE_STATUS} and {@link Command#PACKAGE_CHECK}
+ * @param page part of an answer that does not fit into one message; see {@link AnswerPages}
  */
 @Json
 public record Response(
@@ -31,7 +35,11 @@ public record Response(
     @Nullable FailuresView failures,
     @Nullable KvView kv,
     @Nullable MembersView members,
-    @Nullable EventsView events) {
+    @Nullable EventsView events,
+    @Nullable GroupsView groups,
+    @Nullable UpgradeView upgrade,
+    @Nullable PackagesView packages,
+    @Nullable PageView page) {
 
   /**
    * A line that says something.
@@ -47,13 +55,70 @@ public record Response(
             && failures == null
             && kv == null
             && members == null
-            && events == null;
+            && events == null
+            && groups == null
+            && upgrade == null
+            && packages == null;
     if (message == null && noView) {
       throw new IllegalArgumentException("message is missing, and there is no view");
     }
     if (refusal != null && code == ExitCode.DONE) {
       throw new IllegalArgumentException("code is 0 though the request was refused");
     }
+  }
+
+  /** A line without the views of feature level 2. */
+  public Response(
+      int version,
+      int code,
+      @Nullable String message,
+      @Nullable Refusal refusal,
+      boolean more,
+      @Nullable StatusView status,
+      @Nullable LocalView local,
+      @Nullable FailuresView failures,
+      @Nullable KvView kv,
+      @Nullable MembersView members,
+      @Nullable EventsView events) {
+    this(
+        version, code, message, refusal, more, status, local, failures, kv, members, events, null, null, null,
+        null);
+  }
+
+  public static Response groups(GroupsView view) {
+    return new Response(
+        Request.VERSION, ExitCode.DONE, null, null, false, null, null, null, null, null, null, view, null,
+        null, null);
+  }
+
+  public static Response upgrade(UpgradeView view) {
+    return new Response(
+        Request.VERSION, ExitCode.DONE, null, null, false, null, null, null, null, null, null, null, view,
+        null, null);
+  }
+
+  /** The packages, and the exit code: a check that finds a difference does not end with 0. */
+  public static Response packages(PackagesView view, int code) {
+    return new Response(
+        Request.VERSION, code, null, null, false, null, null, null, null, null, null, null, null, view, null);
+  }
+
+  /** A page. To a program that does not join pages it is a refusal with this message. */
+  static Response page(PageView view, String message) {
+    return new Response(
+        Request.VERSION, Refusal.FAILED.code(), message, Refusal.FAILED, false, null, null, null, null, null,
+        null, null, null, null, view);
+  }
+
+  /** This answer, or, if a daemon of feature level 1 could not read the request, what to do about that. */
+  public Response explained(Request request) {
+    if (refusal != Refusal.MALFORMED || !request.isUnknownAtLevel1()) {
+      return this;
+    }
+    return refused(
+        Refusal.FAILED,
+        "The daemon that was asked, or the leader, runs an older koi that does not know this request: "
+            + "upgrade every node, then run `koi upgrade finalize`.");
   }
 
   /** An order is done, or with {@code noWait} accepted. */

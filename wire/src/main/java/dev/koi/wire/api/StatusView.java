@@ -1,5 +1,6 @@
 package dev.koi.wire.api;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.ServiceState;
 import io.avaje.jsonb.Json;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param leader its name, null if this node hears none
  * @param term of the leadership that this node knows
  * @param problems what a person should look at; not each of them makes the verdict DEGRADED
+ * @param maintenance of the whole cluster; groups and nodes tell their own
+ * @param level the active feature level
  */
 @Json
 public record StatusView(
@@ -29,7 +32,8 @@ public record StatusView(
     boolean maintenance,
     List<Problem> problems,
     List<Group> groups,
-    List<Node> nodes) {
+    List<Node> nodes,
+    @Nullable Integer level) {
 
   public static final int VERSION = 1;
 
@@ -41,13 +45,47 @@ public record StatusView(
     problems = Checks.list(problems, "problems");
     groups = Checks.list(groups, "groups");
     nodes = Checks.list(nodes, "nodes");
+    level = level == null ? FeatureLevel.INITIAL : level;
   }
+
+  /** At feature level 1. */
+  public StatusView(
+      int version,
+      int cluster,
+      String observer,
+      Verdict verdict,
+      @Nullable String leader,
+      long term,
+      Electors electors,
+      boolean maintenance,
+      List<Problem> problems,
+      List<Group> groups,
+      List<Node> nodes) {
+    this(
+        version, cluster, observer, verdict, leader, term, electors, maintenance, problems, groups, nodes,
+        FeatureLevel.INITIAL);
+  }
+
+  /** The same with other groups. */
+  public StatusView withGroups(List<Group> newGroups) {
+    return new StatusView(
+        version, cluster, observer, verdict, leader, term, electors, maintenance, problems, newGroups, nodes,
+        level);
+  }
+
+  /**
+   * Maintenance of one group or one node.
+   *
+   * @param until when it ends by itself, null if it does not
+   */
+  @Json
+  public record Maintenance(@Nullable Instant until) {}
 
   /** The same with another verdict, other problems and other nodes. */
   public StatusView with(Verdict newVerdict, List<Problem> newProblems, List<Node> newNodes) {
     return new StatusView(
         version, cluster, observer, newVerdict, leader, term, electors, maintenance, newProblems, groups,
-        newNodes);
+        newNodes, level);
   }
 
   /**
@@ -83,6 +121,10 @@ public record StatusView(
    * @param untilMillis how long {@link Phase#WAITING} goes on from this answer; null in other phases
    * @param manual whether nobody is elected until someone says so
    * @param since when the phase began, null when the observer cannot know
+   * @param candidates empty in a summary, and when the observer does not lead
+   * @param maintenance its own or that of its master's node; null if it has neither
+   * @param failures of its services on all nodes, since their daemons started
+   * @param standbys how many other nodes could take it over
    */
   @Json
   public record Group(
@@ -93,12 +135,28 @@ public record StatusView(
       @Nullable Long untilMillis,
       boolean manual,
       @Nullable Instant since,
-      List<Candidate> candidates) {
+      List<Candidate> candidates,
+      @Nullable Maintenance maintenance,
+      long failures,
+      int standbys) {
 
     public Group {
       Checks.present(name, "groups.name");
       Checks.present(phase, "groups.phase");
       candidates = Checks.list(candidates, "groups.candidates");
+    }
+
+    /** One without maintenance or failures. */
+    public Group(
+        String name,
+        @Nullable String master,
+        @Nullable Long epoch,
+        Phase phase,
+        @Nullable Long untilMillis,
+        boolean manual,
+        @Nullable Instant since,
+        List<Candidate> candidates) {
+      this(name, master, epoch, phase, untilMillis, manual, since, candidates, null, 0, 0);
     }
   }
 
@@ -124,6 +182,8 @@ public record StatusView(
    * @param paths from the observer to it, as the observer measures them; how other nodes reach it may
    *     differ. Empty for the observer itself
    * @param limitations optional privileges that it runs without; they do not change the verdict
+   * @param drained whether it gives up its groups and takes none
+   * @param maintenance of this node alone, null if it has none
    */
   @Json
   public record Node(
@@ -138,7 +198,9 @@ public record StatusView(
       @Nullable String version,
       List<Service> services,
       List<Path> paths,
-      List<String> limitations) {
+      List<String> limitations,
+      boolean drained,
+      @Nullable Maintenance maintenance) {
 
     public Node {
       Checks.present(name, "nodes.name");
@@ -149,11 +211,30 @@ public record StatusView(
       limitations = Checks.laterList(limitations, "nodes.limitations");
     }
 
+    /** One that is neither drained nor in maintenance. */
+    public Node(
+        String name,
+        String id,
+        boolean elector,
+        boolean runner,
+        NodeState state,
+        @Nullable String address,
+        @Nullable Long heardMillis,
+        @Nullable Long uptimeSeconds,
+        @Nullable String version,
+        List<Service> services,
+        List<Path> paths,
+        List<String> limitations) {
+      this(
+          name, id, elector, runner, state, address, heardMillis, uptimeSeconds, version, services, paths,
+          limitations, false, null);
+    }
+
     /** The same with other limitations. */
     public Node with(List<String> others) {
       return new Node(
           name, id, elector, runner, state, address, heardMillis, uptimeSeconds, version, services, paths,
-          others);
+          others, drained, maintenance);
     }
   }
 

@@ -9,6 +9,7 @@ import dev.koi.core.message.ServiceState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,30 @@ class ApiJsonTest {
     assertThat(ApiJson.write(response)).isEqualTo(golden("local.json"));
     assertThat(ApiJson.response(golden("local.json"))).isEqualTo(response);
     assertThat(golden("local.json")).contains(ApiJson.write(local()));
+  }
+
+  @Test
+  void linesOfLevel1MeanTheSame() throws Exception {
+    assertThat(ApiJson.response(golden("level1/status.json")))
+        .isEqualTo(ApiJson.response(golden("status.json")));
+    assertThat(ApiJson.request(golden("level1/promote.json")))
+        .isEqualTo(ApiJson.request(golden("promote.json")));
+  }
+
+  @Test
+  void anOrderThatLevel1WouldApplyToEverythingIsWrittenInAVersionThatItRefuses() throws Exception {
+    for (Request order :
+        List.of(
+            Request.maintenance(true, "default", null, Duration.ZERO),
+            Request.maintenance(true, null, "b", Duration.ofHours(2)),
+            Request.ofGroup(Command.STOP, "web", "b"))) {
+      assertThat(ApiJson.write(order)).startsWith("{\"version\":2,");
+      assertThat(ApiJson.request(ApiJson.write(order))).isEqualTo(order);
+      assertThat(ApiJson.request(ApiJson.write(order).replace("\"version\":2", "\"version\":1")))
+          .isEqualTo(order);
+    }
+    assertThat(Request.ofGroup(Command.STOP, "default", "b").version()).isEqualTo(1);
+    assertThat(Request.maintenance(true).version()).isEqualTo(1);
   }
 
   @Test

@@ -29,6 +29,8 @@ import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,11 +39,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where people ask. A question that only the leader can answer is passed to it in the same words and
- * repeated until it answers; the leader knows each by its sender and number, so a repeated order is
- * one order. Without a leader this node says what it knows itself.
+ * Where people ask. A question that only the leader can answer is passed to it in the same words
+ * and repeated until it answers; the leader knows each by its sender and number, so a repeated
+ * order is one order. Without a leader this node says what it knows itself.
  */
-public final class Counter {
+public final class RequestRouter {
 
   private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -66,6 +68,8 @@ public final class Counter {
   private final Map<Long, Passed> passed = new HashMap<>();
   private final Forwarded forwarded = new Forwarded();
   private final Deadlines deadlines = new Deadlines();
+  private final Map<Command, RequestHandler> byCommand = new EnumMap<>(Command.class);
+  private final List<RequestHandler> handlers = new ArrayList<>();
   private Moment latest;
 
   /**
@@ -81,7 +85,9 @@ public final class Counter {
       @Nullable NodeId to,
       @Nullable Moment sent) {
 
-    /** It asks that anybody else lead, and so it is: passed on to that one, it would be done twice. */
+    /**
+     * It asks that anybody else lead, and so it is: passed on to that one, it would be done twice.
+     */
     boolean isFulfilledBy(NodeId leader) {
       boolean toAnybody = request.command() == Command.MEMBER_TRANSFER && request.node() == null;
       return toAnybody && to != null && !to.equals(leader);
@@ -89,7 +95,7 @@ public final class Counter {
   }
 
   /** Answers go to {@code replies}, wherever they were asked for. */
-  public Counter(
+  public RequestRouter(
       Gear gear,
       Replies replies,
       Cluster cluster,
@@ -109,6 +115,12 @@ public final class Counter {
     this.store = new StoreDesk(cluster);
     this.waits = new Waits(cluster, status, failures, events);
     this.latest = self.began();
+  }
+
+  /** Lets a handler answer its commands, in place of whichever did before. */
+  public void register(RequestHandler handler) {
+    handlers.add(handler);
+    handler.commands().forEach(command -> byCommand.put(command, handler));
   }
 
   /**
@@ -177,7 +189,8 @@ public final class Counter {
       return false;
     }
     if (request.command() == Command.STATUS && cluster.election().heard().peer(from) == null) {
-      return false; // ahead of its first heartbeat, and repeated: now it would be told OK without itself
+      return false; // ahead of its first heartbeat, and repeated: now it would be told OK without
+                    // itself
     }
     Question question = new Question(from, ask.id());
     String before = forwarded.answer(question);
@@ -277,6 +290,7 @@ public final class Counter {
   /** This node stops: whoever waits is told so. */
   public void leave() {
     orders.leave();
+    handlers.forEach(RequestHandler::close);
     for (Passed question : passed.values()) {
       boolean store = StoreDesk.isFor(question.request());
       reply(question.connection(), store ? StoreDesk.stopping() : Reloading.stopping());
@@ -294,6 +308,7 @@ public final class Counter {
     forwarded.step(now);
     deadlines.step(now, request -> waits.unanswered(request, now));
     reloading.step(now);
+    handlers.forEach(handler -> handler.step(now));
     for (Map.Entry<Long, Passed> entry : List.copyOf(passed.entrySet())) {
       pass(entry.getKey(), entry.getValue(), now);
     }
@@ -302,6 +317,9 @@ public final class Counter {
   public Moment nextWake(Moment now, Moment atLatest) {
     Moment next = deadlines.nextWake(store.nextWake(orders.nextWake(reloading.nextWake(atLatest))));
     next = events.nextWake(now, next);
+    for (RequestHandler handler : handlers) {
+      next = handler.nextWake(now, next);
+    }
     for (Passed question : passed.values()) {
       Moment sent = question.sent() == null ? now : question.sent().plus(PAUSE);
       next = next.min(sent).min(question.until());
@@ -341,26 +359,44 @@ public final class Counter {
     passed.put(
         id,
         new Passed(
-            question.connection(), question.request(), question.line(), question.until(), to, sent));
+            question.connection(),
+            question.request(),
+            question.line(),
+            question.until(),
+            to,
+            sent));
   }
 
   /**
-   * Whether this node is the one to answer. A leader without a quorum tells what it sees and takes no
-   * order: it cannot know who is master, and what it agreed to alone would be said to be done, and
-   * be lost or come to life when the network heals.
+   * Whether this node is the one to answer. A leader without a quorum tells what it sees and takes
+   * no order: it cannot know who is master, and what it agreed to alone would be said to be done,
+   * and be lost or come to life when the network heals.
    */
   private boolean isMine(Request request, Moment now) {
     return switch (request.command()) {
       case LOCAL -> true;
-      case KV_GET, KV_LIST, KV_SET, KV_UNSET, KV_IF, KV_CAS,
-          KV_WATCH, KV_EXPORT, KV_IMPORT, NOOP, MEMBER_LIST, MEMBER_ADD, MEMBER_REMOVE,
-          MEMBER_PROMOTE, MEMBER_TRANSFER ->
+      case KV_GET,
+          KV_LIST,
+          KV_SET,
+          KV_UNSET,
+          KV_IF,
+          KV_CAS,
+          KV_WATCH,
+          KV_EXPORT,
+          KV_IMPORT,
+          NOOP,
+          MEMBER_LIST,
+          MEMBER_ADD,
+          MEMBER_REMOVE,
+          MEMBER_PROMOTE,
+          MEMBER_TRANSFER ->
           store.isMine(request);
-      case RECONFIGURE -> request.node() == null || self.id().equals(named(request));
+      case RECONFIGURE, PACKAGE_INIT -> request.node() == null || self.id().equals(named(request));
       case EVENTS -> self.isElector(); // everyone tells it
-      case STATUS, FAILURES -> cluster.election().leadership() != null;
-      case PROMOTE, DEMOTE, ELECT, START, STOP, RECOVER, CONFIRM_DEAD, MAINTENANCE ->
-          cluster.election().isQuorateLeader(now);
+      default ->
+          request.command().changesTheCluster()
+              ? cluster.election().isQuorateLeader(now)
+              : cluster.election().leadership() != null;
     };
   }
 
@@ -376,14 +412,17 @@ public final class Counter {
 
   private @Nullable NodeId named(Request request) {
     String node = request.node();
-    return node == null
-        ? null
-        : cluster.election().heard().named(node).map(Peer::id).orElse(null);
+    return node == null ? null : cluster.election().heard().named(node).map(Peer::id).orElse(null);
   }
 
   private void answer(Request request, Moment now, Asker asker) {
     latest = now;
     Consumer<Response> back = response -> tell(asker, response);
+    RequestHandler handler = byCommand.get(request.command());
+    if (handler != null) {
+      handler.handle(request, now.plus(waits.patience(request)), now, plainReplyTo(asker, request));
+      return;
+    }
     switch (request.command()) {
       case STATUS -> back.accept(status.status(request.node(), now));
       case LOCAL -> back.accept(Response.local(status.local(now)));
@@ -393,12 +432,28 @@ public final class Counter {
       }
       case FAILURES -> back.accept(failures.response());
       case EVENTS -> events.ask(request, now, replyTo(asker, request));
-      case KV_GET, KV_LIST, KV_SET, KV_UNSET, KV_IF, KV_CAS,
-          KV_WATCH, KV_EXPORT, KV_IMPORT, NOOP, MEMBER_LIST, MEMBER_ADD, MEMBER_REMOVE,
-          MEMBER_PROMOTE, MEMBER_TRANSFER ->
+      case KV_GET,
+          KV_LIST,
+          KV_SET,
+          KV_UNSET,
+          KV_IF,
+          KV_CAS,
+          KV_WATCH,
+          KV_EXPORT,
+          KV_IMPORT,
+          NOOP,
+          MEMBER_LIST,
+          MEMBER_ADD,
+          MEMBER_REMOVE,
+          MEMBER_PROMOTE,
+          MEMBER_TRANSFER ->
           store.ask(request, now, replyTo(asker, request));
       case PROMOTE, DEMOTE, ELECT, START, STOP, RECOVER, CONFIRM_DEAD, MAINTENANCE ->
           orders.take(request, now.plus(waits.patience(request)), now, back);
+      default ->
+          back.accept(
+              Response.refused(
+                  Refusal.FAILED, "This daemon cannot answer " + request.command().word()));
     }
   }
 

@@ -1,0 +1,36 @@
+package dev.koi.node.admin;
+
+import dev.koi.core.time.Moment;
+import dev.koi.node.status.Reply;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.Request;
+import java.util.Set;
+
+/**
+ * Answers some commands. The {@link RequestRouter} calls it on the node that is to answer: for a
+ * command that is answered by {@link Command.AnsweredBy#NODE} the named or asked node, for another
+ * order the leader while it has a quorum, and for another read the leader. A forwarded order is
+ * handled once, however often it is repeated.
+ */
+public interface RequestHandler {
+
+  Set<Command> commands();
+
+  /**
+   * Replies once, now or in a later {@link #step}.
+   *
+   * @param deadline when to reply at the latest, done or not
+   */
+  void handle(Request request, Moment deadline, Moment now, Reply reply);
+
+  /** Called after each event that may have changed the cluster's state. */
+  default void step(Moment now) {}
+
+  /** When {@link #step} is due even without an event. */
+  default Moment nextWake(Moment now, Moment atLatest) {
+    return atLatest;
+  }
+
+  /** The daemon stops: replies to everyone who still waits. */
+  default void close() {}
+}
