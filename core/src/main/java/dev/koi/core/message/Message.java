@@ -204,6 +204,38 @@ public sealed interface Message {
       boolean contested)
       implements Message {}
 
+  /** RENEWs of several groups of one holder. Each is judged and answered by itself. */
+  record RenewalBatch(List<Renew> entries) implements Message {
+
+    public RenewalBatch {
+      entries = List.copyOf(entries);
+      requireOneHolder(entries.stream().map(Renew::holder).toList());
+    }
+
+    public Incarnation holder() {
+      return entries.getFirst().holder();
+    }
+  }
+
+  /** LEASEs for several groups of one holder. */
+  record LeaseBatch(List<Lease> entries) implements Message {
+
+    public LeaseBatch {
+      entries = List.copyOf(entries);
+      requireOneHolder(entries.stream().map(Lease::holder).toList());
+    }
+
+    public Incarnation holder() {
+      return entries.getFirst().holder();
+    }
+  }
+
+  private static void requireOneHolder(List<Incarnation> holders) {
+    if (holders.isEmpty() || !holders.stream().allMatch(holders.getFirst()::equals)) {
+      throw new IllegalArgumentException("a batch has entries, all of one holder");
+    }
+  }
+
   /** The epoch of your RENEW is over; {@code current} is the highest (SAFETY E3a). */
   record Revoked(GroupName group, Epoch epoch, Incarnation holder, Epoch current)
       implements Message {}

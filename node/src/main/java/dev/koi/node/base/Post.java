@@ -22,6 +22,7 @@ public final class Post {
   private final Links links;
   private final Datagrams datagrams;
   private final Queue<Message> toSelf = new ArrayDeque<>();
+  private final RenewalBatcher batcher = new RenewalBatcher();
 
   public Post(NodeId self, Links links, Datagrams datagrams) {
     this.self = self;
@@ -29,7 +30,21 @@ public final class Post {
     this.datagrams = datagrams;
   }
 
+  /** Renewals of named groups and their answers wait for {@link #flush}. */
   public void to(NodeId node, Message message, Moment now) {
+    if (!batcher.add(node, message)) {
+      deliver(node, message, now);
+    }
+  }
+
+  /** Sends the batches that have been collected. Call it before the event ends. */
+  public void flush(Moment now) {
+    if (!batcher.isEmpty()) {
+      batcher.drain().forEach(batch -> deliver(batch.to(), batch.message(), now));
+    }
+  }
+
+  private void deliver(NodeId node, Message message, Moment now) {
     if (node.equals(self)) {
       toSelf.add(message);
     } else {
@@ -54,11 +69,14 @@ public final class Post {
   }
 
   public boolean hasMailForSelf() {
-    return !toSelf.isEmpty();
+    return !toSelf.isEmpty() || !batcher.isEmpty();
   }
 
-  /** The next message to oneself, null if there is none. */
-  public @Nullable Message nextToSelf() {
+  /** The next message to oneself, null if there is none; then no batch waits either. */
+  public @Nullable Message nextToSelf(Moment now) {
+    if (toSelf.isEmpty()) {
+      flush(now);
+    }
     return toSelf.poll();
   }
 }

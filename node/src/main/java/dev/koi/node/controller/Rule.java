@@ -6,9 +6,9 @@ import dev.koi.node.base.Self;
 import dev.koi.node.quorum.Agreement;
 import dev.koi.node.quorum.bully.BullyAgreement;
 import dev.koi.node.quorum.bully.PromisedLeases;
+import dev.koi.node.quorum.raft.ReadIndexConfirmer;
 import dev.koi.node.quorum.raft.StoreAgreement;
 import dev.koi.node.quorum.raft.StoreSide;
-import dev.koi.node.quorum.raft.StoredLeases;
 import dev.koi.node.state.Memory;
 
 /** By which rules this cluster agrees: all three together are one choice. */
@@ -20,11 +20,12 @@ public record Rule(Agreement agreement, Leases leases, StoreSide store) {
     return self.configuration().cluster().hasStore()
         ? new Rule(
             new StoreAgreement(self, gear.diary(), store),
-            new StoredLeases(store, self, gear, memory),
+            new Leases(self, gear.post(), gear.diary(), memory, new ReadIndexConfirmer(store)),
             store)
         : new Rule(
             new BullyAgreement(self, gear.diary()),
-            new PromisedLeases(self, gear, memory, book),
+            new Leases(
+                self, gear.post(), gear.diary(), memory, new PromisedLeases(self, gear.post(), memory, book)),
             store);
   }
 }

@@ -1,5 +1,6 @@
 package dev.koi.node.daemon;
 
+import dev.koi.core.elector.ReleaseEvidence;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.Message.Heartbeat;
@@ -12,7 +13,6 @@ import dev.koi.node.base.Self;
 import dev.koi.node.controller.ElectionSide;
 import dev.koi.node.controller.Leases;
 import dev.koi.node.controller.Rule;
-import dev.koi.node.controller.Witness;
 import dev.koi.node.events.Chronicle;
 import dev.koi.node.events.Telling;
 import dev.koi.node.links.Delivery;
@@ -22,6 +22,7 @@ import dev.koi.node.runner.RunnerSide;
 import dev.koi.wire.datagram.MalformedMessage;
 import dev.koi.wire.datagram.MessageCodec;
 import dev.koi.wire.datagram.TicketCodec;
+import java.util.List;
 
 /**
  * What nodes say, to whom it concerns. Each method tells whether it may change what is decided: nine of ten
@@ -116,13 +117,14 @@ final class Mail {
 
   /** What this node says to itself. */
   boolean toSelf(Moment now) {
+    leases.answerConfirmed(election, now);
     boolean news = false;
-    Message message = post.nextToSelf();
+    Message message = post.nextToSelf(now);
     while (message != null) {
       if (!(message instanceof Message.OfEpoch word) || election.identities().admitsOwn(word)) {
         news |= take(self.id(), message, now);
       }
-      message = post.nextToSelf();
+      message = post.nextToSelf(now);
     }
     return news;
   }
@@ -160,8 +162,18 @@ final class Mail {
         news = false;
       }
       case Message.Renew r -> {
-        leases.renew(election, from, r, now);
+        leases.renew(election, from, List.of(r), now);
         news = false;
+      }
+      case Message.RenewalBatch batch -> {
+        leases.renew(election, from, batch.entries(), now);
+        news = false;
+      }
+      case Message.LeaseBatch batch -> {
+        news = false;
+        for (Message.Lease lease : batch.entries()) {
+          news |= take(from, lease, now);
+        }
       }
       case Message.Lease l -> news = !passedOn(l.holder(), l, now) && runner.lease(l, now);
       case Message.Revoked r -> {
@@ -170,11 +182,12 @@ final class Mail {
         }
       }
       case Message.Unconfirmed u -> {
-        if (!from.equals(u.holder().node()) || Witness.isAtHome(election, u)) {
+        if (!from.equals(u.holder().node())
+            || ReleaseEvidence.isAtHome(election.agreed(), election.heard(), u)) {
           election.ticket(from, u, now); // kept until there is a leader
         }
       }
-      case Message.Released r -> leases.released(election, from, r, now);
+      case Message.Released r -> leases.became(election, from, r, now);
       case Message.Gone _ -> throw new IllegalStateException("nobody says of himself that he is gone");
       case Message.ConfirmAsk a -> {
         leases.asked(from, a, now);

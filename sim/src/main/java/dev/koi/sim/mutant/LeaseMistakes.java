@@ -22,9 +22,9 @@ final class LeaseMistakes {
           of(
               "renewal-answered-without-a-round",
               STORED,
-              NODE + "quorum/raft/StoredLeases.java",
-              "long ruling = election.term();",
-              "long ruling = election.term(); answer(election, from, renew);"),
+              NODE + "quorum/raft/ReadIndexConfirmer.java",
+              "long begun = generation;",
+              "long begun = generation; complete(renewals);"),
           of(
               "new-leader-does-not-wait",
               STORED,
@@ -107,10 +107,10 @@ final class LeaseMistakes {
           of(
               "ticket-good-for-any-epoch",
               AMBUSHES,
-              NODE + "quorum/raft/StoredLeases.java",
-              "Change.Released release = witness.release(election, word);",
-              "word = new Released(word.group(), election.agreed().group(word.group()).epoch(),"
-                  + " word.holder()); Change.Released release = witness.release(election, word);"),
+              CORE + "elector/LeaseServer.java",
+              "boolean believed = ReleaseEvidence.isBelieved(view, word);",
+              "word = new Released(word.group(), view.agreed().group(word.group()).epoch(), word.holder());"
+                  + " boolean believed = ReleaseEvidence.isBelieved(view, word);"),
           new Mutant(
               "guard-latch-missing",
               AMBUSHES,

@@ -47,6 +47,8 @@ final class Reader {
           new Message.NewsSeen(envelope.getNewsSeen().getStart(), envelope.getNewsSeen().getLast());
       case RENEW -> renew(envelope.getRenew());
       case LEASE -> lease(envelope.getLease());
+      case RENEWAL_BATCH -> RenewalFields.read(envelope.getRenewalBatch());
+      case LEASE_BATCH -> RenewalFields.read(envelope.getLeaseBatch());
       case REVOKED -> revoked(envelope.getRevoked());
       case RELEASED -> ProofFields.released(envelope.getReleased());
       case UNCONFIRMED -> unconfirmed(envelope.getUnconfirmed());

@@ -40,6 +40,8 @@ final class Writer {
           b.setNewsSeen(NewsProto.NewsSeen.newBuilder().setStart(m.start()).setLast(m.last()));
       case Message.Renew m -> b.setRenew(renew(m));
       case Message.Lease m -> b.setLease(lease(m));
+      case Message.RenewalBatch m -> b.setRenewalBatch(RenewalFields.write(m));
+      case Message.LeaseBatch m -> b.setLeaseBatch(RenewalFields.write(m));
       case Message.Revoked m -> b.setRevoked(revoked(m));
       case Message.Released m -> b.setReleased(ProofFields.released(m));
       case Message.Unconfirmed m -> b.setUnconfirmed(unconfirmed(m));

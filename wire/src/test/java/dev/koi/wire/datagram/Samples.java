@@ -124,6 +124,18 @@ final class Samples {
         "lease-contested",
         new Message.Lease(GROUP, SEVEN, RUN_A, 17, Profile.FAST.lease(), false, true));
     all.put("lease-watchdog", lease(GroupClass.WATCHDOG, false));
+    GroupName web = new GroupName("web");
+    all.put(
+        "renewal-batch",
+        new Message.RenewalBatch(
+            List.of(
+                new Message.Renew(GROUP, SEVEN, RUN_A, -1, 0), new Message.Renew(web, SEVEN, RUN_A, 2, 3))));
+    all.put(
+        "lease-batch",
+        new Message.LeaseBatch(
+            List.of(
+                new Message.Lease(GROUP, SEVEN, RUN_A, -1, Profile.FAST.lease(), false, true),
+                new Message.Lease(web, SEVEN, RUN_A, 2, Profile.FAST.lease(), true, false))));
     all.put("revoked", new Message.Revoked(GROUP, SEVEN, RUN_A, Epoch.of(1, 0)));
     all.put("released-by-guards", new Message.Released(GROUP, SEVEN, RUN_A, Message.Released.By.GUARDS));
     all.put("released", new Message.Released(GROUP, SEVEN, RUN_A));

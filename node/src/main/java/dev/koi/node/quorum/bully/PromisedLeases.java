@@ -1,13 +1,14 @@
 package dev.koi.node.quorum.bully;
 
 import dev.koi.core.agreed.Agreed;
-import dev.koi.core.agreed.Change;
-import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Pledge;
-import dev.koi.core.elector.Leadership;
+import dev.koi.core.elector.LeaseServer;
+import dev.koi.core.elector.LeaseServer.Confirmation;
+import dev.koi.core.elector.LeaseServer.Renewal;
+import dev.koi.core.elector.LeaseView;
+import dev.koi.core.elector.ReleaseEvidence;
 import dev.koi.core.elector.Rounds;
-import dev.koi.core.elector.Strays;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.Arming;
 import dev.koi.core.lease.PromiseBook;
@@ -17,44 +18,38 @@ import dev.koi.core.message.Message.ConfirmReply;
 import dev.koi.core.message.Message.Released;
 import dev.koi.core.message.Message.Renew;
 import dev.koi.core.message.Message.Report;
-import dev.koi.core.message.Message.Revoked;
 import dev.koi.core.message.Message.Unconfirmed;
 import dev.koi.core.message.Promise;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
-import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.time.Moment;
-import dev.koi.node.base.Gear;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
-import dev.koi.node.controller.ElectionSide;
 import dev.koi.node.controller.Leases;
-import dev.koi.node.controller.Relay;
-import dev.koi.node.controller.Witness;
-import dev.koi.node.events.Diary;
+import dev.koi.node.quorum.Confirmer;
 import dev.koi.node.state.Memory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Leases that electors promise: a RENEW is answered after enough of them confirmed its holder in a round
  * that was sent after it arrived (SAFETY B1). The leader asks itself by the same message as everyone else.
  */
-public final class PromisedLeases implements Leases {
+public final class PromisedLeases implements Confirmer {
 
   private final Self self;
   private final Post post;
   private final Memory memory;
-  private final Diary diary;
-  private final Relay relay;
-  private final Witness witness;
+  private final List<Confirmation> completed = new ArrayList<>();
   private PromiseBook book;
   private Rounds rounds;
 
@@ -74,13 +69,10 @@ public final class PromisedLeases implements Leases {
 
   private record Asked(NodeId from, ConfirmAsk ask, Moment came) {}
 
-  public PromisedLeases(Self self, Gear gear, Memory memory, PromiseBook book) {
+  public PromisedLeases(Self self, Post post, Memory memory, PromiseBook book) {
     this.self = self;
-    this.post = gear.post();
+    this.post = post;
     this.memory = memory;
-    this.diary = gear.diary();
-    this.relay = new Relay(self, post);
-    this.witness = new Witness(gear);
     this.book = book;
     this.reminded = self.began();
     this.rounds = Rounds.none(self.incarnation().start() & 0x3fff_ffff_0000_0000L);
@@ -102,9 +94,10 @@ public final class PromisedLeases implements Leases {
     return rounds.nextRetry();
   }
 
-  /** What is decided here is agreed at once, and its round dropped with it. */
   @Override
-  public void close(GroupName group, Epoch epoch) {}
+  public LeaseServer.Mode mode() {
+    return LeaseServer.Mode.PROMISES;
+  }
 
   @Override
   public void drop(GroupName group) {
@@ -114,46 +107,37 @@ public final class PromisedLeases implements Leases {
   @Override
   public void dropAll() {
     rounds = rounds.dropped();
+    completed.clear();
   }
 
   @Override
-  public void renew(ElectionSide election, NodeId from, Renew renew, Moment now) {
-    Leadership term = election.leadership();
-    if (term == null) {
-      relay.passOn(election, from, renew.holder(), renew, now);
-      return;
-    }
-    GroupState state = election.agreed().group(renew.group());
-    if (state.fencing()) {
-      return; // E7
-    }
-    Holder holder = state.holder();
-    if (holder != null
-        && holder.incarnation().equals(renew.holder())
-        && state.epoch().equals(renew.epoch())) {
-      election.note(term.renewed(renew.group(), now));
-      boolean maintenance = election.agreed().maintenance();
+  public void confirm(List<Renewal> renewals, LeaseView view) {
+    for (Renewal each : renewals) {
       long before = rounds.last();
-      rounds = rounds.begin(renew, from, holder.timing(), maintenance, now);
+      rounds = rounds.begin(each.renew(), each.from(), each.timing(), each.maintenance(), view.now());
       if (rounds.last() != before) {
-        ask(election, rounds.open().get(renew.group()), now);
+        ask(view, rounds.open().get(each.renew().group()), view.now());
       }
-    } else if (!renew.epoch().isAfter(state.epoch()) && election.isQuorateLeader(now)) {
-      post.to(
-          from, new Revoked(renew.group(), renew.epoch(), renew.holder(), state.epoch()), now);
     }
-    // A newer epoch than is agreed: its runner's report will have it adopted.
   }
 
   @Override
-  public void step(ElectionSide election, Moment now) {
+  public List<Confirmation> completed() {
+    List<Confirmation> taken = List.copyOf(completed);
+    completed.clear();
+    return taken;
+  }
+
+  @Override
+  public void step(Supplier<LeaseView> current, Moment now) {
+    LeaseView view = current.get();
     if (self.isElector()) {
-      foresee(election.agreed(), now);
+      foresee(view.agreed(), now);
       answerEarly(now);
-      verifyAgain(election, now);
+      verifyAgain(view);
     }
-    if (election.leadership() != null) {
-      repeat(election, now);
+    if (view.situation() != null) {
+      repeat(view, now);
     }
   }
 
@@ -197,13 +181,13 @@ public final class PromisedLeases implements Leases {
     }
   }
 
-  private void repeat(ElectionSide election, Moment now) {
+  private void repeat(LeaseView view, Moment now) {
     for (Rounds.Round round : rounds.due(now)) {
       rounds = rounds.askedAgain(round.renew().group(), now);
-      ask(election, round, now);
+      ask(view, round, now);
     }
     if (now.since(reminded).compareTo(self.heartbeat()) >= 0) {
-      remind(election, now);
+      remind(view, now);
     }
   }
 
@@ -212,8 +196,8 @@ public final class PromisedLeases implements Leases {
    * would stand by it for ever, and refuse everybody else: it is told. Who gave up an epoch has given up all
    * before it (R1).
    */
-  private void remind(ElectionSide election, Moment now) {
-    for (Peer peer : election.heard().freshElectors(now, self.patience())) {
+  private void remind(LeaseView view, Moment now) {
+    for (Peer peer : view.heard().freshElectors(now, self.patience())) {
       for (Promise promise : peer.heartbeat().promises()) {
         Incarnation holder = promise.holder();
         Epoch dead = over.getOrDefault(promise.group(), Map.of()).getOrDefault(holder.node(), Epoch.NONE);
@@ -265,40 +249,21 @@ public final class PromisedLeases implements Leases {
   }
 
   @Override
-  public void replied(ElectionSide election, NodeId from, ConfirmReply reply, Moment now) {
-    Leadership term = election.leadership();
-    if (term == null || !reply.confirmed()) {
+  public void replied(NodeId from, ConfirmReply reply, int needed, LeaseView view) {
+    Moment now = view.now();
+    if (view.situation() == null || !reply.confirmed()) {
       return;
     }
     Rounds.Round before = rounds.open().get(reply.group());
     rounds = rounds.confirmed(reply.group(), reply.round(), from, reply.pinned());
     Rounds.Round after = rounds.open().get(reply.group());
     if (before != null && after != null && !before.hold().equals(after.hold())) {
-      ask(election, after, now); // the others are to pin it too
+      ask(view, after, now); // the others are to pin it too
     }
-    Rounds.Round round = rounds.complete(reply.group(), election.agreement().needed());
+    Rounds.Round round = rounds.complete(reply.group(), needed);
     if (round != null) {
       rounds = rounds.close(reply.group(), now);
-      boolean contested = Strays.contest(election.situation(term, now), round.renew());
-      election.note(term.confirmed(reply.group(), contested, now));
-      round.ways().forEach(way -> post.to(way, round.lease(contested), now));
-    }
-  }
-
-  @Override
-  public void released(ElectionSide election, NodeId from, Released word, Moment now) {
-    if (!Witness.isBelieved(election, word, now)) {
-      return;
-    }
-    freed(word.group(), word.epoch(), word.holder()); // a follower too: it may lead when another asks
-    if (election.leadership() == null) {
-      relay.passOn(election, from, word.holder(), word, now);
-      return;
-    }
-    if (election.agreed().group(word.group()).isHeldBy(word.epoch(), word.holder())) {
-      Change.Released release = witness.release(election, word);
-      election.commit(release, now);
-      witness.note(release);
+      completed.add(new Confirmation(round.renew(), round.ways(), round.hold().pinned()));
     }
   }
 
@@ -319,29 +284,20 @@ public final class PromisedLeases implements Leases {
    * is answered: nobody is, and the guard says it again.
    */
   @Override
-  public void unconfirmed(ElectionSide election, NodeId from, Unconfirmed word, Moment now) {
+  public void unconfirmed(Unconfirmed word) {
     book = book.unconfirmed(word);
     Pledge pledge = book.pledge(word.group());
     if (pledge != null) {
       memory.pledge(word.group(), pledge);
     }
-    if (election.leadership() == null) {
-      relay.passOn(election, from, word.holder(), word, now);
-      return;
-    }
-    GroupState state = election.agreed().group(word.group());
-    if (state.isHeldBy(word.epoch(), word.holder()) && !state.unconfirmed()) {
-      election.commit(new Change.Unconfirmed(word.group(), word.epoch(), word.holder()), now);
-      diary.note(
-          new ElectorReason.Unconfirmed(word.group(), word.epoch(), word.holder().node()));
-    }
   }
 
   @Override
-  public void reported(ElectionSide election, NodeId from, Report report, Moment now) {
+  public void reported(NodeId from, Report report, Supplier<LeaseView> current) {
+    LeaseView view = current.get();
     unverified.remove(from);
     for (GroupReport group : report.groups()) {
-      if (Witness.knows(election, from, group.group(), now)) {
+      if (ReleaseEvidence.knows(view, from, group.group())) {
         book = book.dead(group.group(), from, group.dead());
         note(group.group(), from, group.dead());
       } else {
@@ -351,19 +307,19 @@ public final class PromisedLeases implements Leases {
   }
 
   /** A report is not repeated, and time alone can make it count. */
-  private void verifyAgain(ElectionSide election, Moment now) {
+  private void verifyAgain(LeaseView view) {
     for (NodeId node : List.copyOf(unverified)) {
-      Peer peer = election.heard().peer(node);
+      Peer peer = view.heard().peer(node);
       Report report = peer == null ? null : peer.report();
       if (report == null) {
         unverified.remove(node);
       } else {
-        reported(election, node, report, now);
+        reported(node, report, () -> view);
       }
     }
   }
 
-  private void ask(ElectionSide election, Rounds.@Nullable Round round, Moment now) {
+  private void ask(LeaseView view, Rounds.@Nullable Round round, Moment now) {
     if (round == null) {
       return;
     }
@@ -379,7 +335,7 @@ public final class PromisedLeases implements Leases {
             word == null ? Epoch.NONE : word.epoch(),
             word == null ? null : word.holder(),
             round.hold());
-    for (Peer peer : election.heard().fresh(now, self.patience())) {
+    for (Peer peer : view.heard().fresh(now, self.patience())) {
       if (peer.card().elector() && !round.confirmed().contains(peer.id())) {
         post.to(peer.id(), ask, now);
       }
