@@ -1,5 +1,6 @@
 package dev.koi.core.agreed;
 
+import dev.koi.core.collect.PersistentMap;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
@@ -39,8 +40,8 @@ public record Agreed(
   }
 
   public Agreed {
-    groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
-    wishes = Collections.unmodifiableSortedMap(new TreeMap<>(wishes));
+    groups = PersistentMap.from(groups);
+    wishes = PersistentMap.from(wishes);
     fenceTargets = Collections.unmodifiableSortedSet(new TreeSet<>(fenceTargets));
   }
 
@@ -215,8 +216,7 @@ public record Agreed(
             yield before.armed(before.hold().asked(a.hold()));
           }
         };
-    SortedMap<GroupName, GroupState> next = new TreeMap<>(groups);
-    next.put(change.group(), after);
+    SortedMap<GroupName, GroupState> next = PersistentMap.from(groups).with(change.group(), after);
     SortedSet<NodeId> aimedAt = fenceTargets;
     if (change instanceof Change.Fencing fencing) {
       aimedAt = new TreeSet<>(fenceTargets);

@@ -1,5 +1,6 @@
 package dev.koi.core.agreed;
 
+import dev.koi.core.collect.PersistentMap;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import java.util.Collections;
@@ -40,13 +41,15 @@ public record ClusterSpec(
           new TreeMap<>());
 
   public ClusterSpec {
-    groups = copy(groups);
-    SortedMap<GroupName, SortedMap<NodeId, Wish>> byGroup = new TreeMap<>(wishes);
-    byGroup.replaceAll((_, byNode) -> copy(byNode));
-    wishes = Collections.unmodifiableSortedMap(byGroup);
+    groups = PersistentMap.from(groups);
+    if (!(wishes instanceof PersistentMap)) {
+      SortedMap<GroupName, SortedMap<NodeId, Wish>> byGroup = new TreeMap<>(wishes);
+      byGroup.replaceAll((_, byNode) -> PersistentMap.from(byNode));
+      wishes = PersistentMap.from(byGroup);
+    }
     drained = Collections.unmodifiableSortedSet(new TreeSet<>(drained));
-    groupMaintenance = copy(groupMaintenance);
-    nodeMaintenance = copy(nodeMaintenance);
+    groupMaintenance = PersistentMap.from(groupMaintenance);
+    nodeMaintenance = PersistentMap.from(nodeMaintenance);
   }
 
   /** The settings of a group; null if it has none or was removed. */
@@ -73,23 +76,22 @@ public record ClusterSpec(
 
   ClusterSpec apply(Change.OfSpec change) {
     int nextLevel = level;
-    SortedMap<GroupName, GroupSpec> nextGroups = new TreeMap<>(groups);
-    SortedMap<GroupName, SortedMap<NodeId, Wish>> nextWishes = new TreeMap<>(wishes);
+    PersistentMap<GroupName, GroupSpec> nextGroups = PersistentMap.from(groups);
+    PersistentMap<GroupName, SortedMap<NodeId, Wish>> nextWishes = PersistentMap.from(wishes);
     SortedSet<NodeId> nextDrained = new TreeSet<>(drained);
-    SortedMap<GroupName, Long> byGroup = new TreeMap<>(groupMaintenance);
-    SortedMap<NodeId, Long> byNode = new TreeMap<>(nodeMaintenance);
+    PersistentMap<GroupName, Long> byGroup = PersistentMap.from(groupMaintenance);
+    PersistentMap<NodeId, Long> byNode = PersistentMap.from(nodeMaintenance);
     switch (change) {
       case Change.LevelRaised c -> nextLevel = c.level();
       case Change.GroupDeclared c -> {
-        nextGroups.put(c.group(), c.spec());
+        nextGroups = nextGroups.with(c.group(), c.spec());
         if (c.spec().removed()) {
-          nextWishes.remove(c.group());
+          nextWishes = nextWishes.without(c.group());
         }
       }
       case Change.GroupWished c -> {
-        SortedMap<NodeId, Wish> ofGroup = new TreeMap<>(wishes.getOrDefault(c.group(), new TreeMap<>()));
-        ofGroup.put(c.node(), c.wish());
-        nextWishes.put(c.group(), ofGroup);
+        SortedMap<NodeId, Wish> ofGroup = wishes.getOrDefault(c.group(), PersistentMap.empty());
+        nextWishes = nextWishes.with(c.group(), PersistentMap.from(ofGroup).with(c.node(), c.wish()));
       }
       case Change.Drained c -> {
         if (c.on()) {
@@ -98,13 +100,11 @@ public record ClusterSpec(
           nextDrained.remove(c.node());
         }
       }
-      case Change.GroupMaintained c -> byGroup.compute(c.group(), (_, _) -> c.on() ? c.untilMillis() : null);
-      case Change.NodeMaintained c -> byNode.compute(c.node(), (_, _) -> c.on() ? c.untilMillis() : null);
+      case Change.GroupMaintained c ->
+          byGroup = c.on() ? byGroup.with(c.group(), c.untilMillis()) : byGroup.without(c.group());
+      case Change.NodeMaintained c ->
+          byNode = c.on() ? byNode.with(c.node(), c.untilMillis()) : byNode.without(c.node());
     }
     return new ClusterSpec(nextLevel, nextGroups, nextWishes, nextDrained, byGroup, byNode);
-  }
-
-  private static <K, V> SortedMap<K, V> copy(SortedMap<K, V> map) {
-    return Collections.unmodifiableSortedMap(new TreeMap<>(map));
   }
 }

@@ -14,12 +14,19 @@ import org.jspecify.annotations.Nullable;
  * @param timing the P of this epoch, fixed for as long as it lasts
  * @param machine on which it ran then, null if it did not say
  * @param name of its node then: who asks a fence agent may never have heard it; null if it is not known
+ * @param scope what the grant covers; null if it was made at level 1, or adopted
  */
 public record Holder(
     Incarnation incarnation,
     Timing timing,
     @Nullable Machine machine,
-    @Nullable NodeName name) {
+    @Nullable NodeName name,
+    @Nullable GrantScope scope) {
+
+  /** A grant that names no resources. */
+  public Holder(Incarnation incarnation, Timing timing, @Nullable Machine machine, @Nullable NodeName name) {
+    this(incarnation, timing, machine, name, null);
+  }
 
   /** One that did not say on which machine it runs. */
   public Holder(Incarnation incarnation, Timing timing) {

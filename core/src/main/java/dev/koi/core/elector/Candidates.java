@@ -88,7 +88,11 @@ public final class Candidates {
           Fitness.NotReady _,
           Fitness.StillHolds _,
           Fitness.BeingFenced _,
-          Fitness.NoEcho _ ->
+          Fitness.NoEcho _,
+          Fitness.NotListed _,
+          Fitness.Stopped _,
+          Fitness.Drained _,
+          Fitness.InMaintenance _ ->
           false;
     };
   }

@@ -99,6 +99,9 @@ public final class Noteworthy {
       case ElectorReason.NeverConfirmed r -> held(What.WITHDRAWN, r, r.epoch(), r.holder());
       case ElectorReason.Recalled r -> held(What.RECALLED, r, r.epoch(), r.holder());
       case ElectorReason.GuardsLate r -> held(What.RECALLED, r, r.epoch(), r.holder());
+      case ElectorReason.Relocated r -> held(What.RECALLED, r, r.epoch(), r.holder());
+      case ElectorReason.MaintenanceExpired r -> held(What.ORDER, r, null, null);
+      case ElectorReason.OrdersDropped r -> held(What.ORDER, r, null, null);
       case ElectorReason.TargetReached r -> held(What.ORDER, r, null, r.target());
       case ElectorReason.TargetUnfit r -> held(What.ORDER, r, null, r.target());
       case ElectorReason.Waiting r -> held(What.NO_MASTER, r, null, null);
@@ -140,6 +143,7 @@ public final class Noteworthy {
       case NodeReason.DaemonGone r -> new Matter(What.DAEMON_GONE, about(r.node()));
       case NodeReason.Silent r -> new Matter(What.SILENT, about(r.node()));
       case NodeReason.HeardAgain r -> new Matter(What.HEARD_AGAIN, about(r.node()), r.silence());
+      case NodeReason.MaintenanceExpired r -> new Matter(What.ORDER, about(r.node()));
       case NodeReason.Ordered _ -> new Matter(What.ORDER, Subject.NONE);
       case NodeReason.Rereads _, NodeReason.Reloaded _, NodeReason.NotReloaded _ ->
           new Matter(What.CONFIGURATION, Subject.NONE);

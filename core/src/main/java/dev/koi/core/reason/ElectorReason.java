@@ -49,6 +49,15 @@ public sealed interface ElectorReason extends Reason {
   /** The holder is asked to give it up, to a node whose guards keep their time. */
   record GuardsLate(GroupName group, Epoch epoch, NodeId holder) implements ElectorReason {}
 
+  /** The holder is asked to give it up because of the group's settings, or of a drain. */
+  record Relocated(GroupName group, Epoch epoch, NodeId holder, Relocation why) implements ElectorReason {}
+
+  /** The time that {@code koi maintenance on --for} gave the group is over. */
+  record MaintenanceExpired(GroupName group) implements ElectorReason {}
+
+  /** The group is removed: manual mode or a move must not apply when it is added again. */
+  record OrdersDropped(GroupName group) implements ElectorReason {}
+
   /** The node that a person named is master now. */
   record TargetReached(GroupName group, NodeId target) implements ElectorReason {}
 
@@ -58,12 +67,34 @@ public sealed interface ElectorReason extends Reason {
   /** Nobody is granted the group for now. */
   record Waiting(GroupName group, Obstacle obstacle) implements ElectorReason {}
 
+  /** Why a healthy holder must give its group up. */
+  sealed interface Relocation {
+    /** The group was removed. */
+    record Removed() implements Relocation {}
+
+    /** Its type or resources are no longer those of the grant. */
+    record ScopeChanged() implements Relocation {}
+
+    /** The holder is no longer among its runners. */
+    record NotARunner() implements Relocation {}
+
+    /** The holder's node is drained, and another candidate exists. */
+    record Drained() implements Relocation {}
+
+    /** A node that comes earlier in {@code prefer} has been fit for the failback delay. */
+    record Failback(NodeId to, Duration delay) implements Relocation {}
+  }
+
   /** Why this runner and no other. */
   enum Preference {
     /** {@code koi promote} named it. */
     NAMED,
     /** Of the runners that could be promoted it has been up the longest. */
     LONGEST_UP,
+    /** Of the ready runners it comes first in {@code prefer}. */
+    PREFERRED,
+    /** Of the ready runners it holds the fewest groups. */
+    FEWEST_MASTERS,
     /** It failed lately, but nobody else is left. */
     NOBODY_ELSE,
     /** It did not take what it was granted last, or did not begin, but nobody else is left. */
@@ -125,6 +156,18 @@ public sealed interface ElectorReason extends Reason {
 
     /** What this leader sent it has not come back within W. */
     record NoEcho() implements Fitness {}
+
+    /** The group's {@code runners} do not list it. */
+    record NotListed() implements Fitness {}
+
+    /** The group was stopped there; of a package: it was not run there. */
+    record Stopped(boolean isPackage) implements Fitness {}
+
+    /** The node is drained. */
+    record Drained() implements Fitness {}
+
+    /** The node is in maintenance. */
+    record InMaintenance() implements Fitness {}
   }
 
   /** What stands in the way of a grant. */
@@ -161,5 +204,17 @@ public sealed interface ElectorReason extends Reason {
 
     /** No runner is fit. */
     record NoCandidate() implements Obstacle {}
+
+    /** The group has no replicated settings, or was removed. */
+    record NotDeclared() implements Obstacle {}
+
+    /** This one group is in maintenance. */
+    record GroupMaintenance(GroupName group) implements Obstacle {}
+
+    /** The package was declared by command, and runs on no node. */
+    record NotRun(GroupName group) implements Obstacle {}
+
+    /** One of its resources is in use by another group on that node (SAFETY E10). */
+    record ResourceInUse(String resource, GroupName by, NodeId node) implements Obstacle {}
   }
 }

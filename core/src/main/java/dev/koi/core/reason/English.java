@@ -6,6 +6,7 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.ElectorReason.Preference;
+import dev.koi.core.reason.ElectorReason.Relocation;
 import java.time.Duration;
 import java.util.function.Function;
 
@@ -59,6 +60,13 @@ public final class English {
       case Fitness.StillHolds h -> "holds epoch " + h.epoch();
       case Fitness.BeingFenced _ -> "a fence agent is at work on it, and may turn it off yet";
       case Fitness.NoEcho _ -> "does not hear this leader";
+      case Fitness.NotListed _ -> "not listed in the group's runners";
+      case Fitness.Stopped s ->
+          s.isPackage()
+              ? "the package does not run there (koi package run starts it)"
+              : "the group is stopped there (koi start --group starts it)";
+      case Fitness.Drained _ -> "drained (koi undrain ends it)";
+      case Fitness.InMaintenance _ -> "in maintenance (koi maintenance off --node ends it)";
     };
   }
 
@@ -116,6 +124,12 @@ public final class English {
       case Obstacle.OtherStore o ->
           "elector " + name(o.node()) + " belongs to another store, " + o.store();
       case Obstacle.NoCandidate _ -> "no runner is ready";
+      case Obstacle.NotDeclared _ -> "the group is not declared (add it to koi.conf and run koi reconfigure)";
+      case Obstacle.GroupMaintenance m ->
+          "maintenance (koi maintenance off --group " + m.group() + " ends it)";
+      case Obstacle.NotRun n -> "the package runs on no node (koi package run " + n.group() + " starts it)";
+      case Obstacle.ResourceInUse r ->
+          r.resource() + " is still in use by group " + r.by() + " on " + name(r.node());
     };
   }
 
@@ -175,6 +189,10 @@ public final class English {
       case ElectorReason.GuardsLate g ->
           "epoch " + g.epoch() + " recalled from " + name(g.holder())
               + ": its guards are late, those of others are not";
+      case ElectorReason.Relocated r ->
+          "epoch " + r.epoch() + " recalled from " + name(r.holder()) + ": " + relocation(r.why());
+      case ElectorReason.MaintenanceExpired _ -> "maintenance ended: the time given with --for is over";
+      case ElectorReason.OrdersDropped _ -> "manual mode and pending move dropped: the group was removed";
       case ElectorReason.TargetReached t -> name(t.target()) + " holds it, as ordered";
       case ElectorReason.TargetUnfit t ->
           "order forgotten: " + name(t.target()) + " cannot be master: " + of(t.why());
@@ -193,10 +211,23 @@ public final class English {
     };
   }
 
+  private String relocation(Relocation why) {
+    return switch (why) {
+      case Relocation.Removed _ -> "the group was removed";
+      case Relocation.ScopeChanged _ -> "the group's type or resources changed";
+      case Relocation.NotARunner _ -> "the node is no longer listed in the group's runners";
+      case Relocation.Drained _ -> "the node is drained";
+      case Relocation.Failback f ->
+          "failback to preferred node " + name(f.to()) + ", which has been ready for " + millis(f.delay());
+    };
+  }
+
   private static String preference(Preference preference) {
     return switch (preference) {
       case NAMED -> "it was named";
       case LONGEST_UP -> "ready, and up the longest";
+      case PREFERRED -> "ready, and preferred";
+      case FEWEST_MASTERS -> "ready, and master of the fewest groups";
       case NOBODY_ELSE -> "it failed lately, but nobody else is left";
       case NOBODY_TAKES -> "it did not take its last grant, but nobody else is left";
       case ALL_LATE -> "its guards are late, but so are those of all others";

@@ -35,6 +35,9 @@ public sealed interface NodeReason extends Reason {
    */
   record Ordered(String order, @Nullable String by, @Nullable String why) implements NodeReason {}
 
+  /** The time that {@code koi maintenance on --for} gave a node is over. */
+  record MaintenanceExpired(NodeId node) implements NodeReason {}
+
   /** The configuration is read again. */
   record Rereads(String why) implements NodeReason {}
 

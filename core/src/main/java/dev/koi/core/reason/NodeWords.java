@@ -20,6 +20,8 @@ final class NodeWords {
           names.apply(s.node()) + " is not heard any more, since " + time(s.silence());
       case NodeReason.HeardAgain h ->
           names.apply(h.node()) + " is heard again, after " + time(h.silence());
+      case NodeReason.MaintenanceExpired m ->
+          "maintenance of " + names.apply(m.node()) + " ended: the time given with --for is over";
       case NodeReason.Ordered o ->
           "order " + o.order()
               + (o.by() == null ? "" : ", by " + o.by())

@@ -89,12 +89,12 @@ final class Office {
   }
 
   /**
-   * The same, unless something is undecided: for what is asked again anyway until it is done.
+   * The same, unless a change of its group is undecided: for what is asked again anyway until it is done.
    *
    * @return whether it was
    */
   boolean commitOnce(Change change, Moment now) {
-    boolean settled = agreement.isSettled();
+    boolean settled = !agreement.pending().blocks(change);
     if (settled) {
       commit(change, now);
     }

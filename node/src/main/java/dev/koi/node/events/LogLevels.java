@@ -92,6 +92,9 @@ final class LogLevels {
       case ElectorReason.Granted _,
           ElectorReason.Adopted _,
           ElectorReason.Recalled _,
+          ElectorReason.Relocated _,
+          ElectorReason.MaintenanceExpired _,
+          ElectorReason.OrdersDropped _,
           ElectorReason.TargetReached _ ->
           Level.INFO;
     };
@@ -101,6 +104,8 @@ final class LogLevels {
   private static boolean isPlanned(Obstacle obstacle) {
     return obstacle instanceof Obstacle.Manual
         || obstacle instanceof Obstacle.Maintenance
+        || obstacle instanceof Obstacle.GroupMaintenance
+        || obstacle instanceof Obstacle.NotRun
         || obstacle instanceof Obstacle.Settling
         || obstacle instanceof Obstacle.LeaseBefore;
   }
@@ -114,6 +119,7 @@ final class LogLevels {
           NodeReason.Stops _,
           NodeReason.HeardAgain _,
           NodeReason.Ordered _,
+          NodeReason.MaintenanceExpired _,
           NodeReason.Rereads _,
           NodeReason.Reloaded _,
           NodeReason.RoomAgain _ ->

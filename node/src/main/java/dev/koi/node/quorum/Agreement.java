@@ -2,6 +2,7 @@ package dev.koi.node.quorum;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.elector.Backing;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
@@ -55,7 +56,12 @@ public interface Agreement {
   void propose(Change change);
 
   /** Whether nothing that this leader proposed is undecided. */
-  boolean isSettled();
+  default boolean isSettled() {
+    return pending().isEmpty();
+  }
+
+  /** What this leader proposed and is undecided; only the backend changes it. */
+  PendingChanges pending();
 
   /** What was agreed since this was asked last, in its order. */
   List<Change> committed();

@@ -80,6 +80,8 @@ final class ProblemList {
       case Obstacle.PromisesStand _ -> "nothing for some seconds; then start the electors that are not heard";
       case Obstacle.Manual _, Obstacle.Maintenance _, Obstacle.Settling _, Obstacle.LeaseBefore _ -> null;
       case Obstacle.PromotedElsewhere _, Obstacle.HeldBefore _ -> null;
+      case Obstacle.NotDeclared _, Obstacle.GroupMaintenance _, Obstacle.NotRun _ -> null;
+      case Obstacle.ResourceInUse r -> "see why with 'koi group show " + r.by() + "'";
       case Obstacle.OtherMode _, Obstacle.OtherStore _ -> null;
     };
   }

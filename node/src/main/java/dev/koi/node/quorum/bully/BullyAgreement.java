@@ -2,6 +2,7 @@ package dev.koi.node.quorum.bully;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.bully.Bully;
 import dev.koi.core.bully.Standing;
 import dev.koi.core.elector.Backing;
@@ -24,6 +25,7 @@ public final class BullyAgreement implements Agreement {
 
   private final Self self;
   private final Diary diary;
+  private final PendingChanges nothingPending = new PendingChanges();
   private Bully bully;
   private long term;
   private List<Change> committed = new ArrayList<>();
@@ -107,8 +109,8 @@ public final class BullyAgreement implements Agreement {
   }
 
   @Override
-  public boolean isSettled() {
-    return true;
+  public PendingChanges pending() {
+    return nothingPending;
   }
 
   @Override

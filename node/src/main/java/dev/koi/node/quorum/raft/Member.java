@@ -1,6 +1,7 @@
 package dev.koi.node.quorum.raft;
 
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.Profile;
@@ -96,7 +97,7 @@ public final class Member implements World {
   private List<Change> committed = new ArrayList<>();
   private final GroupCommit<Outcome> writes;
   private final Backlog backlog = new Backlog();
-  private int undecided;
+  private final PendingChanges pending = new PendingChanges();
   private Moment confirmed;
   private @Nullable String failure;
 
@@ -184,9 +185,9 @@ public final class Member implements World {
     return failure;
   }
 
-  /** Whether no change that this member proposed is undecided. */
-  boolean isSettled() {
-    return undecided == 0;
+  /** The changes that this member proposed and that are undecided. */
+  PendingChanges pending() {
+    return pending;
   }
 
   /** What was agreed since this was asked last. */
@@ -219,8 +220,8 @@ public final class Member implements World {
   }
 
   void propose(Change change) {
-    undecided++;
-    consensus.insist(ProposalCodec.encode(new Proposal.OfCluster(change)), _ -> undecided--);
+    pending.add(change);
+    consensus.insist(ProposalCodec.encode(new Proposal.OfCluster(change)), _ -> pending.remove(change));
   }
 
   /** The term of the leader that it follows, 0 if none. */

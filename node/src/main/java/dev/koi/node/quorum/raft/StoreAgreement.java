@@ -2,6 +2,7 @@ package dev.koi.node.quorum.raft;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.bully.Bully;
 import dev.koi.core.bully.BullySettings;
 import dev.koi.core.bully.Standing;
@@ -120,8 +121,8 @@ public final class StoreAgreement implements Agreement {
   }
 
   @Override
-  public boolean isSettled() {
-    return store.isSettled();
+  public PendingChanges pending() {
+    return store.pending();
   }
 
   @Override
@@ -157,7 +158,7 @@ public final class StoreAgreement implements Agreement {
   /** Who is told to stand does so at once, so nobody waits for an election time-out. */
   @Override
   public boolean mayLeave(Moment now) {
-    if (!store.leads() || !store.isSettled()) {
+    if (!store.leads() || !isSettled()) {
       return !store.leads();
     }
     if (leaving == null) {

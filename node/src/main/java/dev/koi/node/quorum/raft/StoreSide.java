@@ -3,6 +3,7 @@ package dev.koi.node.quorum.raft;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.HighWater;
+import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.founding.Draft;
 import dev.koi.core.founding.Founding;
 import dev.koi.core.heard.Heard;
@@ -154,8 +155,8 @@ public final class StoreSide {
     return member == null ? Agreed.EMPTY : member.state().agreed();
   }
 
-  boolean isSettled() {
-    return member == null || member.isSettled();
+  PendingChanges pending() {
+    return member == null ? new PendingChanges() : member.pending();
   }
 
   List<Change> committed() {
