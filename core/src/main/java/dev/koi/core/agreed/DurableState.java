@@ -4,7 +4,9 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import java.util.Collections;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -13,12 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodeId drawn once, when there was no state
  * @param clean whether the last run ended in good order; an unclean end is cleaned up after
- * @param lastRun the last run, null before the first
- * @param traces what that one may have left, if it held a group
+ * @param lastRun the last run that held {@code default}, null before the first
+ * @param traces what that one may have left, of {@code default}
  * @param highWater the highest epoch that this node heard of, and the longest W
  * @param maintenance whether it was in maintenance when it last heard a leader: no script may run after
  *     a start either
  * @param pledges what it confirmed last of each group: for their W it stays mute after a start (SAFETY B1)
+ * @param namedRuns the same as {@code lastRun} and {@code traces} for the other groups
+ * @param maintainedGroups groups that were in maintenance on this node, whether or not the cluster was
  */
 public record DurableState(
     UUID nodeId,
@@ -28,38 +32,42 @@ public record DurableState(
     HighWater highWater,
     boolean maintenance,
     SortedMap<GroupName, Marks> groups,
-    SortedMap<GroupName, Pledge> pledges) {
+    SortedMap<GroupName, Pledge> pledges,
+    SortedMap<GroupName, GroupRun> namedRuns,
+    SortedSet<GroupName> maintainedGroups) {
 
   public DurableState {
     pledges = Collections.unmodifiableSortedMap(new TreeMap<>(pledges));
     groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
+    namedRuns = Collections.unmodifiableSortedMap(new TreeMap<>(namedRuns));
+    maintainedGroups = Collections.unmodifiableSortedSet(new TreeSet<>(maintainedGroups));
   }
 
-  public DurableState ended(boolean inGoodOrder) {
-    return new DurableState(
-        nodeId, inGoodOrder, lastRun, traces, highWater, maintenance, groups, pledges);
+  /** What version 1 of the state file holds. */
+  public DurableState(
+      UUID nodeId,
+      boolean clean,
+      @Nullable Incarnation lastRun,
+      Traces traces,
+      HighWater highWater,
+      boolean maintenance,
+      SortedMap<GroupName, Marks> groups,
+      SortedMap<GroupName, Pledge> pledges) {
+    this(
+        nodeId, clean, lastRun, traces, highWater, maintenance, groups, pledges, new TreeMap<>(),
+        new TreeSet<>());
   }
 
-  /** What is held from now on is this run's. */
-  public DurableState heldBy(Incarnation run, Traces left) {
-    return new DurableState(nodeId, clean, run, left, highWater, maintenance, groups, pledges);
+  /** The run that worked on the group last; null if none is recorded. */
+  public @Nullable GroupRun run(GroupName group) {
+    if (group.equals(GroupName.DEFAULT)) {
+      return lastRun == null ? null : new GroupRun(lastRun, traces);
+    }
+    return namedRuns.get(group);
   }
 
-  public DurableState heard(HighWater high) {
-    return new DurableState(nodeId, clean, lastRun, traces, high, maintenance, groups, pledges);
-  }
-
-  public DurableState maintained(boolean on) {
-    return new DurableState(nodeId, clean, lastRun, traces, highWater, on, groups, pledges);
-  }
-
-  public DurableState marked(SortedMap<GroupName, Marks> marks) {
-    return new DurableState(nodeId, clean, lastRun, traces, highWater, maintenance, marks, pledges);
-  }
-
-  public DurableState pledged(GroupName group, Pledge pledge) {
-    SortedMap<GroupName, Pledge> next = new TreeMap<>(pledges);
-    next.put(group, pledge);
-    return new DurableState(nodeId, clean, lastRun, traces, highWater, maintenance, groups, next);
+  /** Whether no script of the group may run: the cluster was in maintenance, or the group was. */
+  public boolean maintenance(GroupName group) {
+    return maintenance || maintainedGroups.contains(group);
   }
 }

@@ -1,5 +1,6 @@
 package dev.koi.core.message;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.Machine;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param uptime since its daemon started
  * @param machine on which it runs, null if it does not say
  * @param highWater what it has heard to be agreed, on its disk
+ * @param supportedLevel the highest {@link FeatureLevel} that its program supports
  */
 public record Card(
     Incarnation incarnation,
@@ -26,12 +28,33 @@ public record Card(
     String version,
     Duration uptime,
     @Nullable Machine machine,
-    HighWater highWater) {
+    HighWater highWater,
+    int supportedLevel) {
+
+  /** Of a node that supports level 1 only. */
+  public Card(
+      Incarnation incarnation,
+      NodeName name,
+      boolean elector,
+      boolean runner,
+      int priority,
+      String version,
+      Duration uptime,
+      @Nullable Machine machine,
+      HighWater highWater) {
+    this(
+        incarnation, name, elector, runner, priority, version, uptime, machine, highWater,
+        FeatureLevel.INITIAL);
+  }
+
+  public boolean supports(int level) {
+    return supportedLevel >= level;
+  }
 
   /** The same at another age. */
   Card at(Duration newUptime) {
     return new Card(
-        incarnation, name, elector, runner, priority, version, newUptime, machine, highWater);
+        incarnation, name, elector, runner, priority, version, newUptime, machine, highWater, supportedLevel);
   }
 
   public NodeId id() {

@@ -105,7 +105,8 @@ public final class Self {
         settings.version(),
         now.since(began),
         settings.machine(),
-        highWater);
+        highWater,
+        settings.supportedLevel());
   }
 
   public BullySettings bully() {

@@ -1,5 +1,6 @@
 package dev.koi.node.base;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.name.Machine;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.port.Reread;
@@ -14,6 +15,7 @@ import java.util.UUID;
  * @param boot the kernel's boot id
  * @param machine on which it runs
  * @param version of the program, for people
+ * @param supportedLevel the highest {@link FeatureLevel} that it advertises and uses
  */
 public record Settings(
     Configuration configuration,
@@ -22,11 +24,29 @@ public record Settings(
     Transport transport,
     UUID boot,
     Machine machine,
-    String version) {
+    String version,
+    int supportedLevel) {
+
+  /** With every level that this program supports. */
+  public Settings(
+      Configuration configuration,
+      NodeName name,
+      KeyRing keys,
+      Transport transport,
+      UUID boot,
+      Machine machine,
+      String version) {
+    this(configuration, name, keys, transport, boot, machine, version, FeatureLevel.SUPPORTED);
+  }
+
+  /** The same for a daemon that stands in for an older program, in tests of mixed levels. */
+  public Settings supporting(int level) {
+    return new Settings(configuration, name, keys, transport, boot, machine, version, level);
+  }
 
   /** The same run by what was read later. */
   public Settings with(Reread.Fresh fresh) {
     return new Settings(
-        fresh.configuration(), fresh.name(), fresh.keys(), transport, boot, machine, version);
+        fresh.configuration(), fresh.name(), fresh.keys(), transport, boot, machine, version, supportedLevel);
   }
 }

@@ -28,7 +28,8 @@ public final class Strangers {
             c.version(),
             c.uptime(),
             c.machine(),
-            c.highWater());
+            c.highWater(),
+            c.supportedLevel());
     return new Heartbeat(
         card,
         new Claim.Listening(),

@@ -1,6 +1,7 @@
 package dev.koi.node.state;
 
 import dev.koi.core.agreed.DurableState;
+import dev.koi.core.agreed.GroupRun;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.Marks;
 import dev.koi.core.agreed.Pledge;
@@ -9,7 +10,6 @@ import dev.koi.core.guard.Remains;
 import dev.koi.core.message.Message.Released;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
-import dev.koi.core.name.Incarnation;
 import dev.koi.node.base.Settings;
 import dev.koi.node.port.DamagedFile;
 import dev.koi.node.port.Disk;
@@ -22,7 +22,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -58,49 +61,89 @@ public final class EarlierRun {
         drawn, true, null, Traces.NONE, none, maintained, new TreeMap<>(), new TreeMap<>());
   }
 
-  /**
-   * How it ended. No service lives longer than its boot, nor than the guards that have ended its epoch.
-   *
-   * @param boot that of this run
-   */
+  /** The groups that it may have left something of, whether or not they are configured now (R7). */
+  public static SortedSet<GroupName> groups(DurableState loaded) {
+    SortedSet<GroupName> groups = new TreeSet<>(loaded.namedRuns().keySet());
+    if (loaded.lastRun() != null) {
+      groups.add(GroupName.DEFAULT);
+    }
+    groups.removeIf(group -> loaded.clean() && held(loaded, group) == null);
+    return groups;
+  }
+
+  /** Whether any group may still be promoted. */
+  public static boolean lives(DurableState loaded, UUID boot, @Nullable Guards guards) {
+    return groups(loaded).stream().anyMatch(group -> of(loaded, group, boot, guards).lives());
+  }
+
+  /** How it ended for {@code default}. */
   public static Before of(DurableState loaded, UUID boot, @Nullable Guards guards) {
-    Released held = held(loaded);
-    if (held == null) {
-      return new Before(!loaded.clean(), null, false, Traces.NONE);
-    }
-    boolean lives = held.holder().boot().equals(boot);
-    for (Guards.Earlier earlier : guards == null ? List.<Guards.Earlier>of() : guards.earlier()) {
-      lives &= !earlier.isEnded() || !earlier.epoch().equals(held.epoch());
-    }
-    Traces traces = loaded.traces();
-    return new Before(
-        !loaded.clean(), held, lives, lives ? traces : new Traces(traces.leftovers(), Set.of()));
+    return of(loaded, GroupName.DEFAULT, boot, guards);
   }
 
   /**
-   * The epoch that it held when it ended, in this boot and outside maintenance; else {@link Epoch#NONE}.
-   * Also that for a damaged state, with which {@link #load} refuses to start.
+   * How it ended for one group. No service lives longer than its boot, nor than the guards that have ended
+   * its epoch.
+   *
+   * @param boot that of this run
+   */
+  public static Before of(DurableState loaded, GroupName group, UUID boot, @Nullable Guards guards) {
+    GroupRun run = loaded.run(group);
+    Traces traces = run == null ? Traces.NONE : run.traces();
+    Released held = held(loaded, group);
+    if (held == null) {
+      Traces place = new Traces(Set.of(), Set.of(), traces.folder(), traces.type());
+      return new Before(!loaded.clean(), null, false, place);
+    }
+    boolean lives = held.holder().boot().equals(boot);
+    for (Guards.Earlier earlier : guards == null ? List.<Guards.Earlier>of() : guards.earlier()) {
+      lives &= !earlier.group().equals(group) || !earlier.isEnded() || !earlier.epoch().equals(held.epoch());
+    }
+    return new Before(!loaded.clean(), held, lives, lives ? traces : traces.withoutServices());
+  }
+
+  /**
+   * The epochs that it held when it ended, in this boot and outside maintenance. None for a damaged state,
+   * with which {@link #load} refuses to start.
+   *
+   * @throws IOException if the state cannot be read
+   */
+  public static SortedMap<GroupName, Epoch> heldUnderLeases(Disk disk, UUID boot) throws IOException {
+    SortedMap<GroupName, Epoch> epochs = new TreeMap<>();
+    try {
+      byte[] saved = disk.read(Memory.FILE);
+      if (saved == null) {
+        return epochs;
+      }
+      DurableState state = StateCodec.decode(saved);
+      for (GroupName group : groups(state)) {
+        Released held = held(state, group);
+        if (held != null && !state.maintenance(group) && held.holder().boot().equals(boot)) {
+          epochs.put(group, held.epoch());
+        }
+      }
+      return epochs;
+    } catch (DamagedFile | DamagedState _) {
+      return epochs;
+    }
+  }
+
+  /**
+   * That of {@code default} among {@link #heldUnderLeases}, else {@link Epoch#NONE}.
    *
    * @throws IOException if the state cannot be read
    */
   public static Epoch heldUnderLease(Disk disk, UUID boot) throws IOException {
-    try {
-      byte[] saved = disk.read(Memory.FILE);
-      DurableState state = saved == null ? null : StateCodec.decode(saved);
-      Released held = state == null || state.maintenance() ? null : held(state);
-      return held != null && held.holder().boot().equals(boot) ? held.epoch() : Epoch.NONE;
-    } catch (DamagedFile | DamagedState _) {
-      return Epoch.NONE;
-    }
+    return heldUnderLeases(disk, boot).getOrDefault(GroupName.DEFAULT, Epoch.NONE);
   }
 
-  /** What it held when it ended, null if nothing. */
-  private static @Nullable Released held(DurableState loaded) {
-    Marks marks = loaded.groups().get(GroupName.DEFAULT);
-    Incarnation run = loaded.lastRun();
+  /** What it held of a group when it ended, null if nothing. */
+  private static @Nullable Released held(DurableState loaded, GroupName group) {
+    Marks marks = loaded.groups().get(group);
+    GroupRun run = loaded.run(group);
     return marks == null || run == null || marks.held().equals(Epoch.NONE)
         ? null
-        : new Released(GroupName.DEFAULT, marks.held(), run);
+        : new Released(group, marks.held(), run.incarnation());
   }
 
   /**
@@ -118,7 +161,9 @@ public final class EarlierRun {
       promised = promised.max(pledge.epoch());
     }
     HighWater heard = loaded.highWater();
-    return heard.epoch().isAfter(promised) ? longer(longest, heard.electorWait()) : longest;
+    // Each group counts its own epochs, so with several the highest says nothing about any one of them.
+    boolean several = loaded.groups().keySet().stream().anyMatch(group -> !group.equals(GroupName.DEFAULT));
+    return several || heard.epoch().isAfter(promised) ? longer(longest, heard.electorWait()) : longest;
   }
 
   private static Duration longer(Duration a, Duration b) {

@@ -1,6 +1,8 @@
 package dev.koi.node.state;
 
 import dev.koi.core.agreed.DurableState;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.GroupRun;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.Marks;
 import dev.koi.core.agreed.Pledge;
@@ -17,7 +19,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +41,13 @@ public final class Memory {
   private final Incarnation self;
   private final Duration patience;
   private final SortedMap<GroupName, Tenure> tenures = new TreeMap<>();
-  private DurableState wanted;
+  private final SortedMap<GroupName, Pledge> pledges;
+  private final SortedMap<GroupName, GroupRun> runs;
+  private final SortedSet<GroupName> maintainedGroups;
+  private HighWater heard;
+  private boolean maintenance;
+  private boolean clean;
+
   private @Nullable DurableState underWay;
   private Moment begun = Moment.ofNanos(0);
   private @Nullable DurableState saved;
@@ -61,7 +71,16 @@ public final class Memory {
     this.disk = disk;
     this.patience = renew.multipliedBy(RENEWS_TO_SAVE);
     this.self = self;
-    this.wanted = loaded;
+    this.pledges = new TreeMap<>(loaded.pledges());
+    this.runs = new TreeMap<>(loaded.namedRuns());
+    GroupRun ofDefault = loaded.run(GroupName.DEFAULT);
+    if (ofDefault != null) {
+      runs.put(GroupName.DEFAULT, ofDefault);
+    }
+    this.maintainedGroups = new TreeSet<>(loaded.maintainedGroups());
+    this.heard = loaded.highWater();
+    this.maintenance = loaded.maintenance();
+    this.clean = loaded.clean();
     this.highWater = loaded.highWater();
     loaded.groups().forEach((name, marks) -> tenures.put(name, Tenure.begin(name, self, marks)));
   }
@@ -119,10 +138,8 @@ public final class Memory {
 
   /** Something is agreed, or about to be. */
   public void heard(HighWater of) {
-    HighWater next = wanted.highWater().max(of);
-    if (!next.equals(wanted.highWater())) {
-      want(wanted.heard(next));
-    }
+    changed |= !of.isWithin(heard);
+    heard = heard.max(of);
   }
 
   /**
@@ -132,7 +149,7 @@ public final class Memory {
   public void latched(GroupName group, Epoch epoch) {
     if (epoch.isAfter(tenure(group).marks().highest())) {
       put(tenure(group).saw(epoch));
-      heard(new HighWater(epoch, wanted.highWater().electorWait()));
+      heard(new HighWater(epoch, heard.electorWait()));
     }
   }
 
@@ -143,38 +160,70 @@ public final class Memory {
 
   /** The epoch that the elector promised last, as it shall be on disk. */
   public Epoch pledged(GroupName group) {
-    Pledge pledge = wanted.pledges().get(group);
+    Pledge pledge = pledges.get(group);
     return pledge == null ? Epoch.NONE : pledge.epoch();
   }
 
   /** What the elector promises for the group. */
   public void pledge(GroupName group, Pledge pledge) {
-    if (!pledge.equals(wanted.pledges().get(group))) {
-      want(wanted.pledged(group, pledge));
-    }
+    changed |= !pledge.equals(pledges.put(group, pledge));
   }
 
-  /** Whether this node was in maintenance when it last heard a leader. */
+  /** Whether the whole cluster was in maintenance when this node last heard a leader. */
   public boolean isMaintained() {
-    return wanted.maintenance();
+    return maintenance;
+  }
+
+  /** Whether the cluster was, or this group on this node. */
+  public boolean isMaintained(GroupName group) {
+    return maintenance || maintainedGroups.contains(group);
   }
 
   public void markMaintained(boolean on) {
-    if (on != wanted.maintenance()) {
-      want(wanted.maintained(on));
-    }
+    changed |= on != maintenance;
+    maintenance = on;
+  }
+
+  /** Maintenance of one group on this node. It does not replace {@link #markMaintained(boolean)}. */
+  public void markMaintained(GroupName group, boolean on) {
+    changed |= on ? maintainedGroups.add(group) : maintainedGroups.remove(group);
   }
 
   /** This run may leave something behind from now on, or (at its end) leaves nothing. */
   public void markClean(boolean clean) {
-    want(wanted.ended(clean));
+    changed |= clean != this.clean;
+    this.clean = clean;
   }
 
-  /** From now on held epochs are those of this run, and this is what it may leave. */
+  /** As {@link #markThisRun(GroupName, Traces)} for {@code default}. */
   public void markThisRun(Traces traces) {
-    if (!self.equals(wanted.lastRun()) || !traces.equals(wanted.traces())) {
-      want(wanted.heldBy(self, traces));
+    markThisRun(GroupName.DEFAULT, traces);
+  }
+
+  /**
+   * From now on a held epoch of the group is this run's, and this is what it may leave. Only version 2 of the
+   * file can say so of a named group, and it is written from this save on.
+   */
+  public void markThisRun(GroupName group, Traces traces) {
+    GroupRun run = new GroupRun(self, traces);
+    changed |= !run.equals(runs.put(group, run));
+    if (!group.equals(GroupName.DEFAULT)) {
+      heard(HighWater.ofLevel(FeatureLevel.GROUPS));
     }
+  }
+
+  /**
+   * Nothing of the group is left on this node, so a later run need not clean up after it. Its epochs stay.
+   *
+   * @throws IllegalStateException if an epoch of it is still held
+   */
+  public void markCleanedUp(GroupName group) {
+    Tenure tenure = tenures.get(group);
+    if (tenure != null && !tenure.marks().held().equals(Epoch.NONE)) {
+      throw new IllegalStateException("group " + group + " still holds epoch " + tenure.marks().held());
+    }
+    changed |= runs.remove(group) != null;
+    markMaintained(group, false);
   }
 
   /** Whether all that was wanted is on disk. */
@@ -255,11 +304,18 @@ public final class Memory {
   private DurableState collect() {
     SortedMap<GroupName, Marks> marks = new TreeMap<>();
     tenures.forEach((name, tenure) -> marks.put(name, tenure.marks()));
-    return wanted.marked(marks);
-  }
-
-  private void want(DurableState next) {
-    changed = true;
-    wanted = next;
+    SortedMap<GroupName, GroupRun> named = new TreeMap<>(runs);
+    GroupRun ofDefault = named.remove(GroupName.DEFAULT);
+    return new DurableState(
+        self.node().uuid(),
+        clean,
+        ofDefault == null ? null : ofDefault.incarnation(),
+        ofDefault == null ? Traces.NONE : ofDefault.traces(),
+        heard,
+        maintenance,
+        marks,
+        pledges,
+        named,
+        maintainedGroups);
   }
 }

@@ -33,7 +33,7 @@ public final class AgreedFields {
     agreed.groups().forEach((name, state) -> b.addGroups(groupState(name, state)));
     agreed.wishes().forEach((node, wish) -> b.addWishes(wish(node, wish)));
     agreed.fenceTargets().forEach(node -> b.addFenceTargets(Fields.node(node)));
-    return b.build();
+    return b.setSpec(SpecFields.encode(agreed.spec())).build();
   }
 
   /**
@@ -55,7 +55,8 @@ public final class AgreedFields {
     }
     SortedSet<NodeId> fenceTargets = new TreeSet<>();
     p.getFenceTargetsList().forEach(node -> fenceTargets.add(Fields.node(node)));
-    return new Agreed(p.getRevision(), p.getMaintenance(), groups, wishes, fenceTargets);
+    return new Agreed(
+        p.getRevision(), p.getMaintenance(), groups, wishes, fenceTargets, SpecFields.decode(p.getSpec()));
   }
 
   public static Proto.Wish wish(NodeId node, Wish wish) {

@@ -195,7 +195,11 @@ final class Reader {
         p.getVersion(),
         Fields.duration(p.getUptimeNanos()),
         p.hasMachine() ? ProofFields.machine(p.getMachine()) : null,
-        new HighWater(new Epoch(p.getHighEpoch()), Fields.duration(p.getHighWaitNanos())));
+        new HighWater(
+            new Epoch(p.getHighEpoch()),
+            Fields.duration(p.getHighWaitNanos()),
+            SpecFields.levelOrInitial(p.getHighLevel())),
+        SpecFields.levelOrInitial(p.getSupportedLevel()));
   }
 
   private static Claim claim(Proto.Claim p) {

@@ -236,6 +236,8 @@ final class Writer {
             .setPriority(card.priority())
             .setVersion(card.version())
             .setUptimeNanos(Fields.nanos(card.uptime()))
+            .setSupportedLevel(SpecFields.optionalLevel(card.supportedLevel()))
+            .setHighLevel(SpecFields.optionalLevel(card.highWater().level()))
             .setHighEpoch(card.highWater().epoch().number())
             .setHighWaitNanos(Fields.nanos(card.highWater().electorWait()));
     if (card.machine() != null) {

@@ -2,6 +2,7 @@ package dev.koi.wire.state;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.koi.core.agreed.DurableState;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.Marks;
 import dev.koi.core.agreed.Pledge;
@@ -12,6 +13,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.wire.datagram.Fields;
 import dev.koi.wire.proto.Proto;
+import dev.koi.wire.proto.StateProto;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Set;
@@ -25,9 +27,9 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *   0  4  "KOIS"
- *   4  4  version, 1
+ *   4  4  version: 1, or 2 once feature level 2 was active
  *   8  4  length n of the body
- *  12  n  DurableState of koi.proto
+ *  12  n  DurableState of koi.proto; in version 2, State of state.proto
  * 12+n 4  CRC32C of all before
  * </pre>
  *
@@ -37,7 +39,8 @@ import java.util.zip.CRC32C;
 public final class StateCodec {
 
   private static final int MAGIC = 0x4b4f4953;
-  private static final int VERSION = 1;
+  private static final int VERSION_1 = 1;
+  static final int VERSION_2 = 2;
   private static final int HEAD = 12;
   private static final int CHECKSUM = 4;
 
@@ -45,9 +48,14 @@ public final class StateCodec {
 
   /** All of it. */
   public static byte[] encode(DurableState state) {
-    byte[] body = write(state).toByteArray();
+    return state.highWater().level() >= FeatureLevel.GROUPS
+        ? frame(VERSION_2, StateV2Fields.write(state).toByteArray())
+        : frame(VERSION_1, write(state).toByteArray());
+  }
+
+  static byte[] frame(int version, byte[] body) {
     ByteBuffer file = ByteBuffer.allocate(HEAD + body.length + CHECKSUM);
-    file.putInt(MAGIC).putInt(VERSION).putInt(body.length).put(body);
+    file.putInt(MAGIC).putInt(version).putInt(body.length).put(body);
     file.putInt(checksum(file.array(), file.position()));
     return file.array();
   }
@@ -78,16 +86,18 @@ public final class StateCodec {
     if (said != found) {
       throw new DamagedState(String.format("checksum %08x where %08x is written", found, said));
     }
-    if (version != VERSION) {
+    if (version != VERSION_1 && version != VERSION_2) {
       throw new DamagedState(
-          "version " + Integer.toUnsignedString(version) + "; this koi reads version " + VERSION);
+          "version " + Integer.toUnsignedString(version) + "; this koi reads versions 1 and 2");
     }
-    return body(Arrays.copyOfRange(file, HEAD, end));
+    return body(version, Arrays.copyOfRange(file, HEAD, end));
   }
 
-  private static DurableState body(byte[] body) throws DamagedState {
+  private static DurableState body(int version, byte[] body) throws DamagedState {
     try {
-      return read(Proto.DurableState.parseFrom(body));
+      return version == VERSION_1
+          ? read(Proto.DurableState.parseFrom(body))
+          : StateV2Fields.read(StateProto.State.parseFrom(body));
     } catch (InvalidProtocolBufferException e) {
       throw new DamagedState(
           "the checksum is right but the body is not protobuf: " + e.getMessage());
@@ -114,7 +124,7 @@ public final class StateCodec {
     return b.build();
   }
 
-  private static Proto.Pledge write(GroupName name, Pledge pledge) {
+  static Proto.Pledge write(GroupName name, Pledge pledge) {
     return Proto.Pledge.newBuilder()
         .setGroup(name.text())
         .setEpoch(pledge.epoch().number())
@@ -125,7 +135,7 @@ public final class StateCodec {
         .build();
   }
 
-  private static Proto.Marks write(GroupName name, Marks marks) {
+  static Proto.Marks write(GroupName name, Marks marks) {
     return Proto.Marks.newBuilder()
         .setGroup(name.text())
         .setHighest(marks.highest().number())
@@ -137,9 +147,7 @@ public final class StateCodec {
   private static DurableState read(Proto.DurableState p) {
     SortedMap<GroupName, Marks> groups = new TreeMap<>();
     for (Proto.Marks m : p.getGroupsList()) {
-      Marks marks =
-          new Marks(new Epoch(m.getHighest()), new Epoch(m.getDead()), new Epoch(m.getHeld()));
-      if (groups.put(new GroupName(m.getGroup()), marks) != null) {
+      if (groups.put(new GroupName(m.getGroup()), marks(m)) != null) {
         throw new IllegalArgumentException("group " + m.getGroup() + " occurs twice");
       }
     }
@@ -164,7 +172,11 @@ public final class StateCodec {
     return p.getServicesList().stream().map(ServiceName::new).collect(Collectors.toSet());
   }
 
-  private static Pledge pledge(Proto.Pledge p) {
+  static Marks marks(Proto.Marks p) {
+    return new Marks(new Epoch(p.getHighest()), new Epoch(p.getDead()), new Epoch(p.getHeld()));
+  }
+
+  static Pledge pledge(Proto.Pledge p) {
     return new Pledge(
         new Epoch(p.getEpoch()),
         Fields.incarnation(p.getHolder()),

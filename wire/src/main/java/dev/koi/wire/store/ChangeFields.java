@@ -1,6 +1,7 @@
 package dev.koi.wire.store;
 
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Proof;
 import dev.koi.core.lease.Arming;
@@ -10,7 +11,9 @@ import dev.koi.core.name.Incarnation;
 import dev.koi.wire.datagram.AgreedFields;
 import dev.koi.wire.datagram.Fields;
 import dev.koi.wire.datagram.ProofFields;
+import dev.koi.wire.datagram.SpecFields;
 import dev.koi.wire.proto.Proto;
+import dev.koi.wire.proto.SpecProto;
 import dev.koi.wire.proto.StoreProto;
 
 /** A change to what is agreed, each way. */
@@ -50,7 +53,7 @@ final class ChangeFields {
           b.setMaintained(StoreProto.Change.Maintenance.newBuilder().setOn(c.on()));
       case Change.Spared c -> b.setSpared(Fields.node(c.node()));
       case Change.Wished c -> b.setWished(AgreedFields.wish(c.node(), c.wish()));
-      case Change.OfSpec c -> throw new IllegalArgumentException("level 1 has no entry for " + c);
+      case Change.OfSpec c -> b.setOfSpec(SpecFields.change(c));
     }
     return b.build();
   }
@@ -73,8 +76,20 @@ final class ChangeFields {
       case WISHED ->
           new Change.Wished(
               Fields.node(p.getWished().getNode()), AgreedFields.wish(p.getWished()));
+      case OF_SPEC -> ofSpec(p.getOfSpec());
       case KIND_NOT_SET -> throw new UnknownProposal("a change of the cluster");
     };
+  }
+
+  private static Change ofSpec(SpecProto.SpecChange p) throws UnknownProposal {
+    Change change = SpecFields.change(p);
+    if (change == null) {
+      throw new UnknownProposal("a change of the cluster's settings");
+    }
+    if (change instanceof Change.LevelRaised(int level) && level > FeatureLevel.SUPPORTED) {
+      throw new UnknownProposal("feature level " + level);
+    }
+    return change;
   }
 
   private static Change armed(StoreProto.Change.Arming p) {

@@ -2,6 +2,7 @@ package dev.koi.wire.store;
 
 import com.google.protobuf.CodedInputStream;
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.raft.Bytes;
 import dev.koi.core.store.Key;
 import dev.koi.core.store.Outcome;
@@ -98,7 +99,11 @@ public final class SnapshotCodec {
         throw new UnknownSnapshot("a recall");
       }
     }
-    return AgreedFields.agreed(p);
+    Agreed agreed = AgreedFields.agreed(p);
+    if (agreed.level() > FeatureLevel.SUPPORTED) {
+      throw new UnknownSnapshot("feature level " + agreed.level());
+    }
+    return agreed;
   }
 
   private static StoreProto.Item item(Key key, Store.Item item) {
