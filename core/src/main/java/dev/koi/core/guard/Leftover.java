@@ -1,5 +1,9 @@
 package dev.koi.core.guard;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
 /**
  * Something that a service's promote leaves on the machine and that no process carries, so that killing does
  * not end it. It is gone before the group may be promoted elsewhere (SAFETY R5, G3).
@@ -33,6 +37,31 @@ public record Leftover(Kind kind, String name) {
       case UNIT -> 1;
       case MOUNT -> 2;
     };
+  }
+
+  /** The same text for all spellings of one address, to compare by. */
+  public String key() {
+    if (kind != Kind.ADDRESS || name.indexOf(':') < 0) {
+      return name;
+    }
+    String[] halves = name.toLowerCase(Locale.ROOT).split("::", -1);
+    List<String> words = words(halves[0]);
+    List<String> tail = halves.length > 1 ? words(halves[1]) : List.of();
+    while (words.size() + tail.size() < 8) {
+      words.add("0");
+    }
+    words.addAll(tail);
+    return String.join(":", words);
+  }
+
+  private static List<String> words(String text) {
+    List<String> words = new ArrayList<>();
+    for (String word : text.split(":", -1)) {
+      if (!word.isEmpty()) {
+        words.add(word.replaceFirst("^0+(?=.)", ""));
+      }
+    }
+    return words;
   }
 
   @Override

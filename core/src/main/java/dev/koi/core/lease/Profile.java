@@ -1,6 +1,7 @@
 package dev.koi.core.lease;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -57,11 +58,28 @@ public record Profile(
           millis(500),
           QUICK);
 
+  /**
+   * For slow demotes and shared virtual machines: it rides out a stall of 3 s, and {@code demote} has 10 s on
+   * a lost lease. Lsoft covers the stall, a renewal interval and an election. K is more than twice the stall,
+   * because a node whose guards were late by K/2 hands over (SAFETY G6).
+   */
+  public static final Profile RELAXED =
+      new Profile(
+          "relaxed",
+          lease(500, 6000, 16_000, 7000),
+          millis(200),
+          millis(10_000),
+          millis(3000),
+          new Patience(millis(1000), millis(1500)));
+
+  public static final List<Profile> ALL = List.of(FAST, NORMAL, RELAXED, WATCHDOG);
+
   /** The profile of this name, in any case. */
   public static Optional<Profile> named(String name) {
     return switch (name.toLowerCase(Locale.ROOT)) {
       case "fast" -> Optional.of(FAST);
       case "normal" -> Optional.of(NORMAL);
+      case "relaxed" -> Optional.of(RELAXED);
       case "watchdog" -> Optional.of(WATCHDOG);
       default -> Optional.empty();
     };

@@ -2,11 +2,13 @@ package dev.koi.wire.config;
 
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Profile;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.wire.config.Configuration.Endpoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the {@link Configuration} of what was written. */
@@ -18,21 +20,25 @@ final class Assembly {
   private final Values group;
   private final LeaseRules rules;
   private final Problems problems;
+  private final @Nullable NodeName self;
 
   /**
    * Of what was written.
    *
    * @param group that of the flat services folder
    */
-  Assembly(Values values, Values group, Problems problems) {
+  Assembly(Values values, Values group, Problems problems, @Nullable NodeName otherwise) {
+    NodeName named = values.find(NodeSettings.NAME);
+    this.self = named == null ? otherwise : named;
     this.values = values;
     this.group = group;
     this.rules = new LeaseRules(values, group, problems);
     this.problems = problems;
   }
 
-  Configuration configuration(Map<NodeName, FenceAgent> agents) {
-    return new Configuration(node(), cluster(), service(), time(), fence(agents));
+  Configuration configuration(Map<NodeName, FenceAgent> agents, Map<GroupName, GroupConfig> sections) {
+    GroupsConfig groups = new GroupsConfig(new TreeMap<>(sections), values.get(GroupKeys.PACKAGE_FOLDER));
+    return new Configuration(node(groups), cluster(), service(), time(), fence(agents), groups);
   }
 
   private Configuration.@Nullable Fence fence(Map<NodeName, FenceAgent> agents) {
@@ -42,7 +48,7 @@ final class Assembly {
         : new Configuration.Fence(command, values.get(FenceSettings.TIMEOUT), agents);
   }
 
-  private Configuration.Node node() {
+  private Configuration.Node node(GroupsConfig groups) {
     return new Configuration.Node(
         values.find(NodeSettings.NAME),
         values.get(NodeSettings.ELECTOR),
@@ -57,11 +63,12 @@ final class Assembly {
         values.get(NodeSettings.STATE_DIR),
         values.get(NodeSettings.RUN_DIR),
         values.find(NodeSettings.LOGFILE),
-        guards());
+        guards(groups));
   }
 
-  private Configuration.Guards guards() {
-    boolean fed = rules.kind() == GroupClass.WATCHDOG && values.get(NodeSettings.RUNNER);
+  private Configuration.Guards guards(GroupsConfig groups) {
+    boolean needed = rules.kind() == GroupClass.WATCHDOG || groups.hasClass(GroupClass.WATCHDOG, self);
+    boolean fed = needed && values.get(NodeSettings.RUNNER);
     return new Configuration.Guards(
         values.get(NodeSettings.GUARD),
         fed ? new Configuration.Device(values.get(ClassSettings.DEVICE), rules.device()) : null,
@@ -94,7 +101,7 @@ final class Assembly {
 
   private Configuration.Service service() {
     return new Configuration.Service(
-        values.get(ServiceSettings.FOLDER),
+        GroupSections.folder(GroupName.DEFAULT, group, values),
         values.get(ServiceSettings.WORKINGDIR),
         values.get(ServiceSettings.START_TIMEOUT),
         values.get(ServiceSettings.STOP_TIMEOUT),
@@ -121,9 +128,9 @@ final class Assembly {
   private Configuration.Time time() {
     Profile profile = rules.profile();
     Duration heartbeat = rules.heartbeat();
-    Duration status = values.or(TimeSettings.STATUS_INTERVAL, profile.statusInterval());
+    Duration status = rules.statusInterval();
     return new Configuration.Time(
-        profile.name(),
+        rules.leaseProfile().name(),
         rules.timing(),
         heartbeat,
         status,

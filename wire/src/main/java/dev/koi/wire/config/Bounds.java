@@ -46,6 +46,7 @@ public final class Bounds {
     bounds.lastMeans(configuration.node().guards());
     bounds.firstPromotion();
     bounds.quorum(configuration.cluster());
+    bounds.lines.addAll(GroupBounds.describe(configuration.groups(), bounds.election));
     return List.copyOf(bounds.lines);
   }
 

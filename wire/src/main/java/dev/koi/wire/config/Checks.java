@@ -34,6 +34,9 @@ final class Checks {
   /** Which files everyone on this machine may read. */
   private final Predicate<String> open;
 
+  /** Said once, however many groups have the class. */
+  private final Set<String> classWarnings = new HashSet<>();
+
   Checks(
       Values values,
       Problems problems,
@@ -54,14 +57,14 @@ final class Checks {
    * @param complete whether everything that was written is known: else nothing can be called
    *     missing
    */
-  void run(Map<GroupName, Walk.Group> groups, Values ofDefault, FenceSections fence, boolean complete) {
+  void run(Map<GroupName, GroupConfig> groups, Values ofDefault, FenceSections fence, boolean complete) {
     secret(complete);
     roles();
     electors();
     transport();
     groupClass(ofDefault, fence);
+    unusedDevice(ofDefault, groups);
     withoutEffect();
-    groups.forEach(this::group);
   }
 
   private void secret(boolean complete) {
@@ -213,7 +216,27 @@ final class Checks {
       problems.error(
           leftovers.keyAt(), "group.leftovers cannot hold: node.guard is off, so a cut removes nothing");
     }
-    if (kind != GroupClass.WATCHDOG) {
+  }
+
+  /** The first reason why the class or the leftovers of a named group cannot hold; null if they can. */
+  GroupChecks.@Nullable Violation classViolation(GroupName name, Walk.Group group, FenceSections fence) {
+    Problems found = new Problems();
+    new Checks(values, found, group.at(), otherwise, open).groupClass(group.values(), fence);
+    for (Problem problem : found.inOrder()) {
+      Position at = new Position(problem.file(), problem.line(), problem.column());
+      if (problem.severity() == Severity.ERROR) {
+        return new GroupChecks.Violation(at, "group " + name + ": " + problem.text());
+      }
+      if (classWarnings.add(problem.text())) {
+        problems.warning(at, problem.text());
+      }
+    }
+    return null;
+  }
+
+  private void unusedDevice(Values ofDefault, Map<GroupName, GroupConfig> groups) {
+    if (new LeaseRules(values, ofDefault, problems).kind() != GroupClass.WATCHDOG
+        && groups.values().stream().noneMatch(group -> group.lease().kind() == GroupClass.WATCHDOG)) {
       for (Setting<?> unused : List.of(ClassSettings.DEVICE, ClassSettings.TIMEOUT)) {
         Written written = values.written(unused);
         if (written != null) {
@@ -252,21 +275,6 @@ final class Checks {
         written(values, Effect.LATER),
         ": accepted, and changes nothing in this version, which is without the part that it speaks"
             + " of");
-  }
-
-  private void group(GroupName name, Walk.Group group) {
-    if (!name.equals(GroupName.DEFAULT)) {
-      problems.warning(
-          group.at(),
-          "group "
-              + name
-              + " is not run: several groups come with a later version; this one runs the"
-              + " services in service.folder (group default)");
-      return;
-    }
-    warnOnce(
-        written(group.values(), Effect.LATER),
-        " of group default: accepted, and changes nothing in this version");
   }
 
   private static List<Written> written(Values values, Effect effect) {

@@ -37,7 +37,7 @@ public record GroupConfig(
   /** The part that is replicated. */
   public GroupSpec spec() {
     TreeSet<String> resources = new TreeSet<>();
-    leftovers.forEach(leftover -> resources.add(leftover.name()));
+    leftovers.forEach(leftover -> resources.add(leftover.key()));
     return new GroupSpec(type, GroupSpec.Origin.FILE, lease, runners, prefer, failback, resources, false);
   }
 }

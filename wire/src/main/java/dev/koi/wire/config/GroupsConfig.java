@@ -1,9 +1,12 @@
 package dev.koi.wire.config;
 
+import dev.koi.core.lease.GroupClass;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The groups of koi.conf.
@@ -17,5 +20,16 @@ public record GroupsConfig(SortedMap<GroupName, GroupConfig> sections, String pa
 
   public GroupsConfig {
     sections = Collections.unmodifiableSortedMap(new TreeMap<>(sections));
+  }
+
+  /**
+   * Whether a group that may run on this node has the class.
+   *
+   * @param node null: on any node
+   */
+  public boolean hasClass(GroupClass kind, @Nullable NodeName node) {
+    return sections.values().stream()
+        .filter(group -> node == null || group.runners().isEmpty() || group.runners().contains(node))
+        .anyMatch(group -> group.lease().kind() == kind);
   }
 }

@@ -119,7 +119,7 @@ public final class KeyBook {
     String name = group == null ? setting.name() : setting.section() + "." + group + "." + setting.key();
     boolean secret = setting.equals(ClusterSettings.PASSWORD);
     if (written == null) {
-      String preset = preset(setting);
+      String preset = group == null ? preset(setting) : preset(setting, new GroupName(group), values);
       return new KeyRow(name, preset, null, 0, preset == null ? setting.shown() : "", secret);
     }
     String note =
@@ -137,14 +137,21 @@ public final class KeyBook {
     return found == null ? null : found.values();
   }
 
+  private @Nullable String preset(Setting<?> setting, GroupName group, @Nullable Values written) {
+    Values keys = written == null ? new Values() : written;
+    if (setting.equals(ClassSettings.KIND)) {
+      return new LeaseRules(walk.values(), keys, new Problems()).kind().word();
+    }
+    return setting.equals(GroupKeys.FOLDER)
+        ? GroupSections.folder(group, keys, walk.values())
+        : preset(setting);
+  }
+
   private @Nullable String preset(Setting<?> setting) {
     if (setting.preset() != null) {
       return setting.shown();
     }
     Profile profile = walk.values().get(TimeSettings.PROFILE);
-    if (setting.equals(ClassSettings.KIND)) {
-      return profile.lease().kind().word();
-    }
     Duration chosen = ofProfile(profile).get(setting);
     return chosen == null ? null : Durations.text(chosen);
   }

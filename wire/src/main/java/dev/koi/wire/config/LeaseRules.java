@@ -34,7 +34,19 @@ final class LeaseRules {
 
   /** The class is part of what a profile means: only a group that needs a device waits for one. */
   GroupClass kind() {
-    return group.or(ClassSettings.KIND, profile().lease().kind());
+    return group.or(ClassSettings.KIND, leaseProfile().lease().kind());
+  }
+
+  /** The group's own profile, else that of section time. */
+  Profile leaseProfile() {
+    return group.or(GroupKeys.PROFILE, profile());
+  }
+
+  Duration statusInterval() {
+    Profile own = group.find(GroupKeys.PROFILE);
+    return own != null
+        ? own.statusInterval()
+        : values.or(TimeSettings.STATUS_INTERVAL, profile().statusInterval());
   }
 
   Watchdog device() {
@@ -42,6 +54,12 @@ final class LeaseRules {
   }
 
   Timing timing() {
+    Timing common = commonTiming();
+    Profile own = group.find(GroupKeys.PROFILE);
+    return own == null ? common : own.lease().as(kind(), device());
+  }
+
+  private Timing commonTiming() {
     Timing preset = profile().lease();
     if (!values.areSound(PARTS) || !values.areSound(List.of(TimeSettings.PROFILE))) {
       return preset;

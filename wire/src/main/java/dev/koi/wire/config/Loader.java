@@ -1,5 +1,6 @@
 package dev.koi.wire.config;
 
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.wire.info.InfoText;
 import dev.koi.wire.info.Parsed;
@@ -40,21 +41,26 @@ public final class Loader {
    * @param files none: an error that says where {@link #defaultFiles} has looked
    */
   public static Loaded load(List<Path> files) {
-    return load(files, Map.of(), null);
+    return load(files, Map.of(), null, false);
   }
 
   /** The same for a node that is called so if no file says otherwise; null: nobody knows. */
   public static Loaded load(List<Path> files, @Nullable NodeName otherwise) {
-    return load(files, Map.of(), otherwise);
+    return load(files, Map.of(), otherwise, false);
+  }
+
+  /** The same for a node that starts: a group that breaks a rule is left out, see {@link GroupChecks}. */
+  public static Loaded loadAtStart(List<Path> files, @Nullable NodeName otherwise) {
+    return load(files, Map.of(), otherwise, true);
   }
 
   /** The same as if some files, by canonical path, had other texts. */
   static Loaded load(List<Path> files, Map<Path, String> instead) {
-    return load(files, instead, null);
+    return load(files, instead, null, false);
   }
 
   private static Loaded load(
-      List<Path> files, Map<Path, String> instead, @Nullable NodeName otherwise) {
+      List<Path> files, Map<Path, String> instead, @Nullable NodeName otherwise, boolean starting) {
     if (files.isEmpty()) {
       String searched = SEARCHED.stream().map(Path::toString).collect(Collectors.joining(" and "));
       Problem nothing =
@@ -75,7 +81,7 @@ public final class Loader {
       parsed.add(InfoText.read(file, instead));
     }
     Position origin = new Position(files.getFirst().toString(), 1, 1);
-    return check(parsed, problems, origin, otherwise, instead.isEmpty());
+    return check(parsed, problems, origin, otherwise, instead.isEmpty(), starting);
   }
 
   /**
@@ -86,7 +92,8 @@ public final class Loader {
   public static Loaded parse(String file, String text) {
     Problems problems = new Problems();
     problems.file(file);
-    return check(List.of(InfoText.parse(file, text)), problems, new Position(file, 1, 1), null, false);
+    Position origin = new Position(file, 1, 1);
+    return check(List.of(InfoText.parse(file, text)), problems, origin, null, false, false);
   }
 
   private static Loaded check(
@@ -94,7 +101,8 @@ public final class Loader {
       Problems problems,
       Position origin,
       @Nullable NodeName otherwise,
-      boolean onDisk) {
+      boolean onDisk,
+      boolean starting) {
     Predicate<String> open = onDisk ? OpenFile::isOpen : _ -> false;
     Walk walk = new Walk(problems);
     boolean complete = true;
@@ -104,8 +112,11 @@ public final class Loader {
       complete &= file.mistakes().isEmpty();
       walk.file(file.entries());
     }
-    new Checks(walk.values(), problems, origin, otherwise, open)
-        .run(walk.groups(), walk.ofDefault(), walk.fence(), complete);
+    Checks checks = new Checks(walk.values(), problems, origin, otherwise, open);
+    Map<GroupName, GroupConfig> groups =
+        new GroupChecks(walk, problems, otherwise, starting)
+            .accepted(new GroupSections(walk.values(), problems).read(walk.groups()), checks);
+    checks.run(groups, walk.ofDefault(), walk.fence(), complete);
     FenceChecks fence = new FenceChecks(walk.values(), walk.fence(), problems);
     fence.checkText();
     if (onDisk) {
@@ -113,9 +124,11 @@ public final class Loader {
     }
     Map<NodeName, FenceAgent> agents = walk.fence().agents();
     Configuration configuration =
-        new Assembly(walk.values(), walk.ofDefault(), problems).configuration(agents);
+        new Assembly(walk.values(), walk.ofDefault(), problems, otherwise).configuration(agents, groups);
+    boolean device = configuration.node().guards().device() != null;
+    Stated stated = new Stated(walk.values(), walk.ofDefault(), agents, groups, device);
     return problems.hasErrors()
         ? new Loaded(null, problems.inOrder(), null)
-        : new Loaded(configuration, problems.inOrder(), new Stated(walk.values(), walk.ofDefault(), agents));
+        : new Loaded(configuration, problems.inOrder(), stated);
   }
 }

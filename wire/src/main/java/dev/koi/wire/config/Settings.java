@@ -21,6 +21,7 @@ final class Settings {
               ServiceSettings.ALL,
               TimeSettings.ALL,
               StoreSettings.ALL,
+              GroupKeys.ALL,
               ClassSettings.ALL,
               FenceSettings.ALL,
               LaterSettings.ALL)
@@ -37,7 +38,9 @@ final class Settings {
           Map.entry(
               GROUP,
               "`group NAME { ... }`: services that share one master. `group default` speaks of the"
-                  + " services in service.folder, which is the only group that this version runs."),
+                  + " services in service.folder. A reload changes a named group without restarting the"
+                  + " inside, whatever the last column says: see Groups below."),
+          Map.entry("package", "Failover packages: [packages](packages.md)."),
           Map.entry("store", "The replicated store of a cluster with `cluster.electors`."),
           Map.entry("api", "The API from afar."),
           Map.entry("fence", "Who turns a machine off whose group has `class fence`."),

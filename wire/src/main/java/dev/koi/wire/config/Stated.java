@@ -1,12 +1,15 @@
 package dev.koi.wire.config;
 
 import dev.koi.core.lease.Profile;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,24 +19,34 @@ import org.jspecify.annotations.Nullable;
 public final class Stated {
 
   /** Of files that leave everything as it is by default. */
-  public static final Stated NOTHING = new Stated(new Values(), new Values(), Map.of());
+  public static final Stated NOTHING = new Stated(new Values(), new Values(), Map.of(), Map.of(), false);
 
   private final Map<Setting<?>, @Nullable Object> meant = new LinkedHashMap<>();
   private final Map<NodeName, FenceAgent> agents;
+  private final Map<GroupName, GroupConfig> groups;
+  private final boolean device;
 
   /**
    * What is written.
    *
    * @param group that of the flat services folder
+   * @param device whether the guards feed a watchdog device
    */
-  Stated(Values values, Values group, Map<NodeName, FenceAgent> agents) {
+  Stated(
+      Values values,
+      Values group,
+      Map<NodeName, FenceAgent> agents,
+      Map<GroupName, GroupConfig> groups,
+      boolean device) {
+    this.groups = groups;
+    this.device = device;
     this.agents = agents;
     for (Setting<?> setting : Settings.ALL) {
       Values where = setting.section().equals(Settings.GROUP) ? group : values;
       Object written = where.find(setting);
       meant.put(setting, written == null ? setting.preset() : written);
     }
-    Profile profile = values.get(TimeSettings.PROFILE);
+    Profile profile = group.or(GroupKeys.PROFILE, values.get(TimeSettings.PROFILE));
     meant.put(ClassSettings.KIND, group.or(ClassSettings.KIND, profile.lease().kind()));
   }
 
@@ -48,6 +61,17 @@ public final class Stated {
         });
     if (!agents.equals(next.agents)) {
       changes.add(new Changed("fence.node", OnReload.IN_PLACE));
+    }
+    SortedSet<GroupName> names = new TreeSet<>(groups.keySet());
+    names.addAll(next.groups.keySet());
+    names.remove(GroupName.DEFAULT); // compared key by key above
+    for (GroupName name : names) {
+      if (!Objects.equals(groups.get(name), next.groups.get(name))) {
+        changes.add(new Changed(Settings.GROUP + "." + name, OnReload.IN_PLACE));
+      }
+    }
+    if (next.device && !device && changes.stream().noneMatch(c -> c.effect() == OnReload.RESTART)) {
+      changes.add(new Changed(ClassSettings.DEVICE.name(), OnReload.RESTART)); // guards open it as they start
     }
     return changes;
   }

@@ -146,9 +146,9 @@ final class TimeSettings {
     return Setting.optional("time." + key, WAIT, "none", meaning).leaseDecides();
   }
 
-  private static Map<String, Profile> profiles() {
+  static Map<String, Profile> profiles() {
     Map<String, Profile> profiles = new LinkedHashMap<>();
-    for (Profile profile : List.of(Profile.FAST, Profile.NORMAL, Profile.WATCHDOG)) {
+    for (Profile profile : Profile.ALL) {
       profiles.put(profile.name(), profile);
     }
     return profiles;

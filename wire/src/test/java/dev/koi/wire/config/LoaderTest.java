@@ -323,12 +323,7 @@ class LoaderTest {
   }
 
   @Test
-  void onlyTheDefaultGroupRunsAndAClassThatCannotHoldIsRefused() {
-    Loaded several =
-        Loader.parse("c", PASSWORD + "group web { folder /srv/web }\ngroup default { prefer a }");
-    assertThat(warnings(several))
-        .anyMatch(w -> w.startsWith("c:2:1: warning: group web is not run"))
-        .anyMatch(w -> w.startsWith("c:3:17: warning: group.prefer of group default"));
+  void aClassThatCannotHoldIsRefused() {
     Loaded helpless = Loader.parse("c", PASSWORD + "group default { class fence }");
     assertThat(helpless.configuration()).isNull();
     assertThat(helpless.problems())

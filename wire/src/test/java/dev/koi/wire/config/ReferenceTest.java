@@ -76,7 +76,7 @@ class ReferenceTest {
     out.append("\n| profile | renew_interval | lease_soft | lease_hard | guard_budget");
     out.append(" | heartbeat_interval | status_interval | the next master waits |\n");
     out.append("|---|---|---|---|---|---|---|---|\n");
-    for (Profile profile : List.of(Profile.FAST, Profile.NORMAL, Profile.WATCHDOG)) {
+    for (Profile profile : Profile.ALL) {
       Timing lease = profile.lease();
       out.append("| ").append(profile.name());
       Stream.of(
