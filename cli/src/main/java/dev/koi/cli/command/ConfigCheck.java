@@ -15,7 +15,6 @@ import dev.koi.wire.config.Loader;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.config.Severity;
 import dev.koi.wire.keys.KeyFile;
-import dev.koi.wire.services.FolderScan;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -29,8 +28,12 @@ import picocli.CommandLine.Command;
 @Command
 final class ConfigCheck implements Callable<Integer> {
 
+  private static final String ONLY_GROUPS =
+      ": `koi reconfigure` refuses this file, and a node that starts with it leaves out the faulty groups";
+
   private final Options options;
   private final World world;
+  private @Nullable NodeName host;
   private final List<Problem> problems = new ArrayList<>();
 
   ConfigCheck(Options options, World world) {
@@ -45,7 +48,7 @@ final class ConfigCheck implements Callable<Integer> {
     if (configuration != null) {
       keyFile(files, configuration.cluster().keyfile());
       if (configuration.node().runner()) {
-        services(files, Path.of(configuration.service().folder()));
+        problems.addAll(new FolderChecks(files, configuration, host).run());
       }
     }
     boolean starts = errors() == 0;
@@ -63,11 +66,13 @@ final class ConfigCheck implements Callable<Integer> {
       return errors() == 0 ? ExitCode.DONE : ExitCode.FAILED;
     }
     problems.forEach(world.out()::println);
+    boolean several = configuration != null && !configuration.groups().sections().isEmpty();
+    String ofWhat = several ? " of a group of that class" : "";
     if (!starts) {
       String count = errors() == 1 ? "1 error" : errors() + " errors";
-      world.out().println(count + ": no node starts with it");
+      world.out().println(count + (onlyGroups(files) ? ONLY_GROUPS : ": no node starts with it"));
     } else if (lacks != null) {
-      world.out().println("1 error: this node starts, and is never master");
+      world.out().println("1 error: this node starts, and is never master" + ofWhat);
     }
     if (!problems.isEmpty() && !bounds.isEmpty()) {
       world.out().println();
@@ -88,7 +93,6 @@ final class ConfigCheck implements Callable<Integer> {
   }
 
   private @Nullable Configuration load(List<Path> files) {
-    NodeName host = null;
     String nameless = null;
     try {
       host = HostName.read();
@@ -119,19 +123,12 @@ final class ConfigCheck implements Callable<Integer> {
     }
   }
 
-  /** Never an error: a node starts without, and a file is often checked elsewhere than it is used. */
-  private void services(List<Path> files, Path folder) {
-    String key = "service.folder";
-    try {
-      List<String> found =
-          FolderScan.of(folder).problems().stream().map(p -> p.text() + "; " + p.advice()).toList();
-      found.forEach(text -> told(files, key, Severity.WARNING, text));
-    } catch (AccessDeniedException _) {
-      told(files, key, Severity.WARNING,
-          folder + " is not open to you: unless it is to the daemon's user, no service begins on this node");
-    } catch (IOException e) {
-      told(files, key, Severity.WARNING, Problems.of(e) + ": no service begins on this node");
-    }
+  /** Whether a node would start all the same. */
+  private boolean onlyGroups(List<Path> files) {
+    boolean keyFile =
+        problems.stream()
+            .anyMatch(p -> p.severity() == Severity.ERROR && p.text().startsWith("cluster.keyfile"));
+    return !keyFile && Loader.loadAtStart(files, host).configuration() != null;
   }
 
   private void told(List<Path> files, String key, Severity severity, String text) {

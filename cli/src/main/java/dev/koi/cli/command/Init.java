@@ -63,7 +63,7 @@ final class Init implements Callable<Integer> {
   @Option(
       names = "--profile",
       paramLabel = "NAME",
-      description = "fast, normal or watchdog (default: normal).")
+      description = "fast, normal, relaxed or watchdog (default: normal).")
   private String profile = "normal";
 
   @Option(
@@ -242,7 +242,7 @@ final class Init implements Callable<Integer> {
 
   private Profile profile() {
     return Profile.named(profile)
-        .orElseThrow(() -> usage("--profile is fast, normal or watchdog, not '" + profile + "'"));
+        .orElseThrow(() -> usage("--profile is fast, normal, relaxed or watchdog, not '" + profile + "'"));
   }
 
   private boolean reboots() {

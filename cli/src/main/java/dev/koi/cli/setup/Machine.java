@@ -24,12 +24,16 @@ public record Machine(Path root) {
 
   /** Why no group can be held here, null if it can. */
   public @Nullable String lacks(Configuration configuration) {
-    GroupClass kind = configuration.time().lease().kind();
+    boolean crashOnly =
+        configuration.time().lease().kind() == GroupClass.CRASH_ONLY
+            || configuration.groups().hasClass(GroupClass.CRASH_ONLY, configuration.node().name());
+    GroupClass kind = GroupClass.CRASH_ONLY;
     Configuration.Device device = configuration.node().guards().device();
     String why = null;
-    if (configuration.node().runner() && kind == GroupClass.CRASH_ONLY && !hasCgroups()) {
+    if (configuration.node().runner() && crashOnly && !hasCgroups()) {
       why = "cgroup v2 is not mounted, so what hides from its guards would live on";
     } else if (device != null) {
+      kind = GroupClass.WATCHDOG;
       why = trouble(Path.of(device.path()));
     }
     return why == null ? null : "class " + kind.word() + " cannot hold on this machine: " + why;

@@ -104,7 +104,7 @@ public final class Koinode {
   }
 
   private static Reread.Fresh read(Reader reader) throws CannotStart {
-    return switch (reader.read()) {
+    return switch (reader.readAtStart()) {
       case Reread.Fresh plan -> {
         plan.warnings().forEach(System.err::println);
         yield plan;

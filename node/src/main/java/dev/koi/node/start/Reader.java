@@ -34,8 +34,17 @@ final class Reader {
     return files;
   }
 
+  /** For a node that starts: a group that breaks a rule is left out, with a warning. */
+  Reread readAtStart() {
+    return read(true);
+  }
+
   /** Among the mistakes are the warnings that stand between them. */
   Reread read() {
+    return read(false);
+  }
+
+  private Reread read(boolean starting) {
     NodeName otherwise = options.name();
     String nameless = "";
     try {
@@ -43,7 +52,7 @@ final class Reader {
     } catch (IOException e) {
       nameless = e.getMessage() + ": write node.name, or use -n";
     }
-    Loaded loaded = Loader.load(files, otherwise);
+    Loaded loaded = starting ? Loader.loadAtStart(files, otherwise) : Loader.load(files, otherwise);
     List<String> lines = loaded.problems().stream().map(Problem::toString).toList();
     Configuration configuration = loaded.configuration();
     Stated stated = loaded.stated();

@@ -66,9 +66,14 @@ class KeyBookTest {
         .filteredOn(row -> row.name().startsWith("group."))
         .extracting(row -> row.name() + " " + row.value() + " " + row.line())
         .containsExactly(
+            "group.default.folder /etc/koi/services 0",
+            "group.default.type script 0",
+            "group.default.profile null 0",
+            "group.default.runners null 0",
+            "group.default.prefer a 3",
+            "group.default.failback never 0",
             "group.default.class watchdog 0",
             "group.default.leftovers 10.0.0.9 4",
-            "group.default.prefer a 3",
             "group.web.class fence 6");
   }
 

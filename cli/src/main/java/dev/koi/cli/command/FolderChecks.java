@@ -1,0 +1,139 @@
+package dev.koi.cli.command;
+
+import dev.koi.core.agreed.GroupLimits;
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.GroupConfig;
+import dev.koi.wire.config.KeyBook;
+import dev.koi.wire.config.KeyChange;
+import dev.koi.wire.config.KeyRow;
+import dev.koi.wire.config.Problem;
+import dev.koi.wire.config.Severity;
+import dev.koi.wire.services.FolderScan;
+import dev.koi.wire.services.ScriptFile;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Inspects the folder of each group that may run on this node. What is wrong in a folder is never an error: a
+ * node starts without it, and a file is often checked elsewhere than it is used.
+ */
+final class FolderChecks {
+
+  private final List<Path> files;
+  private final Configuration configuration;
+  private final SortedMap<GroupName, GroupConfig> named;
+  private final KeyBook book;
+  private final List<Problem> problems = new ArrayList<>();
+
+  /**
+   * For these files.
+   *
+   * @param host this node's name unless the files have one; null: unknown
+   */
+  FolderChecks(List<Path> files, Configuration configuration, @Nullable NodeName host) {
+    this.files = files;
+    this.configuration = configuration;
+    this.book = KeyBook.read(files);
+    NodeName self = configuration.node().name() == null ? host : configuration.node().name();
+    named = new TreeMap<>(configuration.groups().sections());
+    named.remove(GroupName.DEFAULT);
+    named.values().removeIf(group -> self != null && !group.spec().allows(self));
+  }
+
+  List<Problem> run() {
+    flatFolder();
+    named.forEach(
+        (name, group) -> {
+          String key = "group." + name + ".folder";
+          Path folder = Path.of(group.folder());
+          try {
+            if (group.type() == GroupSpec.Type.PACKAGE) {
+              controlScript(key, folder.resolve(name.text()));
+            } else if (services(key, folder) == 0) {
+              report(key, Severity.WARNING, folder + " has no services");
+            }
+          } catch (IOException e) {
+            unreadable(key, folder, e, "this node cannot run " + name);
+          }
+        });
+    return List.copyOf(problems);
+  }
+
+  private void flatFolder() {
+    String key = row("group.default.folder").file() == null ? "service.folder" : "group.default.folder";
+    Path folder = Path.of(configuration.service().folder());
+    try {
+      if (services(key, folder) > 0) {
+        countDefault(key, folder);
+      }
+    } catch (IOException e) {
+      if (configuration.groups().sections().isEmpty()) {
+        unreadable(key, folder, e, "no service begins on this node");
+      } else if (!(e instanceof NoSuchFileException)) {
+        unreadable(key, folder, e, "this node cannot run default");
+      }
+    }
+  }
+
+  /** Only the folder tells whether {@code default} is one more group. */
+  private void countDefault(String key, Path folder) {
+    boolean store = configuration.cluster().hasStore();
+    int limit = store ? GroupLimits.PER_NODE : GroupLimits.WITHOUT_STORE;
+    if (named.size() >= limit) {
+      report(
+          key,
+          Severity.ERROR,
+          "the services in %s are the group default, which is one too many: %s at most %d groups"
+              .formatted(folder, store ? "a node runs" : "a cluster without cluster.electors has", limit));
+    }
+  }
+
+  private int services(String key, Path folder) throws IOException {
+    FolderScan scan = FolderScan.of(folder);
+    scan.problems().forEach(p -> report(key, Severity.WARNING, p.text() + "; " + p.advice()));
+    return scan.services().size();
+  }
+
+  private void controlScript(String key, Path path) throws IOException {
+    ScriptFile script = ScriptFile.inspect(path);
+    if (script == null) {
+      throw new NoSuchFileException(path.toString());
+    }
+    var defect = script.defect();
+    if (defect != null) {
+      report(key, Severity.WARNING, path + " cannot be run: " + defect.cause() + "; " + defect.remedy());
+    }
+  }
+
+  private void unreadable(String key, Path folder, IOException e, String consequence) {
+    String text =
+        e instanceof AccessDeniedException
+            ? folder + " is not open to you: unless it is to the daemon's user, " + consequence
+            : Problems.of(e) + ": " + consequence;
+    report(key, Severity.WARNING, text);
+  }
+
+  private void report(String key, Severity severity, String text) {
+    KeyRow row = row(key);
+    String file = row.file() == null ? files.getFirst().toString() : row.file();
+    problems.add(new Problem(severity, file, Math.max(1, row.line()), 1, key + ": " + text));
+  }
+
+  private KeyRow row(String key) {
+    try {
+      return book.row(key);
+    } catch (KeyChange.Refused e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}
