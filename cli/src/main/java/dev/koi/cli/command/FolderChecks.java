@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Inspects the folder of each group that may run on this node. What is wrong in a folder is never an error: a
- * node starts without it, and a file is often checked elsewhere than it is used.
+ * Inspects the folder of each group that may run on this node. What is wrong in a folder is never
+ * an error: a node starts without it, and a file is often checked elsewhere than it is used.
  */
 final class FolderChecks {
 
@@ -70,7 +70,8 @@ final class FolderChecks {
   }
 
   private void flatFolder() {
-    String key = row("group.default.folder").file() == null ? "service.folder" : "group.default.folder";
+    String key =
+        row("group.default.folder").file() == null ? "service.folder" : "group.default.folder";
     Path folder = Path.of(configuration.service().folder());
     try {
       if (services(key, folder) > 0) {
@@ -94,7 +95,8 @@ final class FolderChecks {
           key,
           Severity.ERROR,
           "the services in %s are the group default, which is one too many: %s at most %d groups"
-              .formatted(folder, store ? "a node runs" : "a cluster without cluster.electors has", limit));
+              .formatted(
+                  folder, store ? "a node runs" : "a cluster without cluster.electors has", limit));
     }
   }
 
@@ -111,7 +113,10 @@ final class FolderChecks {
     }
     var defect = script.defect();
     if (defect != null) {
-      report(key, Severity.WARNING, path + " cannot be run: " + defect.cause() + "; " + defect.remedy());
+      report(
+          key,
+          Severity.WARNING,
+          path + " cannot be run: " + defect.cause() + "; " + defect.remedy());
     }
   }
 

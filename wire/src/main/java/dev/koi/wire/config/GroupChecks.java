@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rules for groups, and between them.
  *
- * <p>The first release accepted any {@code group} section with a warning, and such a file must still start
- * a node. So when a node starts, a broken rule is a warning and the group is left out. For {@code koi config
- * check} and a reload it is an error.
+ * <p>The first release accepted any {@code group} section with a warning, and such a file must
+ * still start a node. So when a node starts, a broken rule is a warning and the group is left out.
+ * For {@code koi config check} and a reload it is an error.
  */
 final class GroupChecks {
 
@@ -80,7 +80,9 @@ final class GroupChecks {
         broken = classes.classViolation(name, section, walk.fence());
       }
       if (broken != null) {
-        report(broken, named ? "; the group is not run" : "; its runners, prefer and failback are ignored");
+        report(
+            broken,
+            named ? "; the group is not run" : "; its runners, prefer and failback are ignored");
         continue;
       }
       String limit = exceededLimit(group);
@@ -142,7 +144,9 @@ final class GroupChecks {
 
   private @Nullable String exceededLimit(GroupConfig group) {
     if (values.get(ClusterSettings.ELECTORS).isEmpty() && total >= GroupLimits.WITHOUT_STORE) {
-      return "a cluster without cluster.electors has at most " + GroupLimits.WITHOUT_STORE + " groups";
+      return "a cluster without cluster.electors has at most "
+          + GroupLimits.WITHOUT_STORE
+          + " groups";
     }
     int busiest =
         (group.runners().isEmpty() ? perNode.keySet() : group.runners())
@@ -187,7 +191,11 @@ final class GroupChecks {
           report(
               new Violation(
                   at,
-                  start + "the unknown node " + node + " (cluster.transport has addresses only for " + known
+                  start
+                      + "the unknown node "
+                      + node
+                      + " (cluster.transport has addresses only for "
+                      + known
                       + ")"),
               "");
         } else if (!group.runners().isEmpty() && !group.runners().contains(node)) {
@@ -204,7 +212,8 @@ final class GroupChecks {
   private @Nullable SortedSet<NodeName> allNodes() {
     List<NodeName> electors = values.get(ClusterSettings.ELECTORS);
     List<Address> addresses = values.get(ClusterSettings.TRANSPORT);
-    boolean unlisted = self != null && !electors.contains(self) && !values.get(NodeSettings.ELECTOR);
+    boolean unlisted =
+        self != null && !electors.contains(self) && !values.get(NodeSettings.ELECTOR);
     if (electors.isEmpty() || unlisted || addresses.stream().anyMatch(Address::multicast)) {
       return null;
     }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param folder where its services are; of a package, where its control script is
  * @param lease of its profile and class
- * @param leaseFromScript a package without a configured profile: its script's time-outs set the lease
+ * @param leaseFromScript a package without a configured profile: its script's time-outs set the
+ *     lease
  * @param failback null: never
  */
 public record GroupConfig(
@@ -38,6 +39,7 @@ public record GroupConfig(
   public GroupSpec spec() {
     TreeSet<String> resources = new TreeSet<>();
     leftovers.forEach(leftover -> resources.add(leftover.key()));
-    return new GroupSpec(type, GroupSpec.Origin.FILE, lease, runners, prefer, failback, resources, false);
+    return new GroupSpec(
+        type, GroupSpec.Origin.FILE, lease, runners, prefer, failback, resources, false);
   }
 }

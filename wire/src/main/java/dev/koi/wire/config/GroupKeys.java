@@ -5,7 +5,9 @@ import dev.koi.core.name.NodeName;
 import java.time.Duration;
 import java.util.List;
 
-/** The keys of sections {@code group} and {@code package}, except those in {@link ClassSettings}. */
+/**
+ * The keys of sections {@code group} and {@code package}, except those in {@link ClassSettings}.
+ */
 final class GroupKeys {
 
   static final String GROUPS_FOLDER = "/etc/koi/groups";
@@ -13,7 +15,8 @@ final class GroupKeys {
   static final String PACKAGE = "package";
   static final String MASTER = "master";
 
-  private static final Kind<List<NodeName>> NODES = new Kind.Listed<>(new Kind.Name(), "list of node names");
+  private static final Kind<List<NodeName>> NODES =
+      new Kind.Listed<>(new Kind.Name(), "list of node names");
 
   static final Setting<String> FOLDER =
       Setting.optional(
@@ -27,8 +30,8 @@ final class GroupKeys {
               "group.type",
               Kind.Choice.of(List.of(SCRIPT, PACKAGE, "run", "ocf", "systemd", "vip")),
               SCRIPT,
-              "`script`: a folder of services. `package`: one control script, named like the group. The"
-                  + " other types are reserved: such a group is not run.")
+              "`script`: a folder of services. `package`: one control script, named like the group."
+                  + " The other types are reserved: such a group is not run.")
           .inPlace();
   static final Setting<Profile> PROFILE =
       Setting.optional(
@@ -38,9 +41,11 @@ final class GroupKeys {
               "Its lease and status interval. The overrides in section time do not apply to it.")
           .fromNextGrant();
   static final Setting<List<NodeName>> RUNNERS =
-      Setting.optional("group.runners", NODES, "all runners", "The nodes that may hold it.").inPlace();
+      Setting.optional("group.runners", NODES, "all runners", "The nodes that may hold it.")
+          .inPlace();
   static final Setting<List<NodeName>> PREFER =
-      Setting.optional("group.prefer", NODES, "nobody", "The nodes that should hold it, best first.")
+      Setting.optional(
+              "group.prefer", NODES, "nobody", "The nodes that should hold it, best first.")
           .inPlace();
   static final Setting<Duration> FAILBACK =
       Setting.of(

@@ -28,7 +28,8 @@ final class GroupSections {
     sections.forEach(
         (name, section) -> {
           Values keys = section.values();
-          boolean runs = name.equals(GroupName.DEFAULT) ? isDeclared(keys) : isSupported(name, keys);
+          boolean runs =
+              name.equals(GroupName.DEFAULT) ? isDeclared(keys) : isSupported(name, keys);
           if (runs) {
             groups.put(name, config(name, keys));
           }
@@ -43,7 +44,9 @@ final class GroupSections {
     }
     return keys.or(
         GroupKeys.FOLDER,
-        isPackage(name, keys) ? values.get(GroupKeys.PACKAGE_FOLDER) : GroupKeys.GROUPS_FOLDER + "/" + name);
+        isPackage(name, keys)
+            ? values.get(GroupKeys.PACKAGE_FOLDER)
+            : GroupKeys.GROUPS_FOLDER + "/" + name);
   }
 
   private static boolean isPackage(GroupName name, Values keys) {
@@ -55,12 +58,14 @@ final class GroupSections {
     Written type = keys.written(GroupKeys.TYPE);
     if (type != null && !keys.get(GroupKeys.TYPE).equals(GroupKeys.SCRIPT)) {
       problems.warning(
-          type.keyAt(), "group.type of group default is ignored: it is always a folder of services");
+          type.keyAt(),
+          "group.type of group default is ignored: it is always a folder of services");
     }
     Written role = keys.written(GroupKeys.ROLE);
     if (role != null) {
       problems.warning(
-          role.keyAt(), "group.role of group default: accepted, and changes nothing in this version");
+          role.keyAt(),
+          "group.role of group default: accepted, and changes nothing in this version");
     }
     return Stream.of(GroupKeys.RUNNERS, GroupKeys.PREFER, GroupKeys.FAILBACK, GroupKeys.PROFILE)
         .anyMatch(keys::isWritten);

@@ -29,7 +29,8 @@ public record GroupsConfig(SortedMap<GroupName, GroupConfig> sections, String pa
    */
   public boolean hasClass(GroupClass kind, @Nullable NodeName node) {
     return sections.values().stream()
-        .filter(group -> node == null || group.runners().isEmpty() || group.runners().contains(node))
+        .filter(
+            group -> node == null || group.runners().isEmpty() || group.runners().contains(node))
         .anyMatch(group -> group.lease().kind() == kind);
   }
 }

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class GroupSectionsTest {
 
-  private static final String BULLY = "node { name a runner true }\ncluster { password long-enough-secret }\n";
+  private static final String BULLY =
+      "node { name a runner true }\ncluster { password long-enough-secret }\n";
   private static final String STORE =
       "node { name a runner true }\ncluster { password long-enough-secret electors \"a b c\""
           + " transport \"10.0.0.1 10.0.0.2 10.0.0.3\" }\n";
@@ -74,7 +75,9 @@ class GroupSectionsTest {
   void defaultIsDeclaredOnlyWithSettingsToReplicate() {
     assertThat(valid(STORE + "group default { class crash-only }").groups().sections()).isEmpty();
     Configuration own = valid(STORE + "group default { profile relaxed folder /srv/flat }");
-    assertThat(group(own, "default").lease()).isEqualTo(own.time().lease()).isEqualTo(Profile.RELAXED.lease());
+    assertThat(group(own, "default").lease())
+        .isEqualTo(own.time().lease())
+        .isEqualTo(Profile.RELAXED.lease());
     assertThat(own.service().folder()).isEqualTo("/srv/flat");
   }
 
@@ -119,7 +122,10 @@ class GroupSectionsTest {
   @Test
   void aGroupWhoseOnlyNodeRunsNoServicesIsRefused() {
     Loaded loaded = Loader.parse("c", STORE.replace("runner true", "") + "group web { runners a }");
-    assertThat(errors(loaded)).singleElement().asString().contains("only a, which has `runner false`");
+    assertThat(errors(loaded))
+        .singleElement()
+        .asString()
+        .contains("only a, which has `runner false`");
   }
 
   @Test
@@ -146,7 +152,8 @@ class GroupSectionsTest {
         .singleElement()
         .asString()
         .startsWith("c:258:1: error: group g255 is one too many: a node runs at most 255 groups");
-    String spread = groups(200, "runners a") + groups(200, "runners b").replace("group g", "group h");
+    String spread =
+        groups(200, "runners a") + groups(200, "runners b").replace("group g", "group h");
     assertThat(valid(STORE + spread).groups().sections()).hasSize(400);
     assertThat(valid(BULLY + groups(16, "")).groups().sections()).hasSize(16);
     assertThat(errors(Loader.parse("c", BULLY + groups(17, ""))))
@@ -158,14 +165,16 @@ class GroupSectionsTest {
   @Test
   void theDeviceFollowsFromAnyGroupThatMayRunHere() {
     assertThat(valid(STORE + "group db { class watchdog }").node().guards().device()).isNotNull();
-    assertThat(valid(STORE + "group db { class watchdog runners b }").node().guards().device()).isNull();
+    assertThat(valid(STORE + "group db { class watchdog runners b }").node().guards().device())
+        .isNull();
   }
 
   @Test
   void aReloadRestartsOnlyToOpenTheDevice() {
     Stated before = Loader.parse("c", STORE + "group a { }\ngroup b { }").stated();
     assertThat(before.changesTo(Loader.parse("c", STORE + "group a { class crash-only }").stated()))
-        .containsExactly(new Changed("group.a", OnReload.IN_PLACE), new Changed("group.b", OnReload.IN_PLACE));
+        .containsExactly(
+            new Changed("group.a", OnReload.IN_PLACE), new Changed("group.b", OnReload.IN_PLACE));
     assertThat(before.changesTo(Loader.parse("c", STORE + "group a { class watchdog }").stated()))
         .contains(new Changed("watchdog.device", OnReload.RESTART));
   }
@@ -173,9 +182,12 @@ class GroupSectionsTest {
   @Test
   void boundsOfManyGroupsAreShort() {
     int alone = Bounds.describe(valid(STORE)).size();
-    List<String> lines = Bounds.describe(valid(STORE + groups(200, "") + "group slow { profile relaxed }"));
+    List<String> lines =
+        Bounds.describe(valid(STORE + groups(200, "") + "group slow { profile relaxed }"));
     assertThat(lines.size() - alone).isLessThan(20);
-    assertThat(lines.getLast()).startsWith("group slow: class graceful").contains("`demote` may take 10s");
+    assertThat(lines.getLast())
+        .startsWith("group slow: class graceful")
+        .contains("`demote` may take 10s");
     assertThat(String.join("\n", lines)).contains(" g0,", " g199,");
   }
 
