@@ -3,8 +3,8 @@ package dev.koi.core.message;
 import java.util.List;
 
 /**
- * What only a node itself can know about its disk, files, network and guards. It is for status alone: no
- * grant depends on it.
+ * What only a node itself can know about its disk, files, network and guards. It is for status
+ * alone: no grant depends on it.
  *
  * @param limitations optional privileges that the node runs without
  */
@@ -19,8 +19,8 @@ public record NodeHealth(List<Finding> findings, List<String> limitations) {
   }
 
   /**
-   * One problem of a node. Its words stay the same while it lasts, because each change is sent to every
-   * elector.
+   * One problem of a node. Its words stay the same while it lasts, because each change is sent to
+   * every elector.
    *
    * @param next what to do about it
    * @param endangersFailover whether a failover may fail because of it
