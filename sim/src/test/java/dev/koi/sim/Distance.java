@@ -69,7 +69,7 @@ final class Distance {
   BiFunction<SimNode, Ports, Ports> gives = (_, ports) -> ports;
 
   /** What is written in the file of a daemon that begins from now on, instead of what all have. */
-  UnaryOperator<Settings> configures = settings -> settings;
+  UnaryOperator<Settings> configures;
 
   /** Whether a daemon that begins from now on finds itself in a container. */
   boolean contains;
@@ -146,6 +146,12 @@ final class Distance {
   }
 
   Distance(long seed, Site site, @Nullable Agent agent) {
+    this(seed, site, agent, settings -> settings);
+  }
+
+  /** With {@link #configures} in force from the first start on. */
+  Distance(long seed, Site site, @Nullable Agent agent, UnaryOperator<Settings> configures) {
+    this.configures = configures;
     this.agent = agent;
     random = new Random(seed);
     oracle = new Oracle(site.judged(), true, site.guarded());

@@ -14,6 +14,7 @@ import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
+import dev.koi.core.upgrade.LevelPolicy;
 import dev.koi.node.base.Gear;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
@@ -200,6 +201,11 @@ final class Office {
           return;
         }
         commit(new Change.Maintained(maintained), now);
+        continue;
+      }
+      Change raise = LevelPolicy.automatic(situation.apply(ruling, now));
+      if (raise != null) {
+        commit(raise, now);
         continue;
       }
       Decision decision = Elector.decide(situation.apply(ruling, now));

@@ -16,7 +16,7 @@ public record Rule(Agreement agreement, Leases leases, StoreSide store) {
 
   /** Those of a cluster whose electors are listed, or are not. */
   public static Rule of(Self self, Gear gear, Memory memory, PromiseBook book) {
-    StoreSide store = new StoreSide(self, gear, memory);
+    StoreSide store = new StoreSide(self, gear.ports(), gear.post(), gear.diary(), memory);
     return self.configuration().cluster().hasStore()
         ? new Rule(
             new StoreAgreement(self, gear.diary(), store),

@@ -95,7 +95,7 @@ class StateCodecTest {
     byte[] flipped = file.clone();
     flipped[20] ^= 1;
     assertDamage(flipped, "checksum ");
-    assertDamage(framed(2, new byte[0]), "version 2; this koi reads version 1");
+    assertDamage(framed(3, new byte[0]), "version 3; this koi reads versions 1 and 2");
     assertDamage(framed(1, "garbage".getBytes(StandardCharsets.UTF_8)), "not protobuf");
     assertDamage(framed(1, new byte[0]), "an id has 16 bytes");
   }

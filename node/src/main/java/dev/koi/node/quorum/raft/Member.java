@@ -19,7 +19,6 @@ import dev.koi.core.reason.English;
 import dev.koi.core.reason.RaftReason;
 import dev.koi.core.store.Outcome;
 import dev.koi.core.time.Moment;
-import dev.koi.node.base.Gear;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.consensus.Consensus;
@@ -31,6 +30,7 @@ import dev.koi.node.events.Diary;
 import dev.koi.node.port.Doze;
 import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Ledger;
+import dev.koi.node.port.Ports;
 import dev.koi.wire.raft.EnvelopeCodec;
 import dev.koi.wire.store.Proposal;
 import dev.koi.wire.store.ProposalCodec;
@@ -109,19 +109,19 @@ public final class Member implements World {
   /** When Raft was left to say by itself that this member leads. */
   private Moment spoke;
 
-  Member(Ledger.Found found, Self self, Gear gear, Places places) {
-    Ledger journal = gear.ports().ledger();
+  Member(Ledger.Found found, Self self, Ports ports, Post post, Diary diary, Places places) {
+    Ledger journal = ports.ledger();
     if (journal == null) {
       throw new IllegalStateException("a member without a journal");
     }
     this.cluster = found.cluster();
     this.id = found.member();
-    this.post = gear.post();
-    this.diary = gear.diary();
-    this.entropy = gear.ports().entropy();
+    this.post = post;
+    this.diary = diary;
+    this.entropy = ports.entropy();
     this.ledger = journal;
     this.places = places;
-    this.latest = gear.ports().clock().now();
+    this.latest = ports.clock().now();
     this.confirmed = latest;
     this.spoke = latest;
     this.heartbeat = self.heartbeat();

@@ -17,13 +17,15 @@ import dev.koi.core.raft.Stored;
 import dev.koi.core.reason.FoundingReason;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
-import dev.koi.node.base.Gear;
+import dev.koi.core.upgrade.LevelPolicy;
+import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.consensus.Fate;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Doze;
 import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Ledger;
+import dev.koi.node.port.Ports;
 import dev.koi.node.state.Memory;
 import dev.koi.wire.datagram.MalformedMessage;
 import dev.koi.wire.raft.EnvelopeCodec;
@@ -45,7 +47,8 @@ public final class StoreSide {
   private static final Duration LOOKS_EACH = Duration.ofSeconds(10);
 
   private final Self self;
-  private final Gear gear;
+  private final Ports ports;
+  private final Post post;
   private final Diary diary;
   private final @Nullable Ledger ledger;
   private final Memory memory;
@@ -68,11 +71,12 @@ public final class StoreSide {
   private Moment latest;
 
   /** Takes up the journal that is there, or the draft, or draws a new id. */
-  public StoreSide(Self self, Gear gear, Memory memory) {
+  public StoreSide(Self self, Ports ports, Post post, Diary diary, Memory memory) {
     this.self = self;
-    this.gear = gear;
-    this.diary = gear.diary();
-    this.ledger = gear.ports().ledger();
+    this.ports = ports;
+    this.post = post;
+    this.diary = diary;
+    this.ledger = ports.ledger();
     this.memory = memory;
     this.latest = self.began();
     if (ledger == null) {
@@ -80,14 +84,14 @@ public final class StoreSide {
     }
     Ledger.Found found = ledger.found();
     if (found != null) {
-      member = new Member(found, self, gear, places);
+      member = new Member(found, self, ports, post, diary, places);
       return;
     }
     draft = ledger.draft();
     boolean mine = draft != null && draft.self().name().equals(self.settings().name());
     if (!mine) {
       draft = null;
-      save(Draft.of(drawn(gear.ports().entropy())));
+      save(Draft.of(drawn(ports.entropy())));
     }
   }
 
@@ -265,7 +269,7 @@ public final class StoreSide {
       case Ledger.Word.Reopened again -> {
         kept = null;
         roomAgain();
-        member = new Member(again.found(), self, gear, places);
+        member = new Member(again.found(), self, ports, post, diary, places);
         yield true;
       }
       case Ledger.Word.Failed failed -> {
@@ -279,7 +283,7 @@ public final class StoreSide {
     Ledger.Found blank = beginning;
     beginning = null;
     if (blank != null) {
-      member = new Member(blank, self, gear, places);
+      member = new Member(blank, self, ports, post, diary, places);
     }
   }
 
@@ -361,11 +365,13 @@ public final class StoreSide {
         known = known.max(peer.card().highWater());
       }
     }
+    List<NodeName> listed = self.configuration().cluster().electors();
+    known = known.max(HighWater.ofLevel(LevelPolicy.ofFounders(listed, heard.fresh(now, self.patience()))));
     memory.heard(known);
     if (!known.isWithin(memory.highWater())) {
       return; // E11: whoever of them leads first shall know what was granted by journals that are lost
     }
-    switch (Founding.step(self.configuration().cluster().electors(), mine, others)) {
+    switch (Founding.step(listed, mine, others)) {
       case Founding.Step.Wait wait -> {
         if (!wait.why().equals(waits)) {
           waits = wait.why();
@@ -381,7 +387,7 @@ public final class StoreSide {
       }
       case Founding.Step.Join join -> {
         diary.note(new FoundingReason.Joining(join.cluster()));
-        MemberId fresh = drawn(gear.ports().entropy());
+        MemberId fresh = drawn(ports.entropy());
         begin(new Ledger.Found(join.cluster(), fresh, Stored.joiner()));
       }
     }
