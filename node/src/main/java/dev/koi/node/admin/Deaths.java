@@ -3,14 +3,14 @@ package dev.koi.node.admin;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Proof;
-import dev.koi.core.elector.Leadership;
+import dev.koi.core.elector.Situation;
 import dev.koi.core.elector.Testimony;
 import dev.koi.core.elector.Testimony.Verdict;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
-import dev.koi.node.status.Cluster;
+import dev.koi.node.status.ClusterView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
@@ -24,24 +24,24 @@ final class Deaths {
   /** The log has it whole; what is agreed goes out with heartbeats. */
   private static final int LONGEST_REASON = 200;
 
-  private final Cluster cluster;
+  private final ClusterView cluster;
 
-  Deaths(Cluster cluster) {
+  Deaths(ClusterView cluster) {
     this.cluster = cluster;
   }
 
   Plan plan(Request request, GroupName group, Moment now) {
     String name = request.node() == null ? "" : request.node();
     NodeId node = find(name);
-    Leadership term = cluster.election().leadership();
-    if (node == null || term == null) {
+    Situation at = cluster.situation(now);
+    if (node == null || at == null) {
       return Plans.unknown(request);
     }
     String reason = request.reason() == null ? "" : request.reason();
     String kept = reason.substring(0, Math.min(reason.length(), LONGEST_REASON));
     String by = request.by() == null ? "someone" : request.by();
     Proof.ConfirmedDead word = new Proof.ConfirmedDead(by, kept);
-    return switch (Testimony.judge(cluster.election().situation(term, now), node, word)) {
+    return switch (Testimony.judge(at, node, word)) {
       case Verdict.Believed b -> new Plan.Accepted(group, b.changes(), new TreeMap<>());
       case Verdict.HoldsNothing _ ->
           new Plan.Refused(
@@ -65,15 +65,15 @@ final class Deaths {
    */
   private @Nullable NodeId find(String name) {
     NodeId found = null;
-    for (GroupState state : cluster.election().agreed().groups().values()) {
+    for (GroupState state : cluster.agreed().groups().values()) {
       Holder holder = state.holder();
       if (holder != null && isCalled(holder, name)) {
-        boolean heard = cluster.election().heard().peer(holder.node()) != null;
+        boolean heard = cluster.heard().peer(holder.node()) != null;
         found = found == null || !heard ? holder.node() : found;
       }
     }
     return found == null
-        ? cluster.election().heard().named(name).map(Peer::id).orElse(null)
+        ? cluster.heard().named(name).map(Peer::id).orElse(null)
         : found;
   }
 

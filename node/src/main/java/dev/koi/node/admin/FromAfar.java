@@ -4,7 +4,6 @@ import dev.koi.core.message.Message;
 import dev.koi.core.message.Message.Ask;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
-import dev.koi.node.base.Gear;
 import dev.koi.node.base.Post;
 import dev.koi.node.events.Diary;
 import dev.koi.node.links.Links;
@@ -38,6 +37,7 @@ public final class FromAfar implements Replies {
 
   static final int MOST_QUESTIONS = 256;
 
+  private final AnswerPager pager;
   private final Links links;
   private final Post post;
   private final Diary diary;
@@ -61,12 +61,14 @@ public final class FromAfar implements Replies {
    */
   private record Given(boolean once, @Nullable String answer, Moment at) {}
 
-  public FromAfar(Links links, Gear gear) {
+  public FromAfar(
+      Links links, Post post, Diary diary, Replies socket, Supplier<Moment> now, AnswerPager pager) {
+    this.pager = pager;
     this.links = links;
-    this.post = gear.post();
-    this.diary = gear.diary();
-    this.socket = gear.ports().replies();
-    this.now = gear.ports().clock()::now;
+    this.post = post;
+    this.diary = diary;
+    this.socket = socket;
+    this.now = now;
   }
 
   /** Whether it is one of ours: who asked has proven itself to this inside alone. */
@@ -133,7 +135,7 @@ public final class FromAfar implements Replies {
   }
 
   private void answer(Call call, String line) {
-    byte[] message = MessageCodec.encode(Answers.of(call.number(), line));
+    byte[] message = MessageCodec.encode(pager.message(call.number(), line, now.get()));
     post.send(links.answer(call.caller(), message, now.get()));
   }
 

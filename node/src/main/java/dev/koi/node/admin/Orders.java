@@ -6,9 +6,10 @@ import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
-import dev.koi.node.daemon.Reloading;
+import dev.koi.node.controller.ElectionSide;
 import dev.koi.node.events.Diary;
-import dev.koi.node.status.Cluster;
+import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.Reply;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
@@ -16,30 +17,41 @@ import dev.koi.wire.api.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
  * Orders on the leader: accepted or refused at once, answered when they are done. What an order is to
  * change is {@link Plans}' business, whether it is done {@link Outcomes}'.
  */
-final class Orders {
+public final class Orders implements RequestHandler {
 
-  private final Cluster cluster;
+  private final ClusterView cluster;
+  private final ElectionSide election;
   private final Diary diary;
   private final Plans plans;
   private final Outcomes outcomes;
   private final List<Order> pending = new ArrayList<>();
 
-  Orders(Cluster cluster, Diary diary) {
+  public Orders(ClusterView cluster, ElectionSide election, Diary diary) {
+    this.election = election;
     this.cluster = cluster;
     this.diary = diary;
     this.plans = new Plans(cluster);
     this.outcomes = new Outcomes(cluster);
   }
 
-  /** Takes an order; this node leads. */
-  void take(Request request, Moment until, Moment now, Consumer<Response> answer) {
-    Agreed agreed = cluster.election().agreed();
+  @Override
+  public Set<Command> commands() {
+    return Set.of(
+        Command.PROMOTE, Command.DEMOTE, Command.ELECT, Command.START, Command.STOP, Command.RECOVER,
+        Command.CONFIRM_DEAD, Command.MAINTENANCE);
+  }
+
+  @Override
+  public void handle(Request request, Moment until, Moment now, Reply reply) {
+    Consumer<Response> answer = reply::with;
+    Agreed agreed = cluster.agreed();
     if (agreed.maintenance() && request.command() != Command.MAINTENANCE) {
       answer.accept(
           Response.refused(
@@ -57,7 +69,7 @@ final class Orders {
             diary.note(
                 new ElectorReason.Released(r.group(), r.epoch(), r.incarnation().node(), r.proof()));
           }
-          cluster.election().commit(change, now);
+          election.commit(change, now);
         }
         diary.note(new NodeReason.Ordered(words(request), request.by(), request.reason()));
         if (request.noWait()) {
@@ -73,10 +85,11 @@ final class Orders {
    * Answers what is done, and what is not done in time. With a store an order is agreed some time after it
    * is given; what is agreed before says nothing about it.
    */
-  void step(Moment now) {
-    boolean settled = cluster.election().agreement().isSettled();
+  @Override
+  public void step(Moment now) {
+    boolean settled = election.agreement().isSettled();
     for (Order order : List.copyOf(pending)) {
-      boolean leads = cluster.election().leadership() != null;
+      boolean leads = cluster.leads();
       if (leads && !settled && now.isBefore(order.until())) {
         continue;
       }
@@ -88,13 +101,14 @@ final class Orders {
     }
   }
 
-  /** This node stops: who waits is told so. */
-  void leave() {
-    pending.forEach(order -> order.answer().accept(Reloading.stopping()));
+  @Override
+  public void close() {
+    pending.forEach(order -> order.answer().accept(Outcomes.stopping()));
     pending.clear();
   }
 
-  Moment nextWake(Moment atLatest) {
+  @Override
+  public Moment nextWake(Moment now, Moment atLatest) {
     Moment next = atLatest;
     for (Order order : pending) {
       next = next.min(order.until());

@@ -13,7 +13,7 @@ import dev.koi.core.message.ServiceState;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
-import dev.koi.node.status.Cluster;
+import dev.koi.node.status.ClusterView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;
 import java.util.ArrayList;
@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
 /** Whether an order is done: read off what the nodes report, never off what was asked of them. */
 public final class Outcomes {
 
-  private final Cluster cluster;
+  private final ClusterView cluster;
 
-  Outcomes(Cluster cluster) {
+  Outcomes(ClusterView cluster) {
     this.cluster = cluster;
   }
 
   /** The answer, null while there is none. */
   @Nullable Response outcome(Order order, Moment now) {
     GroupName group = order.plan().group();
-    GroupState state = cluster.election().agreed().group(group);
+    GroupState state = cluster.agreed().group(group);
     NodeId master = promoted(group, state);
     Response done =
         switch (order.request().command()) {
@@ -54,10 +54,14 @@ public final class Outcomes {
     if (done != null || now.isBefore(order.until())) {
       return done;
     }
-    return cluster.election().isQuorateLeader(now)
+    return cluster.isQuorateLeader(now)
         ? notInTime()
         : Response.refused(
             Refusal.NO_QUORUM, "too few electors are heard; it goes on when they are back");
+  }
+
+  public static Response stopping() {
+    return Response.refused(Refusal.STOPPING, "this node stops meanwhile; koi status shows how far it is");
   }
 
   public static Response notInTime() {
@@ -87,7 +91,7 @@ public final class Outcomes {
   /** Who holds the group and says that it is promoted under just this epoch. */
   private @Nullable NodeId promoted(GroupName name, GroupState state) {
     Holder holder = state.holder();
-    Peer peer = holder == null ? null : cluster.election().heard().peer(holder.incarnation());
+    Peer peer = holder == null ? null : cluster.heard().peer(holder.incarnation());
     GroupReport report = peer == null ? null : peer.group(name);
     Held held = report == null ? null : report.held();
     boolean there =
@@ -99,7 +103,7 @@ public final class Outcomes {
   private @Nullable Response all(Order order, Predicate<GroupReport> done, String said) {
     List<String> names = new ArrayList<>();
     for (Map.Entry<NodeId, Long> entry : order.plan().nodes().entrySet()) {
-      Peer peer = cluster.election().heard().peer(entry.getKey());
+      Peer peer = cluster.heard().peer(entry.getKey());
       List<GroupReport> groups = peer == null ? List.of() : groups(peer);
       if (peer != null && lastFailure(peer) > entry.getValue()) {
         FailureNote last = groups.getFirst().failures().getLast();
@@ -118,7 +122,7 @@ public final class Outcomes {
     List<String> free = new ArrayList<>();
     for (Change change : order.plan().changes()) {
       if (change instanceof Change.Released r) {
-        GroupState state = cluster.election().agreed().group(r.group());
+        GroupState state = cluster.agreed().group(r.group());
         if (state.isHeldBy(r.epoch(), r.incarnation())) {
           return null;
         }
@@ -132,7 +136,7 @@ public final class Outcomes {
   private @Nullable Response maintained(Order order, Moment now) {
     boolean on = Boolean.TRUE.equals(order.request().on());
     List<String> silent = new ArrayList<>();
-    for (Peer peer : cluster.election().heard().peers().values()) {
+    for (Peer peer : cluster.heard().peers().values()) {
       if (!peer.card().runner()) {
         continue;
       }

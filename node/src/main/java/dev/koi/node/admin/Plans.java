@@ -4,7 +4,7 @@ import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.Wish;
 import dev.koi.core.elector.Candidates;
-import dev.koi.core.elector.Leadership;
+import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.name.GroupName;
@@ -12,7 +12,7 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.English;
 import dev.koi.core.time.Moment;
-import dev.koi.node.status.Cluster;
+import dev.koi.node.status.ClusterView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /** What an order is to change in what is agreed, or why it is refused. */
 final class Plans {
 
-  private final Cluster cluster;
+  private final ClusterView cluster;
 
-  Plans(Cluster cluster) {
+  Plans(ClusterView cluster) {
     this.cluster = cluster;
   }
 
@@ -50,14 +50,14 @@ final class Plans {
 
   private Plan promote(Request request, GroupName group, Moment now) {
     Optional<Peer> found = named(request);
-    Leadership term = cluster.election().leadership();
-    if (found.isEmpty() || term == null) {
+    Situation at = cluster.situation(now);
+    if (found.isEmpty() || at == null) {
       return unknown(request);
     }
     Peer peer = found.get();
     Fitness fitness =
-        new Candidates(cluster.election().situation(term, now)).fitness(peer, group);
-    boolean holds = cluster.election().agreed().group(group).isHeldBy(peer.id());
+        new Candidates(at).fitness(peer, group);
+    boolean holds = cluster.agreed().group(group).isHeldBy(peer.id());
     return holds || Candidates.mayServe(fitness)
         ? steer(group, false, peer.id())
         : refused(
@@ -89,7 +89,7 @@ final class Plans {
       return ofOneNode(request, group);
     }
     List<Peer> failed = new ArrayList<>();
-    for (Peer peer : cluster.election().heard().peers().values()) {
+    for (Peer peer : cluster.heard().peers().values()) {
       boolean has =
           peer.report() != null
               && peer.report().groups().stream()
@@ -104,7 +104,7 @@ final class Plans {
   }
 
   private Plan wish(GroupName group, List<Peer> peers, Request request) {
-    Agreed agreed = cluster.election().agreed();
+    Agreed agreed = cluster.agreed();
     List<Change> changes = new ArrayList<>();
     SortedMap<NodeId, Long> nodes = new TreeMap<>();
     for (Peer peer : peers) {
@@ -124,7 +124,7 @@ final class Plans {
 
   private Optional<Peer> named(Request request) {
     String name = request.node() == null ? "" : request.node();
-    return cluster.election().heard().named(name);
+    return cluster.heard().named(name);
   }
 
   static Plan unknown(Request request) {

@@ -4,7 +4,9 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers some commands. The {@link RequestRouter} calls it on the node that is to answer: for a
@@ -22,6 +24,25 @@ public interface RequestHandler {
    * @param deadline when to reply at the latest, done or not
    */
   void handle(Request request, Moment deadline, Moment now, Reply reply);
+
+  /**
+   * False if the handler may overrun the deadline: the router then answers a local caller itself.
+   */
+  default boolean keepsDeadline() {
+    return true;
+  }
+
+  /**
+   * What this node can answer by itself when the leader did not answer in time; null if nothing.
+   */
+  default @Nullable Response withoutLeader(Request request, Moment now) {
+    return null;
+  }
+
+  /** The line that another node answered, with what only this node can add. */
+  default String complete(Request request, String answer, Moment now) {
+    return answer;
+  }
 
   /** Called after each event that may have changed the cluster's state. */
   default void step(Moment now) {}

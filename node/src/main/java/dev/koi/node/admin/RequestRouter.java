@@ -6,25 +6,22 @@ import dev.koi.core.message.Message.Ask;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.Forwarded.Question;
-import dev.koi.node.base.Gear;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
-import dev.koi.node.daemon.Reloading;
-import dev.koi.node.events.Chronicle;
 import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Replies;
-import dev.koi.node.status.Cluster;
-import dev.koi.node.status.EventList;
-import dev.koi.node.status.FailureList;
-import dev.koi.node.status.HealthMonitor;
+import dev.koi.node.quorum.raft.Member;
+import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.Reply;
-import dev.koi.node.status.StatusBuilder;
 import dev.koi.wire.api.Access;
+import dev.koi.wire.api.AnswerPages;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Command.AnsweredBy;
 import dev.koi.wire.api.KvRequest;
 import dev.koi.wire.api.MalformedRequest;
+import dev.koi.wire.api.MalformedResponse;
+import dev.koi.wire.api.PageView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
@@ -36,12 +33,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where people ask. A question that only the leader can answer is passed to it in the same words
- * and repeated until it answers; the leader knows each by its sender and number, so a repeated
- * order is one order. Without a leader this node says what it knows itself.
+ * Routes API requests to their {@link RequestHandler}, on this node or on the one that must answer.
+ * A forwarded request is repeated until it is answered; the receiver knows each by its sender and
+ * number, so a repeated order is one order.
  */
 public final class RequestRouter {
 
@@ -53,16 +52,16 @@ public final class RequestRouter {
   private static final String NO_STORE =
       "this cluster has no store: list its electors in cluster.electors";
 
+  /** How a line begins whose exit code is {@code FAILED} or {@code USAGE}. */
+  private static final Pattern REFUSED = Pattern.compile("\\{\"version\":1,\"code\":[12],");
+
   private final Self self;
   private final Post post;
   private final Replies replies;
   private final Entropy entropy;
-  private final Cluster cluster;
-  private final Orders orders;
-  private final StatusBuilder status;
-  private final FailureList failures;
-  private final EventList events;
-  private final Reloading reloading;
+  private final ClusterView cluster;
+  private final AnswerPager pager;
+  private final ConfigReloader reloader;
   private final StoreDesk store;
   private final Waits waits;
   private final Map<Long, Passed> passed = new HashMap<>();
@@ -75,12 +74,14 @@ public final class RequestRouter {
   /**
    * A question that waits for the leader's answer.
    *
+   * @param pages the data of the pages of its answer that have come
    * @param to whom it was passed on to last, null while to nobody
    */
   private record Passed(
       long connection,
       Request request,
       String line,
+      String pages,
       Moment until,
       @Nullable NodeId to,
       @Nullable Moment sent) {
@@ -96,25 +97,24 @@ public final class RequestRouter {
 
   /** Answers go to {@code replies}, wherever they were asked for. */
   public RequestRouter(
-      Gear gear,
+      ClusterView cluster,
+      Post post,
       Replies replies,
-      Cluster cluster,
-      Chronicle chronicle,
-      Reloading reloading,
-      HealthMonitor health) {
+      Entropy entropy,
+      AnswerPager pager,
+      ConfigReloader reloader,
+      Supplier<@Nullable Member> storeMember) {
     this.self = cluster.self();
-    this.post = gear.post();
+    this.post = post;
     this.replies = replies;
-    this.entropy = gear.ports().entropy();
+    this.entropy = entropy;
     this.cluster = cluster;
-    this.orders = new Orders(cluster, gear.diary());
-    this.status = new StatusBuilder(cluster, gear.ports().clock(), health);
-    this.failures = new FailureList(cluster);
-    this.events = new EventList(cluster, chronicle);
-    this.reloading = reloading;
-    this.store = new StoreDesk(cluster);
-    this.waits = new Waits(cluster, status, failures, events);
+    this.pager = pager;
+    this.reloader = reloader;
+    this.store = new StoreDesk(cluster, storeMember);
+    this.waits = new Waits(cluster);
     this.latest = self.began();
+    register(store);
   }
 
   /** Lets a handler answer its commands, in place of whichever did before. */
@@ -148,8 +148,8 @@ public final class RequestRouter {
   }
 
   private void ask(long connection, Request request, Moment until, Moment now) {
-    if (request.command() == Command.LOCAL) {
-      reply(connection, Response.local(status.local(now)));
+    if (request.page() != null) {
+      reply(connection, pager.page(request.page()));
     } else if (StoreDesk.isFor(request) && !store.isThere()) {
       reply(connection, Response.refused(Refusal.NO_STORE, NO_STORE));
     } else if (isMine(request, now)) {
@@ -161,7 +161,7 @@ public final class RequestRouter {
       reply(connection, Response.refused(Refusal.OVERLOADED, "too many questions at once"));
     } else {
       String line = ApiJson.write(request);
-      pass(entropy.draw(), new Passed(connection, request, line, until, null, null), now);
+      pass(entropy.draw(), new Passed(connection, request, line, "", until, null, null), now);
     }
   }
 
@@ -185,17 +185,21 @@ public final class RequestRouter {
     try {
       request = ApiJson.request(ask.request());
     } catch (MalformedRequest e) {
-      post.to(from, Answers.of(ask.id(), ApiJson.write(malformed(e))), now);
+      post.to(from, new Answer(ask.id(), ApiJson.write(malformed(e))), now);
       return false;
     }
-    if (request.command() == Command.STATUS && cluster.election().heard().peer(from) == null) {
+    if (request.page() != null) {
+      post.to(from, new Answer(ask.id(), ApiJson.write(pager.page(request.page()))), now);
+      return false;
+    }
+    if (request.command() == Command.STATUS && cluster.heard().peer(from) == null) {
       return false; // ahead of its first heartbeat, and repeated: now it would be told OK without
-                    // itself
+      // itself
     }
     Question question = new Question(from, ask.id());
     String before = forwarded.answer(question);
     if (before != null) {
-      post.to(from, Answers.of(ask.id(), before), now);
+      post.to(from, pager.message(ask.id(), before, now), now);
     } else if (isMine(request, now) && forwarded.begin(question, request, now)) {
       answer(request, now, new There(question));
     }
@@ -233,7 +237,8 @@ public final class RequestRouter {
       case There there -> {
         String line = ApiJson.write(response);
         forwarded.answered(there.question(), line, latest);
-        post.to(there.question().from(), Answers.of(there.question().id(), line), latest);
+        post.to(
+            there.question().from(), pager.message(there.question().id(), line, latest), latest);
       }
     }
   }
@@ -259,7 +264,7 @@ public final class RequestRouter {
             String line = ApiJson.write(request);
             passed.put(
                 entropy.draw(),
-                new Passed(here.connection(), request, line, here.until(), self.id(), latest));
+                new Passed(here.connection(), request, line, "", here.until(), self.id(), latest));
           }
           case There there -> forwarded.forget(there.question()); // it will be asked again
         }
@@ -270,11 +275,72 @@ public final class RequestRouter {
   /** The leader answered. */
   public void answer(Answer answer, Moment now) {
     Passed question = passed.remove(answer.id());
-    if (question != null) {
-      String response = answer.response();
-      boolean isStatus = question.request().command() == Command.STATUS;
-      replies.reply(question.connection(), isStatus ? status.completed(response, now) : response);
+    if (question == null) {
+      return;
     }
+    Request request = question.request();
+    Response refusal = refusalIn(answer.response());
+    PageView page = refusal == null ? null : refusal.page();
+    if (page != null) {
+      collect(question, page, now);
+    } else if (!question.pages().isEmpty()) {
+      continueWith(question, request, "", now); // the leader has changed between two pages
+    } else if (refusal != null
+        && refusal.refusal() == Refusal.MALFORMED
+        && request.isUnknownAtLevel1()) {
+      reply(question.connection(), refusal.explained(request));
+    } else {
+      deliver(question, answer.response(), now);
+    }
+  }
+
+  /**
+   * The line as a record if it is a refusal, which a page is too. Other answers are passed on
+   * unread.
+   */
+  private static @Nullable Response refusalIn(String line) {
+    try {
+      return REFUSED.matcher(line).lookingAt() ? ApiJson.response(line) : null;
+    } catch (MalformedResponse _) {
+      return null; // of another version, which the client may know
+    }
+  }
+
+  private void collect(Passed question, PageView page, Moment now) {
+    String pages = question.pages() + page.data();
+    if (page.next() != null && pages.length() <= AnswerPages.MAX_CHARS) {
+      continueWith(question, question.request().atPage(page.next()), pages, now);
+      return;
+    }
+    try {
+      deliver(question, AnswerPages.join(pages), now);
+    } catch (MalformedResponse e) {
+      reply(
+          question.connection(), Response.refused(Refusal.FAILED, String.valueOf(e.getMessage())));
+    }
+  }
+
+  /** Each page renews the time to wait: the other node is answering. */
+  private void continueWith(Passed question, Request next, String pages, Moment now) {
+    Moment until = pages.isEmpty() ? question.until() : now.plus(waits.patience(next));
+    pass(
+        entropy.draw(),
+        new Passed(
+            question.connection(),
+            question.request(),
+            ApiJson.write(next),
+            pages,
+            until,
+            null,
+            null),
+        now);
+  }
+
+  private void deliver(Passed question, String line, Moment now) {
+    RequestHandler handler = byCommand.get(question.request().command());
+    replies.reply(
+        question.connection(),
+        handler == null ? line : handler.complete(question.request(), line, now));
   }
 
   /** The inside before this one was asked, and this is the answer. */
@@ -289,11 +355,10 @@ public final class RequestRouter {
 
   /** This node stops: whoever waits is told so. */
   public void leave() {
-    orders.leave();
     handlers.forEach(RequestHandler::close);
     for (Passed question : passed.values()) {
       boolean store = StoreDesk.isFor(question.request());
-      reply(question.connection(), store ? StoreDesk.stopping() : Reloading.stopping());
+      reply(question.connection(), store ? StoreDesk.stopping() : Outcomes.stopping());
     }
     passed.clear();
     deadlines.close(StoreDesk.stopping());
@@ -301,22 +366,17 @@ public final class RequestRouter {
 
   public void step(Moment now) {
     latest = now;
-    status.step(now);
-    store.step(now);
-    events.step(now);
-    orders.step(now);
-    forwarded.step(now);
-    deadlines.step(now, request -> waits.unanswered(request, now));
-    reloading.step(now);
     handlers.forEach(handler -> handler.step(now));
+    pager.step(now);
+    forwarded.step(now);
+    deadlines.step(now, request -> unanswered(request, now));
     for (Map.Entry<Long, Passed> entry : List.copyOf(passed.entrySet())) {
       pass(entry.getKey(), entry.getValue(), now);
     }
   }
 
   public Moment nextWake(Moment now, Moment atLatest) {
-    Moment next = deadlines.nextWake(store.nextWake(orders.nextWake(reloading.nextWake(atLatest))));
-    next = events.nextWake(now, next);
+    Moment next = deadlines.nextWake(atLatest);
     for (RequestHandler handler : handlers) {
       next = handler.nextWake(now, next);
     }
@@ -330,7 +390,7 @@ public final class RequestRouter {
   private void pass(long id, Passed question, Moment now) {
     if (!now.isBefore(question.until())) {
       passed.remove(id);
-      reply(question.connection(), waits.unanswered(question.request(), now));
+      reply(question.connection(), unanswered(question.request(), now));
       return;
     }
     Moment sent = question.sent();
@@ -362,6 +422,7 @@ public final class RequestRouter {
             question.connection(),
             question.request(),
             question.line(),
+            question.pages(),
             question.until(),
             to,
             sent));
@@ -394,9 +455,7 @@ public final class RequestRouter {
       case RECONFIGURE, PACKAGE_INIT -> request.node() == null || self.id().equals(named(request));
       case EVENTS -> self.isElector(); // everyone tells it
       default ->
-          request.command().changesTheCluster()
-              ? cluster.election().isQuorateLeader(now)
-              : cluster.election().leadership() != null;
+          request.command().changesTheCluster() ? cluster.isQuorateLeader(now) : cluster.leads();
     };
   }
 
@@ -405,56 +464,36 @@ public final class RequestRouter {
     if (StoreDesk.isFor(request)) {
       return store.whoAnswers();
     }
-    return request.command().answeredBy() == AnsweredBy.NODE
-        ? named(request)
-        : cluster.election().leader();
+    return request.command().answeredBy() == AnsweredBy.NODE ? named(request) : cluster.leader();
   }
 
   private @Nullable NodeId named(Request request) {
     String node = request.node();
-    return node == null ? null : cluster.election().heard().named(node).map(Peer::id).orElse(null);
+    return node == null ? null : cluster.heard().named(node).map(Peer::id).orElse(null);
   }
 
   private void answer(Request request, Moment now, Asker asker) {
     latest = now;
     Consumer<Response> back = response -> tell(asker, response);
+    Moment deadline = now.plus(waits.patience(request));
     RequestHandler handler = byCommand.get(request.command());
     if (handler != null) {
-      handler.handle(request, now.plus(waits.patience(request)), now, plainReplyTo(asker, request));
-      return;
+      Reply reply =
+          handler.keepsDeadline() ? plainReplyTo(asker, request) : replyTo(asker, request);
+      handler.handle(request, deadline, now, reply);
+    } else if (request.command() == Command.RECONFIGURE) {
+      reloader.order(request.by(), request.noWait() ? null : asker.owed(), deadline, back);
+    } else {
+      back.accept(
+          Response.refused(
+              Refusal.FAILED, "This daemon cannot answer " + request.command().word()));
     }
-    switch (request.command()) {
-      case STATUS -> back.accept(status.status(request.node(), now));
-      case LOCAL -> back.accept(Response.local(status.local(now)));
-      case RECONFIGURE -> {
-        Owed owed = request.noWait() ? null : asker.owed();
-        reloading.order(request.by(), owed, now.plus(waits.patience(request)), back);
-      }
-      case FAILURES -> back.accept(failures.response());
-      case EVENTS -> events.ask(request, now, replyTo(asker, request));
-      case KV_GET,
-          KV_LIST,
-          KV_SET,
-          KV_UNSET,
-          KV_IF,
-          KV_CAS,
-          KV_WATCH,
-          KV_EXPORT,
-          KV_IMPORT,
-          NOOP,
-          MEMBER_LIST,
-          MEMBER_ADD,
-          MEMBER_REMOVE,
-          MEMBER_PROMOTE,
-          MEMBER_TRANSFER ->
-          store.ask(request, now, replyTo(asker, request));
-      case PROMOTE, DEMOTE, ELECT, START, STOP, RECOVER, CONFIRM_DEAD, MAINTENANCE ->
-          orders.take(request, now.plus(waits.patience(request)), now, back);
-      default ->
-          back.accept(
-              Response.refused(
-                  Refusal.FAILED, "This daemon cannot answer " + request.command().word()));
-    }
+  }
+
+  private Response unanswered(Request request, Moment now) {
+    RequestHandler handler = byCommand.get(request.command());
+    Response own = handler == null ? null : handler.withoutLeader(request, now);
+    return own == null ? waits.unanswered(request) : own;
   }
 
   private static Response malformed(MalformedRequest why) {

@@ -3,23 +3,30 @@ package dev.koi.node.admin;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.node.quorum.raft.Member;
-import dev.koi.node.status.Cluster;
+import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.Reply;
+import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What people ask of the store: its keys and its members. */
-final class StoreDesk {
+final class StoreDesk implements RequestHandler {
 
-  private final Cluster cluster;
+  private final ClusterView cluster;
+  private final Supplier<@Nullable Member> members;
   private @Nullable Open open;
 
   /** From when this node is a member. */
   private record Open(Member member, KeyDesk keys, MemberDesk members) {}
 
-  StoreDesk(Cluster cluster) {
+  StoreDesk(ClusterView cluster, Supplier<@Nullable Member> members) {
+    this.members = members;
     this.cluster = cluster;
   }
 
@@ -40,9 +47,9 @@ final class StoreDesk {
 
   /** Who else might be; null if nobody is known. */
   @Nullable NodeId whoAnswers() {
-    Member member = cluster.store().member();
+    Member member = members.get();
     NodeId elected = member == null ? null : member.leader();
-    return elected == null ? cluster.election().leader() : elected;
+    return elected == null ? cluster.leader() : elected;
   }
 
   /** Not refused: what was passed on may be done, and asked again of another node, it is done once. */
@@ -51,19 +58,32 @@ final class StoreDesk {
         Refusal.UNREACHABLE, "this node stops meanwhile: ask another one; a write may be done yet");
   }
 
-  /** Asks; it is {@link #isMine}. */
-  void ask(Request request, Moment now, Reply reply) {
+  @Override
+  public Set<Command> commands() {
+    return Arrays.stream(Command.values())
+        .filter(command -> command.isAboutKeys() || command.isAboutMembers())
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public boolean keepsDeadline() {
+    return false;
+  }
+
+  @Override
+  public void handle(Request request, Moment deadline, Moment now, Reply reply) {
     Open desk = open();
     if (desk == null) {
       reply.again();
     } else if (request.command().isAboutKeys()) {
       desk.keys.ask(request, now, reply);
     } else {
-      desk.members.ask(request, cluster.election().heard(), now, reply);
+      desk.members.ask(request, cluster.heard(), now, reply);
     }
   }
 
-  void step(Moment now) {
+  @Override
+  public void step(Moment now) {
     Open desk = open == null ? null : open();
     if (desk != null) {
       desk.keys.step(now);
@@ -71,13 +91,14 @@ final class StoreDesk {
     }
   }
 
-  Moment nextWake(Moment atLatest) {
+  @Override
+  public Moment nextWake(Moment now, Moment atLatest) {
     Open desk = open;
     return desk == null ? atLatest : desk.keys.nextWake(atLatest);
   }
 
   private @Nullable Open open() {
-    Member member = cluster.store().member();
+    Member member = members.get();
     Open before = open;
     if (before != null && !before.member.equals(member)) {
       before.keys.close(); // its disk was full: another one goes on, or none

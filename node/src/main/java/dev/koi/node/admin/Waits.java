@@ -1,10 +1,7 @@
 package dev.koi.node.admin;
 
-import dev.koi.core.time.Moment;
-import dev.koi.node.status.Cluster;
+import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.EventList;
-import dev.koi.node.status.FailureList;
-import dev.koi.node.status.StatusBuilder;
 import dev.koi.wire.api.Access;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Command.AnsweredBy;
@@ -22,16 +19,10 @@ final class Waits {
   /** A read of the store waits this long for a leader, or less if it says so: one is elected sooner. */
   private static final Duration STORE_PATIENCE = Duration.ofSeconds(5);
 
-  private final Cluster cluster;
-  private final StatusBuilder status;
-  private final FailureList failures;
-  private final EventList events;
+  private final ClusterView cluster;
 
-  Waits(Cluster cluster, StatusBuilder status, FailureList failures, EventList events) {
+  Waits(ClusterView cluster) {
     this.cluster = cluster;
-    this.status = status;
-    this.failures = failures;
-    this.events = events;
   }
 
   Duration patience(Request request) {
@@ -41,7 +32,7 @@ final class Waits {
     if (StoreDesk.isFor(request) && !request.command().changesTheCluster()) {
       return reads(request);
     }
-    if (request.command() == Command.EVENTS && cluster.election().leader() != null) {
+    if (request.command() == Command.EVENTS && cluster.leader() != null) {
       return EventList.patience(request).plus(STATUS_PATIENCE);
     }
     if (request.command().access() == Access.READ) {
@@ -57,17 +48,8 @@ final class Waits {
     return asked.isZero() || asked.compareTo(STORE_PATIENCE) > 0 ? STORE_PATIENCE : asked;
   }
 
-  Response unanswered(Request request, Moment now) {
-    if (request.command() == Command.STATUS) {
-      return status.status(request.node(), now);
-    }
-    if (request.command() == Command.FAILURES) {
-      return failures.response();
-    }
-    if (request.command() == Command.EVENTS) {
-      return events.response(request, now); // its own at least
-    }
-    if (request.command() == Command.MEMBER_PROMOTE && cluster.election().leader() != null) {
+  Response unanswered(Request request) {
+    if (request.command() == Command.MEMBER_PROMOTE && cluster.leader() != null) {
       return Response.refused(
           Refusal.FAILED,
           "in time %s neither had everything nor a vote; koi member list shows how far it is, and whether"
@@ -76,7 +58,7 @@ final class Waits {
     }
     if (StoreDesk.isFor(request)) {
       return Response.refused(
-          cluster.election().leader() == null ? Refusal.NO_LEADER : Refusal.NO_QUORUM,
+          cluster.leader() == null ? Refusal.NO_LEADER : Refusal.NO_QUORUM,
           "too few members of the store answered in time; "
               + (request.command().changesTheCluster() ? "it may be done yet" : "nothing is known for sure")
               + " (koi status says who is not heard)");
@@ -85,10 +67,10 @@ final class Waits {
       return Response.refused(
           Refusal.NOT_IN_TIME, request.node() + " did not answer in time; it may go on");
     }
-    if (cluster.election().leadership() != null) {
+    if (cluster.leads()) {
       return Response.refused(Refusal.NO_QUORUM, "too few electors were heard in time; nothing is changed");
     }
-    return cluster.election().leader() == null
+    return cluster.leader() == null
         ? Response.refused(Refusal.NO_LEADER, "no leader is heard; koi status says who is")
         : Response.refused(Refusal.NOT_IN_TIME, "the leader did not answer in time; it may go on");
   }

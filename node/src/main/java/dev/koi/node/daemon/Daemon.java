@@ -12,9 +12,13 @@ import dev.koi.core.reason.NodeReason;
 import dev.koi.core.runner.RunnerInput;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.time.Moment;
-import dev.koi.node.admin.RequestRouter;
+import dev.koi.node.admin.AnswerPager;
+import dev.koi.node.admin.EventsHandler;
 import dev.koi.node.admin.FromAfar;
+import dev.koi.node.admin.Orders;
 import dev.koi.node.admin.Owed;
+import dev.koi.node.admin.RequestRouter;
+import dev.koi.node.admin.StatusHandler;
 import dev.koi.node.base.Gear;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
@@ -46,9 +50,13 @@ import dev.koi.node.runner.Shelf;
 import dev.koi.node.state.Before;
 import dev.koi.node.state.EarlierRun;
 import dev.koi.node.state.Memory;
-import dev.koi.node.status.Cluster;
+import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.EventList;
+import dev.koi.node.status.FailureList;
 import dev.koi.node.status.HealthMonitor;
+import dev.koi.node.status.LocalFaults;
 import dev.koi.node.status.Onlooker;
+import dev.koi.node.status.StatusBuilder;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.datagram.MalformedMessage;
@@ -145,12 +153,18 @@ public final class Daemon implements Handler {
     this.neighbourhood =
         new Neighbourhood(settings.transport().hosts(), ports.names(), links, diary);
     this.reloading = new Reloading(self, gear, store::lost);
-    this.fromAfar = new FromAfar(links, gear);
+    AnswerPager pager = new AnswerPager(ports.entropy());
+    this.fromAfar = new FromAfar(links, post, diary, ports.replies(), ports.clock()::now, pager);
     this.departure = new Departure(self, diary, memory, election, runner);
-    Cluster cluster =
-        new Cluster(self, election, fences, store, watchmen, links, post, neighbourhood, memory, shelf);
-    this.health = new HealthMonitor(cluster, diary, reporting::health);
-    this.counter = new RequestRouter(gear, fromAfar, cluster, chronicle, reloading, health);
+    ClusterView cluster = new LiveClusterView(self, election, fences, store, links);
+    LocalFaults faults = new LiveLocalFaults(memory, store, shelf::failure, neighbourhood, post, watchmen);
+    this.health = new HealthMonitor(cluster, faults, store::member, diary, reporting::health);
+    this.counter =
+        new RequestRouter(cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store::member);
+    counter.register(
+        new StatusHandler(new StatusBuilder(cluster, ports.clock(), health), new FailureList(cluster)));
+    counter.register(new EventsHandler(new EventList(cluster, chronicle)));
+    counter.register(new Orders(cluster, election, diary));
     this.telling = new Telling(self, post, chronicle);
     this.onlooker = new Onlooker(self, diary, memory, election);
     Mail.Sides sides = new Mail.Sides(election, runner, reporting, counter, chronicle, telling);
@@ -212,7 +226,7 @@ public final class Daemon implements Handler {
     Moment due = store.nextWake();
     next = due == null ? next : next.min(due);
     next = links.nextWake(now).min(next);
-    return counter.nextWake(now, next);
+    return counter.nextWake(now, reloading.nextWake(next));
   }
 
   @Override
@@ -406,6 +420,7 @@ public final class Daemon implements Handler {
     telling.step(electors(now), now);
     watchmen.step();
     counter.step(now);
+    reloading.step(now);
   }
 
   private Marker marker() {

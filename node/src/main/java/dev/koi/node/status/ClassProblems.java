@@ -12,14 +12,14 @@ import java.util.List;
 /** What a person should know of how surely a group ends: its class, and the guards that see to it. */
 public final class ClassProblems {
 
-  private final Cluster cluster;
+  private final ClusterView cluster;
 
-  ClassProblems(Cluster cluster) {
+  ClassProblems(ClusterView cluster) {
     this.cluster = cluster;
   }
 
   void list(List<Problem> problems, Moment now) {
-    for (Peer peer : cluster.election().heard().fresh(now, cluster.self().patience())) {
+    for (Peer peer : cluster.heard().fresh(now, cluster.self().patience())) {
       if (peer.card().runner() && peer.report() != null) {
         lacking(problems, peer);
         unguarded(problems, peer);
@@ -76,7 +76,7 @@ public final class ClassProblems {
   /** The P of an epoch never changes (SAFETY, Words), whatever a file says by now. */
   private void differing(List<Problem> problems) {
     Timing here = cluster.self().configuration().time().lease();
-    cluster.election().agreed().groups().forEach(
+    cluster.agreed().groups().forEach(
         (group, state) -> {
           Holder holder = state.holder();
           if (holder != null && !holder.timing().equals(here)) {

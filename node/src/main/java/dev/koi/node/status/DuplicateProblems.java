@@ -17,29 +17,29 @@ final class DuplicateProblems {
 
   private DuplicateProblems() {}
 
-  static List<Problem> of(Cluster cluster, Moment now) {
-    return cluster.links().duplicates(now).stream()
+  static List<Problem> of(ClusterView cluster, Moment now) {
+    return cluster.duplicates(now).stream()
         .filter(Duplicate::certain)
         .map(duplicate -> problem(cluster, duplicate))
         .toList();
   }
 
   /** For this node's report: the leader cannot hear a clone that has the leader's own address. */
-  static List<Finding> findings(Cluster cluster, Moment now) {
-    return cluster.links().duplicates(now).stream()
+  static List<Finding> findings(ClusterView cluster, Moment now) {
+    return cluster.duplicates(now).stream()
         .filter(
             duplicate -> duplicate.certain() && duplicate.ignored().equals(duplicate.believed()))
-        .filter(duplicate -> duplicate.node().equals(cluster.election().leader()))
+        .filter(duplicate -> duplicate.node().equals(cluster.leader()))
         .map(duplicate -> new Finding(text(cluster, duplicate), NEXT, false))
         .toList();
   }
 
-  private static Problem problem(Cluster cluster, Duplicate duplicate) {
+  private static Problem problem(ClusterView cluster, Duplicate duplicate) {
     return ProblemList.problem(
         text(cluster, duplicate), cluster.nameOf(duplicate.node()).text(), NEXT);
   }
 
-  private static String text(Cluster cluster, Duplicate duplicate) {
+  private static String text(ClusterView cluster, Duplicate duplicate) {
     InetSocketAddress believed = duplicate.believed();
     String first = believed == null ? "this node" : AddressText.of(believed);
     String second = AddressText.of(duplicate.ignored());

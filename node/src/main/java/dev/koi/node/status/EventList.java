@@ -29,7 +29,7 @@ public final class EventList {
   /** Two clocks that nothing corrects part by so much of the time that passes: 100 ppm each. */
   private static final int PARTS = 5_000;
 
-  private final Cluster cluster;
+  private final ClusterView cluster;
   private final Chronicle chronicle;
   private final List<Follower> followers = new ArrayList<>();
 
@@ -40,7 +40,7 @@ public final class EventList {
    */
   private record Follower(Request request, long seen, Moment until, Reply reply) {}
 
-  public EventList(Cluster cluster, Chronicle chronicle) {
+  public EventList(ClusterView cluster, Chronicle chronicle) {
     this.cluster = cluster;
     this.chronicle = chronicle;
   }
@@ -169,14 +169,14 @@ public final class EventList {
   /** Nothing is known of a node or a group: perhaps there is none of that name. */
   private @Nullable Response unknown(Request request) {
     String node = request.node();
-    if (node != null && cluster.election().heard().named(node).isEmpty()) {
+    if (node != null && cluster.heard().named(node).isEmpty()) {
       return Response.refused(Refusal.UNKNOWN_NODE, "no node " + node + " is known in this cluster");
     }
     String group = request.group();
     boolean there =
         group == null
             || group.equals(GroupName.DEFAULT.text())
-            || cluster.election().agreed().groups().containsKey(new GroupName(group));
+            || cluster.agreed().groups().containsKey(new GroupName(group));
     return there
         ? null
         : Response.refused(Refusal.UNKNOWN_GROUP, "no group " + group + " is known in this cluster");

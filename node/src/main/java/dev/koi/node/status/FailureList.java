@@ -23,21 +23,21 @@ public final class FailureList {
   /** As many as the original shows. */
   private static final int SHOWN = 10;
 
-  private final Cluster cluster;
+  private final ClusterView cluster;
 
-  public FailureList(Cluster cluster) {
+  public FailureList(ClusterView cluster) {
     this.cluster = cluster;
   }
 
   public Response response() {
     List<FailuresView.Entry> entries = new ArrayList<>();
-    for (Peer peer : cluster.election().heard().peers().values()) {
+    for (Peer peer : cluster.heard().peers().values()) {
       for (GroupReport group :
           peer.report() == null ? List.<GroupReport>of() : peer.report().groups()) {
         group.failures().forEach(note -> entries.add(entry(peer, group, note)));
       }
     }
-    cluster.election().agreed().groups().forEach(
+    cluster.agreed().groups().forEach(
         (name, state) -> state.freed().forEach(freed -> entries.add(entry(name, freed))));
     entries.sort(Comparator.comparing(FailuresView.Entry::time));
     List<FailuresView.Entry> last =

@@ -14,7 +14,7 @@ final class FenceProblems {
 
   private FenceProblems() {}
 
-  static List<Finding> findings(Cluster cluster, Moment now) {
+  static List<Finding> findings(ClusterView cluster, Moment now) {
     Configuration configuration = cluster.self().configuration();
     Configuration.Fence fence = configuration.fence();
     if (fence == null
@@ -23,7 +23,7 @@ final class FenceProblems {
       return List.of();
     }
     List<String> names =
-        cluster.election().heard().fresh(now, cluster.self().patience()).stream()
+        cluster.heard().fresh(now, cluster.self().patience()).stream()
             .filter(peer -> peer.card().runner() && !peer.id().equals(cluster.self().id()))
             .map(peer -> peer.card().name())
             .filter(name -> !fence.covers(name))

@@ -4,11 +4,13 @@ import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.Diary;
+import dev.koi.node.quorum.raft.Member;
 import dev.koi.node.quorum.raft.StoreProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Collects this node's own problems, logs those that nothing else logs, and publishes them. */
@@ -20,7 +22,9 @@ public final class HealthMonitor {
   private static final int MAX_FINDINGS = 8;
   private static final int MAX_CHARACTERS = 300;
 
-  private final Cluster cluster;
+  private final ClusterView cluster;
+  private final LocalFaults faults;
+  private final Supplier<@Nullable Member> member;
   private final Diary diary;
   private final Consumer<NodeHealth> publisher;
   private final StoreProgress store = new StoreProgress();
@@ -28,7 +32,14 @@ public final class HealthMonitor {
   private List<Finding> logged = List.of();
   private @Nullable Moment sampled;
 
-  public HealthMonitor(Cluster cluster, Diary diary, Consumer<NodeHealth> publisher) {
+  public HealthMonitor(
+      ClusterView cluster,
+      LocalFaults faults,
+      Supplier<@Nullable Member> member,
+      Diary diary,
+      Consumer<NodeHealth> publisher) {
+    this.faults = faults;
+    this.member = member;
     this.cluster = cluster;
     this.diary = diary;
     this.publisher = publisher;
@@ -45,15 +56,19 @@ public final class HealthMonitor {
       return;
     }
     sampled = now;
-    store.observe(cluster.store().member(), cluster.self().patience(), now);
+    store.observe(member.get(), cluster.self().patience(), now);
     log(monitored(now));
     publisher.accept(shortened(health(now)));
   }
 
   NodeHealth health(Moment now) {
     List<Finding> findings = monitored(now);
-    findings.addAll(OwnProblems.findings(cluster, now));
-    return new NodeHealth(findings, OwnProblems.limitations(cluster));
+    findings.addAll(ownFindings(now));
+    return new NodeHealth(findings, OwnProblems.limitations(faults));
+  }
+
+  List<Finding> ownFindings(Moment now) {
+    return OwnProblems.findings(cluster, faults, now);
   }
 
   private List<Finding> monitored(Moment now) {

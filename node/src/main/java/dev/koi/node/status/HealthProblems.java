@@ -28,7 +28,7 @@ final class HealthProblems {
     return new Problem(finding.text(), node, null, finding.next());
   }
 
-  static Problem of(Assessment.Cause.NoStandby cause, Cluster cluster) {
+  static Problem of(Assessment.Cause.NoStandby cause, ClusterView cluster) {
     String standbys =
         cause.standbys().entrySet().stream()
             .map(standby -> cluster.nameOf(standby.getKey()) + ": " + explain(standby.getValue()))

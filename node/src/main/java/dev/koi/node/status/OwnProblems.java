@@ -3,7 +3,6 @@ package dev.koi.node.status;
 import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.status.OptionalPrivilege;
 import dev.koi.core.time.Moment;
-import dev.koi.wire.api.StatusView.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,20 +17,15 @@ final class OwnProblems {
   /** A disk that works may well take a second. */
   private static final Duration DISK_PATIENCE = Duration.ofSeconds(2);
 
-  private final Cluster cluster;
+  private final LocalFaults faults;
   private final List<Finding> findings = new ArrayList<>();
 
-  private OwnProblems(Cluster cluster) {
-    this.cluster = cluster;
+  private OwnProblems(LocalFaults faults) {
+    this.faults = faults;
   }
 
-  static List<Problem> of(Cluster cluster, Moment now) {
-    String name = cluster.self().settings().name().text();
-    return findings(cluster, now).stream().map(finding -> HealthProblems.problem(name, finding)).toList();
-  }
-
-  static List<Finding> findings(Cluster cluster, Moment now) {
-    OwnProblems own = new OwnProblems(cluster);
+  static List<Finding> findings(ClusterView cluster, LocalFaults faults, Moment now) {
+    OwnProblems own = new OwnProblems(faults);
     own.disk(now);
     own.files();
     own.network();
@@ -42,8 +36,8 @@ final class OwnProblems {
   }
 
   /** The optional privileges that its guards run without. */
-  static List<String> limitations(Cluster cluster) {
-    return cluster.watchmen().lacks().stream()
+  static List<String> limitations(LocalFaults faults) {
+    return faults.guardLacks().stream()
         .flatMap(lack -> Stream.ofNullable(OptionalPrivilege.describeGuardLine(lack)))
         .toList();
   }
@@ -58,8 +52,8 @@ final class OwnProblems {
   }
 
   private void disk(Moment now) {
-    String failure = cluster.memory().failure();
-    Duration waiting = cluster.memory().waiting(now);
+    String failure = faults.stateFileFailure();
+    Duration waiting = faults.stateFileDelay(now);
     boolean hangs = failure == null && waiting.compareTo(DISK_PATIENCE) > 0;
     String disk =
         hangs ? "the disk has not answered for more than " + DISK_PATIENCE.toSeconds() + " s" : failure;
@@ -68,14 +62,14 @@ final class OwnProblems {
           "the state cannot be saved: " + disk,
           "mend the disk: it is tried again by itself, and until then this node takes no epoch");
     }
-    String out = cluster.store().failure();
+    String out = faults.storeFailure();
     if (out != null) {
       degrade("this elector takes no part in the store: " + out, "see the log there");
     }
   }
 
   private void files() {
-    String unread = cluster.shelf().failure();
+    String unread = faults.folderFailure();
     if (unread != null) {
       degrade(
           unread,
@@ -84,28 +78,28 @@ final class OwnProblems {
   }
 
   private void network() {
-    cluster.neighbourhood().unresolved().forEach(
+    faults.unresolvedHosts().forEach(
         (host, why) -> add(
             "cluster.transport: " + host + " cannot be resolved: " + why,
             "mend the name or the name server; it is tried again every 30 s"));
-    for (String complaint : cluster.neighbourhood().unjoined()) {
+    for (String complaint : faults.multicastFailures()) {
       add("multicast: " + complaint, "see 'ip address' there; it is tried again by itself");
     }
-    for (String failure : cluster.post().sendFailures()) {
+    for (String failure : faults.sendFailures()) {
       add(failure, "check this node's firewall, routes and net.core.wmem_max; koi keeps trying");
     }
   }
 
   private void guards(Moment now) {
-    String absence = cluster.watchmen().absence(now);
+    String absence = faults.guardAbsence(now);
     if (absence != null) {
       add(absence + ": nothing is promoted meanwhile", "see the log there");
     }
-    String device = cluster.watchmen().deviceTrouble(now);
+    String device = faults.watchdogFailure(now);
     if (device != null) {
       add(device, "run `koi config check` there");
     }
-    for (String lack : cluster.watchmen().lacks()) {
+    for (String lack : faults.guardLacks()) {
       if (OptionalPrivilege.describeGuardLine(lack) == null) {
         add("its guards do without " + lack, "run `koi config check` there");
       }

@@ -2,10 +2,11 @@ package dev.koi.node.status;
 
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Elector;
-import dev.koi.core.elector.Leadership;
+import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
+import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason;
@@ -26,15 +27,15 @@ import org.jspecify.annotations.Nullable;
 /** What a person should look at, with the next step. */
 final class ProblemList {
 
-  private final Cluster cluster;
+  private final ClusterView cluster;
   private final Clock clock;
 
-  ProblemList(Cluster cluster, Clock clock) {
+  ProblemList(ClusterView cluster, Clock clock) {
     this.cluster = cluster;
     this.clock = clock;
   }
 
-  List<Problem> list(Moment now) {
+  List<Problem> list(List<Finding> own, Moment now) {
     List<Problem> problems = new ArrayList<>();
     masterless(problems, now);
     problems.addAll(new StoreProblems(cluster).list(now));
@@ -42,8 +43,8 @@ final class ProblemList {
     silent(problems, now);
     unconfirmed(problems, now);
     new ServiceProblems(cluster).list(problems, now);
-    problems.addAll(OwnProblems.of(cluster, now));
     String self = cluster.self().settings().name().text();
+    own.forEach(finding -> problems.add(HealthProblems.problem(self, finding)));
     strangers(problems, self);
     if (!cluster.self().configuration().cluster().hasStore()) {
       promises(problems);
@@ -54,14 +55,14 @@ final class ProblemList {
   }
 
   private void masterless(List<Problem> problems, Moment now) {
-    Leadership term = cluster.election().leadership();
-    if (term == null) {
-      if (!cluster.election().hearsLeader(now) && cluster.store().waits() == null) {
+    Situation at = cluster.situation(now);
+    if (at == null) {
+      if (!cluster.hearsLeader(now) && cluster.foundingWait() == null) {
         problems.add(problem("no leader is heard", null, "see whether the other electors run"));
       }
       return;
     }
-    for (ElectorReason reason : Elector.decide(cluster.election().situation(term, now)).reasons()) {
+    for (ElectorReason reason : Elector.decide(at).reasons()) {
       if (reason instanceof ElectorReason.Waiting waiting) {
         String obstacle =
             English.of(waiting.obstacle(), id -> cluster.nameOf(id).text());
@@ -88,7 +89,7 @@ final class ProblemList {
 
   private void silent(List<Problem> problems, Moment now) {
     Map<NodeName, Integer> names = new HashMap<>();
-    for (Peer peer : cluster.election().heard().peers().values()) {
+    for (Peer peer : cluster.heard().peers().values()) {
       NodeName name = peer.card().name();
       if (!peer.isFresh(now, cluster.self().patience())) {
         problems.add(unheard(peer, now));
@@ -122,7 +123,7 @@ final class ProblemList {
           since,
           "nothing if its state was lost or its disk replaced: it is forgotten in half an hour");
     }
-    return cluster.election().isGone(peer.id())
+    return cluster.isGone(peer.id())
         ? new Problem("its koinode has ended, its machine runs", name, since,
             "start koinode there; the log there says why it ended")
         : new Problem("not heard", name, since,
@@ -133,13 +134,13 @@ final class ProblemList {
   boolean isReplaced(Peer peer, Moment now) {
     Duration patience = cluster.self().patience();
     return !peer.isFresh(now, patience)
-        && cluster.election().heard().fresh(now, patience).stream()
+        && cluster.heard().fresh(now, patience).stream()
             .anyMatch(other -> other.card().name().equals(peer.card().name()));
   }
 
   /** What the holder reports itself, {@link ServiceProblems} tells. */
   private void unconfirmed(List<Problem> problems, Moment now) {
-    cluster.election().agreed().groups().forEach(
+    cluster.agreed().groups().forEach(
         (name, state) -> {
           Holder holder = state.holder();
           if (state.fencing() && holder != null) {
@@ -166,7 +167,7 @@ final class ProblemList {
 
   private Problem fencing(GroupName group, Holder holder) {
     String node = cluster.nameOf(holder.node()).text();
-    String failure = cluster.fences().failure(group);
+    String failure = cluster.fenceFailure(group);
     return problem(
         "it is being fenced, and nobody else gets " + group + " before that is done"
             + (failure == null ? "" : "; the agent failed: " + failure),
@@ -183,16 +184,16 @@ final class ProblemList {
 
   /** Its holder is silent, and silence does not end it (SAFETY M3). */
   private boolean isWaitedForInVain(GroupName name, Holder holder, Moment now) {
-    Leadership term = cluster.election().leadership();
-    Peer peer = cluster.election().heard().peer(holder.incarnation());
-    return term != null
-        && !cluster.election().agreed().maintenance()
+    Situation at = cluster.situation(now);
+    Peer peer = cluster.heard().peer(holder.incarnation());
+    return at != null
+        && !cluster.agreed().maintenance()
         && (peer == null || !peer.isFresh(now, cluster.self().patience()))
-        && !Elector.isEndedByTime(cluster.election().situation(term, now), name);
+        && !Elector.isEndedByTime(at, name);
   }
 
   private boolean reportsIt(Holder holder, GroupName name, Moment now) {
-    Peer peer = cluster.election().heard().peer(holder.incarnation());
+    Peer peer = cluster.heard().peer(holder.incarnation());
     GroupReport report = peer == null ? null : peer.group(name);
     return peer != null
         && peer.isFresh(now, cluster.self().patience())
@@ -203,7 +204,7 @@ final class ProblemList {
 
   /** Everyone hears them, so that one line will do. */
   private void strangers(List<Problem> problems, String self) {
-    for (String address : cluster.links().strangers()) {
+    for (String address : cluster.strangers()) {
       problems.add(
           problem(
               "wrong key from " + address,
@@ -215,7 +216,7 @@ final class ProblemList {
   private void promises(List<Problem> problems) {
     int quorum = cluster.self().configuration().cluster().quorum();
     int electors = 0;
-    for (Peer peer : cluster.election().heard().peers().values()) {
+    for (Peer peer : cluster.heard().peers().values()) {
       electors += peer.card().elector() ? 1 : 0;
     }
     if (2 * Math.max(1, quorum) <= electors) {
@@ -231,7 +232,7 @@ final class ProblemList {
   /** One forgotten line in one file, and its node is as good as alone. */
   private void stores(List<Problem> problems, String self) {
     List<String> names = new ArrayList<>();
-    for (Peer peer : cluster.election().heard().peers().values()) {
+    for (Peer peer : cluster.heard().peers().values()) {
       if (peer.heartbeat().seat() != null) {
         names.add(peer.card().name().text());
       }

@@ -3,7 +3,7 @@ package dev.koi.node.status;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.elector.Candidates;
 import dev.koi.core.elector.Desk;
-import dev.koi.core.elector.Leadership;
+import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.GroupReport;
@@ -24,14 +24,14 @@ final class ServiceProblems {
   /** Scripts that are slow to promote have begun long before. */
   private static final Duration BEGINS_WITHIN = Duration.ofSeconds(10);
 
-  private final Cluster cluster;
+  private final ClusterView cluster;
 
-  ServiceProblems(Cluster cluster) {
+  ServiceProblems(ClusterView cluster) {
     this.cluster = cluster;
   }
 
   void list(List<Problem> problems, Moment now) {
-    for (Peer peer : cluster.election().heard().peers().values()) {
+    for (Peer peer : cluster.heard().peers().values()) {
       String node = peer.card().name().text();
       if (peer.isStarting() && peer.isFresh(now, cluster.self().patience())) {
         problems.add(
@@ -67,7 +67,7 @@ final class ServiceProblems {
               node,
               "look at its demote and stop scripts; they are tried again"));
     }
-    if (cluster.election().agreed().maintenance()) {
+    if (cluster.agreed().maintenance()) {
       return;
     }
     if (group.stray() && group.held() == null) {
@@ -114,25 +114,25 @@ final class ServiceProblems {
 
   /** How long the group has been where nothing of it is promoted; zero if it is, or goes down. */
   private Duration sinceGrant(GroupReport group, Moment now) {
-    Leadership term = cluster.election().leadership();
+    Situation at = cluster.situation(now);
     Held held = group.held();
-    GroupState state = cluster.election().agreed().group(group.group());
-    Desk desk = term == null ? null : term.desk(group.group(), state);
+    GroupState state = cluster.agreed().group(group.group());
+    Desk desk = at == null ? null : at.leadership().desk(group.group(), state);
     boolean waits =
         held != null && held.phase() == Held.Phase.GRANTED && state.epoch().equals(held.epoch());
-    return waits && desk != null && !cluster.election().agreed().maintenance()
+    return waits && desk != null && !cluster.agreed().maintenance()
         ? now.since(desk.applied())
         : Duration.ZERO;
   }
 
   /** A folder that was not copied: as master the node would serve less, and nothing would fail. */
   private void lacking(List<Problem> problems, Peer peer, GroupReport group, Moment now) {
-    Leadership term = cluster.election().leadership();
+    Situation at = cluster.situation(now);
     boolean counts = peer.card().runner() && peer.isFresh(now, cluster.self().patience());
-    if (term == null || !counts) {
+    if (at == null || !counts) {
       return;
     }
-    Candidates candidates = new Candidates(cluster.election().situation(term, now));
+    Candidates candidates = new Candidates(at);
     @Nullable ServiceName lack = candidates.lacking(peer, group.group());
     if (lack != null) {
       String what = lack + ", which others have in " + group.group();

@@ -4,7 +4,6 @@ import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Candidates;
 import dev.koi.core.elector.Elector;
-import dev.koi.core.elector.Leadership;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
@@ -54,7 +53,7 @@ public final class StatusBuilder {
   /** How often it is looked whether a phase has changed: people are shown seconds. */
   private static final Duration LOOKS = Duration.ofMillis(100);
 
-  private final Cluster cluster;
+  private final ClusterView cluster;
   private final Clock clock;
   private final ProblemList problems;
   private final HealthMonitor health;
@@ -70,7 +69,7 @@ public final class StatusBuilder {
     }
   }
 
-  public StatusBuilder(Cluster cluster, Clock clock, HealthMonitor health) {
+  public StatusBuilder(ClusterView cluster, Clock clock, HealthMonitor health) {
     this.health = health;
     this.cluster = cluster;
     this.clock = clock;
@@ -85,7 +84,7 @@ public final class StatusBuilder {
     looked = now;
     for (GroupName group : groupNames()) {
       Phase phase = phase(group, now);
-      Epoch epoch = cluster.election().agreed().group(group).epoch();
+      Epoch epoch = cluster.agreed().group(group).epoch();
       Since before = phases.get(group);
       if (before == null || !before.isOf(phase, epoch)) {
         phases.put(group, new Since(phase, epoch, clock.wall()));
@@ -112,7 +111,7 @@ public final class StatusBuilder {
     }
     nodes.sort((a, b) -> a.name().compareTo(b.name()));
     List<StatusView.Group> groups = groupNames().stream().map(g -> group(g, now)).toList();
-    NodeId leader = cluster.election().leader();
+    NodeId leader = cluster.leader();
     Assessment assessment = Assessment.of(facts(now));
     return Response.status(
         new StatusView(
@@ -123,7 +122,7 @@ public final class StatusBuilder {
             leader == null ? null : cluster.nameOf(leader).text(),
             term(now),
             electors(now),
-            cluster.election().agreed().maintenance(),
+            cluster.agreed().maintenance(),
             problems(assessment, now),
             groups,
             nodes));
@@ -131,15 +130,15 @@ public final class StatusBuilder {
 
   /** Raft's; under Bully there are none. */
   private long term(Moment now) {
-    NodeId leader = cluster.election().leader();
+    NodeId leader = cluster.leader();
     Peer peer = leader == null ? null : heard().peer(leader);
     boolean mine = leader != null && leader.equals(self().id());
-    Claim claim = mine ? cluster.election().claim(now) : peer == null ? null : peer.heartbeat().claim();
+    Claim claim = mine ? cluster.claim(now) : peer == null ? null : peer.heartbeat().claim();
     return claim instanceof Claim.Leading leading ? leading.term() : 0;
   }
 
   public LocalView local(Moment now) {
-    NodeId leader = cluster.election().leader();
+    NodeId leader = cluster.leader();
     Peer me = heard().peer(self().id());
     var configuration = self().configuration();
     return new LocalView(
@@ -147,7 +146,7 @@ public final class StatusBuilder {
         self().id().toString(),
         self().settings().name().text(),
         self().settings().transport().port(),
-        cluster.election().agreed().maintenance(),
+        cluster.agreed().maintenance(),
         configuration.node().runner(),
         configuration.node().elector(),
         clock.wall().minus(now.since(self().began())).truncatedTo(ChronoUnit.SECONDS),
@@ -156,7 +155,7 @@ public final class StatusBuilder {
         configuration.cluster().id(),
         leader == null ? null : cluster.nameOf(leader).text(),
         configuration.cluster().hasStore()
-            ? cluster.election().agreement().needed()
+            ? cluster.quorumSize()
             : configuration.cluster().quorum(),
         electors(now).heard(),
         heard().peers().values().stream().map(p -> p.card().name().text()).sorted().toList());
@@ -168,9 +167,9 @@ public final class StatusBuilder {
   }
 
   private Assessment.Facts facts(Moment now) {
-    boolean led = cluster.election().hearsLeader(now);
+    boolean led = cluster.hearsLeader(now);
     StatusView.Electors electors = electors(now);
-    Leadership term = cluster.election().leadership();
+    Situation at = cluster.situation(now);
     SortedSet<GroupName> promoted = groupNames();
     promoted.removeIf(group -> phase(group, now) != Phase.PROMOTED);
     SortedSet<NodeId> replaced = new TreeSet<>();
@@ -184,18 +183,18 @@ public final class StatusBuilder {
     }
     return new Assessment.Facts(
         heard(),
-        cluster.election().agreed(),
+        cluster.agreed(),
         new Assessment.Electors(
             electors.known(),
             electors.heard(),
-            cluster.election().agreement().needed(),
-            cluster.store().waits() != null && !led,
-            led || term != null),
+            cluster.quorumSize(),
+            cluster.foundingWait() != null && !led,
+            led || at != null),
         groupNames(),
         promoted,
         replaced,
         faulty,
-        term == null ? null : new Candidates(cluster.election().situation(term, now)),
+        at == null ? null : new Candidates(at),
         self().configuration().time().lease(),
         patience(),
         now);
@@ -212,7 +211,7 @@ public final class StatusBuilder {
   }
 
   private List<StatusView.Problem> problems(Assessment assessment, Moment now) {
-    Set<StatusView.Problem> all = new LinkedHashSet<>(problems.list(now));
+    Set<StatusView.Problem> all = new LinkedHashSet<>(problems.list(health.ownFindings(now), now));
     for (Assessment.Cause cause : assessment.causes()) {
       if (cause instanceof Assessment.Cause.NoStandby noStandby) {
         all.add(HealthProblems.of(noStandby, cluster));
@@ -251,7 +250,7 @@ public final class StatusBuilder {
   }
 
   private StatusView.Group group(GroupName name, Moment now) {
-    GroupState state = cluster.election().agreed().group(name);
+    GroupState state = cluster.agreed().group(name);
     Phase phase = phase(name, now);
     Holder holder = state.holder();
     Since since = phases.get(name);
@@ -269,11 +268,11 @@ public final class StatusBuilder {
   }
 
   private List<StatusView.Candidate> candidates(GroupName name, GroupState state, Moment now) {
-    Leadership term = cluster.election().leadership();
-    if (term == null) {
+    Situation at = cluster.situation(now);
+    if (at == null) {
       return List.of(); // only the leader knows who echoes it
     }
-    Candidates candidates = new Candidates(cluster.election().situation(term, now));
+    Candidates candidates = new Candidates(at);
     List<StatusView.Candidate> list = new ArrayList<>();
     for (Peer peer : heard().peers().values()) {
       if (peer.card().runner()) {
@@ -293,7 +292,7 @@ public final class StatusBuilder {
 
   /** What this node can know: without a leader only what it holds itself. */
   private Phase phase(GroupName name, Moment now) {
-    GroupState state = cluster.election().agreed().group(name);
+    GroupState state = cluster.agreed().group(name);
     Holder holder = state.holder();
     if (holder == null) {
       return state.manual() ? Phase.MANUAL : Phase.VACANT;
@@ -303,14 +302,14 @@ public final class StatusBuilder {
     }
     Peer peer = heard().peer(holder.incarnation());
     boolean mine = holder.node().equals(self().id());
-    boolean knows = mine || cluster.election().hearsLeader(now);
+    boolean knows = mine || cluster.hearsLeader(now);
     if (peer == null || !knows || !peer.isFresh(now, patience())) {
       return Phase.WAITING;
     }
     GroupReport report = peer.group(name);
     Held held = report == null ? null : report.held();
     if (held == null || !held.epoch().equals(state.epoch())) {
-      return cluster.election().hearsLeader(now) ? Phase.GRANTED : Phase.WAITING;
+      return cluster.hearsLeader(now) ? Phase.GRANTED : Phase.WAITING;
     }
     return switch (held.phase()) {
       case GRANTED -> Phase.GRANTED;
@@ -322,8 +321,7 @@ public final class StatusBuilder {
   }
 
   private @Nullable Long untilMillis(GroupName name, Moment now) {
-    Leadership term = cluster.election().leadership();
-    Situation at = term == null ? null : cluster.election().situation(term, now);
+    Situation at = cluster.situation(now);
     if (at == null || !Elector.isEndedByTime(at, name)) {
       return null; // not known, or not by time
     }
@@ -344,7 +342,7 @@ public final class StatusBuilder {
     }
     boolean me = peer.id().equals(self().id());
     List<Path> paths =
-        cluster.links().paths(now).stream().filter(path -> path.peer().equals(peer.id())).toList();
+        cluster.paths(now).stream().filter(path -> path.peer().equals(peer.id())).toList();
     return new StatusView.Node(
         peer.card().name().text(),
         peer.id().toString(),
@@ -397,7 +395,7 @@ public final class StatusBuilder {
   }
 
   private SortedSet<GroupName> groupNames() {
-    SortedSet<GroupName> names = new TreeSet<>(cluster.election().agreed().groups().keySet());
+    SortedSet<GroupName> names = new TreeSet<>(cluster.agreed().groups().keySet());
     for (Peer peer : heard().peers().values()) {
       if (peer.card().runner() && peer.report() != null) {
         peer.report().groups().forEach(g -> names.add(g.group()));
@@ -407,7 +405,7 @@ public final class StatusBuilder {
   }
 
   private Heard heard() {
-    return cluster.election().heard();
+    return cluster.heard();
   }
 
   private Self self() {

@@ -10,8 +10,7 @@ import dev.koi.core.raft.RaftState;
 import dev.koi.core.reason.English;
 import dev.koi.core.reason.FoundingReason;
 import dev.koi.core.time.Moment;
-import dev.koi.node.quorum.raft.Member;
-import dev.koi.node.quorum.raft.StoreSide;
+import dev.koi.node.status.ClusterView.StoreMember;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.StatusView.Problem;
 import java.time.Duration;
@@ -34,13 +33,11 @@ final class StoreProblems {
   /** A member that is busy, or is being sent a snapshot, is heard sooner. */
   private static final Duration SILENT = Duration.ofSeconds(3);
 
-  private final Cluster cluster;
-  private final StoreSide store;
+  private final ClusterView cluster;
   private final List<NodeName> listed;
 
-  StoreProblems(Cluster cluster) {
+  StoreProblems(ClusterView cluster) {
     this.cluster = cluster;
-    this.store = cluster.store();
     this.listed = cluster.self().configuration().cluster().electors();
   }
 
@@ -50,11 +47,11 @@ final class StoreProblems {
     }
     List<Problem> problems = new ArrayList<>();
     String name = cluster.self().settings().name().text();
-    FoundingReason waits = store.waits();
+    FoundingReason waits = cluster.foundingWait();
     if (waits != null) {
       problems.add(new Problem(English.of(waits, NodeId::toString), name, null, next(waits)));
     }
-    Member member = store.member();
+    StoreMember member = cluster.storeMember();
     Members members = member == null ? Members.NOBODY : member.raft().members();
     if (member != null && !members.voters().isEmpty()) {
       differs(members, problems);
@@ -98,7 +95,7 @@ final class StoreProblems {
   private void unheard(Members members, List<Problem> problems) {
     for (MemberId voter : members.voters()) {
       String name = voter.name().text();
-      if (cluster.election().heard().named(name).isEmpty()) {
+      if (cluster.heard().named(name).isEmpty()) {
         problems.add(
             new Problem(
                 "not heard: a member that votes",
@@ -109,8 +106,8 @@ final class StoreProblems {
     }
   }
 
-  private void silent(Member member, List<Problem> problems, Moment now) {
-    for (Peer peer : cluster.election().heard().fresh(now, cluster.self().patience())) {
+  private void silent(StoreMember member, List<Problem> problems, Moment now) {
+    for (Peer peer : cluster.heard().fresh(now, cluster.self().patience())) {
       MemberId id = member(peer, member);
       if (id != null && isSilent(id, member, now)) {
         problems.add(
@@ -124,12 +121,12 @@ final class StoreProblems {
   }
 
   /** As far as this node knows, which is nothing unless it leads. */
-  private static boolean isSilent(MemberId id, Member ours, Moment now) {
+  private static boolean isSilent(MemberId id, StoreMember ours, Moment now) {
     RaftState.Follower follower = ours.raft().follower(id, now);
     return follower != null && follower.silent().compareTo(SILENT) > 0;
   }
 
-  private static @Nullable MemberId member(Peer peer, Member ours) {
+  private static @Nullable MemberId member(Peer peer, StoreMember ours) {
     Seat seat = peer.heartbeat().seat();
     if (seat == null || !ours.cluster().equals(seat.home())) {
       return null;
@@ -139,8 +136,8 @@ final class StoreProblems {
   }
 
   /** Electors that are heard and are no members: someone thinks that they count. */
-  private void outsiders(Member member, List<Problem> problems, Moment now) {
-    for (Peer peer : cluster.election().heard().freshElectors(now, cluster.self().patience())) {
+  private void outsiders(StoreMember member, List<Problem> problems, Moment now) {
+    for (Peer peer : cluster.heard().freshElectors(now, cluster.self().patience())) {
       String name = peer.card().name().text();
       Seat seat = peer.heartbeat().seat();
       if (seat == null) {
@@ -169,8 +166,8 @@ final class StoreProblems {
   }
 
   /** How many voters there are, and how many are there as such; null while this node knows none. */
-  static StatusView.@Nullable Electors voters(Cluster cluster, Moment now) {
-    Member member = cluster.store().member();
+  static StatusView.@Nullable Electors voters(ClusterView cluster, Moment now) {
+    StoreMember member = cluster.storeMember();
     if (member == null || member.raft().members().voters().isEmpty()) {
       return null;
     }
@@ -179,7 +176,7 @@ final class StoreProblems {
     if (members.isVoter(member.id())) {
       heard.add(member.id());
     }
-    for (Peer peer : cluster.election().heard().fresh(now, cluster.self().patience())) {
+    for (Peer peer : cluster.heard().fresh(now, cluster.self().patience())) {
       MemberId id = member(peer, member);
       if (id != null && members.isVoter(id) && !isSilent(id, member, now)) {
         heard.add(id);

@@ -1,0 +1,107 @@
+package dev.koi.node.daemon;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.elector.Leadership;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Heard;
+import dev.koi.core.message.Claim;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.reason.FoundingReason;
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Self;
+import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.controller.Fences;
+import dev.koi.node.links.Duplicate;
+import dev.koi.node.links.Links;
+import dev.koi.node.links.Path;
+import dev.koi.node.quorum.raft.Member;
+import dev.koi.node.quorum.raft.StoreSide;
+import dev.koi.node.status.ClusterView;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the {@link ClusterView} from the components that own the state. */
+record LiveClusterView(
+    Self self, ElectionSide election, Fences fences, StoreSide store, Links links)
+    implements ClusterView {
+
+  @Override
+  public Heard heard() {
+    return election.heard();
+  }
+
+  @Override
+  public Agreed agreed() {
+    return election.agreed();
+  }
+
+  @Override
+  public @Nullable NodeId leader() {
+    return election.leader();
+  }
+
+  @Override
+  public boolean leads() {
+    return election.leadership() != null;
+  }
+
+  @Override
+  public @Nullable Situation situation(Moment now) {
+    Leadership term = election.leadership();
+    return term == null ? null : election.situation(term, now);
+  }
+
+  @Override
+  public Claim claim(Moment now) {
+    return election.claim(now);
+  }
+
+  @Override
+  public boolean hearsLeader(Moment now) {
+    return election.hearsLeader(now);
+  }
+
+  @Override
+  public boolean isGone(NodeId node) {
+    return election.isGone(node);
+  }
+
+  @Override
+  public int quorumSize() {
+    return election.agreement().needed();
+  }
+
+  @Override
+  public @Nullable String fenceFailure(GroupName group) {
+    return fences.failure(group);
+  }
+
+  @Override
+  public @Nullable StoreMember storeMember() {
+    Member member = store.member();
+    return member == null
+        ? null
+        : new StoreMember(member.id(), member.cluster(), member.leads(), member.raft());
+  }
+
+  @Override
+  public @Nullable FoundingReason foundingWait() {
+    return store.waits();
+  }
+
+  @Override
+  public List<Path> paths(Moment now) {
+    return links.paths(now);
+  }
+
+  @Override
+  public List<String> strangers() {
+    return links.strangers();
+  }
+
+  @Override
+  public List<Duplicate> duplicates(Moment now) {
+    return links.duplicates(now);
+  }
+}

@@ -1,0 +1,78 @@
+package dev.koi.node.status;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Heard;
+import dev.koi.core.message.Claim;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.MemberId;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.raft.RaftState;
+import dev.koi.core.reason.FoundingReason;
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Self;
+import dev.koi.node.links.Duplicate;
+import dev.koi.node.links.Path;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** What this node knows of the cluster, for reading only. Every call tells the present state. */
+public interface ClusterView {
+
+  Self self();
+
+  Heard heard();
+
+  Agreed agreed();
+
+  /** The leader that this node follows, itself included; null if it knows none. */
+  @Nullable NodeId leader();
+
+  /** Whether this node leads, with or without a quorum. */
+  boolean leads();
+
+  /** What this node's decisions look at; null unless it leads. */
+  @Nullable Situation situation(Moment now);
+
+  /** What this node says about leadership in its heartbeats. */
+  Claim claim(Moment now);
+
+  /** Whether this node leads or hears its leader. */
+  boolean hearsLeader(Moment now);
+
+  /** Whether the node's daemon is known to have ended. */
+  boolean isGone(NodeId node);
+
+  /** How many electors must confirm a lease. */
+  int quorumSize();
+
+  /** Why the last attempt to fence the group's holder failed; null if none did. */
+  @Nullable String fenceFailure(GroupName group);
+
+  /** This node's place in the store; null if it is no member. */
+  @Nullable StoreMember storeMember();
+
+  /** What the founding of the store waits for; null if nothing. */
+  @Nullable FoundingReason foundingWait();
+
+  List<Path> paths(Moment now);
+
+  /** The addresses that send with a wrong key. */
+  List<String> strangers();
+
+  List<Duplicate> duplicates(Moment now);
+
+  default boolean isQuorateLeader(Moment now) {
+    return claim(now) instanceof Claim.Leading leading && leading.quorate();
+  }
+
+  /** See {@link Heard#nameOf}. */
+  default NodeName nameOf(NodeId id) {
+    return heard().nameOf(id, agreed());
+  }
+
+  /** A member of the store, and the state of its consensus. */
+  record StoreMember(MemberId id, UUID cluster, boolean leads, RaftState raft) {}
+}

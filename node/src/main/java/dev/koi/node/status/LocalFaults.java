@@ -1,0 +1,36 @@
+package dev.koi.node.status;
+
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is wrong with this node's disk, folders, network and guards. Null and empty mean nothing is.
+ */
+public interface LocalFaults {
+
+  @Nullable String stateFileFailure();
+
+  /** How long the oldest unfinished write of the state file has taken. */
+  Duration stateFileDelay(Moment now);
+
+  @Nullable String storeFailure();
+
+  @Nullable String folderFailure();
+
+  /** Host names, each with the reason why it cannot be resolved. */
+  Map<String, String> unresolvedHosts();
+
+  List<String> multicastFailures();
+
+  List<String> sendFailures();
+
+  @Nullable String guardAbsence(Moment now);
+
+  @Nullable String watchdogFailure(Moment now);
+
+  /** What the guards run without. */
+  List<String> guardLacks();
+}
