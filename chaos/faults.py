@@ -1,6 +1,10 @@
 """What a fault is, and how faults are drawn."""
 
 import dataclasses
+import random
+
+# What a kind of fault may need: named groups that run, or a cluster that is still at feature level 1.
+GROUPS, LEVEL_1 = "--groups", "--upgrade"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -20,6 +24,7 @@ class Kind:
     keeps: bool = True
     place: str = "processes"
     alone: bool = False
+    needs: str | None = None
 
 
 KINDS = {}
@@ -39,7 +44,7 @@ class Draw:
 
     node: str
     seconds: float
-    dice: object
+    dice: random.Random
 
 
 def lasting(dice, shortest, longest):
@@ -50,7 +55,9 @@ def lasting(dice, shortest, longest):
 def aim(dice, stage, spared=()):
     """The master most of the time, the leader now and then, anybody else."""
     names = [name for name in stage.names if name not in spared]
-    wanted = dice.choices([stage.master(), stage.leader(), dice.choice(names)], [5, 2, 3])[0]
+    masters = list(stage.masters.values())
+    master = dice.choice(masters) if len(masters) > 1 else stage.master()
+    wanted = dice.choices([master, stage.leader(), dice.choice(names)], [5, 2, 3])[0]
     return wanted if wanted in names else dice.choice(names)
 
 

@@ -7,17 +7,21 @@ import shutil
 import signal
 import sys
 import time
+import unittest
 
 import stage as scene  # first: it makes the modules of test/cluster known
 import table
 from case import lacking
-from faults import KINDS, plan
+from faults import GROUPS, KINDS, LEVEL_1, plan
+from layout import MAX_GROUPS
 from oracle import Oracle
+from versions import release
 
 import blows  # noqa: F401 (registers kinds of faults, as the next ones do)
 import cables  # noqa: F401
 import disks  # noqa: F401
 import orders  # noqa: F401
+import groups
 
 FINE, VIOLATED, USAGE, CANNOT = 0, 1, 2, 3
 # A restarted JVM, a learner that becomes a voter, on a machine that does much else.
@@ -29,7 +33,8 @@ EXCUSE_SECONDS = 3.0
 
 
 def options():
-    kinds = "\n".join(f"  {each.name:<19}{each.what}" for each in KINDS.values())
+    kinds = "\n".join(f"  {each.name:<19}{each.what}" + (f" (with {each.needs})" if each.needs else "")
+                      for each in KINDS.values())
     parser = argparse.ArgumentParser(
         prog="chaos", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog=f"kinds of faults:\n{kinds}\n\n"
@@ -44,6 +49,11 @@ def options():
     parser.add_argument("--nodes", type=int, default=3, choices=range(2, 10), metavar="N",
                         help="2 to 9 (default: 3)")
     parser.add_argument("--store", action="store_true", help="with a replicated store: Raft instead of Bully")
+    parser.add_argument("--groups", type=int, default=1, choices=range(1, MAX_GROUPS + 1), metavar="N",
+                        help=f"default and N - 1 named groups, 1 to {MAX_GROUPS} (default: 1)")
+    parser.add_argument("--upgrade", action="store_true",
+                        help="the nodes begin as the first release, are upgraded and downgraded, and the "
+                             "upgrade is finalized at half time; KOI_RELEASE may name a built release")
     parser.add_argument("--only", action="append", choices=sorted(KINDS), metavar="KIND",
                         help="may be repeated")
     parser.add_argument("--shortest", type=float, default=0.05, metavar="S",
@@ -64,23 +74,33 @@ def options():
         parser.error("--shortest is above --longest, or not above 0")
     if chosen.minutes <= 0:
         parser.error("--minutes is not above 0")
+    for name in chosen.only or ():
+        if not {GROUPS: chosen.groups > 1, LEVEL_1: chosen.upgrade, None: True}[KINDS[name].needs]:
+            parser.error(f"--only {name} needs {KINDS[name].needs}")
+    if not kinds_of(chosen, at_level_1=False) or not kinds_of(chosen, at_level_1=chosen.upgrade):
+        parser.error("--only leaves no kind of fault for one half of a run with --upgrade")
     return chosen
+
+
+def kinds_of(chosen, at_level_1):
+    possible = {None: True, LEVEL_1: at_level_1, GROUPS: chosen.groups > 1 and not at_level_1}
+    return [each for each in KINDS.values()
+            if possible[each.needs] and (not chosen.only or each.name in chosen.only)]
 
 
 class Run:
     def __init__(self, chosen, stage):
         self.chosen, self.stage = chosen, stage
         self.oracle, self.rounds, self.violations = Oracle(), [], []
-        self.kinds = [each for each in KINDS.values() if not chosen.only or each.name in chosen.only]
 
     def all(self):
+        self.bounds = {group: bound + self.chosen.slack for group, bound in self.stage.promised().items()}
         for name in self.stage.names:
             self.stage.start(name)
         self.stage.settle(SETTLE_SECONDS)
-        self.bound = self.stage.promised() + self.chosen.slack
         self.judge_quiet()
         self.begin = time.monotonic()
-        while time.monotonic() - self.begin < self.chosen.minutes * 60:
+        while time.monotonic() - self.begin < self.chosen.minutes * 60 or self.stage.is_at_level_1():
             # Dice of its own for each round: how one went does not change what the next one is.
             dice = random.Random(f"{self.chosen.seed}/{len(self.rounds) + 1}")
             time.sleep(dice.uniform(0.3, 0.8))
@@ -91,15 +111,24 @@ class Run:
             self.oracle.hear(line)
         self.oracle.gaps()
 
+    def kinds(self, dice):
+        """What the next round draws from. Four rounds of ten are kept for groups and upgrades."""
+        at_level_1 = self.stage.is_at_level_1()
+        if at_level_1 and time.monotonic() - self.begin > self.chosen.minutes * 30:
+            return [groups.FINALIZE]
+        kinds = kinds_of(self.chosen, at_level_1)
+        special = [each for each in kinds if each.needs]
+        return special if special and dice.random() < 0.4 else kinds
+
     def round(self, dice):
-        planned = plan(dice, self.stage, self.kinds, (self.chosen.shortest, self.chosen.longest))
+        planned = plan(dice, self.stage, self.kinds(dice), (self.chosen.shortest, self.chosen.longest))
         heals, draws = [], [draw for _, draw in planned]
         begin = time.monotonic()
         self.stage.unpromised.clear()
         row = table.Round(tuple(each.name for each, _ in planned), tuple(draw.node for draw in draws), 0.0)
         self.rounds.append(row)
         self.stage.say(f"round {len(self.rounds)}: {self.title(row)} for {draws[0].seconds:.2f} s, "
-                       f"master {self.stage.master()}")
+                       f"masters {self.stage.masters}")
         try:
             for each, draw in planned:
                 heals += each.strike(self.stage, draw)
@@ -132,13 +161,15 @@ class Run:
         row.overlaps = len(found)
         row.excused = len(overlaps) - len(found)
         for gap in self.oracle.gaps():
-            row.gaps.append(gap.seconds)
-            from_then = max(gap.begin, counted)
+            # A removed group is meant to have no master.
+            since = max(gap.begin, self.stage.readded.get(gap.group, gap.begin))
+            row.gaps.append(max(0.0, gap.end - since))
+            from_then = max(since, counted)
             late = gap.end - from_then - self.stage.pulse.within(from_then, gap.end)
-            if late > self.bound:
-                found.append(f"no master for {gap.seconds:.2f} s, {late:.2f} s of it counted; the bound is "
-                             f"{self.bound:.2f} s")
-        found += self.oracle.disorder()
+            if late > self.bounds[gap.group]:
+                found.append(f"no master of {gap.group} for {gap.seconds:.2f} s, {late:.2f} s of it counted; "
+                             f"the bound is {self.bounds[gap.group]:.2f} s")
+        found += self.oracle.disorder() + self.oracle.premature(self.stage.finalized)
         row.violations = len(found)
         self.violations += [f"round {len(self.rounds)} ({self.title(row)}): {each}" for each in found]
         for each in found:
@@ -172,6 +203,7 @@ class Run:
         chosen = self.chosen
         return {"seconds": time.monotonic() - getattr(self, "begin", time.monotonic()), "seed": chosen.seed,
                 "nodes": chosen.nodes, "profile": chosen.profile, "store": chosen.store,
+                "groups": chosen.groups, "upgrade": chosen.upgrade,
                 "cgroups": self.stage.cgroup is not None,
                 "violations": len(self.violations)}
 
@@ -190,7 +222,12 @@ def main():
         return CANNOT
     if chosen.seed is None:
         chosen.seed = random.SystemRandom().randrange(1 << 32)
-    stage = scene.Stage(chosen)
+    try:
+        released = release() if chosen.upgrade else None
+    except (RuntimeError, unittest.SkipTest) as reason:
+        print(f"chaos: cannot run here: {reason}", file=sys.stderr)
+        return CANNOT
+    stage = scene.Stage(chosen, released)
     print(f"chaos: seed {chosen.seed}, in {stage.folder}", file=sys.stderr, flush=True)
     run, bad = Run(chosen, stage), True
     try:

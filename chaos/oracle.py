@@ -37,6 +37,7 @@ class Overlap(NamedTuple):
 
 
 class Gap(NamedTuple):
+    group: str
     begin: float
     end: float
 
@@ -119,14 +120,21 @@ class Oracle:
                 key = (tenure.group, tenure.node, tenure.epoch)
                 if key not in self.told:
                     self.told.add(key)
-                    found.append(f"{tenure.node} was promoted with epoch {tenure.epoch}"
+                    found.append(f"{tenure.node} was promoted in {tenure.group} with epoch {tenure.epoch}"
                                  + (f" after {before.node} with {before.epoch}" if before else ""))
             else:
                 highest[tenure.group] = tenure
-        found += [f"{line.node} serves under epoch {line.epoch}, with which it was not promoted"
+        found += [f"{line.node} serves {line.group} under epoch {line.epoch}, with which it was not promoted"
                   for line in self.strays[:3]]
         self.strays.clear()
         return found
+
+    def premature(self, finalized):
+        """What was not told before of named groups that were promoted at feature level 1, in words."""
+        early = [each for each in self.tenures.values()
+                 if each.group != "default" and each.begin < finalized and each not in self.told]
+        self.told.update(early)
+        return [f"{each.node} was promoted in {each.group} before the upgrade was finalized" for each in early]
 
     def promotions(self, since):
         return sum(tenure.begin >= since for tenure in self.tenures.values())
@@ -137,11 +145,12 @@ class Oracle:
         for group, moment in sorted(self.served, key=lambda each: each[1]):
             last = self.last_served.get(group)
             if last is not None and moment - last > SILENCE:
-                found.append(Gap(last, moment))
+                found.append(Gap(group, last, moment))
             self.last_served[group] = max(moment, last or moment)
         self.served.clear()
         if until is not None:
-            found += [Gap(last, until) for last in self.last_served.values() if until - last > SILENCE]
+            found += [Gap(group, last, until) for group, last in self.last_served.items()
+                      if until - last > SILENCE]
         return found
 
 

@@ -160,7 +160,7 @@ int main(int count, char **words)
 	group = variable("KOI_GROUP");
 	epoch = getenv("KOI_EPOCH") && *getenv("KOI_EPOCH") ? getenv("KOI_EPOCH") : "-";
 	snprintf(logfile, sizeof logfile, "%s/chaos.log", variable("KOI_DEMO"));
-	snprintf(child, sizeof child, "%s/%s/child", variable("KOI_DEMO"), node);
+	snprintf(child, sizeof child, "%s/%s/child.%s", variable("KOI_DEMO"), node, group);
 	int file = open(child, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	if (file < 0)
 		return 1;

@@ -1,6 +1,7 @@
 """The stage: machines of test/cluster with the service and the disks of bin/chaos, and who is who on them."""
 
 import atexit
+import math
 import os
 import re
 import shutil
@@ -16,9 +17,11 @@ sys.path.insert(0, str(HERE.parent / "test/cluster"))
 
 import cgroups
 from case import configuration  # noqa: E402 (found by the line above)
-from machines import Site, demo  # noqa: E402
+from layout import DEFAULT, Layout, folder_of  # noqa: E402
+from machines import AT_REST, ROOT, Site, demo, only_late  # noqa: E402
 from oracle import Log  # noqa: E402
 from pulse import Pulse  # noqa: E402
+from versions import VersionedMachine  # noqa: E402
 
 LAN = "lan"
 STATE_SIZE = "8m"
@@ -45,14 +48,21 @@ class Broken(Exception):
 
 
 class Stage:
-    def __init__(self, options):
-        self.options = options
+    def __init__(self, options, release=None):
+        """release: the root of a built release, which all nodes then run at first."""
+        self.options, self.release = options, release
+        self.layout = Layout(options.groups, options.profile)
+        # By group: its master when all was well last, and when it was last added again.
+        self.masters, self.readded = {}, {}
+        # When the feature level was ordered to rise.
+        self.finalized = math.inf if release else -math.inf
         self.names = [chr(ord("a") + number) for number in range(options.nodes)]
         self.helpers, self.missing = [], ""
         self.hanging, self.unpromised = set(), set()
         self.cgroup = self.diary = self.pulse = None
-        self.site = Site(self.names)
+        self.site = Site([])
         atexit.register(self.close)
+        self.site.machines = {name: VersionedMachine(self.site, name) for name in self.names}
         self.folder = self.site.folder
         self.log = Log(self.folder / "chaos.log")
         self.diary = open(self.folder / "rounds.log", "w", encoding="utf-8")
@@ -62,10 +72,11 @@ class Stage:
             self.site.environment["KOI_TEST_CGROUP"] = self.cgroup.name
         self._compile()
         self.pulse = Pulse(self.folder / "pulse", self.folder / "stalls.log")
-        addresses = {name: f"10.9.0.{number}" for number, name in enumerate(self.names, 1)}
-        for name, address in addresses.items():
+        self.addresses = {name: f"10.9.0.{number}" for number, name in enumerate(self.names, 1)}
+        for name, address in self.addresses.items():
             self.site.network.connect(name, LAN, address + "/24")
-            self._furnish(self.site[name], addresses)
+            self._furnish(self.site[name])
+            self.install(name, released=release is not None)
 
     def _compile(self):
         service, slow = self.folder / "service", self.folder / "slow_disk.so"
@@ -75,17 +86,35 @@ class Stage:
         (self.folder / "pulse").symlink_to(service)
         self.site.environment["LD_PRELOAD"] = str(slow)
 
-    def _furnish(self, machine, addresses):
+    def install(self, name, released):
+        """The build that this node starts next, with a koi.conf that it can read."""
+        self.site[name].daemon_root = self.site[name].cli_root = self.release if released else ROOT
+        self.configure(name)
+
+    def runs_release(self, name):
+        return self.site[name].daemon_root != ROOT
+
+    def is_at_level_1(self):
+        return self.finalized == math.inf
+
+    def configure(self, name):
+        groups = "" if self.runs_release(name) else self.layout.text()
+        self.site[name].configure(self._configuration(self.options.profile) + groups)
+
+    def _configuration(self, profile):
         store = self.options.store
-        machine.configure(configuration(
-            ", ".join(addresses.values()),
+        return configuration(
+            ", ".join(self.addresses.values()),
             "runner true" + ("\n  guard off" if self.options.guard == "off" else ""),
             f'electors "{", ".join(self.names)}"' if store else f"quorum {len(self.names) // 2 + 1}",
-            REST.format(profile=self.options.profile)))
-        folder = machine.folder / "etc/services/1-chaos"
-        folder.mkdir()
-        for action in ACTIONS:
-            (folder / action).symlink_to(self.folder / "service")
+            REST.format(profile=profile))
+
+    def _furnish(self, machine):
+        for group in self.layout.declared():
+            folder = machine.folder / "etc" / folder_of(group) / "1-chaos"
+            folder.mkdir(parents=True)
+            for action in ACTIONS:
+                (folder / action).symlink_to(self.folder / "service")
         subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={STATE_SIZE},mode=700", "none",
                         machine.folder / "state"], check=True)
 
@@ -95,7 +124,7 @@ class Stage:
         return self.site[name]
 
     def processes(self, name):
-        """Of this machine: daemon, guard 0, guard 1, launcher, services: role -> pids."""
+        """Of this machine: daemon, guard 0, guard 1, launcher, services, "master of G": role -> pids."""
         found = {"daemon": [], "guard 0": [], "guard 1": [], "launcher": [], "services": []}
         machine = self.site[name]
         for pid in demo.marked(self.folder, name):
@@ -109,19 +138,22 @@ class Stage:
                 found[f"guard {words[3]}"].append(pid)
             elif len(words) > 2 and words[1] == "launcher":
                 found["launcher"].append(pid)
-            elif "/etc/koi/services/" in words[0]:
+            elif script := re.search(r"/etc/koi/(?:services|groups/(\w+))/1-chaos/(\w+)", words[0]):
                 found["services"].append(pid)
+                if script[2] == "promote":
+                    found.setdefault(f"master of {script[1] or DEFAULT}", []).append(pid)
         return found
+
+    def serves(self, name, group):
+        """Whether a process that the group's promote began lives on this node."""
+        return f"master of {group}" in self.processes(name)
 
     def views(self):
         return {name: self.site[name].status() for name in self.names if not self.site[name].ended()}
 
     def master(self):
         """The node whose process was heard last; the log decides, not a daemon."""
-        return getattr(self, "_master", None) or self.names[0]
-
-    def note_master(self, name):
-        self._master = name
+        return self.masters.get(DEFAULT, self.names[0])
 
     def leader(self):
         return next((view["leader"] for view in self.views().values() if view and view["leader"]), None)
@@ -180,13 +212,13 @@ class Stage:
     # How it comes to rest.
 
     def well(self):
-        """The master's name, once all are whole and agree; else None, and `missing` says what lacks."""
+        """The master of each group, once all are whole and agree; else None, and `missing` says what lacks."""
         for name in self.names:
             if self.site[name].ended():
                 return self._lacks(f"the daemon of {name} has ended")
-        master = self.site.settled(list(self.site.machines.values()), late=True)
-        if master is None:
-            return self._lacks("the daemons do not agree that all is well")
+        masters = self._agreed_masters()
+        if masters is None:
+            return None
         for name in self.names:
             found = self.processes(name)
             guards = [found[f"guard {number}"] for number in (0, 1)]
@@ -194,7 +226,27 @@ class Stage:
                 return self._lacks(f"{name} has not its two guards")
         if self.options.store and not self._votes():
             return self._lacks("not all are members that vote and have everything")
-        return master
+        return masters
+
+    def _agreed_masters(self):
+        groups = [DEFAULT] if self.is_at_level_1() else self.layout.declared()
+        opinions = []
+        for name in self.names:
+            view = self.site[name].status()
+            if view is None:
+                return self._lacks(f"{name} does not answer")
+            # Groups that wait for the upgrade to be finalized are a problem, as they should be.
+            problems = [each for each in view["problems"] if "upgrade finalize" not in str(each)]
+            excused = only_late({**view, "problems": problems}) or (self.is_at_level_1() and not problems)
+            if view["verdict"] != "OK" and not excused:
+                return self._lacks(f"{name} says {view['verdict']}: {[each['text'] for each in problems]}")
+            if not {node["name"] for node in view["nodes"] if node["state"] in AT_REST} >= set(self.names):
+                return self._lacks(f"{name} does not see every node at rest")
+            masters = {each["name"]: each["master"] for each in view["groups"] if each["phase"] == "Promoted"}
+            opinions.append((view["leader"], masters))
+        if sorted(opinions[0][1]) != sorted(groups) or any(each != opinions[0] for each in opinions):
+            return self._lacks(f"the daemons do not agree on a leader and a master of each group: {opinions}")
+        return opinions[0][1]
 
     def _lacks(self, what):
         self.missing = what
@@ -207,23 +259,31 @@ class Stage:
 
     def settle(self, seconds):
         end = time.monotonic() + seconds
-        while (master := self.well()) is None:
+        while (masters := self.well()) is None:
             dead = next((name for name in self.names if self.site[name].ended()), None)
             if dead is not None:
                 raise Broken(f"the daemon of {dead} ended by itself, with {self.site[dead].exit_code()}")
             if time.monotonic() > end:
                 raise Broken(f"not well {seconds:.0f} s after everything was healed: {self.missing}")
             time.sleep(0.05)
-        self.note_master(master)
-        return master
+        self.masters = masters
 
     def promised(self):
-        """Seconds until there is a master again, by `koi config check`, when it also led."""
-        text = self.site[self.names[0]].koi("config", "check").stdout
-        match = re.search(r"it also led: within (\d+)ms", text)
-        if match is None:
-            raise Broken(f"koi config check says no bound: {text}")
-        return int(match[1]) / 1000
+        """Seconds until there is a master again, by `koi config check`, when it also led: by group.
+
+        A named group may have profile normal at any time, so it gets the bound of that.
+        """
+        machine, bounds = self.site[self.names[0]], {}
+        for profile in {self.options.profile, "normal" if self.layout.sections else self.options.profile}:
+            machine.configure(self._configuration(profile))
+            text = machine.koi("config", "check").stdout
+            match = re.search(r"it also led: within (\d+)ms", text)
+            if match is None:
+                raise Broken(f"koi config check says no bound: {text}")
+            bounds[profile] = int(match[1]) / 1000
+        self.configure(self.names[0])
+        return {group: bounds[self.options.profile if group == DEFAULT else "normal"]
+                for group in self.layout.declared()}
 
     # The end.
 

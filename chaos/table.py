@@ -68,7 +68,8 @@ def text(rounds, summary):
     store, cgroups = ("with" if summary[key] else "without" for key in ("store", "cgroups"))
     lines.append(f"{summary['seconds']:.0f} s with seed {summary['seed']}, {summary['nodes']} nodes, profile "
                  f"{summary['profile']}, {store} a store, {cgroups} cgroups:")
-    lines.append(f"{len(rounds)} rounds, {figures(rounds)['overlaps']} overlaps, "
+    groups = f"{summary['groups']} groups, " if summary["groups"] > 1 else ""
+    lines.append(f"{groups}{len(rounds)} rounds, {figures(rounds)['overlaps']} overlaps, "
                  f"{summary['violations']} violations")
     return "\n".join(lines)
 

@@ -15,6 +15,7 @@ from pathlib import Path
 from case import lacking
 from machines import ROOT, demo
 from network import Network
+from versions import release
 
 sys.path.insert(0, str(ROOT / "chaos"))
 
@@ -100,6 +101,21 @@ class OracleTest(unittest.TestCase):
         oracle = heard("a 1 0 begin", "a 1 10 alive", "a 1 20 end", "b 2 900 begin", "b 2 1010 alive")
         self.assertEqual([1.0], [round(gap.seconds, 6) for gap in oracle.gaps()])
 
+    def test_each_group_is_judged_by_itself(self):
+        oracle = heard("a 5 0 begin", "a 5 10 alive", "a 5 90 alive", "a 5 170 alive")
+        for text in ("g1 b 1 20000000 begin", "g1 b 1 30000000 alive", "g1 b 1 170000000 alive"):
+            oracle.hear(parse(text))
+        self.assertEqual(([], []), (oracle.overlaps(), oracle.disorder()))
+        self.assertEqual(["g1"], [gap.group for gap in oracle.gaps()])
+        for text in ("default b - 175000000 end", "g1 a 2 180000000 begin"):
+            oracle.hear(parse(text))
+        self.assertEqual([("g1", "b", "a")], [(o.group, o.first, o.second) for o in oracle.overlaps()])
+
+    def test_a_named_group_that_runs_before_the_upgrade_is_finalized_is_found_once(self):
+        oracle = heard("a 1 0 begin")
+        oracle.hear(parse("g1 b 1 2000000000 begin"))
+        self.assertEqual([0, 1, 0], [len(oracle.premature(finalized)) for finalized in (1.0, 3.0, 3.0)])
+
     def test_a_line_that_is_none_is_refused(self):
         with self.assertRaises(ValueError):
             parse("default a 1 10")
@@ -111,7 +127,7 @@ class TableTest(unittest.TestCase):
         rounds = [table.Round(("kill-daemon-guard",), ("a",), 1.0, *counts, [0.2, 0.4, 100.0]),
                   table.Round(("cut", "move"), ("a", "b"), 1.0)]
         summary = {"seconds": 600.0, "seed": 2 ** 32, "nodes": 3, "profile": "normal", "store": True,
-                   "cgroups": True, "violations": 10000}
+                   "cgroups": True, "groups": 16, "violations": 10000}
         lines = table.text(rounds, summary).splitlines()
         self.assertEqual([], [line for line in lines if len(line) > 100])
         row = "kill-daemon-guard 1 10000 10000 10000 10000 3 400 ms 100000 ms 100000 ms"
@@ -172,6 +188,17 @@ class RunTest(RootCase):
         words = ("--store", "--seed", SEED, "--minutes", SECONDS / 60, "--longest", 3)
         print(self.ended(self.chaos(*words), 0), file=sys.stderr)
 
+    def test_groups_under_faults_orders_and_changes_have_one_master_each(self):
+        words = ("--store", "--groups", 3, "--seed", SEED, "--minutes", SECONDS / 120, "--longest", 2)
+        print(self.ended(self.chaos(*words), 0), file=sys.stderr)
+
+    def test_an_upgrade_under_faults_makes_no_second_master(self):
+        release()  # skips where the release cannot be had
+        words = ("--upgrade", "--groups", 2, "--seed", SEED, "--minutes", SECONDS / 120, "--longest", 2)
+        said = self.ended(self.chaos(*words), 0)
+        self.assertRegex(said, r"(?m)^finalize +1 ")
+        print(said, file=sys.stderr)
+
     def test_without_guards_it_finds_two_masters_and_keeps_the_logs(self):
         # A seed whose first fault hits the master.
         words = "--guard off --only stop-daemon --minutes 0.02 --seed 6 --shortest 2.5 --longest 3"
@@ -193,9 +220,10 @@ class RunTest(RootCase):
         self.assert_nothing_is_left(first, process.pid)
 
     def test_a_fault_that_is_none_is_wrong_usage(self):
-        process = self.chaos("--only", "thunder")
-        said, _ = process.communicate()
-        self.assertEqual(2, process.returncode, said)
+        for fault in ("thunder", "drain"):  # drain needs --groups
+            process = self.chaos("--only", fault)
+            said, _ = process.communicate()
+            self.assertEqual(2, process.returncode, said)
 
 
 if __name__ == "__main__":
