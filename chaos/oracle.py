@@ -134,7 +134,8 @@ class Oracle:
         early = [each for each in self.tenures.values()
                  if each.group != "default" and each.begin < finalized and each not in self.told]
         self.told.update(early)
-        return [f"{each.node} was promoted in {each.group} before the upgrade was finalized" for each in early]
+        return [f"{each.node} was promoted in {each.group} before the upgrade was finalized"
+                for each in early]
 
     def promotions(self, since):
         return sum(tenure.begin >= since for tenure in self.tenures.values())

@@ -95,7 +95,7 @@ final class Habits {
 
   /** All demotes of a node, one after the other, take at most half of Lhard - Lsoft. */
   private long boundedDemote() {
-    long bound = shape.profile().lease().demoteBound().toMillis();
+    long bound = shape.shortestLease().demoteBound().toMillis();
     return chance.millis(1, Math.max(1, bound / (2L * shape.services().size())));
   }
 

@@ -136,12 +136,17 @@ final class Seasons implements Play {
   }
 
   private void complain(String what) {
-    StringBuilder text = new StringBuilder(what);
+    scene.oracle().violated(scene.now(), what + beliefs(nodes));
+  }
+
+  /** What each daemon believes, a line for each. */
+  static String beliefs(List<SimNode> nodes) {
+    StringBuilder text = new StringBuilder();
     for (SimNode node : nodes) {
       Inspection inspection = node.inspect();
       text.append("\n    ").append(node.name()).append(": ");
       text.append(inspection == null ? "no daemon" : inspection.claim() + " " + inspection.agreed());
     }
-    scene.oracle().violated(scene.now(), text.toString());
+    return text.toString();
   }
 }

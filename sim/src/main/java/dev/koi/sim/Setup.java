@@ -1,16 +1,20 @@
 package dev.koi.sim;
 
+import dev.koi.core.guard.Leftover;
 import dev.koi.core.lease.Profile;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Machine;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.base.Settings;
 import dev.koi.node.base.Transport;
 import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.GroupsConfig;
 import dev.koi.wire.seal.KeyRing;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** What koi.conf says on a simulated machine. */
 final class Setup {
@@ -31,20 +35,24 @@ final class Setup {
   private Setup() {}
 
   static Settings settings(
-      Shape shape, Shape.Machine machine, Transport transport, UUID boot) {
+      Shape shape, Shape.Machine machine, Transport transport, UUID boot, @Nullable GroupLayout layout) {
+    boolean hasAddress = layout == null ? shape.leftover() : layout.addressOwner().equals(GroupName.DEFAULT);
     NodeName name = new NodeName(machine.name());
     Configuration configuration =
         new Configuration(
-            node(shape, machine, name),
+            node(shape, machine, name, hasAddress ? List.of(SimLeftover.ADDRESS) : List.of()),
             cluster(shape),
             service(),
-            time(shape.profile(shape.machines().indexOf(machine))));
+            time(shape.profile(shape.machines().indexOf(machine))),
+            null,
+            layout == null ? GroupsConfig.NONE : layout.parse().configuration().groups());
     Machine hardware =
         new Machine(UUID.nameUUIDFromBytes(machine.name().getBytes(StandardCharsets.UTF_8)), false);
     return new Settings(configuration, name, KEYS, transport, boot, hardware, VERSION);
   }
 
-  private static Configuration.Node node(Shape shape, Shape.Machine machine, NodeName name) {
+  private static Configuration.Node node(
+      Shape shape, Shape.Machine machine, NodeName name, List<Leftover> leftovers) {
     return new Configuration.Node(
         name,
         machine.elector(),
@@ -59,11 +67,7 @@ final class Setup {
         "/var/lib/koi",
         "/run/koi",
         null,
-        new Configuration.Guards(
-            shape.guarded(),
-            null,
-            false,
-            shape.leftover() ? List.of(SimLeftover.ADDRESS) : List.of()));
+        new Configuration.Guards(shape.guarded(), null, false, leftovers));
   }
 
   /** Where the others are stands in {@link Transport}: of the daemon only koinode reads the list. */

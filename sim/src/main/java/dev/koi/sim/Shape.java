@@ -1,6 +1,7 @@
 package dev.koi.sim;
 
 import dev.koi.core.lease.Profile;
+import dev.koi.core.lease.Timing;
 import dev.koi.core.message.Action;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param guarded whether daemons have their two guards ({@code node.guard})
  * @param leftover whether promote also adds an address that no script removes ({@code group.leftovers})
  * @param edge what is special about a world about the ends of leases; null in others
+ * @param groups the named groups; null in a world that has only {@code default}
  * @param faults what may happen. Not everything may in every world: leaving some out lets the others
  *     go further (swarm testing: Groce, Zhang, Eide, Chen, Regehr, ISSTA 2012)
  */
@@ -37,7 +39,8 @@ record Shape(
     boolean guarded,
     boolean leftover,
     Set<Fault> faults,
-    @Nullable Edge edge) {
+    @Nullable Edge edge,
+    @Nullable Groups groups) {
 
   /** The clocks of two machines are at most eps = 1 % apart (SAFETY, Clocks), steering included. */
   static final int MOST_DRIFT = 4_400;
@@ -49,6 +52,32 @@ record Shape(
     services = List.copyOf(services);
     faults = sorted(Fault.class, faults);
   }
+
+  /** With the group {@code default} alone. */
+  Shape(
+      List<Machine> machines,
+      int quorum,
+      Profile profile,
+      int networks,
+      boolean named,
+      List<Service> services,
+      boolean bounded,
+      boolean store,
+      boolean guarded,
+      boolean leftover,
+      Set<Fault> faults,
+      @Nullable Edge edge) {
+    this(
+        machines, quorum, profile, networks, named, services, bounded, store, guarded, leftover, faults, edge,
+        null);
+  }
+
+  /**
+   * How a world with named groups begins. Each group has its own copy of the services.
+   *
+   * @param upgrade whether all daemons support only feature level 1 at first
+   */
+  record Groups(GroupLayout layout, boolean upgrade) {}
 
   /**
    * One machine.
@@ -107,7 +136,9 @@ record Shape(
     /** As with a store, and each play leads to one critical instant of a lease. */
     INSTANTS,
     /** The same for guards: each play leads to what they alone can prevent. */
-    AMBUSHES;
+    AMBUSHES,
+    /** Several groups with guards, which are moved, changed and removed; some worlds are upgraded. */
+    GROUPS;
 
     /** As people write it. */
     String word() {
@@ -135,6 +166,7 @@ record Shape(
       case REFOUNDED -> Edge.draw(true, true, chance);
       case INSTANTS -> Edge.steered(Edge.Plot.INSTANTS, chance);
       case AMBUSHES -> Edge.steered(Edge.Plot.AMBUSHES, chance);
+      case GROUPS -> groups(chance);
     };
   }
 
@@ -171,6 +203,11 @@ record Shape(
         leftover,
         faults,
         itsEdge);
+  }
+
+  /** The shortest lease that any group may have. */
+  Timing shortestLease() {
+    return groups == null ? profile.lease() : Profile.FAST.lease();
   }
 
   /** What the configuration of a machine says. */
@@ -260,6 +297,15 @@ record Shape(
     }
     Shape shape = any.withMajority(chance.once(0.5)).withGuards(faults, chance);
     return chance.once(0.4) ? shape.withLeftover() : shape;
+  }
+
+  private static Shape groups(Chance chance) {
+    Shape any = general(chance);
+    Shape one = any.withMajority(chance.once(0.6)).withGuards(withTheirs(any.faults, chance), chance);
+    Groups groups = new Groups(GroupLayout.draw(one, chance), chance.once(0.3));
+    return new Shape(
+        one.machines, one.quorum, one.profile, one.networks, one.named, one.services, one.bounded, one.store,
+        true, false, one.faults, null, groups);
   }
 
   private static Shape apart(Chance chance) {

@@ -6,38 +6,57 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Reread;
 import dev.koi.wire.config.Changed;
 import dev.koi.wire.config.Stated;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** A machine's configuration, which nobody edits: it says what it said before. */
+/** A machine's configuration, of which only the groups are ever edited. */
 final class SimFiles implements ConfigFiles {
 
   private static final long READING_NANOS = 1_000_000;
 
   private final Scene scene;
   private final Life life;
-  private final Settings settings;
+  private final SimNode node;
 
-  SimFiles(Scene scene, Life life, Settings settings) {
+  /** The version of the file behind each reading. */
+  private final Map<Reread.Fresh, GroupLayout> readings = new IdentityHashMap<>();
+
+  SimFiles(Scene scene, Life life, SimNode node) {
     this.scene = scene;
     this.life = life;
-    this.settings = settings;
+    this.node = node;
   }
 
   @Override
   public void read(long ticket) {
-    Reread.Fresh same =
-        new Reread.Fresh(
-            settings.configuration(), Stated.NOTHING, settings.name(), settings.keys(), List.of());
-    scene.timeline().after(READING_NANOS, () -> life.deliver(new Event.Reread(ticket, same)));
+    GroupLayout file = node.installation().file();
+    Settings settings = node.settings(file);
+    Reread.Fresh fresh =
+        new Reread.Fresh(settings.configuration(), stated(file), settings.name(), settings.keys(), List.of());
+    if (file != null) {
+      readings.put(fresh, file);
+    }
+    scene.timeline().after(READING_NANOS, () -> life.deliver(new Event.Reread(ticket, fresh)));
   }
 
   @Override
   public List<Changed> changes(Reread.Fresh fresh) {
-    return List.of();
+    List<Changed> changes = stated(node.installation().loaded()).changesTo(fresh.stated());
+    if (changes.isEmpty()) {
+      // Another text may mean the same; the daemon then takes nothing.
+      node.installation().reloaded(readings.get(fresh));
+    }
+    return changes;
   }
 
   @Override
   public void taken(Reread.Fresh fresh) {
-    throw new IllegalStateException("nothing has changed");
+    node.installation().reloaded(readings.get(fresh));
+  }
+
+  private static Stated stated(@Nullable GroupLayout layout) {
+    return layout == null ? Stated.NOTHING : layout.parse().stated();
   }
 }

@@ -16,6 +16,9 @@ final class SimLeftover {
 
   static final Leftover ADDRESS = new Leftover(Leftover.Kind.ADDRESS, "10.0.0.9");
 
+  /** To the oracle the address is a group of its own too, for it may change its group (SAFETY E10). */
+  private static final GroupName ANY_GROUP = new GroupName("the-address");
+
   private final Scene scene;
   private final String node;
   private final Chance chance;
@@ -33,9 +36,13 @@ final class SimLeftover {
     return command.size() == 3 && command.get(1).equals("remove");
   }
 
+  boolean isOf(GroupName of) {
+    return master != null && group.equals(of);
+  }
+
   /** A promote begins. */
   void added(SimProcess.Order by) {
-    if (master == null || master.epoch() != by.epoch()) {
+    if (master == null || master.epoch() != by.epoch() || !group.equals(by.group())) {
       comes(by.group(), by.epoch());
     }
   }
@@ -46,6 +53,9 @@ final class SimLeftover {
     master = now;
     group = of;
     scene.oracle().promoted(scene.now(), group, now);
+    if (scene.shape().groups() != null) {
+      scene.oracle().promoted(scene.now(), ANY_GROUP, now);
+    }
   }
 
   /** A person adds it, or takes it away. */
@@ -63,6 +73,9 @@ final class SimLeftover {
     if (was != null) {
       master = null;
       scene.oracle().demoted(scene.now(), group, was);
+      if (scene.shape().groups() != null) {
+        scene.oracle().demoted(scene.now(), ANY_GROUP, was);
+      }
       scene.trace().say(node, () -> "address " + was + " is gone");
     }
   }

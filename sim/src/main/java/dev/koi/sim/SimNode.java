@@ -1,5 +1,6 @@
 package dev.koi.sim;
 
+import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.node.base.Settings;
 import dev.koi.node.daemon.Inspection;
 import dev.koi.node.port.Event;
@@ -32,6 +33,7 @@ final class SimNode {
   private final SimDisk disk;
   private final SimLedger ledger;
   private final SimScripts scripts;
+  private final Installation installation;
   private @Nullable Boot boot;
   private @Nullable Life life;
   private boolean watched;
@@ -55,7 +57,8 @@ final class SimNode {
     this.chance = chance;
     machine = scene.shape().machines().get(index);
     disk = new SimDisk(scene, index, chance.fork());
-    scripts = new SimScripts(scene, index, chance.fork());
+    installation = new Installation(scene.shape().groups());
+    scripts = new SimScripts(scene, index, installation, chance.fork());
     ledger = new SimLedger(scene, index, scene.shape().store() ? chance.fork() : chance);
   }
 
@@ -91,6 +94,10 @@ final class SimNode {
 
   SimScripts scripts() {
     return scripts;
+  }
+
+  Installation installation() {
+    return installation;
   }
 
   SimClock clock() {
@@ -132,6 +139,7 @@ final class SimNode {
   }
 
   private void begin(Life fresh, GuardHouse.@Nullable Watch watch) {
+    installation.daemonStarts();
     Scripts launcher =
         new SimLauncher(scene, scripts, chance, fresh, watch == null ? null : watch.refusal());
     Ports ports =
@@ -147,9 +155,9 @@ final class SimNode {
                 : new Lasting(this, fresh, launcher, scene, chance.fork()),
             watch == null ? null : watch.guards(),
             replies(),
-            new SimFiles(scene, fresh, settings()),
+            new SimFiles(scene, fresh, this),
             journal());
-    fresh.begin(maker, settings(), ports);
+    fresh.begin(maker, settings(installation.loaded()), ports);
     review();
     if (machine.runner()) {
       Event found = folder == null ? new Event.Found(scripts.specs(), List.of()) : folder;
@@ -232,7 +240,7 @@ final class SimNode {
     if (isWatched() != watched) {
       watched = !watched;
       long since = ++watches;
-      Duration patience = watched ? RELIEF : scene.shape().profile().lease().budget().dividedBy(4);
+      Duration patience = watched ? RELIEF : scene.shape().shortestLease().budget().dividedBy(4);
       scene.timeline().after(patience.toNanos(), () -> judge(since, true));
     }
   }
@@ -257,7 +265,13 @@ final class SimNode {
 
   private boolean isInMaintenance() {
     Inspection inspection = inspect();
-    return inspection == null ? rested : inspection.agreed().maintenance();
+    if (inspection == null) {
+      return rested;
+    }
+    ClusterSpec spec = inspection.agreed().spec();
+    return inspection.agreed().maintenance()
+        || !spec.groupMaintenance().isEmpty()
+        || !spec.nodeMaintenance().isEmpty();
   }
 
   private boolean isWatched() {
@@ -316,8 +330,10 @@ final class SimNode {
         ground, scene.timeline(), chance.fork(), scene.shape().profile().lease().budget());
   }
 
-  private Settings settings() {
-    return Setup.settings(scene.shape(), machine, network.places(), booted().id);
+  /** What its daemon is set up with, by this version of the groups in koi.conf. */
+  Settings settings(@Nullable GroupLayout layout) {
+    return Setup.settings(scene.shape(), machine, network.places(), booted().id, layout)
+        .supporting(installation.runningLevel());
   }
 
   private Boot booted() {

@@ -9,6 +9,7 @@ import dev.koi.node.port.Scripts;
 import dev.koi.sim.guard.Machine;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +29,11 @@ final class SimScripts {
   private final String name;
   private final Chance chance;
   private final Habits habits;
+  private final Installation installation;
+
+  /** The launches of promote that add the address: decided when the daemon asks for them. */
+  private final Set<Long> addingAddress = new HashSet<>();
+
   private final List<SimService> services = new ArrayList<>();
   private final Map<String, Target> targets = new HashMap<>();
   private final List<SimProcess> processes = new ArrayList<>();
@@ -35,14 +41,16 @@ final class SimScripts {
   private long boots;
   private @Nullable Ambush ambush;
 
-  SimScripts(Scene scene, int node, Chance chance) {
+  SimScripts(Scene scene, int node, Installation installation, Chance chance) {
     this.scene = scene;
     this.node = node;
     this.chance = chance;
+    this.installation = installation;
     Shape.Machine machine = scene.shape().machines().get(node);
     name = machine.name();
     habits = new Habits(scene.shape(), chance.fork());
-    leftover = scene.shape().leftover() ? new SimLeftover(scene, name, chance.fork()) : null;
+    boolean hasAddress = scene.shape().leftover() || scene.shape().groups() != null;
+    leftover = hasAddress ? new SimLeftover(scene, name, chance.fork()) : null;
     if (machine.runner()) {
       scene.shape().services().forEach(this::install);
     }
@@ -61,6 +69,23 @@ final class SimScripts {
   boolean isMaster() {
     return !services.isEmpty()
         && services.stream().filter(SimService::isPromotable).allMatch(SimService::isPromoted);
+  }
+
+  /** Whether any service of this group is promoted. */
+  boolean isPromoted(GroupName group) {
+    return services.stream().anyMatch(service -> service.isPromotedIn(group));
+  }
+
+  /** Whether every service of this group that can be promoted is. */
+  boolean isMaster(GroupName group) {
+    long promotable =
+        scene.shape().services().stream().filter(s -> s.scripts().contains(Action.PROMOTE)).count();
+    return services.stream().filter(service -> service.isPromotedIn(group)).count() == promotable;
+  }
+
+  /** Whether the machine has the address, from a promote of this group. */
+  boolean hasAddressOf(GroupName group) {
+    return leftover != null && leftover.isOf(group);
   }
 
   /**
@@ -157,7 +182,11 @@ final class SimScripts {
   /** What a daemon asks for. */
   SimProcess.Order order(SimProcess.Parent parent, Scripts.Launch launch) {
     Command command = new Command(launch.command(), launch.environment());
-    return order(parent, launch.id(), command, launch.place());
+    SimProcess.Order order = order(parent, launch.id(), command, launch.place());
+    if (order.action() == Action.PROMOTE && installation.promoteAddsAddress(order.group())) {
+      addingAddress.add(order.launch());
+    }
+    return order;
   }
 
   private record Command(List<String> words, Map<String, String> environment) {}
@@ -202,7 +231,7 @@ final class SimScripts {
     processes.add(process);
     if (order.action() == Action.PROMOTE) {
       scene.oracle().begun(scene.now(), order.group(), order.master(name));
-      if (leftover != null) {
+      if (addingAddress.remove(order.launch()) && leftover != null) {
         leftover.added(order);
       }
     }

@@ -65,6 +65,10 @@ final class SimService {
     return master != null;
   }
 
+  boolean isPromotedIn(GroupName of) {
+    return master != null && group.equals(of);
+  }
+
   boolean isPromotable() {
     return shape.scripts().contains(Action.PROMOTE);
   }

@@ -90,6 +90,14 @@ final class Stage {
     return first(node -> node.scripts().isMaster());
   }
 
+  @Nullable SimNode master(GroupName group) {
+    return first(node -> node.scripts().isMaster(group));
+  }
+
+  boolean isPromotedAnywhere(GroupName group) {
+    return first(node -> node.scripts().isPromoted(group)) != null;
+  }
+
   @Nullable SimNode leader() {
     return first(
         node -> {

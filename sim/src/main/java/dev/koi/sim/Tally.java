@@ -7,6 +7,7 @@ import java.util.Map;
 final class Tally {
 
   private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
+  private final Map<GroupFault, Long> groupFaults = new EnumMap<>(GroupFault.class);
   long nanos;
   long events;
   long datagrams;
@@ -15,6 +16,7 @@ final class Tally {
   long failovers;
   long promotions;
   long settled;
+  long trials;
   long violations;
   long overlapsWithoutGuard;
   long overlapsWithNobodyLeft;
@@ -24,7 +26,17 @@ final class Tally {
     faults.merge(fault, 1L, Long::sum);
   }
 
+  void count(GroupFault fault) {
+    groupFaults.merge(fault, 1L, Long::sum);
+  }
+
+  long times(GroupFault fault) {
+    return groupFaults.getOrDefault(fault, 0L);
+  }
+
   void add(Tally other) {
+    other.groupFaults.forEach((fault, times) -> groupFaults.merge(fault, times, Long::sum));
+    trials += other.trials;
     other.faults.forEach((fault, times) -> faults.merge(fault, times, Long::sum));
     nanos += other.nanos;
     events += other.events;
@@ -50,6 +62,12 @@ final class Tally {
     faults.forEach(
         (fault, times) ->
             text.append(text.isEmpty() ? "" : ", ").append(times).append(' ').append(fault.plural()));
+    groupFaults.forEach(
+        (fault, times) ->
+            text.append(text.isEmpty() ? "" : ", ").append(times).append(' ').append(fault.plural()));
+    if (trials > 0) {
+      text.append(", ").append(trials).append(" orders checked in a settled cluster");
+    }
     return text.isEmpty() ? "no faults" : text.toString();
   }
 }

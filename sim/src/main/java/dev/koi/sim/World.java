@@ -38,9 +38,12 @@ final class World {
     Chaos chaos = new Chaos(scene, nodes, network, chance.fork(), faults);
     Edge edge = shape.edge();
     Stage stage = new Stage(scene, nodes, network, faults);
+    Shape.Groups groups = shape.groups();
     play =
         edge == null
-            ? new Seasons(scene, nodes, chaos, chance.fork())
+            ? groups == null
+                ? new Seasons(scene, nodes, chaos, chance.fork())
+                : new GroupSeasons(scene, groups, stage, chaos, faults, chance.fork())
             : switch (edge.plot()) {
               case CHANCE -> new Acts(scene, stage, chance.fork());
               case INSTANTS -> new Instants(scene, stage, chance.fork());
