@@ -50,13 +50,16 @@ final class IdentityTracker {
    * epoch are repeated, so those of a process whose heartbeat has not arrived yet can be dropped.
    */
   boolean admits(NodeId from, Message message) {
-    return switch (message) {
-      case Message.Report _ -> current(from) != null;
-      case Message.Farewell _ -> current(from) != null || !speakers.containsKey(from);
-      case Message.OfEpoch word when word.holder().node().equals(from) ->
-          Witness.maySpeakOf(current(from), word);
-      default -> true;
-    };
+    if (message instanceof Message.Report) {
+      return current(from) != null;
+    }
+    if (message instanceof Message.Farewell) {
+      return current(from) != null || !speakers.containsKey(from);
+    }
+    if (message instanceof Message.OfEpoch word && word.holder().node().equals(from)) {
+      return Witness.maySpeakOf(current(from), word);
+    }
+    return true;
   }
 
   /** The same for a message of this node to itself. */

@@ -50,11 +50,13 @@ class MutantTest {
   }
 
   @Test
+  @Tag("slow")
   void eachMistakeInTheStoreIsFoundAgainByTheSameSeeds() throws Exception {
     assertFoundAgain(true);
   }
 
   @Test
+  @Tag("slow")
   void eachMistakeInTheLeaseIsFoundAgainByTheSameSeeds() throws Exception {
     assertFoundAgain(false);
   }
@@ -91,6 +93,7 @@ class MutantTest {
   }
 
   @Test
+  @Tag("slow")
   void aRunThatFailsStillDoesWithAFewOfItsFaults() throws Exception {
     String[] words = lines().get(2).split(" ", -1);
     Mutant mutant = Mutant.ALL.get(2);
