@@ -49,14 +49,17 @@ public final class IdentityTracker {
    * Whether a message that has just been delivered is to be handled. Reports and words about an
    * epoch are repeated, so those of a process whose heartbeat has not arrived yet can be dropped.
    */
-  public boolean admits(NodeId from, Message message) {
-    return switch (message) {
-      case Message.Report _ -> current(from) != null;
-      case Message.Farewell _ -> current(from) != null || !speakers.containsKey(from);
-      case Message.OfEpoch word when word.holder().node().equals(from) ->
-          maySpeakOf(current(from), word);
-      default -> true;
-    };
+  boolean admits(NodeId from, Message message) {
+    if (message instanceof Message.Report) {
+      return current(from) != null;
+    }
+    if (message instanceof Message.Farewell) {
+      return current(from) != null || !speakers.containsKey(from);
+    }
+    if (message instanceof Message.OfEpoch word && word.holder().node().equals(from)) {
+      return maySpeakOf(current(from), word);
+    }
+    return true;
   }
 
   /** The same for a message of this node to itself. */
