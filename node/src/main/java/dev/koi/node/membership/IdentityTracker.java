@@ -49,7 +49,7 @@ public final class IdentityTracker {
    * Whether a message that has just been delivered is to be handled. Reports and words about an
    * epoch are repeated, so those of a process whose heartbeat has not arrived yet can be dropped.
    */
-  boolean admits(NodeId from, Message message) {
+  public boolean admits(NodeId from, Message message) {
     if (message instanceof Message.Report) {
       return current(from) != null;
     }
