@@ -4,6 +4,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.wire.api.ApiJson;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.MalformedResponse;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.api.UpgradeView;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +50,60 @@ class FeatureLevelTest {
     far.nodes.forEach(SimNode::startDaemon);
     far.pass(SETTLE);
     assertLevel(far, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void finalizeNeedsEveryElectorUpgradedAndHeard(boolean store) throws Exception {
+    Distance far = cluster(store, "b");
+    assertThat(finalizeUpgrade(far).message())
+        .contains("stays at feature level 1", "Node b", "only level 1");
+    UpgradeView view = requireNonNull(ask(far, Request.of(Command.UPGRADE_STATUS)).upgrade());
+    assertThat(view.nodes()).extracting(UpgradeView.Node::supported).containsExactly(2, 1, 2);
+    assertThat(view.blockers()).hasSize(1);
+
+    upgrade(far, 1);
+    far.nodes.get(2).crash();
+    far.pass(SETTLE);
+    assertThat(finalizeUpgrade(far).message()).contains("Node c", "is not heard");
+    far.nodes.get(2).powerOn();
+    far.nodes.get(2).startDaemon();
+    far.pass(SETTLE);
+    assertLevel(far, 1);
+
+    SimNode master = far.master();
+    Epoch epoch = agreed(master).group(GroupName.DEFAULT).epoch();
+    assertThat(finalizeUpgrade(far).message()).isEqualTo("The cluster is now at feature level 2.");
+    far.pass(SETTLE);
+    assertLevel(far, 2);
+    assertThat(agreed(master).group(GroupName.DEFAULT).epoch())
+        .as("the master stays")
+        .isEqualTo(epoch);
+    assertThat(finalizeUpgrade(far).code()).isZero();
+    far.nodes.forEach(SimNode::killDaemon);
+    far.nodes.forEach(SimNode::startDaemon);
+    far.pass(SETTLE);
+    assertLevel(far, 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOlderRunnerStillTakesAndKeepsDefault(boolean store) throws Exception {
+    Distance far = cluster(4, 3, store, "d");
+    assertThat(agreed(far.nodes.getFirst()).level()).isEqualTo(2);
+    assertThat(ask(far, Request.about(Command.PROMOTE, "d")).code()).isZero();
+    Epoch epoch = agreed(far.master()).group(GroupName.DEFAULT).epoch();
+    far.pass(SETTLE);
+    assertThat(far.master().name()).isEqualTo("d");
+    assertThat(agreed(far.master()).group(GroupName.DEFAULT).epoch()).isEqualTo(epoch);
+  }
+
+  private static Response finalizeUpgrade(Distance far) throws MalformedResponse {
+    return ask(far, Request.of(Command.UPGRADE_FINALIZE));
+  }
+
+  private static Response ask(Distance far, Request request) throws MalformedResponse {
+    return ApiJson.response(Distance.line(far.ask(request, List.of(far.address(0)))));
   }
 
   private Distance cluster(boolean store, String... olderNodes) {

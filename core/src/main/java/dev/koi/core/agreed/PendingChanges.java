@@ -30,7 +30,8 @@ public final class PendingChanges {
     if (group == null) {
       others.remove(change);
     } else {
-      byGroup.computeIfPresent(group, (_, list) -> list.remove(change) && list.isEmpty() ? null : list);
+      byGroup.computeIfPresent(
+          group, (_, list) -> list.remove(change) && list.isEmpty() ? null : list);
     }
   }
 
@@ -56,6 +57,15 @@ public final class PendingChanges {
       }
     }
     return false;
+  }
+
+  /** The feature level once these changes are committed. */
+  public int level(int active) {
+    int level = active;
+    for (Change change : others) {
+      level = change instanceof Change.LevelRaised raised ? Math.max(level, raised.level()) : level;
+    }
+    return level;
   }
 
   /** The grants among the pending changes, in the order of their groups. */

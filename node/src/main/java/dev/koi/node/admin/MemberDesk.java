@@ -63,6 +63,12 @@ final class MemberDesk {
           reply,
           Refusal.NOT_ELIGIBLE,
           name + " keeps no store: its koi.conf needs `elector true` and cluster.electors");
+    } else if (!peer.card().supports(member.requiredLevel())) {
+      refuse(
+          reply,
+          Refusal.NOT_ELIGIBLE,
+          name + " runs koi " + peer.card().version() + ", which does not support the cluster's feature"
+              + " level " + member.requiredLevel() + ": upgrade it first");
     } else if (seat.home() == null) {
       reply.again(); // it joins as soon as it hears this cluster
     } else if (!member.cluster().equals(seat.home())) {

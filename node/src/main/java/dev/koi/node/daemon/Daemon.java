@@ -19,6 +19,7 @@ import dev.koi.node.admin.Orders;
 import dev.koi.node.admin.Owed;
 import dev.koi.node.admin.RequestRouter;
 import dev.koi.node.admin.StatusHandler;
+import dev.koi.node.admin.UpgradeHandler;
 import dev.koi.node.base.Gear;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
@@ -165,6 +166,7 @@ public final class Daemon implements Handler {
         new StatusHandler(new StatusBuilder(cluster, ports.clock(), health), new FailureList(cluster)));
     counter.register(new EventsHandler(new EventList(cluster, chronicle)));
     counter.register(new Orders(cluster, election, diary));
+    counter.register(new UpgradeHandler(self, election, store, links));
     this.telling = new Telling(self, post, chronicle);
     this.onlooker = new Onlooker(self, diary, memory, election);
     Mail.Sides sides = new Mail.Sides(election, runner, reporting, counter, chronicle, telling);

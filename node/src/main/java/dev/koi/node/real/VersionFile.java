@@ -3,6 +3,9 @@ package dev.koi.node.real;
 import dev.koi.node.port.DamagedFile;
 import dev.koi.wire.journal.Scan;
 import dev.koi.wire.journal.Segment;
+import dev.koi.wire.state.DamagedState;
+import dev.koi.wire.state.StateCodec;
+import dev.koi.wire.state.StateDelta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -24,10 +27,12 @@ import org.jspecify.annotations.Nullable;
  * where a page does, and holds a length (4), the version, and zeros up to there. So what is appended is
  * one page: of several, a disk that loses its power may have written the later ones only, and that looks
  * like damage. A version that is longer begins a new file.
+ *
+ * <p>Of a state of version 2 only the first record is whole; later saves are {@link DeltaPages}.
  */
 final class VersionFile implements AutoCloseable {
 
-  private static final int PAGE_BYTES = 4096;
+  static final int PAGE_BYTES = 4096;
 
   /** For so many more versions a new file has room: a planned move saves twice without a master. */
   private static final int ROOM_PAGES = 63;
@@ -39,6 +44,9 @@ final class VersionFile implements AutoCloseable {
 
   /** Which file that is: somebody may remove it, or put another in its place. */
   private @Nullable Object key;
+
+  /** The latest version in that file. */
+  private byte[] saved = new byte[0];
 
   private long number;
   private long place;
@@ -59,6 +67,7 @@ final class VersionFile implements AutoCloseable {
         close();
         begin(version);
       }
+      saved = version;
     } catch (IOException e) {
       close();
       throw e;
@@ -70,8 +79,12 @@ final class VersionFile implements AutoCloseable {
     if (channel == null || place >= length || channel.size() != length || !isThere()) {
       return false;
     }
-    ByteBuffer record = ByteBuffer.wrap(record(version));
-    if (record.limit() > PAGE_BYTES) {
+    boolean delta = StateCodec.isVersion2(version);
+    if (delta != StateCodec.isVersion2(saved)) {
+      return false; // a file has one format, and the rename of the new one is the migration
+    }
+    ByteBuffer record = ByteBuffer.wrap(delta ? deltaPages(version) : record(version));
+    if (record.limit() > (delta ? length - place : PAGE_BYTES)) {
       return false;
     }
     while (record.hasRemaining()) {
@@ -79,6 +92,14 @@ final class VersionFile implements AutoCloseable {
     }
     channel.force(false);
     return true;
+  }
+
+  private byte[] deltaPages(byte[] version) throws IOException {
+    try {
+      return DeltaPages.write(number, place, StateDelta.between(saved, version));
+    } catch (DamagedState e) {
+      throw new IOException("not a state: " + e.getMessage(), e);
+    }
   }
 
   private void begin(byte[] version) throws IOException {
@@ -133,6 +154,10 @@ final class VersionFile implements AutoCloseable {
     if (!Segment.isHead(file)) {
       return content; // one version as it is, or no state at all: who decodes it will say
     }
+    byte[] first = firstOfVersion2(path, content);
+    if (first != null) {
+      return withDeltas(path, content, first);
+    }
     return switch (Scan.of(file, file.getLong(8), true)) {
       case Scan.Damaged damaged -> throw new DamagedFile(path, damaged.place(), damaged.why());
       case Scan.Sound sound when sound.payloads().isEmpty() ->
@@ -143,13 +168,40 @@ final class VersionFile implements AutoCloseable {
     };
   }
 
+  /** The payload of the first record if it is sound and holds a state of version 2, else null. */
+  private static byte @Nullable [] firstOfVersion2(Path path, byte[] content) throws DamagedFile {
+    ByteBuffer file = ByteBuffer.wrap(content);
+    int before = Segment.HEAD_BYTES + Segment.FRAME_BYTES;
+    int length = content.length < before ? -1 : file.getInt(Segment.HEAD_BYTES);
+    if (length < 0 || length > content.length - before) {
+      return null;
+    }
+    return Scan.of(file.limit(before + length), file.getLong(8), false) instanceof Scan.Sound sound
+            && StateCodec.isVersion2(version(path, sound.payloads().getFirst()))
+        ? sound.payloads().getFirst()
+        : null;
+  }
+
+  private static byte[] withDeltas(Path path, byte[] content, byte[] first) throws DamagedFile {
+    if (isShortened(content, first)) {
+      throw new DamagedFile(path, content.length, "its end is missing, and perhaps later versions");
+    }
+    int from = Segment.HEAD_BYTES + Segment.FRAME_BYTES + first.length;
+    long number = ByteBuffer.wrap(content).getLong(8);
+    try {
+      return StateDelta.apply(version(path, first), DeltaPages.read(path, content, number, from));
+    } catch (DamagedState e) {
+      throw new DamagedFile(path, from, String.valueOf(e.getMessage()));
+    }
+  }
+
   /** No loss of power does that: a file has its length before it has its name. */
   private static boolean isShortened(byte[] content, byte[] first) {
     return content.length < Segment.HEAD_BYTES + Segment.FRAME_BYTES + first.length + ROOM_PAGES * PAGE_BYTES;
   }
 
   /** Without the zeros behind it. */
-  private static byte[] version(Path path, byte[] payload) throws DamagedFile {
+  static byte[] version(Path path, byte[] payload) throws DamagedFile {
     int most = payload.length - Integer.BYTES;
     int length = most < 0 ? -1 : ByteBuffer.wrap(payload).getInt();
     if (length < 0 || length > most) {

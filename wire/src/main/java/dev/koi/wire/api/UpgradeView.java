@@ -28,7 +28,8 @@ public record UpgradeView(
   /**
    * One node.
    *
-   * @param role {@code voter}, {@code learner}, {@code elector} or {@code runner}
+   * @param role {@code voter}, {@code learner}, {@code elector} or {@code runner}; {@code unknown}
+   *     for a configured address at which no node is heard, which is then the name
    * @param program the version of its program, null if it was never heard
    * @param supported the highest level that it supports, null if it was never heard
    * @param heard whether it is heard now

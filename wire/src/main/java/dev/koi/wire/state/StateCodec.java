@@ -40,9 +40,12 @@ public final class StateCodec {
 
   private static final int MAGIC = 0x4b4f4953;
   private static final int VERSION_1 = 1;
-  static final int VERSION_2 = 2;
+  private static final int VERSION_2 = 2;
   private static final int HEAD = 12;
   private static final int CHECKSUM = 4;
+
+  /** What the frame adds to a body. */
+  public static final int FRAME_BYTES = HEAD + CHECKSUM;
 
   private StateCodec() {}
 
@@ -53,7 +56,31 @@ public final class StateCodec {
         : frame(VERSION_1, write(state).toByteArray());
   }
 
-  static byte[] frame(int version, byte[] body) {
+  /** Whether these bytes claim to be a frame of version 2. */
+  public static boolean isVersion2(byte[] file) {
+    ByteBuffer in = ByteBuffer.wrap(file);
+    return file.length >= HEAD && in.getInt() == MAGIC && in.getInt() == VERSION_2;
+  }
+
+  /** Any bytes in a frame that a level 1 program refuses for its version. */
+  public static byte[] frameOfVersion2(byte[] body) {
+    return frame(VERSION_2, body);
+  }
+
+  /**
+   * The reverse of {@link #frameOfVersion2}.
+   *
+   * @throws DamagedState if it is no such frame
+   */
+  public static byte[] bodyOfVersion2(byte[] file) throws DamagedState {
+    byte[] body = unframe(file);
+    if (!isVersion2(file)) {
+      throw new DamagedState("version 1 where version 2 is expected");
+    }
+    return body;
+  }
+
+  private static byte[] frame(int version, byte[] body) {
     ByteBuffer file = ByteBuffer.allocate(HEAD + body.length + CHECKSUM);
     file.putInt(MAGIC).putInt(version).putInt(body.length).put(body);
     file.putInt(checksum(file.array(), file.position()));
@@ -66,6 +93,10 @@ public final class StateCodec {
    * @throws DamagedState if these are not exactly the bytes that {@link #encode} wrote
    */
   public static DurableState decode(byte[] file) throws DamagedState {
+    return body(isVersion2(file) ? VERSION_2 : VERSION_1, unframe(file));
+  }
+
+  private static byte[] unframe(byte[] file) throws DamagedState {
     if (file.length < HEAD + CHECKSUM) {
       throw new DamagedState(
           "only " + file.length + " bytes; a state file has at least " + (HEAD + CHECKSUM));
@@ -90,7 +121,7 @@ public final class StateCodec {
       throw new DamagedState(
           "version " + Integer.toUnsignedString(version) + "; this koi reads versions 1 and 2");
     }
-    return body(version, Arrays.copyOfRange(file, HEAD, end));
+    return Arrays.copyOfRange(file, HEAD, end);
   }
 
   private static DurableState body(int version, byte[] body) throws DamagedState {

@@ -190,6 +190,11 @@ public final class Member implements World {
     return pending;
   }
 
+  /** The feature level that a new member must support: an older one would stop at the first new entry. */
+  public int requiredLevel() {
+    return pending.level(state.agreed().level());
+  }
+
   /** What was agreed since this was asked last. */
   List<Change> committed() {
     List<Change> all = committed;
@@ -242,7 +247,7 @@ public final class Member implements World {
   /** On the leader: members that lost their disks are replaced. */
   void tend(Heard heard, Moment now) {
     if (leads()) {
-      replacement.step(consensus, cluster, heard, now);
+      replacement.step(consensus, cluster, requiredLevel(), heard, now);
     }
   }
 

@@ -42,16 +42,19 @@ final class Replacement {
   /** What is due and was told of. */
   private final Set<MembersChange> said = new HashSet<>();
 
+  /** Who was refused for its program, and logged. */
+  private final Set<MemberId> tooOld = new HashSet<>();
+
   Replacement(Self self, Diary diary) {
     this.self = self;
     this.diary = diary;
   }
 
-  void step(Consensus<Outcome> consensus, UUID cluster, Heard heard, Moment now) {
+  void step(Consensus<Outcome> consensus, UUID cluster, int level, Heard heard, Moment now) {
     if (tried != null && now.since(tried).compareTo(PAUSE) < 0) {
       return;
     }
-    List<MembersChange> due = due(consensus.state().members(), heard, cluster, now);
+    List<MembersChange> due = due(consensus.state().members(), heard, cluster, level, now);
     said.retainAll(due);
     if (due.isEmpty()) {
       return;
@@ -67,7 +70,7 @@ final class Replacement {
   }
 
   /** The next change for each who comes back, in the order of their nodes' ids. */
-  private List<MembersChange> due(Members members, Heard heard, UUID cluster, Moment now) {
+  private List<MembersChange> due(Members members, Heard heard, UUID cluster, int level, Moment now) {
     List<MembersChange> due = new ArrayList<>();
     for (Peer peer : heard.freshElectors(now, self.patience())) {
       Seat seat = peer.heartbeat().seat();
@@ -79,7 +82,9 @@ final class Replacement {
       if (earlier == null || isHeard(earlier, heard, now)) {
         continue;
       }
-      if (!members.has(here)) {
+      if (!peer.card().supports(level)) {
+        warnTooOld(here, level);
+      } else if (!members.has(here)) {
         due.add(new MembersChange.AddLearner(here));
       } else if (members.isVoter(earlier) && members.isLearner(here)) {
         due.add(new MembersChange.Promote(here));
@@ -88,6 +93,14 @@ final class Replacement {
       }
     }
     return due;
+  }
+
+  private void warnTooOld(MemberId here, int level) {
+    if (tooOld.add(here)) {
+      diary.warn(
+          "Elector " + here.name() + " cannot rejoin the store: its koi does not support feature level "
+              + level + ". Upgrade it.");
+    }
   }
 
   /** A member of the same name that is not this one. */

@@ -1,0 +1,188 @@
+package dev.koi.node.admin;
+
+import dev.koi.core.agreed.Change;
+import dev.koi.core.heard.Heard;
+import dev.koi.core.message.Card;
+import dev.koi.core.time.Moment;
+import dev.koi.core.upgrade.UpgradeCheck;
+import dev.koi.core.upgrade.UpgradeCheck.Blocker;
+import dev.koi.core.upgrade.UpgradeCheck.Role;
+import dev.koi.node.base.Self;
+import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.links.AddressText;
+import dev.koi.node.links.Links;
+import dev.koi.node.links.Path;
+import dev.koi.node.quorum.raft.Member;
+import dev.koi.node.quorum.raft.StoreSide;
+import dev.koi.node.status.Reply;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.api.UpgradeView;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** Answers {@code koi upgrade status} and {@code koi upgrade finalize}. */
+public final class UpgradeHandler implements RequestHandler {
+
+  private final Self self;
+  private final ElectionSide election;
+  private final StoreSide store;
+  private final Links links;
+  private final List<Waiter> waiters = new ArrayList<>();
+
+  /** A finalize whose entry was proposed in this term and is not committed yet. */
+  private record Waiter(long term, Moment deadline, Reply reply) {}
+
+  public UpgradeHandler(Self self, ElectionSide election, StoreSide store, Links links) {
+    this.self = self;
+    this.election = election;
+    this.store = store;
+    this.links = links;
+  }
+
+  @Override
+  public Set<Command> commands() {
+    return Set.of(Command.UPGRADE_STATUS, Command.UPGRADE_FINALIZE);
+  }
+
+  @Override
+  public void handle(Request request, Moment deadline, Moment now, Reply reply) {
+    UpgradeCheck check = check(now);
+    List<String> blockers =
+        isFinalized()
+            ? List.of()
+            : check.blockers(target()).stream().map(UpgradeHandler::describe).toList();
+    if (request.command() == Command.UPGRADE_STATUS) {
+      List<UpgradeView.Node> nodes = check.nodes().stream().map(UpgradeHandler::view).toList();
+      reply.with(
+          Response.upgrade(
+              new UpgradeView(UpgradeView.VERSION, level(), target(), nodes, blockers)));
+    } else if (isFinalized()) {
+      reply.with(Response.done("The cluster is at feature level " + level() + " already."));
+    } else if (!blockers.isEmpty()) {
+      String why =
+          "The cluster stays at feature level " + level() + ". " + String.join(" ", blockers);
+      reply.with(Response.refused(Refusal.NOT_ELIGIBLE, why));
+    } else if (election.commitOnce(new Change.LevelRaised(target()), now)) {
+      waiters.add(new Waiter(election.term(), deadline, reply));
+      step(now);
+    } else {
+      reply.again();
+    }
+  }
+
+  @Override
+  public void step(Moment now) {
+    for (Waiter waiter : List.copyOf(waiters)) {
+      boolean leads = election.leadership() != null && election.term() == waiter.term();
+      if (!isFinalized() && leads && now.isBefore(waiter.deadline())) {
+        continue;
+      }
+      waiters.remove(waiter);
+      if (isFinalized()) {
+        waiter.reply().with(Response.done("The cluster is now at feature level " + level() + "."));
+      } else if (leads) {
+        waiter
+            .reply()
+            .with(undecided(Refusal.NOT_IN_TIME, "The new level was not committed in time"));
+      } else {
+        waiter.reply().again();
+      }
+    }
+  }
+
+  @Override
+  public Moment nextWake(Moment now, Moment atLatest) {
+    Moment next = atLatest;
+    for (Waiter waiter : waiters) {
+      next = next.min(waiter.deadline());
+    }
+    return next;
+  }
+
+  @Override
+  public void close() {
+    List<Waiter> all = List.copyOf(waiters);
+    waiters.clear();
+    all.forEach(
+        waiter -> waiter.reply().with(undecided(Refusal.STOPPING, "The leader is stopping")));
+  }
+
+  private static Response undecided(Refusal refusal, String what) {
+    return Response.refused(
+        refusal, what + "; the level may still rise. Check with `koi upgrade status`.");
+  }
+
+  private int level() {
+    return election.agreed().level();
+  }
+
+  private int target() {
+    return self.settings().supportedLevel();
+  }
+
+  private boolean isFinalized() {
+    return level() >= target();
+  }
+
+  private UpgradeCheck check(Moment now) {
+    Member member = store.member();
+    Heard heard = election.heard();
+    if (member != null) {
+      return UpgradeCheck.withStore(
+          member.raft().members(), election.agreed(), heard, self.patience(), now);
+    }
+    return UpgradeCheck.withoutStore(
+        silentAddresses(heard, now), election.agreed(), heard, self.patience(), now);
+  }
+
+  private List<String> silentAddresses(Heard heard, Moment now) {
+    List<InetSocketAddress> silent = new ArrayList<>(links.configuredPeerAddresses(now));
+    for (Path path : links.paths(now)) {
+      if (heard.peer(path.peer()) != null) {
+        silent.remove(path.address());
+      }
+    }
+    return silent.stream().map(AddressText::of).toList();
+  }
+
+  private static UpgradeView.Node view(UpgradeCheck.Node node) {
+    Card card = node.card();
+    String role = role(node.role() == Role.HOLDER ? Role.RUNNER : node.role());
+    return card == null
+        ? new UpgradeView.Node(node.name(), role, null, null, false)
+        : new UpgradeView.Node(
+            node.name(), role, card.version(), card.supportedLevel(), node.heard());
+  }
+
+  private static String role(Role role) {
+    return role.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static String describe(Blocker blocker) {
+    return switch (blocker) {
+      case Blocker.TooOld(UpgradeCheck.Node node, Card card) ->
+          "Node %s (%s) runs koi %s, which supports only level %s: upgrade it."
+              .formatted(node.name(), role(node.role()), card.version(), card.supportedLevel());
+      case Blocker.NotHeard(UpgradeCheck.Node node) ->
+          switch (node.role()) {
+            case VOTER, LEARNER ->
+                "Node %s (%s) is not heard: start it, or run `koi member remove %s`."
+                    .formatted(node.name(), role(node.role()), node.name());
+            case HOLDER ->
+                "Node %s is not heard and holds a group: start it, or wait until the group has moved."
+                    .formatted(node.name());
+            case UNKNOWN ->
+                "No node is heard at %s: start it, or remove the address from cluster.transport."
+                    .formatted(node.name());
+            case ELECTOR, RUNNER ->
+                "Node %s (%s) is not heard: start it.".formatted(node.name(), role(node.role()));
+          };
+    };
+  }
+}
