@@ -22,6 +22,7 @@ import dev.koi.wire.api.Response;
 import dev.koi.wire.api.UpgradeView;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -141,13 +142,21 @@ public final class UpgradeHandler implements RequestHandler {
         silentAddresses(heard, now), election.agreed(), heard, self.patience(), now);
   }
 
+  /** Configured addresses without a known node: it never started, or it has said farewell. */
   private List<String> silentAddresses(Heard heard, Moment now) {
-    List<InetSocketAddress> silent = new ArrayList<>(links.configuredPeerAddresses(now));
-    for (Path path : links.paths(now)) {
-      if (heard.peer(path.peer()) != null) {
-        silent.remove(path.address());
+    Set<InetSocketAddress> silent = new HashSet<>(self.settings().transport().addresses());
+    silent.removeIf(
+        address -> address.getAddress().isMulticastAddress() || links.isHeardOrOurs(address, now));
+    List<Path> paths = links.paths(now);
+    for (Path path : paths) {
+      if (path.origin() == Path.Origin.CONFIGURED && !path.peer().equals(self.id())) {
+        silent.add(path.address());
       }
     }
+    paths.stream()
+        .filter(path -> heard.peer(path.peer()) != null)
+        .map(Path::address)
+        .forEach(silent::remove);
     return silent.stream().map(AddressText::of).toList();
   }
 

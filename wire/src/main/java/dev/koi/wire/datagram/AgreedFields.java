@@ -1,6 +1,8 @@
 package dev.koi.wire.datagram;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.GrantScope;
+import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Recall;
@@ -83,6 +85,13 @@ public final class AgreedFields {
     if (holder.name() != null) {
       b.setName(holder.name().text());
     }
+    GrantScope scope = holder.scope();
+    if (scope != null) {
+      b.setScope(
+          Proto.GrantScope.newBuilder()
+              .setIsPackage(scope.type() == GroupSpec.Type.PACKAGE)
+              .addAllResources(scope.resources()));
+    }
     return b.build();
   }
 
@@ -91,7 +100,14 @@ public final class AgreedFields {
         Fields.incarnation(p.getIncarnation()),
         Fields.timing(p.getTiming()),
         p.hasMachine() ? ProofFields.machine(p.getMachine()) : null,
-        p.getName().isEmpty() ? null : new NodeName(p.getName()));
+        p.getName().isEmpty() ? null : new NodeName(p.getName()),
+        p.hasScope() ? scope(p.getScope()) : null);
+  }
+
+  private static GrantScope scope(Proto.GrantScope p) {
+    return new GrantScope(
+        p.getIsPackage() ? GroupSpec.Type.PACKAGE : GroupSpec.Type.SCRIPT,
+        new TreeSet<>(p.getResourcesList()));
   }
 
   public static Proto.Recall recall(Recall recall) {

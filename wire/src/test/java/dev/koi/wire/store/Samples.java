@@ -2,6 +2,9 @@ package dev.koi.wire.store;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.ClusterSpec;
+import dev.koi.core.agreed.GrantScope;
+import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Proof;
 import dev.koi.core.agreed.Recall;
@@ -18,11 +21,14 @@ import dev.koi.core.store.Command;
 import dev.koi.core.store.Comparison;
 import dev.koi.core.store.Key;
 import dev.koi.core.store.Store;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /** One of each kind and shape, as the golden files hold them. */
@@ -114,6 +120,36 @@ final class Samples {
     all.put("armed", new Change.Armed(GROUP, SEVEN, new Arming(3, true)));
     all.put("spared", new Change.Spared(A));
     all.put("wished", new Change.Wished(A, new Wish(true, 2)));
+    all.putAll(changesOfLevel2());
+    return all;
+  }
+
+  private static Map<String, Change> changesOfLevel2() {
+    GroupName web = new GroupName("web");
+    GroupSpec spec =
+        new GroupSpec(
+            GroupSpec.Type.PACKAGE,
+            GroupSpec.Origin.COMMAND,
+            Profile.NORMAL.lease(),
+            List.of(new NodeName("b"), new NodeName("a")),
+            List.of(new NodeName("b")),
+            Duration.ZERO,
+            new TreeSet<>(List.of("10.0.0.1", "nginx.service")),
+            false);
+    Holder holder = new Holder(RUN_A, spec.timing(), null, new NodeName("a"), GrantScope.of(spec));
+    GroupSpec removed = GroupSpec.of(Profile.FAST.lease()).asRemoved();
+    Map<String, Change> all = new LinkedHashMap<>();
+    all.put("level2-raised", new Change.LevelRaised(2));
+    all.put("level2-declared", new Change.GroupDeclared(web, spec));
+    all.put("level2-removed", new Change.GroupDeclared(new GroupName("old"), removed));
+    all.put("level2-granted", new Change.Granted(web, SEVEN, holder));
+    all.put("level2-wished", new Change.GroupWished(web, A, new Wish(true, 2)));
+    all.put("level2-undrained", new Change.Drained(A, false));
+    all.put("level2-drained", new Change.Drained(A, true));
+    all.put("level2-group-maintenance-off", new Change.GroupMaintained(web, false, 0));
+    all.put("level2-group-maintenance-on", new Change.GroupMaintained(web, true, 1_800_000_000_000L));
+    all.put("level2-node-maintenance-off", new Change.NodeMaintained(A, false, 0));
+    all.put("level2-node-maintenance-on", new Change.NodeMaintained(A, true, ClusterSpec.NO_END));
     return all;
   }
 
@@ -121,6 +157,7 @@ final class Samples {
     SortedMap<String, Image> all = new TreeMap<>();
     all.put("snapshot-empty", Image.empty());
     all.put("snapshot", new Image(store(), agreed()));
+    all.put("level2-snapshot", new Image(new Store(), Agreed.EMPTY.replay(changesOfLevel2().values())));
     all.put("snapshot-freed", new Image(new Store(), freed()));
     return all;
   }
