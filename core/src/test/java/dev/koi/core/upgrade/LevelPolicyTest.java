@@ -1,0 +1,124 @@
+package dev.koi.core.upgrade;
+
+import static dev.koi.core.upgrade.Peers.NOW;
+import static dev.koi.core.upgrade.Peers.heard;
+import static dev.koi.core.upgrade.Peers.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.HighWater;
+import dev.koi.core.elector.Backing;
+import dev.koi.core.elector.ElectorSettings;
+import dev.koi.core.elector.Leadership;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.lease.Profile;
+import dev.koi.core.message.Message.Heartbeat;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.NodeName;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LevelPolicyTest {
+
+  private static final HighWater FRESH = HighWater.NONE;
+  private static final HighWater RAN_AT_1 = new HighWater(new Epoch(3), Duration.ofSeconds(2), 1);
+  private static final HighWater RAN_AT_2 = new HighWater(new Epoch(3), Duration.ofSeconds(2), 2);
+  private static final Backing STORE = new Backing.Store(Peers.CLUSTER);
+  private static final Backing BULLY = new Backing.Promises(2);
+
+  @Test
+  void foundersRecordTheLevelThatAllSupportOnceAllAreHeard() {
+    assertThat(founded(founder('a', 2, FRESH), founder('b', 2, FRESH))).isEqualTo(2);
+    assertThat(founded(founder('a', 2, FRESH), founder('b', 1, FRESH))).isEqualTo(1);
+    assertThat(founded(founder('a', 2, FRESH))).isEqualTo(1);
+  }
+
+  @Test
+  void whoJoinsAStoreRecordsNothing() {
+    assertThat(founded(founder('a', 2, FRESH), member('b', 2, FRESH))).isEqualTo(1);
+  }
+
+  @Test
+  void aStoreThatIsFoundedAgainKeepsItsLevel() {
+    assertThat(founded(founder('a', 2, FRESH), founder('b', 2, RAN_AT_1))).isEqualTo(1);
+    assertThat(founded(founder('a', 2, RAN_AT_1), founder('b', 2, RAN_AT_2))).isEqualTo(2);
+    Heartbeat runner = node('d', false, 2, RAN_AT_1, null);
+    assertThat(founded(founder('a', 2, FRESH), founder('b', 2, FRESH), runner)).isEqualTo(1);
+  }
+
+  @Test
+  void aStoreCommitsOnlyWhatMostMembersRecordedAndAllSupport() {
+    assertThat(led(STORE, member('a', 2, RAN_AT_2), member('b', 2, RAN_AT_2))).isEqualTo(2);
+    assertThat(led(STORE, member('a', 2, FRESH), member('b', 2, FRESH)))
+        .as("keys, no epochs")
+        .isEqualTo(1);
+    assertThat(led(STORE, member('a', 2, RAN_AT_2), member('b', 2, RAN_AT_1))).isEqualTo(1);
+    assertThat(
+            led(
+                STORE,
+                member('a', 2, RAN_AT_2),
+                member('b', 2, RAN_AT_2),
+                member('c', 1, RAN_AT_1)))
+        .isEqualTo(1);
+  }
+
+  @Test
+  void withoutAStoreOnlyAQuorumThatKnowsNoEpochIsANewCluster() {
+    assertThat(led(BULLY, elector('a', 2, FRESH), elector('b', 2, FRESH))).isEqualTo(2);
+    assertThat(led(BULLY, elector('a', 2, FRESH))).isEqualTo(1);
+    assertThat(led(BULLY, elector('a', 2, FRESH), elector('b', 1, FRESH))).isEqualTo(1);
+    assertThat(led(BULLY, elector('a', 2, FRESH), elector('b', 2, RAN_AT_1))).isEqualTo(1);
+  }
+
+  @Test
+  void withoutAStoreTheLevelOfMostElectorsIsRestored() {
+    assertThat(led(BULLY, elector('a', 2, FRESH), elector('b', 2, RAN_AT_2))).isEqualTo(2);
+    assertThat(led(BULLY, elector('a', 2, RAN_AT_2), elector('b', 2, RAN_AT_1))).isEqualTo(1);
+    assertThat(
+            led(
+                BULLY,
+                elector('a', 2, RAN_AT_2),
+                elector('b', 2, RAN_AT_2),
+                elector('c', 1, RAN_AT_1)))
+        .isEqualTo(2);
+  }
+
+  private static int founded(Heartbeat... heartbeats) {
+    List<NodeName> listed = List.of(new NodeName("a"), new NodeName("b"));
+    return LevelPolicy.ofFounders(listed, List.copyOf(heard(heartbeats).peers().values()));
+  }
+
+  /** The level after node a has decided. */
+  private static int led(Backing backing, Heartbeat... heartbeats) {
+    Duration none = Duration.ZERO;
+    ElectorSettings settings =
+        new ElectorSettings(
+            Peers.run('a').node(),
+            backing,
+            Duration.ofMillis(100),
+            Profile.NORMAL.lease(),
+            none,
+            none,
+            none,
+            none);
+    Leadership leadership = Leadership.begin(Agreed.EMPTY, NOW, NOW, NOW);
+    Change.LevelRaised raise =
+        LevelPolicy.automatic(
+            new Situation(settings, Agreed.EMPTY, heard(heartbeats), leadership, true, NOW, 0));
+    return raise == null ? 1 : raise.level();
+  }
+
+  private static Heartbeat founder(char name, int supported, HighWater recorded) {
+    return node(name, true, supported, recorded, Peers.seat(name, false));
+  }
+
+  private static Heartbeat member(char name, int supported, HighWater recorded) {
+    return node(name, true, supported, recorded, Peers.seat(name, true));
+  }
+
+  private static Heartbeat elector(char name, int supported, HighWater recorded) {
+    return node(name, true, supported, recorded, null);
+  }
+}
