@@ -9,17 +9,19 @@ _koi_value() {
     --electors) echo 'nothing' ;;
     --file) echo 'files' ;;
     --folder) echo 'files' ;;
-    --group) echo 'nothing' ;;
+    --for) echo 'nothing' ;;
+    --group) echo 'groups' ;;
     --host) echo 'nothing' ;;
     --id) echo 'nothing' ;;
     --keyfile) echo 'files' ;;
     --last-resort) echo 'words none reboot' ;;
     --loopback) echo 'nothing' ;;
     --name) echo 'nothing' ;;
+    --node) echo 'nodes' ;;
     --output) echo 'words text wide json' ;;
     --password) echo 'nothing' ;;
     --port) echo 'nothing' ;;
-    --profile) echo 'words fast normal watchdog' ;;
+    --profile) echo 'words fast normal relaxed watchdog' ;;
     --reason) echo 'nothing' ;;
     --secret) echo 'nothing' ;;
     --since) echo 'nothing' ;;
@@ -65,6 +67,18 @@ _koi_argument() {
     'koi member remove:0') echo 'nodes' ;;
     'koi member promote:0') echo 'nodes' ;;
     'koi member transfer:0') echo 'nodes' ;;
+    'koi group show:0') echo 'groups' ;;
+    'koi move:0') echo 'groups' ;;
+    'koi move:1') echo 'nodes' ;;
+    'koi drain:0') echo 'nodes' ;;
+    'koi undrain:0') echo 'nodes' ;;
+    'koi package init:0') echo 'nothing' ;;
+    'koi package run:0') echo 'nothing' ;;
+    'koi package start:0') echo 'nothing' ;;
+    'koi package stop:0') echo 'nothing' ;;
+    'koi package status:0') echo 'nothing' ;;
+    'koi package check:0') echo 'nothing' ;;
+    'koi package remove:0') echo 'nothing' ;;
     'koi config get:0') echo 'keys' ;;
     'koi config set:0') echo 'keys' ;;
     'koi config set:1') echo 'nothing' ;;
@@ -78,25 +92,29 @@ _koi_nodes() {
     sed -n 's/.*"nodes":\[\([^]]*\)\].*/\1/p' | tr -d '"' | tr ',' ' '
 }
 
+_koi_groups() {
+  "$@" group list -o json -t 500ms 2>/dev/null | grep -o '"status":{"name":"[^"]*' | sed 's/.*"//'
+}
+
 _koi_keys() {
   echo 'node.name node.elector node.runner node.port node.priority node.maintenance node.loglevel node.logfile node.state_dir node.run_dir node.guard node.last_resort node.increment_port node.reuse_address node.force_restart cluster.id cluster.transport cluster.quorum cluster.password cluster.keyfile cluster.electors service.folder service.workingdir service.start_timeout service.stop_timeout service.status_timeout service.promote_timeout service.demote_timeout service.failed_timeout service.auto_recover service.auto_recover_wait_factor time.profile time.heartbeat_interval time.cluster_update_interval time.renew_interval time.lease_soft time.lease_hard time.guard_budget time.election_timeout time.status_interval time.elector_startup_tolerance time.initial_promotion_delay time.auto_recover_time time.failcount_reset time.failure_promotion_timeout time.state_update_interval time.elector_tick_interval time.runner_tick_interval time.elector_lost_time time.elector_gone_time time.quorum_demote_time time.mainloop_sleep_time time.master_dead_time store.snapshot_period group.default.folder group.default.type group.default.profile group.default.runners group.default.prefer group.default.failback group.default.role package.folder group.default.class group.default.leftovers watchdog.device watchdog.timeout fence.command fence.timeout api.listen api.tls_cert api.tls_key api.token_file'
 }
 
 _koi_options() {
   case $1 in
-    'koi') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout -v --version --yes' ;;
+    'koi') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout -v --version --yes' ;;
     'koi local') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi status') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi promote') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi demote') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi elect') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi start') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi stop') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi recover') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi confirm-dead') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi failures') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi status') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi promote') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi demote') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi elect') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi start') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi stop') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi recover') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi confirm-dead') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi failures') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi events') echo '-c --color -d --debug --file -f --follow --force --group -h --help -H --host --id -n -C --no-color -o --output -p --port --secret --since -t --timeout --yes' ;;
-    'koi maintenance') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi maintenance') echo '-c --color -d --debug -f --file --for --force --group -h --help -H --host --id -C --no-color --no-wait --node -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi reconfigure') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --secret -t --timeout --yes' ;;
     'koi noop') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi kv') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
@@ -115,7 +133,24 @@ _koi_options() {
     'koi member remove') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi member promote') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi member transfer') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
-    'koi tree') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi tree') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi group') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi group list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi group show') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi move') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi drain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi undrain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi upgrade') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi upgrade status') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi upgrade finalize') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi package') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi package init') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi package run') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi package start') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi package stop') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi package status') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi package check') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi package remove') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi config') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi config check') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi config list') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
@@ -130,9 +165,12 @@ _koi_options() {
 
 _koi_words() {
   case $1 in
-    'koi:0') echo 'local status promote demote elect start stop recover confirm-dead failures events maintenance reconfigure noop kv member tree config key init version help' ;;
+    'koi:0') echo 'local status promote demote elect start stop recover confirm-dead failures events maintenance reconfigure noop kv member tree group move drain undrain upgrade package config key init version help' ;;
     'koi kv:0') echo 'get list set unset if cas watch export import' ;;
     'koi member:0') echo 'list add remove promote transfer' ;;
+    'koi group:0') echo 'list show' ;;
+    'koi upgrade:0') echo 'status finalize' ;;
+    'koi package:0') echo 'init run start stop status check remove' ;;
     'koi config:0') echo 'check list get set' ;;
     'koi key:0') echo 'new' ;;
   esac
@@ -151,7 +189,7 @@ _koi() {
       continue
     fi
     case "$place $word" in
-      'koi local' | 'koi status' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi start' | 'koi stop' | 'koi recover' | 'koi confirm-dead' | 'koi failures' | 'koi events' | 'koi maintenance' | 'koi reconfigure' | 'koi noop' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi tree' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi init' | 'koi version')
+      'koi local' | 'koi status' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi start' | 'koi stop' | 'koi recover' | 'koi confirm-dead' | 'koi failures' | 'koi events' | 'koi maintenance' | 'koi reconfigure' | 'koi noop' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi tree' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi drain' | 'koi undrain' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi init' | 'koi version')
         place="$place $word"
         continue
         ;;
@@ -177,6 +215,7 @@ _koi() {
   case $kind in
     words\ *) mapfile -t COMPREPLY < <(compgen -W "${kind#words }" -- "$current") ;;
     nodes) mapfile -t COMPREPLY < <(compgen -W "$(_koi_nodes "${ask[@]}")" -- "$current") ;;
+    groups) mapfile -t COMPREPLY < <(compgen -W "$(_koi_groups "${ask[@]}")" -- "$current") ;;
     keys) mapfile -t COMPREPLY < <(compgen -W "$(_koi_keys)" -- "$current") ;;
     files)
       mapfile -t COMPREPLY < <(compgen -f -- "$current")

@@ -1,6 +1,7 @@
 package dev.koi.cli.client;
 
 import dev.koi.core.name.NodeId;
+import dev.koi.wire.api.AnswerPages;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Refusal;
@@ -9,6 +10,7 @@ import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.call.Outcome;
 import dev.koi.wire.config.Configuration.Endpoint;
+import dev.koi.wire.seal.KeyRing;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -73,8 +76,13 @@ public final class AskingAfar {
     return response;
   }
 
-  /** An answer, and the name of who gave it; null if nobody did. */
-  private record Told(Response response, @Nullable String by) {}
+  /** An answer, and the name and address of who gave it; null if nobody did. */
+  private record Told(Response response, @Nullable String by, @Nullable InetSocketAddress at) {
+
+    Told(Response response, @Nullable String by) {
+      this(response, by, null);
+    }
+  }
 
   private List<InetSocketAddress> places(Afar afar) {
     return new Names(InetAddress::getAllByName, options.reach(), trace)
@@ -83,12 +91,35 @@ public final class AskingAfar {
 
   private Told ask(Afar afar, List<InetSocketAddress> places, Request request, Duration patience)
       throws IOException {
+    KeyRing ring = afar.key().ring();
+    Told first = askOnce(afar, ring, places, request, patience);
+    InetSocketAddress at = first.at();
+    if (at == null || first.response().page() == null) {
+      return first;
+    }
+    // Only the node that sent the first page has the others.
+    Function<Request, Response> ask =
+        next -> {
+          try {
+            return next.page() == null
+                ? first.response()
+                : askOnce(afar, ring, List.of(at), next, patience).response();
+          } catch (IOException e) {
+            return unreachable("cannot ask " + text(at) + " for the rest of its answer: " + e.getMessage());
+          }
+        };
+    return new Told(AnswerPages.fetch(request, ask), first.by(), at);
+  }
+
+  private Told askOnce(
+      Afar afar, KeyRing ring, List<InetSocketAddress> places, Request request, Duration patience)
+      throws IOException {
     String question = ApiJson.write(request);
     boolean order = !request.mayBeRepeated();
     String all = places.stream().map(AskingAfar::text).collect(Collectors.joining(", "));
     trace.accept(all + " (" + afar.source() + ")");
     trace.accept("> " + question);
-    Wire wire = new Wire(afar.cluster(), afar.key().ring(), trace);
+    Wire wire = new Wire(afar.cluster(), ring, trace);
     Outcome outcome = wire.ask(new Wire.Task(question, order, places, options.reach(), patience));
     String last = order ? "; the order may be done, 'koi status' shows it" : "";
     return switch (outcome) {
@@ -106,7 +137,7 @@ public final class AskingAfar {
     String at = text(answered.at());
     try {
       Response response = ApiJson.response(answered.line());
-      return new Told(response, name(response.status(), answered.by(), at));
+      return new Told(response, name(response.status(), answered.by(), at), answered.at());
     } catch (MalformedResponse e) {
       String what = "what answers at " + at + " is no koinode of this version: " + e.getMessage();
       return new Told(unreachable(what), null);

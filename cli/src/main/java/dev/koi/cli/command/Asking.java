@@ -7,25 +7,31 @@ import dev.koi.cli.client.RemoteOptions;
 import dev.koi.cli.client.SocketPlace;
 import dev.koi.cli.render.EventsText;
 import dev.koi.cli.render.FailuresText;
+import dev.koi.cli.render.GroupsText;
 import dev.koi.cli.render.LocalText;
 import dev.koi.cli.render.Look;
 import dev.koi.cli.render.MembersText;
+import dev.koi.cli.render.PackagesText;
 import dev.koi.cli.render.Part;
 import dev.koi.cli.render.StatusText;
 import dev.koi.cli.render.TreeText;
+import dev.koi.cli.render.UpgradeText;
 import dev.koi.cli.render.Words;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.EventsRequest;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.FailuresView;
+import dev.koi.wire.api.GroupsView;
 import dev.koi.wire.api.KvRequest;
 import dev.koi.wire.api.LocalView;
 import dev.koi.wire.api.MembersView;
+import dev.koi.wire.api.PackagesView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
+import dev.koi.wire.api.UpgradeView;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -87,7 +93,10 @@ public final class Asking {
 
   private Response quietStatus() {
     PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-    return new Asking(world.into(nowhere), line).answer(Request.of(Command.STATUS));
+    String group = options.group;
+    Request status =
+        group == null ? Request.of(Command.STATUS) : Request.ofGroup(Command.STATUS, group, null);
+    return new Asking(world.into(nowhere), line).answer(status.summarized());
   }
 
   /** Before what cannot be taken back; null: it can be. */
@@ -109,8 +118,8 @@ public final class Asking {
           new Request(
               Request.VERSION,
               line.command(),
-              switches ? null : line.node(),
-              null,
+              switches ? options.node : line.node(),
+              options.group,
               options.reason,
               options.force,
               options.noWait,
@@ -118,10 +127,21 @@ public final class Asking {
               switches ? onOrOff(line.node()) : null,
               null,
               null,
+              null,
+              options.duration == null ? 0 : options.duration.toMillis(),
+              needsOnlySummary(),
               null));
     } catch (IllegalArgumentException e) {
       return Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage()));
     }
+  }
+
+  /** The plain status of many groups shows nothing of the services that are well. */
+  private boolean needsOnlySummary() {
+    return line.command() == Command.STATUS
+        && options.format == Options.Format.TEXT
+        && !line.tree()
+        && line.node() == null;
   }
 
   private static boolean onOrOff(@Nullable String word) {
@@ -186,6 +206,10 @@ public final class Asking {
 
   /** Asks this, and takes whatever is in the way for an answer. */
   Response answer(Request request) {
+    return send(request).explained(request);
+  }
+
+  private Response send(Request request) {
     String host = options.host;
     if (host != null) {
       try {
@@ -285,8 +309,20 @@ public final class Asking {
     if (status != null) {
       return print(status, response);
     }
+    GroupsView groups = response.groups();
+    PackagesView packages = response.packages();
+    UpgradeView upgrade = response.upgrade();
     if (options.format == Options.Format.JSON) {
       world.out().println(json(response));
+    } else if (groups != null) {
+      boolean one = line.command() == Command.GROUP_SHOW;
+      world.out().print(one ? GroupsText.show(groups, look()) : GroupsText.list(groups, look()));
+    } else if (packages != null && line.command() == Command.PACKAGE_CHECK) {
+      world.out().print(PackagesText.check(packages, look()));
+    } else if (packages != null) {
+      world.out().print(PackagesText.status(packages, options.group != null, look()));
+    } else if (upgrade != null) {
+      world.out().print(UpgradeText.render(upgrade, look()));
     } else if (local != null) {
       world.out().print(LocalText.render(local, look()));
     } else if (failures != null) {
@@ -302,6 +338,15 @@ public final class Asking {
   private static String json(Response response) {
     if (response.local() != null) {
       return ApiJson.write(response.local());
+    }
+    if (response.groups() != null) {
+      return ApiJson.write(response.groups());
+    }
+    if (response.packages() != null) {
+      return ApiJson.write(response.packages());
+    }
+    if (response.upgrade() != null) {
+      return ApiJson.write(response.upgrade());
     }
     if (response.members() != null) {
       return ApiJson.write(response.members());

@@ -34,7 +34,7 @@ final class Complaint {
       case MissingParameterException missing when !spec.positionalParameters().isEmpty()
           && missing.getMissing().getFirst().isPositional() -> {
         ArgSpec lacking = missing.getMissing().getFirst();
-        Manual.Page page = Manual.page(spec.qualifiedName());
+        Manual.Page page = Manual.page(spec);
         yield "needs " + lacking.paramLabel()
             + (page == null ? "" : ", such as: " + page.shown().getFirst().command());
       }

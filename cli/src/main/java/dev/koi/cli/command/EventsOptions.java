@@ -47,11 +47,6 @@ final class EventsOptions {
     value("--since", time);
   }
 
-  @Option(names = "--group", paramLabel = "GROUP", description = "Show only what is about this group.")
-  void group(@Nullable String group) {
-    value("--group", group);
-  }
-
   private void value(String name, @Nullable String value) {
     String complaint = value == null ? null : options.value(name, value);
     if (complaint != null) {

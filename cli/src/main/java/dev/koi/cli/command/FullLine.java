@@ -27,7 +27,7 @@ public final class FullLine {
     CommandLine member = new CommandLine(new Verbs.Parent());
     for (Command command : Command.values()) {
       if (!command.existsAtLevel1()) {
-        continue;
+        continue; // it has a class of its own
       }
       String word = command.word();
       CommandLine parent = word.startsWith("kv ") ? kv : command.isAboutMembers() ? member : koi;
@@ -37,6 +37,12 @@ public final class FullLine {
     koi.addSubcommand("kv", kv);
     koi.addSubcommand("member", member);
     koi.addSubcommand("tree", asking(Command.STATUS, true, options, world));
+    koi.addSubcommand("group", GroupCommands.groups(options, world));
+    koi.addSubcommand(new GroupCommands.Move(options, world));
+    koi.addSubcommand(new GroupCommands.Drain(options, world));
+    koi.addSubcommand(new GroupCommands.Undrain(options, world));
+    koi.addSubcommand("upgrade", UpgradeCommands.upgrade(options, world));
+    koi.addSubcommand("package", PackageCommands.packages(options, world));
     koi.addSubcommand("config", new CommandLine(new Verbs.Parent())
         .addSubcommand("check", new ConfigCheck(options, world))
         .addSubcommand("list", new ConfigKeys.ListAll(options, world))
@@ -67,7 +73,7 @@ public final class FullLine {
   private static void describe(CommandLine line, String path, Options options) {
     CommandSpec spec = line.getCommandSpec();
     spec.version("koi " + Program.VERSION);
-    Manual.Page page = Manual.page(path);
+    Manual.Page page = Manual.page(spec);
     if (page != null) { // the library's own "help" has neither page nor options
       Command command = Manual.command(path);
       CommandSpec common = CommandSpec.forAnnotatedObject(new CommonOptions(options, spec));

@@ -68,7 +68,7 @@ final class HelpText {
       StringBuilder list = new StringBuilder();
       for (Map.Entry<String, CommandLine> child : help.commandSpec().subcommands().entrySet()) {
         CommandSpec spec = child.getValue().getCommandSpec();
-        Manual.Page page = Manual.page(spec.qualifiedName());
+        Manual.Page page = Manual.page(spec);
         if (page != null && page.purpose() == purpose) {
           list.append(entry(spec, page, child.getKey()));
         }

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * The table of commands for people: what each is for, what happens, examples. Help, the man page,
@@ -19,6 +20,7 @@ final class Manual {
     LOOK("See how things are"),
     MASTER("Decide who is master"),
     NODE("Work on nodes and services"),
+    PACKAGE("Run failover packages"),
     STORE("Keep keys and values that all nodes agree on"),
     FILES("Write and check configurations and keys"),
     OTHER("About koi itself");
@@ -91,15 +93,18 @@ final class Manual {
             + ", MAINTENANCE), then groups, nodes and problems with the next step, each with its age; with a"
             + " NODE only what is about that one. OK means that a failover would work: the store commits, no"
             + " node has lost a folder that it needs, and a standby could take over, unless there is none or"
-            + " all were stopped by order. -o wide also shows the optional privileges that a node lacks.",
+            + " all were stopped by order. -o wide also shows the optional privileges that a node lacks."
+            + " Of more than 8 groups it lists only those that need attention; -o wide lists all.",
         "koi status  # the verdict is also the exit code: 0 or 4",
         "koi status -w  # look again every second",
         "koi status b  # one node, with all of its services",
+        "koi status --group db  # one group",
         "koi status -o json | jq -r '.groups[].master'  # for programs",
         "until koi status -C; do sleep 1; done");
     page("koi tree", Purpose.LOOK,
         "Shows nodes and their services as a tree. What a service executes and whether it failed stands"
-            + " behind it.",
+            + " behind it. With more than 8 groups, services that are well and idle are counted;"
+            + " -o wide lists them.",
         "koi tree");
     page("koi local", Purpose.LOOK,
         "Shows what this daemon is and does. It answers also when it hears nobody else.",
@@ -130,6 +135,7 @@ final class Manual {
         "Makes this node the master. The old master is demoted first, the new one promoted once that is"
             + " confirmed; ends manual mode; waits until it is done.",
         "koi promote b --reason 'kernel update on a'",
+        "koi promote b --group db",
         "koi promote b --timeout 2m  # give up waiting after 2 minutes; it goes on");
     page("koi demote", Purpose.MASTER,
         "Demotes the master. Nobody is elected (manual mode) until 'koi elect' or 'koi promote'.",
@@ -156,10 +162,13 @@ final class Manual {
         "koi confirm-dead b --reason 'power supply burnt, unplugged'",
         "koi confirm-dead b --yes --reason 'wiped'  # in a script, where nobody can be asked");
     page("koi maintenance", Purpose.NODE,
-        "Switches maintenance of the whole cluster. While it is on no script runs anywhere and nobody is"
-            + " elected; what is promoted stays so: services may be worked on by hand. Leaving it, every"
-            + " service is asked how it is.",
+        "Switches maintenance of the cluster, a group or a node. While it is on no script runs there and"
+            + " nobody is elected; what is promoted stays so: services may be worked on by hand. Leaving it,"
+            + " every service is asked how it is.",
         "koi maintenance on --reason 'database upgrade'",
+        "koi maintenance on --group db --for 2h  # ends by itself",
+        "koi maintenance on --node b",
+        "koi maintenance off --node b",
         "koi maintenance off");
     page("koi reconfigure", Purpose.NODE,
         "Has a node read its configuration again. What cannot be changed in place restarts the node's"
@@ -208,8 +217,8 @@ final class Manual {
   }
 
   /** The page of a command such as {@code koi config check}, null for the library's own. */
-  static @Nullable Page page(String path) {
-    return PAGES.get(path);
+  static @Nullable Page page(CommandSpec spec) {
+    return spec.userObject() instanceof Documented own ? own.page() : PAGES.get(spec.qualifiedName());
   }
 
   /** Whether a daemon answers it. */
@@ -241,10 +250,24 @@ final class Manual {
     return isDoneLater(command) && command != Command.RECONFIGURE;
   }
 
+  /** What --group means for it, null if it takes none. */
+  static @Nullable String groupOption(Command command) {
+    return switch (command) {
+      case PROMOTE, DEMOTE, ELECT -> "The group to act on (default: the group 'default').";
+      case START, STOP, RECOVER, CONFIRM_DEAD -> "Only this group (default: all of the node's).";
+      case MAINTENANCE -> "Only this group.";
+      case STATUS, FAILURES, EVENTS -> "Show only what is about this group.";
+      default -> null;
+    };
+  }
+
   /** The command behind a path such as {@code koi kv get}, null if a daemon has no part in it. */
   static @Nullable Command command(String path) {
     if (path.equals("koi tree")) {
       return Command.STATUS;
+    }
+    if (path.equals("koi package start")) {
+      return Command.PACKAGE_RUN;
     }
     return path.startsWith("koi ") ? Command.named(path.substring(4)) : null;
   }

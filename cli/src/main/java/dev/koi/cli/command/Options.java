@@ -40,11 +40,17 @@ final class Options {
   boolean stale;
   boolean unset;
 
-  /** Of events: how many, how old, of which group, and whether to go on with those to come. */
+  @Nullable String group;
+
+  /** Of maintenance: of which node, and for how long. */
+  @Nullable String node;
+
+  @Nullable Duration duration;
+
+  /** Of events: how many, how old, and whether to go on with those to come. */
   @Nullable Integer last;
 
   @Nullable Duration since;
-  @Nullable String group;
   boolean follow;
 
   /** Who is asked from afar, null: the daemon of this machine. */
@@ -78,7 +84,7 @@ final class Options {
     return switch (name) {
       case "-f", "--file", "-t", "--timeout", "-o", "--output", "--reason" -> true;
       case "-H", "--host", "-p", "--port", "--secret", "--id" -> true;
-      case "-n", "--since", "--group" -> true;
+      case "-n", "--since", "--group", "--node", "--for" -> true;
       default -> false;
     };
   }
@@ -91,6 +97,13 @@ final class Options {
       case "-H", "--host" -> host = value;
       case "--secret" -> secret = value;
       case "--group" -> group = value;
+      case "--node" -> node = value;
+      case "--for" -> {
+        duration = time(value, Request.LONGEST_MAINTENANCE_MILLIS).orElse(null);
+        return duration == null
+            ? "--for is a time of up to a year such as 90s, 30m or 2h, not '" + value + "'"
+            : null;
+      }
       case "-n" -> {
         last = number(value, EventsRequest.MOST);
         return last == null ? "-n is a number from 1 to 1000, not '" + value + "'" : null;
@@ -146,9 +159,13 @@ final class Options {
 
   /** Seconds when it is a bare number, as the original's -t; koi.conf's milliseconds would surprise. */
   private static Optional<Duration> time(String text) {
+    return time(text, Request.LONGEST_TIMEOUT_MILLIS);
+  }
+
+  private static Optional<Duration> time(String text, long longestMillis) {
     boolean bare = !text.isEmpty() && Character.isDigit(text.charAt(text.length() - 1));
     Optional<Duration> time = Durations.parse(bare ? text + "s" : text);
-    Duration longest = Duration.ofMillis(Request.LONGEST_TIMEOUT_MILLIS);
+    Duration longest = Duration.ofMillis(longestMillis);
     return time.filter(t -> t.isPositive() && t.compareTo(longest) <= 0);
   }
 

@@ -55,7 +55,10 @@ public record QuickLine(Command command, List<String> words, boolean tree, Optio
     boolean two = words.size() > 1 && isParent(words.getFirst());
     String name = two ? words.getFirst() + " " + words.get(1) : words.getFirst();
     Command command = tree ? Command.STATUS : Command.named(name);
-    if (command == null || (options.watch && !Manual.isWatchable("koi " + name))) {
+    if (command == null || !command.existsAtLevel1()) {
+      return null; // the newer commands have classes of their own
+    }
+    if (options.watch && !Manual.isWatchable("koi " + name)) {
       return null;
     }
     List<String> rest = words.subList(two ? 2 : 1, words.size());
@@ -96,6 +99,12 @@ public record QuickLine(Command command, List<String> words, boolean tree, Optio
     if (options.reason != null && !Manual.keepsTheReason(command)) {
       return "takes no --reason";
     }
+    if (options.group != null && Manual.groupOption(command) == null) {
+      return "takes no --group";
+    }
+    if (command != Command.MAINTENANCE && (options.node != null || options.duration != null)) {
+      return "takes no " + (options.node != null ? "--node" : "--for");
+    }
     if (command != Command.EVENTS) {
       String odd = ofEvents();
       if (odd != null) {
@@ -110,10 +119,6 @@ public record QuickLine(Command command, List<String> words, boolean tree, Optio
               ? "needs --reason TEXT: how it is known that the node is down"
               : null;
       case EVENTS -> misplacedFile();
-      case LOCAL, STATUS, PROMOTE, DEMOTE, ELECT, START, STOP, RECOVER, FAILURES, MAINTENANCE,
-          RECONFIGURE, KV_GET, KV_LIST, KV_SET, KV_UNSET, KV_WATCH, KV_EXPORT, KV_IMPORT, NOOP,
-          MEMBER_LIST, MEMBER_ADD, MEMBER_REMOVE, MEMBER_PROMOTE, MEMBER_TRANSFER ->
-          null;
       default -> null;
     };
   }
@@ -135,7 +140,7 @@ public record QuickLine(Command command, List<String> words, boolean tree, Optio
     if (options.last != null) {
       return "-n";
     }
-    return options.since != null ? "--since" : options.group != null ? "--group" : null;
+    return options.since != null ? "--since" : null;
   }
 
   private @Nullable String condition() {

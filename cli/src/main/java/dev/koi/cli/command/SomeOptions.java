@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.ISetter;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
 
 /** The options that only some commands take, each where it does something. */
 final class SomeOptions {
@@ -29,7 +30,17 @@ final class SomeOptions {
       some.flag("Return as soon as the order is accepted.", "--no-wait");
     }
     if (before || (command != null && Manual.keepsTheReason(command))) {
-      some.text("Why; the log and 'koi events' tell it.", "--reason");
+      some.text("Why; the log and 'koi events' tell it.", "--reason", "TEXT");
+    }
+    String ofGroup = command == null ? null : Manual.groupOption(command);
+    if (ofGroup != null) {
+      some.text(ofGroup, "--group", "GROUP");
+    } else if (before) {
+      some.text("The group, for the commands that take one.", "--group", "GROUP");
+    }
+    if (command == Command.MAINTENANCE) {
+      some.text("Only this node, with the groups that it holds.", "--node", "NODE");
+      some.text("With --group or --node: end it after this time, such as 30m or 2h.", "--for", "TIME");
     }
     if (Manual.isWatchable(path)) {
       some.flag(
@@ -52,8 +63,8 @@ final class SomeOptions {
     add(OptionSpec.builder(names).type(boolean.class).arity("0").description(meaning), names[0]);
   }
 
-  private void text(String meaning, String name) {
-    add(OptionSpec.builder(name).type(String.class).paramLabel("TEXT").description(meaning), name);
+  private void text(String meaning, String name, String label) {
+    add(OptionSpec.builder(name).type(String.class).paramLabel(label).description(meaning), name);
   }
 
   /** The library also sets what was not given: to false, or to null. */
@@ -63,7 +74,10 @@ final class SomeOptions {
           @Override
           public <T> @Nullable T set(@Nullable T value) {
             if (value instanceof String text) {
-              options.value(name, text);
+              String complaint = options.value(name, text);
+              if (complaint != null) {
+                throw new ParameterException(spec.commandLine(), complaint);
+              }
             } else if (Boolean.TRUE.equals(value)) {
               options.flag(name);
             }

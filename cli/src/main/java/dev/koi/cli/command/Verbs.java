@@ -49,8 +49,7 @@ final class Verbs {
 
   /** A word that only stands before other commands. */
   @CommandLine.Command
-  static final class Parent implements Callable<Integer> {
-
+  static class Parent implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
 
@@ -62,6 +61,22 @@ final class Verbs {
       CommandLine line = spec.commandLine();
       String next = String.join(" or ", line.getSubcommands().keySet());
       throw new ParameterException(line, "needs a word behind it: " + next);
+    }
+  }
+
+  /** The same with its own help text. */
+  @CommandLine.Command
+  static final class DocumentedParent extends Parent implements Documented {
+
+    private final Manual.Page page;
+
+    DocumentedParent(Manual.Page page) {
+      this.page = page;
+    }
+
+    @Override
+    public Manual.Page page() {
+      return page;
     }
   }
 

@@ -1,8 +1,10 @@
 package dev.koi.cli.render;
 
+import dev.koi.wire.api.GroupsView;
 import dev.koi.wire.api.MembersView;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,10 @@ public final class Calm {
     MembersView members = answer.members();
     if (members != null) {
       return Response.members(of(members));
+    }
+    GroupsView groups = answer.groups();
+    if (groups != null) {
+      return Response.groups(of(groups));
     }
     return view == null
         ? answer
@@ -64,11 +70,29 @@ public final class Calm {
         view.term(),
         view.electors(),
         view.maintenance(),
-        view.problems().stream()
-            .map(p -> new StatusView.Problem(p.text(), p.node(), null, p.next()))
-            .toList(),
+        withoutAges(view.problems()),
         view.groups().stream().map(Calm::of).toList(),
-        view.nodes().stream().map(Calm::of).toList());
+        view.nodes().stream().map(Calm::of).toList(),
+        view.level());
+  }
+
+  private static GroupsView of(GroupsView view) {
+    List<GroupsView.Entry> entries = new ArrayList<>();
+    for (GroupsView.Entry entry : view.groups()) {
+      List<GroupsView.Runner> nodes = entry.nodes().stream().map(Calm::of).toList();
+      entries.add(
+          new GroupsView.Entry(of(entry.status()), entry.settings(), nodes, withoutAges(entry.problems())));
+    }
+    return new GroupsView(view.version(), view.observer(), view.level(), entries);
+  }
+
+  private static GroupsView.Runner of(GroupsView.Runner node) {
+    return new GroupsView.Runner(
+        node.name(), node.state(), node.eligible(), node.reason(), node.failures(), idle(node.services()));
+  }
+
+  private static List<StatusView.Problem> withoutAges(List<StatusView.Problem> problems) {
+    return problems.stream().map(p -> new StatusView.Problem(p.text(), p.node(), null, p.next())).toList();
   }
 
   private static StatusView.Group of(StatusView.Group group) {
@@ -80,17 +104,22 @@ public final class Calm {
         null,
         group.manual(),
         null,
-        group.candidates());
+        group.candidates(),
+        group.maintenance(),
+        group.failures(),
+        group.standbys());
+  }
+
+  private static List<StatusView.Service> idle(List<StatusView.Service> services) {
+    return services.stream()
+        .map(
+            s ->
+                new StatusView.Service(
+                    s.group(), s.name(), s.state(), unlessStatus(s.action()), s.failed(), s.message()))
+        .toList();
   }
 
   private static StatusView.Node of(StatusView.Node node) {
-    List<StatusView.Service> services =
-        node.services().stream()
-            .map(
-                s ->
-                    new StatusView.Service(
-                        s.group(), s.name(), s.state(), unlessStatus(s.action()), s.failed(), s.message()))
-            .toList();
     return new StatusView.Node(
         node.name(),
         node.id(),
@@ -101,9 +130,11 @@ public final class Calm {
         node.heardMillis() == null ? null : 0L,
         node.uptimeSeconds() == null ? null : 0L,
         node.version(),
-        services,
+        idle(node.services()),
         List.of(),
-        node.limitations());
+        node.limitations(),
+        node.drained(),
+        node.maintenance());
   }
 
   private static @Nullable String unlessStatus(@Nullable String action) {

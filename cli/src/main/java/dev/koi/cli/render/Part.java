@@ -38,7 +38,8 @@ public final class Part {
         view.maintenance(),
         view.problems().stream().filter(p -> isAbout(p, node.name())).toList(),
         view.groups(),
-        List.of(node));
+        List.of(node),
+        view.level());
   }
 
   private static boolean isAbout(StatusView.Problem problem, String node) {

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** What an unfinished order waits for, read from a status. */
 public final class ProgressText {
 
+  private static final int MAX_LINES = 5;
+
   private ProgressText() {}
 
   /**
@@ -43,6 +45,11 @@ public final class ProgressText {
       List<String> states = nodes.stream().map(n -> n.name() + " is " + n.state().word()).toList();
       lines.add("no script is running; " + String.join(", ", states));
     }
+    if (view.groups().size() > StatusText.MANY_GROUPS && lines.size() > MAX_LINES) {
+      int more = lines.size() - MAX_LINES;
+      lines.subList(MAX_LINES, lines.size()).clear();
+      lines.add("and " + more + " more; 'koi status' shows them");
+    }
     return lines.stream().map(Words::oneLine).toList();
   }
 
@@ -55,7 +62,7 @@ public final class ProgressText {
       String action = service.action();
       boolean periodic = ready && "status".equals(action);
       if (action != null && !periodic) {
-        lines.add("waiting for " + service.name() + "/" + action + " on " + node.name());
+        lines.add("waiting for " + TreeText.name(service) + "/" + action + " on " + node.name());
       }
     }
   }

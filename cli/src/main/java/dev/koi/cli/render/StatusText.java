@@ -6,6 +6,8 @@ import dev.koi.core.message.ServiceState;
 import dev.koi.wire.api.Phase;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,15 +17,25 @@ import org.jspecify.annotations.Nullable;
 /** {@code koi status}: the verdict, then groups, nodes, services that need a look, problems. */
 public final class StatusText {
 
-  private static final String NEXT = "  next: ";
+  /** With more groups the plain text shows only what needs attention. The daemon's summary does the same. */
+  static final int MANY_GROUPS = 8;
+
+  /** Of each list in that case. */
+  private static final int MAX_ROWS = 12;
 
   private final StatusView view;
   private final Look look;
+  private final boolean brief;
   private final StringBuilder out = new StringBuilder();
 
   private StatusText(StatusView view, Look look) {
     this.view = view;
     this.look = look;
+    this.brief = isBrief(view, look);
+  }
+
+  static boolean isBrief(StatusView view, Look look) {
+    return view.groups().size() > MANY_GROUPS && !look.wide();
   }
 
   /** The text, each line ended. */
@@ -66,13 +78,13 @@ public final class StatusText {
       headers.add("MODE");
     }
     Table table = new Table(headers);
-    for (StatusView.Group group : view.groups()) {
+    for (StatusView.Group group : brief ? needingAttention() : view.groups()) {
       List<Cell> row = new ArrayList<>();
       String master = group.master();
       Long epoch = group.epoch();
       row.add(Cell.of(group.name()));
       row.add(Cell.of(master == null ? "-" : master));
-      row.add(Cell.of(phase(group), ink(group.phase())));
+      row.add(Cell.of(phase(group, look), ink(group.phase())));
       row.add(Cell.of(Ages.since(group.since(), look.now())));
       if (look.wide()) {
         row.add(Cell.of(epoch == null ? "-" : epoch.toString()));
@@ -80,7 +92,28 @@ public final class StatusText {
       }
       table.row(row);
     }
-    section(table);
+    if (brief) {
+      Map<String, Integer> counts = new TreeMap<>();
+      view.groups().forEach(group -> counts.merge(group.phase().word(), 1, Integer::sum));
+      String line = view.groups().size() + " groups: " + counted(counts) + " ('koi group list' shows all)";
+      out.append('\n').append(folded(line, 2)).append('\n');
+    }
+    shortened(table);
+  }
+
+  /** Those without a promoted master come first. */
+  private List<StatusView.Group> needingAttention() {
+    List<StatusView.Group> unpromoted = new ArrayList<>();
+    List<StatusView.Group> others = new ArrayList<>();
+    for (StatusView.Group group : view.groups()) {
+      if (group.phase() != Phase.PROMOTED) {
+        unpromoted.add(group);
+      } else if (group.manual() || group.maintenance() != null) {
+        others.add(group);
+      }
+    }
+    unpromoted.addAll(others);
+    return unpromoted;
   }
 
   /** Why nobody is master is the first question then; else it is only for who wants to know all. */
@@ -98,7 +131,7 @@ public final class StatusText {
         }
       }
     }
-    section(table);
+    shortened(table);
   }
 
   private void nodes() {
@@ -106,13 +139,19 @@ public final class StatusText {
     if (look.wide()) {
       headers.addAll(List.of("ROLE", "ADDRESS", "VERSION", "ID"));
     }
-    headers.add("SERVICES");
+    boolean several = view.groups().size() > 1;
+    if (several) {
+      headers.add("MASTERS");
+    }
+    if (!brief) {
+      headers.add("SERVICES"); // a summary does not have them all
+    }
     Table table = new Table(headers);
     for (StatusView.Node node : view.nodes()) {
       List<Cell> row = new ArrayList<>();
       Long up = node.uptimeSeconds();
       row.add(Cell.of(node.name()));
-      row.add(Cell.of(node.state().word(), ink(node.state())));
+      row.add(Cell.of(node.state().word() + marks(node, look), ink(node.state())));
       row.add(Cell.of(heard(node)));
       row.add(Cell.of(up == null ? "-" : Ages.ofSeconds(up)));
       if (look.wide()) {
@@ -121,10 +160,38 @@ public final class StatusText {
         row.add(Cell.of(orDash(node.version())));
         row.add(Cell.of(node.id()));
       }
-      row.add(Cell.of(summary(node)));
+      if (several) {
+        row.add(Cell.of(Integer.toString(masters(node))));
+      }
+      if (!brief) {
+        row.add(Cell.of(summary(node)));
+      }
       table.row(row);
     }
     section(table);
+  }
+
+  private int masters(StatusView.Node node) {
+    int count = 0;
+    for (StatusView.Group group : view.groups()) {
+      count += node.name().equals(group.master()) ? 1 : 0;
+    }
+    return count;
+  }
+
+  /** What an operator has set for a node, such as {@code " (drained)"}; empty if nothing. */
+  static String marks(StatusView.Node node, Look look) {
+    return (node.drained() ? " (drained)" : "") + maintenance(node.maintenance(), look);
+  }
+
+  private static String maintenance(StatusView.@Nullable Maintenance maintenance, Look look) {
+    if (maintenance == null) {
+      return "";
+    }
+    Instant until = maintenance.until();
+    return until == null
+        ? " (maintenance)"
+        : " (maintenance for " + Ages.text(Duration.between(look.now(), until).toMillis()) + ")";
   }
 
   /** How the observer reaches the others, which may differ from how they reach each other. */
@@ -155,7 +222,7 @@ public final class StatusText {
     Table table = new Table(List.of("NODE", "SERVICE", "STATE", "RUNS", "MESSAGE"));
     for (StatusView.Node node : view.nodes()) {
       for (StatusView.Service service : node.services()) {
-        if (look.wide() || service.failed() || view.nodes().size() == 1) {
+        if (look.wide() || service.failed() || (view.nodes().size() == 1 && !brief)) {
           String message = service.message();
           table.row(
               List.of(
@@ -167,7 +234,7 @@ public final class StatusText {
         }
       }
     }
-    section(table);
+    shortened(table);
   }
 
   /** They last as long as the machine's set-up, so only the wide view shows them. */
@@ -182,27 +249,22 @@ public final class StatusText {
   }
 
   private void problems() {
-    if (view.problems().isEmpty()) {
-      return;
-    }
-    out.append('\n').append(Ink.HEADER.paint("PROBLEMS", look)).append('\n');
-    for (StatusView.Problem problem : view.problems()) {
-      String node = problem.node();
-      String since = problem.since() == null ? "" : " (for " + sinceOf(problem) + ")";
-      String text = (node == null ? "" : node + ": ") + problem.text() + since;
-      out.append(folded(text, 2)).append('\n');
-      String next = problem.next();
-      if (next != null) {
-        String line = Words.oneLine(next);
-        String whole = look.wide() ? line : Words.foldBehind(NEXT.length(), line, look.width());
-        out.append(NEXT).append(whole).append('\n');
-      }
-    }
+    List<StatusView.Problem> all = view.problems();
+    int shown = brief ? Math.min(MAX_ROWS, all.size()) : all.size();
+    ProblemsText.appendTo(out, all.subList(0, shown), look);
+    omitted(all.size() - shown);
   }
 
-  private String sinceOf(StatusView.Problem problem) {
-    String age = Ages.since(problem.since(), look.now());
-    return age.substring(0, age.length() - " ago".length());
+  private void shortened(Table table) {
+    int dropped = brief ? table.truncate(MAX_ROWS) : 0;
+    section(table);
+    omitted(dropped);
+  }
+
+  private void omitted(int count) {
+    if (count > 0) {
+      out.append("and ").append(count).append(" more (-o wide shows all)\n");
+    }
   }
 
   private String folded(String text, int indent) {
@@ -211,19 +273,17 @@ public final class StatusText {
   }
 
   private void section(Table table) {
-    if (!table.isEmpty()) {
-      out.append('\n');
-      table.appendTo(out, look);
-    }
+    table.appendAsSection(out, look);
   }
 
-  private static String phase(StatusView.Group group) {
+  static String phase(StatusView.Group group, Look look) {
+    String maintenance = maintenance(group.maintenance(), look);
     Long until = group.untilMillis();
     if (until != null) {
-      return group.phase().word() + " " + Ages.text(until) + " more";
+      return group.phase().word() + " " + Ages.text(until) + " more" + maintenance;
     }
     boolean sayManual = group.manual() && group.phase() != Phase.MANUAL;
-    return group.phase().word() + (sayManual ? " (manual)" : "");
+    return group.phase().word() + (sayManual ? " (manual)" : "") + maintenance;
   }
 
   private String heard(StatusView.Node node) {
@@ -249,9 +309,13 @@ public final class StatusText {
     for (StatusView.Service service : node.services()) {
       counts.merge(service.failed() ? "Failed" : service.state().word(), 1, Integer::sum);
     }
+    return tense(node) + counted(counts);
+  }
+
+  private static String counted(Map<String, Integer> counts) {
     List<String> parts = new ArrayList<>();
     counts.forEach((state, count) -> parts.add(count + " " + state));
-    return tense(node) + String.join(", ", parts);
+    return String.join(", ", parts);
   }
 
   /** A lost master's last word was "Promoted": beside its successor's, that would read as two masters. */
@@ -259,7 +323,7 @@ public final class StatusText {
     return node.state() == NodeState.DISCONNECTED ? "was " : "";
   }
 
-  private static String orDash(@Nullable String text) {
+  static String orDash(@Nullable String text) {
     return text == null || text.isEmpty() ? "-" : text;
   }
 
@@ -271,7 +335,7 @@ public final class StatusText {
     };
   }
 
-  private static Ink ink(Phase phase) {
+  static Ink ink(Phase phase) {
     return switch (phase) {
       case PROMOTED -> Ink.GOOD;
       case GRANTED, PROMOTING, DEMOTING, MANUAL, WAITING -> Ink.DOUBTFUL;
@@ -279,7 +343,7 @@ public final class StatusText {
     };
   }
 
-  private static Ink ink(NodeState state) {
+  static Ink ink(NodeState state) {
     return switch (state) {
       case MASTER -> Ink.GOOD;
       case FAILED, DISCONNECTED -> Ink.BAD;

@@ -42,6 +42,13 @@ final class Table {
     rows.add(List.copyOf(cells));
   }
 
+  /** Keeps the first rows, and returns how many it dropped. */
+  int truncate(int kept) {
+    int dropped = Math.max(0, rows.size() - kept);
+    rows.subList(rows.size() - dropped, rows.size()).clear();
+    return dropped;
+  }
+
   boolean isEmpty() {
     return rows.isEmpty();
   }
@@ -55,6 +62,14 @@ final class Table {
     appendLine(out, headers, widths, look);
     for (List<Cell> row : rows) {
       appendLine(out, row, widths, look);
+    }
+  }
+
+  /** Behind an empty line; nothing if it has no rows. */
+  void appendAsSection(StringBuilder out, Look look) {
+    if (!isEmpty()) {
+      out.append('\n');
+      appendTo(out, look);
     }
   }
 

@@ -2,6 +2,8 @@ package dev.koi.cli.render;
 
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.api.StatusView;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** {@code koi tree}: line for line in the shape of the original. */
 public final class TreeText {
@@ -14,15 +16,25 @@ public final class TreeText {
   public static String render(StatusView view, Look look) {
     StringBuilder out = new StringBuilder("/koi");
     out.append(view.maintenance() ? " (maintenance)\n" : "\n");
+    boolean brief = StatusText.isBrief(view, look);
     for (StatusView.Node node : view.nodes()) {
       String rest = " [" + Words.oneLine(node.id()) + "] : " + node.state().word();
+      rest += StatusText.marks(node, look);
+      Map<String, Integer> counted = new TreeMap<>();
       line(out, "  ", node.name(), rest, look);
       for (StatusView.Service service : node.services()) {
         String action = service.action();
+        boolean idle = !service.failed() && (action == null || action.equals("status"));
+        if (brief && idle && !service.group().equals(GroupName.DEFAULT.text())) {
+          counted.merge(service.state().word(), 1, Integer::sum);
+          continue;
+        }
         String runs = action == null ? "" : " (executing: " + Words.oneLine(action) + ")";
         String end = " : " + service.state().word() + runs + (service.failed() ? " [FAILED]" : "");
         line(out, "    ", name(service), end, look);
       }
+      counted.forEach(
+          (state, n) -> line(out, "    ", "(" + Words.count(n, "service") + ")", " : " + state, look));
     }
     return out.toString();
   }

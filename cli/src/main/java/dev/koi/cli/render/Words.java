@@ -22,6 +22,11 @@ public final class Words {
     return out.toString();
   }
 
+  /** Such as {@code 1 group}, {@code 2 groups}. */
+  static String count(int number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+
   private static boolean isHarmless(int c) {
     return !Character.isISOControl(c) && Character.getType(c) != Character.FORMAT;
   }

@@ -27,13 +27,16 @@ class AskingTest {
       "{\"version\":1,\"cluster\":13,\"observer\":\"a\",\"verdict\":\"OK\",\"leader\":\"a\",\"term\":4,"
           + "\"electors\":{\"known\":2,\"heard\":2},\"maintenance\":false,\"problems\":[],"
           + "\"groups\":[{\"name\":\"default\",\"master\":\"b\",\"epoch\":7,\"phase\":\"Promoted\","
-          + "\"untilMillis\":null,\"manual\":false,\"since\":\"2026-11-20T10:00:00Z\",\"candidates\":[]}],"
+          + "\"untilMillis\":null,\"manual\":false,\"since\":\"2026-11-20T10:00:00Z\",\"candidates\":[],"
+          + "\"maintenance\":null,\"failures\":0,\"standbys\":0}],"
           + "\"nodes\":[{\"name\":\"a\",\"id\":\"0a\",\"elector\":true,\"runner\":true,\"state\":\"Slave\","
           + "\"address\":\"10.0.0.1:42012\",\"heardMillis\":0,\"uptimeSeconds\":3600,"
-          + "\"version\":\"1.0.0\",\"services\":[],\"paths\":[],\"limitations\":[]},"
+          + "\"version\":\"1.0.0\",\"services\":[],\"paths\":[],\"limitations\":[],"
+          + "\"drained\":false,\"maintenance\":null},"
           + "{\"name\":\"b\",\"id\":\"0b\",\"elector\":true,\"runner\":true,\"state\":\"Master\","
           + "\"address\":\"10.0.0.2:42012\",\"heardMillis\":42,\"uptimeSeconds\":3600,"
-          + "\"version\":\"1.0.0\",\"services\":[],\"paths\":[],\"limitations\":[]}]}";
+          + "\"version\":\"1.0.0\",\"services\":[],\"paths\":[],\"limitations\":[],"
+          + "\"drained\":false,\"maintenance\":null}],\"level\":1}";
 
   private static final String STATUS = statusWith(0, VIEW);
   private static final String DONE =
@@ -57,7 +60,7 @@ class AskingTest {
       assertThat(run.out()).startsWith("OK: cluster 13 seen by a, leader a, 2 of 2 electors\n");
       assertThat(run.code()).isZero();
       assertThat(run.err()).isEmpty();
-      assertThat(ApiJson.request(daemon.question())).isEqualTo(Request.of(Command.STATUS));
+      assertThat(ApiJson.request(daemon.question())).isEqualTo(Request.of(Command.STATUS).summarized());
     }
   }
 

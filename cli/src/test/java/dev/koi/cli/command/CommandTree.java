@@ -66,7 +66,7 @@ public record CommandTree(
   }
 
   private static CommandTree of(CommandSpec spec, String path) {
-    Manual.Page page = Manual.page(path);
+    Manual.Page page = Manual.page(spec);
     if (page == null) {
       throw new IllegalStateException(path + " has no page in Manual");
     }

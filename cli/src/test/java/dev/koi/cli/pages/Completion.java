@@ -122,11 +122,12 @@ final class Completion {
       return "words " + label.replace('|', ' ');
     }
     if (option.equals("--profile")) {
-      return "words fast normal watchdog";
+      return "words fast normal relaxed watchdog";
     }
     return switch (label) {
       case "CONF", "FILE", "DIR" -> "files";
       case "NODE", "NAME|UUID" -> "nodes";
+      case "GROUP" -> "groups";
       case "KEY" -> "keys";
       default -> "nothing";
     };

@@ -25,6 +25,10 @@ final class Templates {
           sed -n 's/.*"nodes":\\[\\([^]]*\\)\\].*/\\1/p' | tr -d '"' | tr ',' ' '
       }
 
+      _koi_groups() {
+        "$@" group list -o json -t 500ms 2>/dev/null | grep -o '"status":{"name":"[^"]*' | sed 's/.*"//'
+      }
+
       _koi_keys() {
         echo '@KEYS@'
       }
@@ -90,6 +94,7 @@ final class Templates {
         case $kind in
           words\\ *) mapfile -t COMPREPLY < <(compgen -W "${kind#words }" -- "$current") ;;
           nodes) mapfile -t COMPREPLY < <(compgen -W "$(_koi_nodes "${ask[@]}")" -- "$current") ;;
+          groups) mapfile -t COMPREPLY < <(compgen -W "$(_koi_groups "${ask[@]}")" -- "$current") ;;
           keys) mapfile -t COMPREPLY < <(compgen -W "$(_koi_keys)" -- "$current") ;;
           files)
             mapfile -t COMPREPLY < <(compgen -f -- "$current")
@@ -161,6 +166,7 @@ final class Templates {
         case $kind in
           words\\ *) compadd -- ${=kind#words } ;;
           nodes) compadd -- ${=$(_koi_nodes "${ask[@]}")} ;;
+          groups) compadd -- ${=$(_koi_groups "${ask[@]}")} ;;
           keys) compadd -- ${=$(_koi_keys)} ;;
           files) _files ;;
         esac
