@@ -1,9 +1,11 @@
 package dev.koi.sim;
 
 import dev.koi.core.agreed.ClusterSpec;
+import dev.koi.core.name.GroupName;
 import dev.koi.node.base.Settings;
 import dev.koi.node.daemon.Inspection;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Folders;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Replies;
@@ -153,16 +155,31 @@ final class SimNode {
             scene.shape().edge() == null || scene.shape().guarded()
                 ? launcher
                 : new Lasting(this, fresh, launcher, scene, chance.fork()),
+            folders(fresh),
             watch == null ? null : watch.guards(),
             replies(),
             new SimFiles(scene, fresh, this),
             journal());
     fresh.begin(maker, settings(installation.loaded()), ports);
     review();
-    if (machine.runner()) {
-      Event found = folder == null ? new Event.Found(scripts.specs(), List.of()) : folder;
-      scene.timeline().after(chance.micros(500, 20_000), () -> fresh.deliver(found));
-    }
+  }
+
+  private Folders folders(Life daemon) {
+    return new Folders() {
+      @Override
+      public void watch(GroupName group, Source source) {
+        Event found =
+            folder != null && folder.group().equals(group)
+                ? folder
+                : new Event.Found(group, scripts.specs(group, source.folder()), List.of(), List.of());
+        scene.timeline().after(chance.micros(500, 20_000), () -> daemon.deliver(found));
+      }
+
+      @Override
+      public void unwatch(GroupName group) {
+        // A simulated folder is read once, so nothing more would be delivered.
+      }
+    };
   }
 
   void arrive(Event.Arrived datagram) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The processes of a machine: scripts, what they leave behind, and the services that these make up. */
 final class SimScripts {
 
+  private static final String FLAT_FOLDER = "/etc/koi/services";
   private static final int SIGKILL = 9;
   private static final int SIGTERM = 15;
 
@@ -35,6 +36,7 @@ final class SimScripts {
   private final Set<Long> addingAddress = new HashSet<>();
 
   private final List<SimService> services = new ArrayList<>();
+  private final Map<String, List<ServiceSpec>> folders = new HashMap<>();
   private final Map<String, Target> targets = new HashMap<>();
   private final List<SimProcess> processes = new ArrayList<>();
   private final @Nullable SimLeftover leftover;
@@ -52,13 +54,21 @@ final class SimScripts {
     boolean hasAddress = scene.shape().leftover() || scene.shape().groups() != null;
     leftover = hasAddress ? new SimLeftover(scene, name, chance.fork()) : null;
     if (machine.runner()) {
-      scene.shape().services().forEach(this::install);
+      specs();
     }
   }
 
   /** What the services folder holds. */
   List<ServiceSpec> specs() {
-    return services.stream().map(SimService::spec).toList();
+    return specs(GroupName.DEFAULT, FLAT_FOLDER);
+  }
+
+  /** What a group's folder holds: on a runner, every folder has the services of the shape. */
+  List<ServiceSpec> specs(GroupName group, String folder) {
+    boolean runner = scene.shape().machines().get(node).runner();
+    List<Shape.Service> shapes = runner ? scene.shape().services() : List.of();
+    return folders.computeIfAbsent(
+        folder, _ -> shapes.stream().map(shape -> install(shape, group, folder)).toList());
   }
 
   Habits habits() {
@@ -67,8 +77,9 @@ final class SimScripts {
 
   /** Whether every service that can be promoted is. */
   boolean isMaster() {
-    return !services.isEmpty()
-        && services.stream().filter(SimService::isPromotable).allMatch(SimService::isPromoted);
+    List<SimService> flat = services.stream().filter(s -> s.group().equals(GroupName.DEFAULT)).toList();
+    return !flat.isEmpty()
+        && flat.stream().filter(SimService::isPromotable).allMatch(SimService::isPromoted);
   }
 
   /** Whether any service of this group is promoted. */
@@ -166,13 +177,14 @@ final class SimScripts {
     }
   }
 
-  private void install(Shape.Service shape) {
-    SimService service = new SimService(scene, name, shape);
+  private ServiceSpec install(Shape.Service shape, GroupName group, String folder) {
+    SimService service = new SimService(scene, name, shape, group, folder);
     services.add(service);
     service
         .spec()
         .scripts()
         .forEach((action, script) -> targets.put(script.path(), new Target(service, action)));
+    return service.spec();
   }
 
   private record Target(SimService service, Action action) {}

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimService {
 
-  private static final String FOLDER = "/etc/koi/services/";
-
   private final Scene scene;
   private final String node;
   private final Shape.Service shape;
@@ -34,14 +32,15 @@ final class SimService {
   private boolean deceived;
 
   private Oracle.@Nullable Master master;
-  private GroupName group = GroupName.DEFAULT;
+  private GroupName group;
 
-  SimService(Scene scene, String node, Shape.Service shape) {
+  SimService(Scene scene, String node, Shape.Service shape, GroupName group, String folder) {
+    this.group = group;
     this.scene = scene;
     this.node = node;
     this.shape = shape;
     Integer priority = shape.priority();
-    String path = FOLDER + (priority == null ? "" : priority + "-") + shape.name();
+    String path = folder + "/" + (priority == null ? "" : priority + "-") + shape.name();
     Map<Action, Script> scripts = new EnumMap<>(Action.class);
     for (Action action : shape.scripts()) {
       String file = shape.single() ? path : path + "/" + action.word();
@@ -52,13 +51,17 @@ final class SimService {
             new ServiceName(shape.name()),
             priority,
             shape.single(),
-            shape.single() ? FOLDER : path,
+            shape.single() ? folder + "/" : path,
             scripts,
             false);
   }
 
   ServiceSpec spec() {
     return spec;
+  }
+
+  GroupName group() {
+    return group;
   }
 
   boolean isPromoted() {

@@ -1,6 +1,7 @@
 package dev.koi.sim;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.Card;
@@ -15,6 +16,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.base.Settings;
 import dev.koi.node.daemon.Inspection;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Folders;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Scripts;
@@ -40,6 +42,8 @@ final class Careless implements Program {
   @Override
   public void start() {
     ports.journal().say(Journal.Level.INFO, "careless " + ports.entropy().draw());
+    String folder = settings.configuration().service().folder();
+    ports.folders().watch(GroupName.DEFAULT, new Folders.Source(GroupSpec.Type.SCRIPT, folder, folder));
   }
 
   @Override

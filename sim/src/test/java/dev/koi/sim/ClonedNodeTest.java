@@ -271,6 +271,7 @@ class ClonedNodeTest {
           disk,
           ledger,
           p.scripts(),
+          p.folders(),
           p.guards(),
           p.replies(),
           p.files(),

@@ -352,6 +352,7 @@ final class Distance {
             ports.disk(),
             ports.ledger(),
             agent == null ? ports.scripts() : agent.scripts(ports.scripts(), here, this),
+            ports.folders(),
             ports.guards(),
             ports.replies(),
             ports.files(),

@@ -190,6 +190,7 @@ class FailoverReadinessTest {
         p.disk(),
         p.ledger(),
         p.scripts(),
+        p.folders(),
         p.guards(),
         p.replies(),
         p.files(),

@@ -40,7 +40,7 @@ public record RunnerSettings(
     }
   }
 
-  Duration timeout(Action action) {
+  public Duration timeout(Action action) {
     Duration timeout = timeouts.get(action);
     if (timeout == null) {
       throw new IllegalStateException("no time-out for " + action.word());

@@ -9,8 +9,6 @@ import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.NodeReason;
-import dev.koi.core.runner.RunnerInput;
-import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.AnswerPager;
 import dev.koi.node.admin.EventsHandler;
@@ -45,9 +43,8 @@ import dev.koi.node.port.Handler;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Reread;
 import dev.koi.node.quorum.raft.StoreSide;
+import dev.koi.node.runner.GroupSupervisor;
 import dev.koi.node.runner.Reporting;
-import dev.koi.node.runner.RunnerSide;
-import dev.koi.node.runner.Shelf;
 import dev.koi.node.state.Before;
 import dev.koi.node.state.EarlierRun;
 import dev.koi.node.state.Memory;
@@ -86,8 +83,7 @@ public final class Daemon implements Handler {
   private final Leases leases;
   private final ElectionSide election;
   private final Fences fences;
-  private final RunnerSide runner;
-  private final Shelf shelf;
+  private final GroupSupervisor runner;
   private final Watchmen watchmen;
   private final Reporting reporting;
   private final Neighbourhood neighbourhood;
@@ -123,8 +119,7 @@ public final class Daemon implements Handler {
     DurableState loaded = EarlierRun.load(settings, ports);
     Incarnation me =
         new Incarnation(new NodeId(loaded.nodeId()), settings.boot(), ports.entropy().draw());
-    Before before = EarlierRun.of(loaded, settings.boot(), ports.guards());
-    this.self = new Self(settings, me, now, before.lives());
+    this.self = new Self(settings, me, now, EarlierRun.lives(loaded, settings.boot(), ports.guards()));
     this.links =
         new Links(
             new LinkSettings(
@@ -147,9 +142,8 @@ public final class Daemon implements Handler {
     this.election = new ElectionSide(self, gear, links, memory, rule);
     this.fences = new Fences(self, gear, election);
     Sealed sealed = new Sealed(election.lastWords(), me);
-    this.watchmen = new Watchmen(self, gear, sealed);
-    this.runner = new RunnerSide(self, gear, memory, sealed, before);
-    this.shelf = new Shelf(diary);
+    this.watchmen = new Watchmen(self, ports.guards(), diary, sealed);
+    this.runner = new GroupSupervisor(self, ports, post, memory, diary, watchmen, this::nameOf, loaded);
     this.reporting = new Reporting(self, post, watchmen);
     this.neighbourhood =
         new Neighbourhood(settings.transport().hosts(), ports.names(), links, diary);
@@ -158,7 +152,8 @@ public final class Daemon implements Handler {
     this.fromAfar = new FromAfar(links, post, diary, ports.replies(), ports.clock()::now, pager);
     this.departure = new Departure(self, diary, memory, election, runner);
     ClusterView cluster = new LiveClusterView(self, election, fences, store, links);
-    LocalFaults faults = new LiveLocalFaults(memory, store, shelf::failure, neighbourhood, post, watchmen);
+    LocalFaults faults =
+        new LiveLocalFaults(memory, store, runner::folderFailures, neighbourhood, post, watchmen);
     this.health = new HealthMonitor(cluster, faults, store::member, diary, reporting::health);
     this.counter =
         new RequestRouter(cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store::member);
@@ -168,7 +163,7 @@ public final class Daemon implements Handler {
     counter.register(new Orders(cluster, election, diary));
     counter.register(new UpgradeHandler(self, election, store, links));
     this.telling = new Telling(self, post, chronicle);
-    this.onlooker = new Onlooker(self, diary, memory, election);
+    this.onlooker = new Onlooker(self, diary, runner::givingUp, election);
     Mail.Sides sides = new Mail.Sides(election, runner, reporting, counter, chronicle, telling);
     this.mail = new Mail(self, post, rule, sides);
   }
@@ -177,11 +172,13 @@ public final class Daemon implements Handler {
   public void start() {
     memory.markClean(false);
     memory.flush(ports.clock().now());
+    runner.start();
   }
 
   @Override
   public void handle(Event event, BooleanSupplier more) {
     Moment now = ports.clock().now();
+    watchmen.invalidate();
     runner.noteGap(now); // before anything is drawn from the event (SAFETY R4)
     beginAnyway(now);
     Inbound inbound = event instanceof Event.Arrived a ? links.receive(a.from(), a.datagram(), now) : null;
@@ -223,7 +220,7 @@ public final class Daemon implements Handler {
     if (!begun || departure.hasLeft()) {
       return now.plus(Duration.ofSeconds(1)); // it waits for its disk alone
     }
-    Moment next = duties == null ? runner.nextWake(now, election.nextWake(now)) : duties;
+    Moment next = duties == null ? runner.nextWake(election.nextWake(now)) : duties;
     duties = next;
     Moment due = store.nextWake();
     next = due == null ? next : next.min(due);
@@ -294,31 +291,24 @@ public final class Daemon implements Handler {
       case Event.Tick _ -> {}
       case Event.Arrived _ -> throw new IllegalStateException("what came in it has been received");
       case Event.Saved s -> {
-        memory.saved(s.ticket(), now);
+        memory.saved(s.ticket());
+        runner.saved(now);
         begin(now);
       }
       case Event.SaveFailed f -> saveFailed(f, now);
       case Event.Kept k -> news = store.kept(k.word(), now);
       case Event.Ended e -> {
-        if (!fences.ended(e, now)) {
-          runner.ended(e, now);
+        if (!runner.ended(e, now)) {
+          fences.ended(e, now);
         }
       }
-      case Event.Surveyed s -> runner.feed(new RunnerInput.Surveyed(s.ticket(), s.alive()), now);
+      case Event.Surveyed s -> runner.surveyed(s, now);
       case Event.Guarded g -> {
         watchmen.word(g.word());
-        runner.word(g.word(), now);
+        runner.guardSaid(g.word(), now);
       }
       case Event.Left l -> runner.left(l);
-      case Event.Look l -> {
-        if (l instanceof Event.Found f) {
-          runner.folderProblems(f.problems());
-        }
-        List<ServiceSpec> found = shelf.look(l);
-        if (found != null) {
-          runner.found(found, now);
-        }
-      }
+      case Event.Look l -> runner.look(l, now);
       case Event.Resolved r -> neighbourhood.resolved(r);
       case Event.Joined j -> neighbourhood.joined(j);
       case Event.ResourcesChecked r -> health.resources(r.lost());
@@ -350,7 +340,7 @@ public final class Daemon implements Handler {
   private void reread(Event.Reread event, Moment now) {
     Reread.Fresh fresh = reloading.reread(event);
     if (fresh != null) {
-      runner.reconfigured();
+      runner.reconfigured(now);
       links.keys(fresh.keys());
       ports.files().taken(fresh);
     }
@@ -411,7 +401,9 @@ public final class Daemon implements Handler {
       fences.step(now);
       if (election.hearsLeader(now)) {
         boolean quorate = election.followsQuorum(now);
-        runner.told(election.agreed(), this::nameOf, quorate, now);
+        runner.told(election.agreed(), quorate, now);
+      } else {
+        runner.leaderLost();
       }
       runner.step(now, election.leader(), heard(), election.beats(now));
       reporting.current(runner, now);

@@ -6,7 +6,7 @@ import dev.koi.node.admin.RequestRouter;
 import dev.koi.node.base.Self;
 import dev.koi.node.controller.ElectionSide;
 import dev.koi.node.events.Diary;
-import dev.koi.node.runner.RunnerSide;
+import dev.koi.node.runner.GroupSupervisor;
 import dev.koi.node.state.Memory;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +21,12 @@ final class Departure {
   private final Diary diary;
   private final Memory memory;
   private final ElectionSide election;
-  private final RunnerSide runner;
+  private final GroupSupervisor runner;
   private @Nullable Moment by;
   private boolean left;
   private boolean ended;
 
-  Departure(Self self, Diary diary, Memory memory, ElectionSide election, RunnerSide runner) {
+  Departure(Self self, Diary diary, Memory memory, ElectionSide election, GroupSupervisor runner) {
     this.self = self;
     this.diary = diary;
     this.memory = memory;
@@ -45,9 +45,7 @@ final class Departure {
 
   void begin(String why, Moment now) {
     if (by == null) {
-      var service = self.configuration().service();
-      Duration each = service.demoteTimeout().plus(service.stopTimeout()).plus(MARGIN);
-      by = now.plus(each.multipliedBy(runner.ranks())).plus(self.electorWait());
+      by = now.plus(runner.longestStop(MARGIN)).plus(self.electorWait());
       runner.stop(why);
       diary.note(new NodeReason.Stops(why));
     }
@@ -62,7 +60,7 @@ final class Departure {
       left = true;
       counter.leave();
       election.leave(now);
-      memory.markClean(runner.isClean() && runner.isIdle());
+      memory.markClean(runner.isStoppedCleanly());
       memory.flush(now);
     }
     boolean hangs = memory.waiting(now).compareTo(MARGIN) > 0;

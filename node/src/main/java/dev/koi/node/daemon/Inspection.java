@@ -9,7 +9,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.controller.ElectionSide;
-import dev.koi.node.runner.RunnerSide;
+import dev.koi.node.runner.GroupSupervisor;
 import java.util.Map;
 
 /**
@@ -24,12 +24,9 @@ public record Inspection(
     answered = Map.copyOf(answered);
   }
 
-  static Inspection of(Self self, ElectionSide election, RunnerSide runner, Moment now) {
-    Epoch answered = runner.answered();
-    Map<GroupName, Epoch> leases =
-        answered == null ? Map.of() : Map.of(GroupName.DEFAULT, answered);
+  static Inspection of(Self self, ElectionSide election, GroupSupervisor runner, Moment now) {
     Agreed agreed = election.agreed();
     return new Inspection(
-        self.card(HighWater.of(agreed), now), election.claim(now), agreed, leases);
+        self.card(HighWater.of(agreed), now), election.claim(now), agreed, runner.answered());
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 record LiveLocalFaults(
     Memory memory,
     StoreSide store,
-    Supplier<@Nullable String> folders,
+    Supplier<List<String>> folders,
     Neighbourhood neighbourhood,
     Post post,
     Watchmen watchmen)
@@ -39,7 +39,7 @@ record LiveLocalFaults(
   }
 
   @Override
-  public @Nullable String folderFailure() {
+  public List<String> folderFailures() {
     return folders.get();
   }
 

@@ -17,8 +17,8 @@ import dev.koi.node.events.Chronicle;
 import dev.koi.node.events.Telling;
 import dev.koi.node.links.Delivery;
 import dev.koi.node.quorum.raft.StoreSide;
+import dev.koi.node.runner.GroupSupervisor;
 import dev.koi.node.runner.Reporting;
-import dev.koi.node.runner.RunnerSide;
 import dev.koi.wire.datagram.MalformedMessage;
 import dev.koi.wire.datagram.MessageCodec;
 import dev.koi.wire.datagram.TicketCodec;
@@ -35,7 +35,7 @@ final class Mail {
   private final StoreSide store;
   private final Leases leases;
   private final ElectionSide election;
-  private final RunnerSide runner;
+  private final GroupSupervisor runner;
   private final Reporting reporting;
   private final RequestRouter counter;
   private final Chronicle chronicle;
@@ -58,7 +58,7 @@ final class Mail {
   /** Whom it concerns. */
   record Sides(
       ElectionSide election,
-      RunnerSide runner,
+      GroupSupervisor runner,
       Reporting reporting,
       RequestRouter counter,
       Chronicle chronicle,

@@ -57,7 +57,9 @@ public final class Diary {
     if (reason instanceof RaftReason raft && !isNews(raft)) {
       return;
     }
-    journal.say(LogLevels.of(reason), English.of(reason, id -> names.apply(id).text()));
+    String text = English.of(reason, id -> names.apply(id).text());
+    boolean named = group != null && !group.equals(GroupName.DEFAULT);
+    journal.say(LogLevels.of(reason), named ? group + ": " + text : text);
     Happening happening = Noteworthy.of(reason, group, names);
     if (happening != null) {
       story.accept(happening);

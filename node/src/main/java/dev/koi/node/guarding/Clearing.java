@@ -5,8 +5,6 @@ import dev.koi.core.guard.Removal;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.time.Moment;
-import dev.koi.node.base.Gear;
-import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.events.EndingWords;
 import dev.koi.node.port.Event;
@@ -33,10 +31,10 @@ final class Clearing {
 
   private static final Duration DIES_WITHIN = Duration.ofSeconds(1);
 
-  private final Self self;
   private final Scripts scripts;
   private final Diary diary;
   private final GroupName group;
+  private GuardedGroup settings;
   private Removal removal;
   private boolean inherited;
   private long launch = FIRST;
@@ -49,10 +47,10 @@ final class Clearing {
    *
    * @param before if it ended uncleanly it may have left something, also what the files do not name any more
    */
-  Clearing(Self self, Gear gear, GroupName group, Before before) {
-    this.self = self;
-    this.scripts = gear.ports().scripts();
-    this.diary = gear.diary();
+  Clearing(GroupName group, GuardedGroup settings, Scripts scripts, Diary diary, Before before) {
+    this.settings = settings;
+    this.scripts = scripts;
+    this.diary = diary;
     this.group = group;
     Set<Leftover> left = new LinkedHashSet<>(leftovers());
     before.traces().leftovers().forEach(name -> left.add(Leftover.named(name)));
@@ -60,8 +58,12 @@ final class Clearing {
     this.inherited = before.unclean();
   }
 
+  void configure(GuardedGroup next) {
+    settings = next;
+  }
+
   private List<Leftover> leftovers() {
-    return self.isRunner() ? self.configuration().node().guards().leftovers() : List.of();
+    return settings.leftovers();
   }
 
   /** Something may be promoted from now on. */
@@ -78,6 +80,11 @@ final class Clearing {
   /** Whether they are those of the run before: nothing was promoted since. */
   boolean isInherited() {
     return inherited;
+  }
+
+  /** Whether a removal is under way or has failed. */
+  boolean isBusy() {
+    return !removal.isDone() && (removal.begun() != null || removal.failure() != null);
   }
 
   boolean isDone() {
@@ -118,7 +125,7 @@ final class Clearing {
   }
 
   private Duration patience() {
-    return self.configuration().service().demoteTimeout();
+    return settings.removalTimeout();
   }
 
   /**

@@ -14,14 +14,15 @@ import dev.koi.core.runner.GroupRunner;
 import dev.koi.core.runner.RunnerInput;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.tenure.GiveUp;
+import dev.koi.core.tenure.HolderConditions;
+import dev.koi.core.tenure.HolderConditions.Cover;
 import dev.koi.core.tenure.Tenure;
 import dev.koi.core.time.Moment;
-import dev.koi.node.base.Gear;
-import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.GuardWord;
 import dev.koi.node.port.Guards;
+import dev.koi.node.port.Scripts;
 import dev.koi.node.state.Before;
 import dev.koi.node.state.EarlierRun;
 import java.time.Duration;
@@ -38,6 +39,7 @@ public final class GuardSide {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final Diary diary;
+  private final Watchmen watchmen;
   private final Sealed sealed;
   private final GroupName group;
   private final @Nullable Guards guards;
@@ -63,19 +65,34 @@ public final class GuardSide {
    * Of a daemon that begins.
    *
    * @param before how the run before ended
+   * @param remains the processes that it left
    */
-  public GuardSide(Self self, Gear gear, Sealed sealed, GroupName group, Before before) {
-    this.diary = gear.diary();
-    this.guards = gear.ports().guards();
-    this.sealed = sealed;
+  public GuardSide(
+      GroupName group,
+      GuardedGroup settings,
+      Watchmen watchmen,
+      Scripts scripts,
+      Diary diary,
+      Before before,
+      Remains remains) {
+    this.diary = diary;
+    this.watchmen = watchmen;
+    this.guards = watchmen.guards();
+    this.sealed = watchmen.sealed();
     this.group = group;
     this.guarding = Guarding.begin(EarlierRun.ended(guards, group));
-    this.remains = EarlierRun.remains(guards, group, before.epoch());
+    this.remains = remains;
     this.inheritedUnconfirmed = !remains.areGone();
-    this.clearing = new Clearing(self, gear, group, before);
-    this.refusals = new Refusals(gear.diary(), group);
-    this.sweep = new Sweep(gear.ports().scripts(), group);
-    this.terms = new Terms(self, gear, group);
+    this.clearing = new Clearing(group, settings, scripts, diary, before);
+    this.refusals = new Refusals(diary, group);
+    this.sweep = new Sweep(scripts, group);
+    this.terms = new Terms(watchmen, diary, group, settings.lease());
+  }
+
+  /** The configuration has changed. */
+  public void configure(GuardedGroup settings) {
+    clearing.configure(settings);
+    terms.configure(settings.lease());
   }
 
   // What is asked.
@@ -85,26 +102,53 @@ public final class GuardSide {
     return terms;
   }
 
-  /** Whether this node may take an epoch, as far as its guards go. */
-  public boolean isAble(Moment now) {
-    return guards == null
-        || (isFree() && !refusals.isFresh(now) && guards.watch(now).complete());
+  /** The guards' state, as the lease holder needs it. */
+  public HolderConditions.Guards health(@Nullable RunnerLease lease, Moment now) {
+    Guards.Watch watch = watchmen.watch(now);
+    if (watch == null) {
+      return new HolderConditions.Guards(true, isFree(), Cover.ARMED, false, handsOff(), haunting());
+    }
+    return new HolderConditions.Guards(
+        isFree() && !refusals.isFresh(now) && watch.complete(),
+        isFree(),
+        lease == null ? Cover.PENDING : cover(lease, watch, now),
+        lease != null && willEnd(lease, watch),
+        handsOff(),
+        haunting());
   }
 
-  /** Whether something may be promoted under this epoch (SAFETY R3, G1). */
-  public boolean holds(Epoch epoch, Moment now) {
-    return guards == null || (guarding.holds(epoch) && guards.watch(now).complete());
+  private Cover cover(RunnerLease lease, Guards.Watch watch, Moment now) {
+    if (ends(lease.epoch())) {
+      return Cover.ENDED;
+    }
+    if (isAbandoned(lease, watch, now)) {
+      return Cover.LOST;
+    }
+    if (guarding.isRefused(lease.epoch())) {
+      return Cover.REFUSED;
+    }
+    return guarding.holds(lease.epoch()) && watch.complete() ? Cover.ARMED : Cover.PENDING;
+  }
+
+  /**
+   * Whether nothing is under way that depends on time.
+   *
+   * @param resting in maintenance, what is left stays as it is
+   */
+  public boolean isSteady(boolean resting, Moment now) {
+    if (refusals.isFresh(now) || clearing.isBusy()) {
+      return false;
+    }
+    if (!guarding.isFree()) {
+      return guarding.holds(guarding.epoch());
+    }
+    return resting ? !remains.urgent() : isFree();
   }
 
   /** Whether a RENEW may say that the deadlines hold: after maintenance not before they do (SAFETY M3). */
   public boolean backs(RunnerLease lease) {
     boolean rearmed = lease.arming() > 0 && !lease.isDisarmed();
     return guards == null || !rearmed || guarding.holds(lease.epoch());
-  }
-
-  /** Whether nothing will ever be promoted under this epoch, for they do not take it. */
-  public boolean refuse(Epoch epoch) {
-    return guards != null && guarding.isRefused(epoch);
   }
 
   /** The highest epoch that the guards of this node have ended, as far as this run knows. */
@@ -133,14 +177,14 @@ public final class GuardSide {
   }
 
   /** Why the daemon keeps its hands off, null if it need not. */
-  public @Nullable String handsOff() {
+  private @Nullable String handsOff() {
     return guarding.isTheirs()
         ? "the guards take the group down: epoch " + guarding.epoch() + " is theirs to end"
         : null;
   }
 
   /** Why nothing begins before what the run before left is killed, null if nothing is left. */
-  public @Nullable String haunting() {
+  private @Nullable String haunting() {
     return !remains.urgent()
         ? null
         : "what epoch " + remains.epoch() + " left here is killed first: its guards died with their daemon";
@@ -150,23 +194,19 @@ public final class GuardSide {
    * Whether they end this epoch at Lhard: it is with them, and one of them has just beaten. Else the daemon
    * does, for guards that stand still end nothing; that they beat every K/8 tells it within K/4.
    */
-  public boolean willEnd(RunnerLease lease, Moment now) {
-    Duration patience = lease.timing().budget().dividedBy(4);
-    return guards != null
-        && guarding.isHandedOver()
-        && guards.watch(now).silent().compareTo(patience) <= 0;
+  private boolean willEnd(RunnerLease lease, Guards.Watch watch) {
+    return guarding.isHandedOver() && watch.silent().toNanos() <= lease.timing().budget().toNanos() / 4;
   }
 
   /** Whether they are ending this epoch, or have: what is left of it is to be given up. */
-  public boolean ends(Epoch epoch) {
+  private boolean ends(Epoch epoch) {
     return guarding.epoch().equals(epoch)
         && (guarding.isTheirs() || guarding.stage() == Guarding.Stage.CONFIRMED);
   }
 
   /** Whether nobody guards what is promoted: both are silent for K (SAFETY G1), or its device is not fed. */
-  public boolean isAbandoned(RunnerLease lease, Moment now) {
-    boolean silent =
-        guards != null && guards.watch(now).silent().compareTo(lease.timing().budget()) > 0;
+  private boolean isAbandoned(RunnerLease lease, Guards.Watch watch, Moment now) {
+    boolean silent = watch.silent().compareTo(lease.timing().budget()) > 0;
     return guarding.isHandedOver() && (silent || !terms.keep(lease.timing(), now));
   }
 

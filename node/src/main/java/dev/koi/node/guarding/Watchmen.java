@@ -4,7 +4,6 @@ import dev.koi.core.lease.Safeguards;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.status.OptionalPrivilege;
 import dev.koi.core.time.Moment;
-import dev.koi.node.base.Gear;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.GuardWord;
@@ -33,11 +32,44 @@ public final class Watchmen {
   private @Nullable String deviceComplaint;
   private long worded = -1;
 
-  public Watchmen(Self self, Gear gear, Sealed sealed) {
+  /** Null: not read yet in this event. */
+  private Guards.@Nullable Watch watch;
+
+  public Watchmen(Self self, @Nullable Guards guards, Diary diary, Sealed sealed) {
     this.self = self;
-    this.diary = gear.diary();
-    this.guards = gear.ports().guards();
+    this.diary = diary;
+    this.guards = guards;
     this.sealed = sealed;
+  }
+
+  /** A new event begins. The guards' state is read once in each, however many groups ask for it. */
+  public void invalidate() {
+    watch = null;
+  }
+
+  /** How the guards are; null if there are none. */
+  public Guards.@Nullable Watch watch(Moment now) {
+    return guards == null ? null : read(guards, now);
+  }
+
+  private Guards.Watch read(Guards from, Moment now) {
+    if (watch == null) {
+      watch = from.watch(now);
+    }
+    return watch;
+  }
+
+  /** Grows when the release tickets must be sealed again. */
+  public long ticketRevision() {
+    return sealed.revision();
+  }
+
+  @Nullable Guards guards() {
+    return guards;
+  }
+
+  Sealed sealed() {
+    return sealed;
   }
 
   /** A guard says something that is not about a group. */
@@ -81,7 +113,7 @@ public final class Watchmen {
 
   /** Why the watchdog device is not fed, as a guard reported it; null if it is fed, or none did. */
   public @Nullable String deviceTrouble(Moment now) {
-    if (guards != null && guards.watch(now).device() != null) {
+    if (guards != null && read(guards, now).device() != null) {
       deviceComplaint = null;
     }
     return deviceComplaint;
@@ -110,7 +142,7 @@ public final class Watchmen {
       return Safeguards.NONE.asking(lease.kind()); // what it would grant, were it to lead
     }
     Safeguards able =
-        guards == null ? Safeguards.OFF : guards.watch(now).safeguards(lease.budget());
+        guards == null ? Safeguards.OFF : read(guards, now).safeguards(lease.budget());
     return able.asking(lease.kind());
   }
 
@@ -125,7 +157,7 @@ public final class Watchmen {
 
   /** Why nothing can be promoted here now; null if they are both there. */
   public @Nullable String absence(Moment now) {
-    if (guards == null || guards.watch(now).complete()) {
+    if (guards == null || read(guards, now).complete()) {
       return null;
     }
     return lost == null ? "a guard is not there, or late" : "a guard cannot be begun: " + lost;

@@ -12,6 +12,6 @@ public interface ConfigFiles {
   /** The keys that mean something else there than in what this node goes by now. */
   List<Changed> changes(Reread.Fresh fresh);
 
-  /** What was read counts from now on, in place: log and services folder follow. */
+  /** What was read counts from now on, in place: the log follows. */
   void taken(Reread.Fresh fresh);
 }

@@ -2,6 +2,7 @@ package dev.koi.node.port;
 
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.wire.api.Request;
@@ -55,11 +56,14 @@ public sealed interface Event {
   /** Whether anyone is left in the trees that were asked about. */
   record Left(long ticket, boolean anyone) implements Event {}
 
-  /** What came of a look into the services folder. */
-  sealed interface Look extends Event {}
+  /** What came of a look into a group's folder. */
+  sealed interface Look extends Event {
+    GroupName group();
+  }
 
   /** What it holds now, and what in it is wrong. */
-  record Found(List<ServiceSpec> services, List<String> complaints, List<ServiceProblem> problems)
+  record Found(
+      GroupName group, List<ServiceSpec> services, List<String> complaints, List<ServiceProblem> problems)
       implements Look {
 
     public Found {
@@ -68,14 +72,24 @@ public sealed interface Event {
       problems = List.copyOf(problems);
     }
 
-    /** Without problems for the status. */
+    /** Of the group {@code default}, without problems for the status. */
     public Found(List<ServiceSpec> services, List<String> complaints) {
-      this(services, complaints, List.of());
+      this(GroupName.DEFAULT, services, complaints, List.of());
     }
   }
 
-  /** It could not be read, which says nothing of what it holds. */
-  record Unread(String why) implements Look {}
+  /**
+   * It could not be read, which says nothing of what it holds.
+   *
+   * @param missing the folder does not exist
+   */
+  record Unread(GroupName group, String why, boolean missing) implements Look {
+
+    /** Of the group {@code default}, whose folder exists. */
+    public Unread(String why) {
+      this(GroupName.DEFAULT, why, false);
+    }
+  }
 
   /**
    * What a host name means now.

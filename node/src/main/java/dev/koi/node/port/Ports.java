@@ -16,6 +16,7 @@ public record Ports(
     Disk disk,
     @Nullable Ledger ledger,
     Scripts scripts,
+    Folders folders,
     @Nullable Guards guards,
     Replies replies,
     ConfigFiles files,

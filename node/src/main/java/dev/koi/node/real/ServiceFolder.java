@@ -1,6 +1,7 @@
 package dev.koi.node.real;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.node.port.Event;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -31,16 +33,18 @@ public final class ServiceFolder {
    */
   private static final int HASHED_BYTES = 1024 * 1024;
 
+  private final GroupName group;
   private final Path folder;
   private final Path workingDir;
 
   /**
    * A folder to read.
    *
-   * @param folder service.folder
+   * @param folder of the group
    * @param workingDir service.workingdir: where single executables run
    */
-  public ServiceFolder(Path folder, Path workingDir) {
+  public ServiceFolder(GroupName group, Path folder, Path workingDir) {
+    this.group = group;
     this.folder = folder.toAbsolutePath();
     this.workingDir = workingDir.toAbsolutePath();
   }
@@ -59,9 +63,10 @@ public final class ServiceFolder {
       }
       List<String> complaints = new ArrayList<>(scan.notes());
       scan.problems().forEach(problem -> complaints.add(problem.text() + "; " + problem.advice()));
-      return new Event.Found(services, complaints, scan.problems());
+      return new Event.Found(group, services, complaints, scan.problems());
     } catch (IOException e) {
-      return new Event.Unread("the services folder " + folder + " cannot be read: " + e);
+      String why = "the services folder " + folder + " cannot be read: " + e;
+      return new Event.Unread(group, why, Files.notExists(folder, LinkOption.NOFOLLOW_LINKS));
     }
   }
 

@@ -9,16 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardWatchEventKinds;
-import java.nio.file.WatchEvent;
 import java.nio.file.WatchKey;
-import java.nio.file.WatchService;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * kernel it looks at a slow interval, because nobody tells of changes behind links or on file systems
  * of other machines.
  */
-public final class ServiceWatch implements AutoCloseable {
+final class ServiceWatch implements AutoCloseable {
 
   /** An editor or a package manager changes several files at once: it looks when they are quiet. */
   private static final long QUIET_NANOS = Duration.ofMillis(50).toNanos();
@@ -44,42 +42,45 @@ public final class ServiceWatch implements AutoCloseable {
   /** What could not be read is soon looked at again: nobody tells when it can be. */
   private static final Duration AGAIN = Duration.ofSeconds(1);
 
-  private static final WatchEvent.Kind<?>[] KINDS = {
-    StandardWatchEventKinds.ENTRY_CREATE,
-    StandardWatchEventKinds.ENTRY_DELETE,
-    StandardWatchEventKinds.ENTRY_MODIFY,
-  };
-
-  private final ServiceFolder folder;
-  private final Duration rescan;
+  private final Path folder;
+  private final Supplier<Event.Look> scan;
+  private final Supplier<Duration> rescan;
   private final Consumer<Event> inbox;
-  private final WatchService service;
 
   /** The kernel's watches follow a folder, not its name: one that was replaced is watched anew. */
-  private final Set<WatchKey> keys = new HashSet<>();
+  private final DirectoryWatcher.Subscription changes;
 
   /** What was complained of at the last look that succeeded. */
   private List<String> known = List.of();
 
-  private boolean closed;
+  private volatile boolean closed;
 
-  private ServiceWatch(ServiceFolder folder, Duration rescan, Consumer<Event> inbox, WatchService service) {
+  private ServiceWatch(
+      DirectoryWatcher watcher,
+      Path folder,
+      Supplier<Event.Look> scan,
+      Supplier<Duration> rescan,
+      Consumer<Event> inbox) {
+    this.changes = watcher.subscribe();
     this.folder = folder;
+    this.scan = scan;
     this.rescan = rescan;
     this.inbox = inbox;
-    this.service = service;
   }
 
   /**
-   * Begins to watch; the first event comes at once.
+   * Begins to watch a folder and the folders in it; the first event comes at once.
    *
+   * @param scan reads it, and may block
    * @param rescan how often it looks unasked
-   * @throws IOException if the kernel has no watch left to give
    */
-  public static ServiceWatch begin(ServiceFolder folder, Duration rescan, Consumer<Event> inbox)
-      throws IOException {
-    WatchService service = folder.path().getFileSystem().newWatchService();
-    ServiceWatch watch = new ServiceWatch(folder, rescan, inbox, service);
+  static ServiceWatch begin(
+      DirectoryWatcher watcher,
+      Path folder,
+      Supplier<Event.Look> scan,
+      Supplier<Duration> rescan,
+      Consumer<Event> inbox) {
+    ServiceWatch watch = new ServiceWatch(watcher, folder, scan, rescan, inbox);
     Thread.ofVirtual().name("koi-services").start(watch::run);
     return watch;
   }
@@ -87,25 +88,28 @@ public final class ServiceWatch implements AutoCloseable {
   private void run() {
     Event.@Nullable Look before = null;
     try {
-      while (true) {
+      while (!closed) {
         long begin = System.nanoTime();
         String unwatched = watchAll(); // before the scan, so that no change falls between
-        Event.Look now = folder.scan();
+        Event.Look now = scan.get();
         if (now instanceof Event.Found f && !unwatched.isEmpty()) {
-          now = new Event.Found(f.services(), append(f.complaints(), unwatched), f.problems());
+          now = new Event.Found(f.group(), f.services(), append(f.complaints(), unwatched), f.problems());
         }
         if (!now.equals(before)) {
           before = now;
           post(now instanceof Event.Found f ? fresh(f) : now);
         }
         long end = System.nanoTime();
-        boolean again = now instanceof Event.Unread && AGAIN.compareTo(rescan) < 0;
-        long pause = (again ? AGAIN : rescan).toNanos();
-        @Nullable WatchKey key = service.poll(pause, TimeUnit.NANOSECONDS);
-        drain(key, end + REST * (end - begin));
+        Duration pause = rescan.get();
+        boolean again = now instanceof Event.Unread && AGAIN.compareTo(pause) < 0;
+        if (changes.await((again ? AGAIN : pause).toNanos())) {
+          drain(end + REST * (end - begin));
+        }
       }
     } catch (ClosedWatchServiceException | InterruptedException _) {
       return; // closed
+    } finally {
+      changes.retain(Set.of());
     }
   }
 
@@ -121,7 +125,7 @@ public final class ServiceWatch implements AutoCloseable {
     List<String> before = known;
     known = now.complaints();
     List<String> news = known.stream().filter(c -> !before.contains(c)).toList();
-    return new Event.Found(now.services(), news, now.problems());
+    return new Event.Found(now.group(), now.services(), news, now.problems());
   }
 
   private static List<String> append(List<String> list, String last) {
@@ -129,23 +133,20 @@ public final class ServiceWatch implements AutoCloseable {
   }
 
   /** Until all is quiet. */
-  private void drain(@Nullable WatchKey first, long earliest) throws InterruptedException {
+  private void drain(long earliest) throws InterruptedException {
     long latest = System.nanoTime() + MOST_NANOS;
-    @Nullable WatchKey key = first;
-    for (int wakeUps = 0; key != null; wakeUps++) {
+    boolean changed = true;
+    for (int wakeUps = 0; changed && !closed; wakeUps++) {
       if (wakeUps == MAX_WAKE_UPS) {
-        keys.forEach(WatchKey::cancel); // the next look watches again, before it reads
-        keys.clear();
+        changes.retain(Set.of()); // the next look watches again, before it reads
         TimeUnit.NANOSECONDS.sleep(Math.max(latest - System.nanoTime(), earliest - System.nanoTime()));
         return;
       }
-      key.pollEvents();
-      key.reset();
       long now = System.nanoTime();
       if (now - latest > 0 && now - earliest > 0) {
         return;
       }
-      key = service.poll(Math.max(QUIET_NANOS, earliest - now), TimeUnit.NANOSECONDS);
+      changed = changes.await(Math.max(QUIET_NANOS, earliest - now));
     }
   }
 
@@ -154,38 +155,35 @@ public final class ServiceWatch implements AutoCloseable {
     Set<WatchKey> fresh = new HashSet<>();
     String complaint = "";
     try {
-      if (Files.isDirectory(folder.path())) {
-        fresh.add(folder.path().register(service, KINDS));
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder.path(), Files::isDirectory)) {
+      if (Files.isDirectory(folder)) {
+        fresh.add(changes.add(folder));
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, Files::isDirectory)) {
           for (Path entry : entries) {
             watch(entry, fresh);
           }
         }
       }
     } catch (IOException | DirectoryIteratorException e) {
-      complaint = "changes below " + folder.path() + " are seen only every " + rescan + ": " + e;
+      complaint = "changes below " + folder + " are seen only every " + rescan.get() + ": " + e;
     }
-    keys.removeAll(fresh);
-    keys.forEach(WatchKey::cancel);
-    keys.clear();
-    keys.addAll(fresh);
+    changes.retain(fresh);
     return complaint;
   }
 
   /** One that goes away meanwhile is no reason to leave the others unwatched: the folder tells of it. */
   private void watch(Path entry, Set<WatchKey> fresh) throws IOException {
     try {
-      fresh.add(entry.register(service, KINDS));
+      fresh.add(changes.add(entry));
     } catch (NoSuchFileException | NotDirectoryException _) {
       return; // it is gone, or another one
     }
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     synchronized (this) {
       closed = true;
     }
-    service.close();
+    changes.signal();
   }
 }

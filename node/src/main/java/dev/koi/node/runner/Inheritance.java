@@ -1,14 +1,11 @@
 package dev.koi.node.runner;
 
 import dev.koi.core.message.Action;
-import dev.koi.core.message.Message.Released;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
-import dev.koi.core.tenure.Tenure;
 import dev.koi.core.time.Moment;
-import dev.koi.node.base.Self;
 import dev.koi.node.state.Before;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,20 +14,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the run before left here, if it did not end in good order: its services are demoted and stopped before
- * anything else, and then the epoch that it held is dead (SAFETY R7).
+ * anything else (SAFETY R7).
  */
 final class Inheritance {
 
   private static final Duration WORD_PATIENCE = Duration.ofSeconds(1);
 
-  private final Self self;
+  private final Moment began;
   private final boolean unclean;
   private final Set<ServiceName> promoted;
-  private @Nullable Released held;
 
   /** It is not all demoted yet. */
   private boolean dirty;
@@ -38,21 +33,15 @@ final class Inheritance {
   /** Nor was it when maintenance was on, so that somebody may have promoted more of it. */
   private boolean worked;
 
-  Inheritance(Self self, Before before) {
-    this.self = self;
+  Inheritance(Before before, Moment began) {
+    this.began = began;
     this.unclean = before.unclean();
     this.dirty = unclean;
-    this.held = before.held();
     this.promoted = new TreeSet<>(before.traces().services());
   }
 
   boolean isUnclean() {
     return unclean;
-  }
-
-  /** The epoch that is not dead yet, null if there is none. */
-  @Nullable Released held() {
-    return held;
   }
 
   /** Whether something may be promoted that nobody knows of: after maintenance, by hand (SAFETY M4). */
@@ -66,26 +55,26 @@ final class Inheritance {
    * elsewhere because of what is left here, whatever it costs.
    */
   boolean awaitsWord(boolean seenLeader, Moment now) {
-    return unclean && !seenLeader && now.since(self.began()).compareTo(WORD_PATIENCE) < 0;
+    return unclean && !seenLeader && now.since(began).compareTo(WORD_PATIENCE) < 0;
   }
 
   /** When it stops to listen. */
   Moment patience() {
-    return self.began().plus(WORD_PATIENCE);
+    return began.plus(WORD_PATIENCE);
   }
 
   /**
    * The services of a folder, and at first also those that were promoted and are not there any more. Nothing
    * here can demote these, so they stay in doubt as any that vanishes while it is promoted.
    */
-  List<ServiceSpec> withMissing(List<ServiceSpec> found) {
+  List<ServiceSpec> withMissing(List<ServiceSpec> found, String folder) {
     List<ServiceSpec> all = new ArrayList<>();
     for (ServiceSpec spec : found) {
       boolean bare =
           !spec.scripts().containsKey(Action.PROMOTE) && !spec.scripts().containsKey(Action.DEMOTE);
       all.add(promoted.remove(spec.name()) && bare ? withDemote(spec) : spec);
     }
-    promoted.forEach(name -> all.add(missing(name)));
+    promoted.forEach(name -> all.add(missing(name, folder + "/" + name)));
     promoted.clear();
     return all;
   }
@@ -98,8 +87,7 @@ final class Inheritance {
     return new ServiceSpec(spec.name(), spec.priority(), false, spec.folder(), scripts, spec.disabled());
   }
 
-  private ServiceSpec missing(ServiceName name) {
-    String folder = self.configuration().service().folder() + "/" + name;
+  private static ServiceSpec missing(ServiceName name, String folder) {
     Map<Action, Script> scripts = new EnumMap<>(Action.class);
     scripts.put(Action.DEMOTE, Script.whatever(folder + "/demote")); // it cannot begin, so confirms nothing
     return new ServiceSpec(name, null, false, "/", scripts, false);
@@ -109,21 +97,5 @@ final class Inheritance {
   void look(RunnerState services, boolean maintained) {
     dirty = dirty && (services.cleaning() || !services.releasable());
     worked = dirty && (worked || maintained);
-  }
-
-  /** The tenure after its next step: all is demoted, so the epoch is dead; first on disk. */
-  Tenure bury(Tenure tenure, Moment now) {
-    Released epoch = held;
-    if (epoch == null) {
-      return tenure;
-    }
-    if (epoch.epoch().isAfter(tenure.marks().dead())) {
-      return tenure.buryEarlierRun();
-    }
-    if (epoch.epoch().isAfter(tenure.durable().dead())) {
-      return tenure;
-    }
-    held = null;
-    return tenure.tellForEarlierRun(epoch, self.electorWait(), now);
   }
 }

@@ -10,21 +10,20 @@ import dev.koi.core.runner.RunnerAction;
 import dev.koi.core.tenure.Tenure;
 import dev.koi.core.time.Moment;
 import dev.koi.node.guarding.GuardSide;
-import dev.koi.node.port.Ports;
 import dev.koi.node.port.Scripts;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Does what the runner of a group has decided: scripts begin in their trees, and are told of the lease. */
-record Launching(Ports ports, GuardSide guards, GroupName group) {
+record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName group) {
 
   void act(RunnerAction action, Tenure tenure, @Nullable NodeName master, Moment now) {
     switch (action) {
       case RunnerAction.Launch l -> launch(l, tenure, master, now);
-      case RunnerAction.Terminate t -> ports.scripts().terminate(t.id());
-      case RunnerAction.Kill k -> ports.scripts().kill(k.ids());
-      case RunnerAction.Survey s -> ports.scripts().survey(s.ids(), s.ticket());
+      case RunnerAction.Terminate t -> scripts.terminate(t.id());
+      case RunnerAction.Kill k -> scripts.kill(k.ids());
+      case RunnerAction.Survey s -> scripts.survey(s.ids(), s.ticket());
     }
   }
 
@@ -37,12 +36,12 @@ record Launching(Ports ports, GuardSide guards, GroupName group) {
     environment.put("KOI_MASTER", master == null ? "" : master.text());
     environment.put("KOI_LEASE_MS", Long.toString(tenure.millisLeft(now)));
     Scripts.Place place = place(l.action(), tenure);
-    ports.scripts().launch(new Scripts.Launch(l.id(), l.command(), l.folder(), environment, label, place));
+    scripts.launch(new Scripts.Launch(l.id(), l.command(), l.folder(), environment, label, place));
   }
 
   /** In which tree a script runs; null: in none. */
   private Scripts.@Nullable Place place(Action action, Tenure tenure) {
-    if (ports.guards() == null) {
+    if (!guarded) {
       return null;
     }
     RunnerLease lease = tenure.lease();

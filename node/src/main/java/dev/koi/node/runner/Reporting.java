@@ -55,8 +55,8 @@ public final class Reporting {
   }
 
   /** The report as of now; a new number if anything in it changed. */
-  public Report current(RunnerSide runner, Moment now) {
-    List<GroupReport> groups = runner.awaitsFolder() ? List.of() : runner.report(now);
+  public Report current(GroupSupervisor runner, Moment now) {
+    List<GroupReport> groups = runner.report(now);
     Safeguards guards = watchmen.safeguards(now);
     boolean guarded = guards.equals(latest.guards());
     if (!guarded || !groups.equals(latest.groups())) {

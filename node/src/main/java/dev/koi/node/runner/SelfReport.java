@@ -38,8 +38,9 @@ final class SelfReport {
   /** Dated once, so that a clock that is set does not change what was said. */
   private final Map<Long, Long> dates = new HashMap<>();
   private @Nullable Basis basis;
-  private List<GroupReport> latest = List.of();
+  private @Nullable GroupReport latest;
   private List<ServiceProblem> folderProblems = List.of();
+  private @Nullable ServiceProblem conflict;
   private RunnerProblems scriptProblems = new RunnerProblems(List.of(), null);
 
   SelfReport(Self self, GroupName group, Clock clock, Diary diary) {
@@ -52,6 +53,14 @@ final class SelfReport {
   void folderProblems(List<ServiceProblem> problems) {
     folderProblems = problems;
     basis = null;
+  }
+
+  /** See {@link GroupAssignment#conflict}. */
+  void conflict(@Nullable ServiceProblem problem) {
+    if (!Objects.equals(problem, conflict)) {
+      conflict = problem;
+      basis = null;
+    }
   }
 
   /** What a report is made of. */
@@ -81,7 +90,7 @@ final class SelfReport {
    * @param able whether this node may take an epoch at all
    * @param haunted what was promoted may be so still, as an address that is left
    */
-  List<GroupReport> of(
+  GroupReport of(
       RunnerState services,
       RunnerSettings settings,
       Tenure tenure,
@@ -92,14 +101,19 @@ final class SelfReport {
     Basis next = new Basis(services, tenure.marks(), dead, held(services, tenure), able, haunted);
     Duration failed = services.sinceFailure(now);
     Moment validUntil = scriptProblems.validUntil();
-    if (!next.isSameAs(basis) || (validUntil != null && !now.isBefore(validUntil))) {
+    if (latest == null || !next.isSameAs(basis) || (validUntil != null && !now.isBefore(validUntil))) {
       basis = next;
       update(RunnerProblems.of(services, settings, self.settings().name().text(), now));
-      latest = List.of(self.isRunner() ? runner(next, now) : elector(next));
-    } else if (self.isRunner() && !Objects.equals(failed, latest.getFirst().sinceFailure())) {
-      latest = List.of(latest.getFirst().since(failed)); // this grows by itself
+      latest = self.isRunner() ? runner(next, now) : ofElector(group, tenure.marks().highest(), dead);
+    } else if (self.isRunner() && !Objects.equals(failed, latest.sinceFailure())) {
+      latest = latest.since(failed); // this grows by itself
     }
     return latest;
+  }
+
+  /** When the report changes without an event; null if it does not. */
+  @Nullable Moment validUntil() {
+    return basis == null ? null : scriptProblems.validUntil();
   }
 
   /** What blocks a failover is in the log already, with the reasons of the runner. */
@@ -129,7 +143,15 @@ final class SelfReport {
         services.sinceFailure(now),
         Brevity.of(services.report()),
         failures(services, now),
-        Brevity.ofProblems(scriptProblems.list(), folderProblems));
+        Brevity.ofProblems(scriptProblems.list(), setupProblems()));
+  }
+
+  private List<ServiceProblem> setupProblems() {
+    List<ServiceProblem> all = new ArrayList<>(folderProblems);
+    if (conflict != null) {
+      all.add(conflict);
+    }
+    return all;
   }
 
   private List<FailureNote> failures(RunnerState services, Moment now) {
@@ -145,12 +167,12 @@ final class SelfReport {
   }
 
   /** An elector has no services, but it may know of a higher epoch than any runner. */
-  private GroupReport elector(Basis b) {
+  static GroupReport ofElector(GroupName group, Epoch highest, Epoch dead) {
     return new GroupReport(
         group,
         NodeState.ELECTOR,
-        b.marks().highest(),
-        b.dead(),
+        highest,
+        dead,
         null,
         false,
         false,

@@ -11,18 +11,20 @@ import org.jspecify.annotations.Nullable;
  * of what it holds: services that run go on, and before the first look that succeeds nothing is begun, taken
  * or given up.
  */
-public final class Shelf {
+final class Shelf {
 
   private final Diary diary;
   private @Nullable String failure;
+  private boolean missing;
 
   /** Nobody has looked yet. */
-  public Shelf(Diary diary) {
+  Shelf(Diary diary) {
     this.diary = diary;
   }
 
   /** What it holds; null: who knows, all stays as it is. */
-  public @Nullable List<ServiceSpec> look(Event.Look look) {
+  @Nullable List<ServiceSpec> look(Event.Look look) {
+    missing = look instanceof Event.Unread unread && unread.missing();
     return switch (look) {
       case Event.Found found -> {
         found.complaints().forEach(diary::warn);
@@ -37,8 +39,13 @@ public final class Shelf {
     };
   }
 
+  /** Whether the last look found that the folder does not exist. */
+  boolean isMissing() {
+    return missing;
+  }
+
   /** Why it cannot be read now, null if it can. */
-  public @Nullable String failure() {
+  @Nullable String failure() {
     return failure;
   }
 }

@@ -31,11 +31,10 @@ import dev.koi.node.real.MachineId;
 import dev.koi.node.real.RealClock;
 import dev.koi.node.real.RealDisk;
 import dev.koi.node.real.RealEntropy;
+import dev.koi.node.real.RealFolders;
 import dev.koi.node.real.RealLedger;
 import dev.koi.node.real.RealNames;
 import dev.koi.node.real.RealScripts;
-import dev.koi.node.real.ServiceFolder;
-import dev.koi.node.real.ServiceWatch;
 import dev.koi.node.real.UdpDatagrams;
 import dev.koi.node.state.EarlierRun;
 import dev.koi.wire.api.Program;
@@ -64,9 +63,6 @@ final class House implements AutoCloseable {
   private final UnixSocketServer socket;
   private final UdpDatagrams datagrams;
   private final Daemon daemon;
-  private Configuration.Service services;
-  private @Nullable ServiceWatch watch;
-  private final boolean runner;
 
   // The socket's server makes run_dir and locks it, so it comes before all that works in there.
   private House(Reread.Fresh plan, @Nullable UnixSocketServer kept, Outside outside)
@@ -74,7 +70,6 @@ final class House implements AutoCloseable {
     Configuration.Node node = plan.configuration().node();
     journal = outside.journal();
     loop = new Loop(clock, journal);
-    services = plan.configuration().service();
     Path guard = guard(node.guards().on());
     Path runDir = Path.of(node.runDir());
     UnixSocketServer door = kept;
@@ -84,6 +79,7 @@ final class House implements AutoCloseable {
       door = kept == null ? door(runDir, outside.mailbox()) : kept;
       Addresses addresses = Addresses.of(plan.configuration().cluster().transport());
       datagrams = doors.opened(UdpDatagrams.open(udp(node, addresses), loop));
+      RealFolders folders = doors.opened(new RealFolders(RESCAN, loop));
       // Last: it ends the guards of the run before, which may still try to demote. Nothing should fail after.
       RealGuards guards =
           guard != null && node.guards().on() ? doors.opened(guards(plan, guard, disk)) : null;
@@ -98,6 +94,7 @@ final class House implements AutoCloseable {
               disk,
               ledger,
               scripts,
+              folders,
               guards,
               door,
               outside.files(),
@@ -112,7 +109,6 @@ final class House implements AutoCloseable {
               MachineId.read(),
               Program.VERSION);
       daemon = new Daemon(settings, ports);
-      runner = daemon.inspect().card().runner();
       socket = door;
     } catch (CannotStart | IOException | RuntimeException e) {
       try (UnixSocketServer _ = kept == null ? door : null) {
@@ -157,9 +153,6 @@ final class House implements AutoCloseable {
    */
   @Nullable Restart run(Runnable begun) throws IOException, InterruptedException {
     daemon.start();
-    if (runner) {
-      watchServices();
-    }
     loop.run(told(begun), datagrams);
     if (daemon.hasFailed()) {
       throw new IOException("node.state_dir: the state cannot be saved; the log says why");
@@ -202,41 +195,14 @@ final class House implements AutoCloseable {
     daemon.owes(owed, answer);
   }
 
-  /** The configuration has changed in place: perhaps the services are elsewhere now. */
-  void follow(Configuration configuration) {
-    boolean moved =
-        !configuration.service().folder().equals(services.folder())
-            || !configuration.service().workingDir().equals(services.workingDir());
-    services = configuration.service();
-    if (runner && moved) {
-      try {
-        watchServices();
-      } catch (IOException e) {
-        journal.say(Level.ERROR, "the services folder " + services.folder() + " is not watched: " + e);
-      }
-    }
-  }
-
   /** The local socket, which may outlive the house. */
   UnixSocketServer socket() {
     return socket;
   }
 
-  private void watchServices() throws IOException {
-    if (watch != null) {
-      watch.close();
-    }
-    ServiceFolder folder =
-        new ServiceFolder(Path.of(services.folder()), Path.of(services.workingDir()));
-    watch = ServiceWatch.begin(folder, RESCAN, loop);
-  }
-
   /** Closes all doors but the socket. */
   @Override
   public void close() throws IOException {
-    if (watch != null) {
-      doors.opened(watch); // last, and so closed first
-    }
     doors.close();
   }
 

@@ -5,7 +5,6 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Reread;
 import dev.koi.wire.config.Changed;
-import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.OnReload;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +29,6 @@ final class Rereading implements ConfigFiles, AutoCloseable {
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("koi-config").daemon().factory());
 
   private volatile Reread.Fresh current;
-  private Consumer<Configuration> services = _ -> {};
 
   Rereading(
       Reader reader, Reread.Fresh first, Consumer<Event> inbox, Journal journal, Logging.Open log) {
@@ -69,7 +67,6 @@ final class Rereading implements ConfigFiles, AutoCloseable {
   @Override
   public void taken(Reread.Fresh fresh) {
     goBy(fresh);
-    services.accept(fresh.configuration());
   }
 
   /** By what the node goes now. */
@@ -93,11 +90,6 @@ final class Rereading implements ConfigFiles, AutoCloseable {
     } catch (IOException e) {
       journal.say(Journal.Level.ERROR, e.getMessage() + "; the log goes where it went before");
     }
-  }
-
-  /** Who watches the services folder now. */
-  void services(Consumer<Configuration> watch) {
-    services = watch;
   }
 
   private static boolean isAboutKeys(String key) {

@@ -59,7 +59,6 @@ final class Residence {
 
   private @Nullable Restart inhabit(House house, Runnable begun)
       throws IOException, InterruptedException {
-    files.services(house::follow);
     mailbox.open(house::post);
     try (ResourceWatch watch = resourceWatch(house)) {
       return house.run(

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Before(boolean unclean, @Nullable Released held, boolean lives, Traces traces) {
 
+  /** It left nothing. */
+  public static final Before CLEAN = new Before(false, null, false, Traces.NONE);
+
   /** What it held then, {@link Epoch#NONE} if nothing. */
   public Epoch epoch() {
     return held == null ? Epoch.NONE : held.epoch();

@@ -11,13 +11,10 @@ import dev.koi.core.message.Message.ConfirmAsk;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
-import dev.koi.core.tenure.Tenure;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Disk;
 import dev.koi.wire.state.StateCodec;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -25,7 +22,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must outlive the process: the tenures' marks and what the elector may have promised. One save
+ * What must outlive the process: each group's marks and what the elector may have promised. One save
  * is under way at most; what changes meanwhile goes with the next one.
  */
 public final class Memory {
@@ -40,7 +37,11 @@ public final class Memory {
   private final Disk disk;
   private final Incarnation self;
   private final Duration patience;
-  private final SortedMap<GroupName, Tenure> tenures = new TreeMap<>();
+  private final SortedMap<GroupName, Marks> marks;
+
+  /** The marks as they are on the disk for certain. */
+  private SortedMap<GroupName, Marks> durable;
+
   private final SortedMap<GroupName, Pledge> pledges;
   private final SortedMap<GroupName, GroupRun> runs;
   private final SortedSet<GroupName> maintainedGroups;
@@ -82,27 +83,29 @@ public final class Memory {
     this.maintenance = loaded.maintenance();
     this.clean = loaded.clean();
     this.highWater = loaded.highWater();
-    loaded.groups().forEach((name, marks) -> tenures.put(name, Tenure.begin(name, self, marks)));
+    this.marks = new TreeMap<>(loaded.groups());
+    this.durable = loaded.groups();
   }
 
-  public Tenure tenure(GroupName group) {
-    Tenure known = tenures.get(group);
-    return known == null ? begun(group) : known;
+  /** The group's marks as they shall be on disk. */
+  public Marks marks(GroupName group) {
+    return marks.getOrDefault(group, Marks.FRESH);
   }
 
-  private Tenure begun(GroupName group) {
-    Tenure fresh = Tenure.begin(group, self, Marks.FRESH);
-    tenures.put(group, fresh);
-    return fresh;
+  /** The group's marks as they are on disk. */
+  public Marks durable(GroupName group) {
+    return durable.getOrDefault(group, Marks.FRESH);
   }
 
-  public void put(Tenure tenure) {
-    Tenure before = tenures.put(tenure.group(), tenure);
-    changed |= before == null || !before.marks().equals(tenure.marks());
+  /** Saves a group's marks. The highest epoch never falls: the elector raises it too. */
+  public void mark(GroupName group, Marks next) {
+    Marks merged = new Marks(next.highest().max(marks(group).highest()), next.dead(), next.held());
+    changed |= !merged.equals(marks.put(group, merged));
   }
 
-  Collection<Tenure> tenures() {
-    return List.copyOf(tenures.values());
+  private void saw(GroupName group, Epoch epoch) {
+    Marks known = marks(group);
+    mark(group, new Marks(epoch, known.dead(), known.held()));
   }
 
   /**
@@ -113,16 +116,15 @@ public final class Memory {
   public boolean remembers(ConfirmAsk ask, Pledge pledge) {
     GroupName group = ask.group();
     Duration electorWait = ask.timing().electorWait();
-    Tenure tenure = tenure(group);
     boolean known =
-        !ask.epoch().isAfter(tenure.durable().highest())
+        !ask.epoch().isAfter(durable(group).highest())
             && saved != null
             && electorWait.compareTo(saved.highWater().electorWait()) <= 0
             && covers(saved.pledges().get(group), pledge)
             // Another that is just being written would be what a start finds.
             && (underWay == null || covers(underWay.pledges().get(group), pledge));
     if (!known) {
-      put(tenure.saw(ask.epoch()));
+      saw(group, ask.epoch());
       heard(new HighWater(ask.epoch(), electorWait));
     }
     pledge(group, pledge);
@@ -147,8 +149,8 @@ public final class Memory {
    * removed it: they take no epoch up to that one any more, so none is to be granted.
    */
   public void latched(GroupName group, Epoch epoch) {
-    if (epoch.isAfter(tenure(group).marks().highest())) {
-      put(tenure(group).saw(epoch));
+    if (epoch.isAfter(marks(group).highest())) {
+      saw(group, epoch);
       heard(new HighWater(epoch, heard.electorWait()));
     }
   }
@@ -195,11 +197,6 @@ public final class Memory {
     this.clean = clean;
   }
 
-  /** As {@link #markThisRun(GroupName, Traces)} for {@code default}. */
-  public void markThisRun(Traces traces) {
-    markThisRun(GroupName.DEFAULT, traces);
-  }
-
   /**
    * From now on a held epoch of the group is this run's, and this is what it may leave. Only version 2 of the
    * file can say so of a named group, and it is written from this save on.
@@ -218,9 +215,8 @@ public final class Memory {
    * @throws IllegalStateException if an epoch of it is still held
    */
   public void markCleanedUp(GroupName group) {
-    Tenure tenure = tenures.get(group);
-    if (tenure != null && !tenure.marks().held().equals(Epoch.NONE)) {
-      throw new IllegalStateException("group " + group + " still holds epoch " + tenure.marks().held());
+    if (!marks(group).held().equals(Epoch.NONE)) {
+      throw new IllegalStateException("group " + group + " still holds epoch " + marks(group).held());
     }
     changed |= runs.remove(group) != null;
     markMaintained(group, false);
@@ -269,20 +265,15 @@ public final class Memory {
     }
   }
 
-  public void saved(long which, Moment now) {
+  public void saved(long which) {
     if (which != ticket || underWay == null) {
       return;
     }
     saved = underWay;
     highWater = underWay.highWater();
+    durable = underWay.groups();
     underWay = null;
     failure = null;
-    for (Tenure tenure : tenures()) {
-      Marks marks = saved.groups().get(tenure.group());
-      if (marks != null) {
-        put(tenure.onDisk(marks, now));
-      }
-    }
   }
 
   /**
@@ -302,8 +293,6 @@ public final class Memory {
   }
 
   private DurableState collect() {
-    SortedMap<GroupName, Marks> marks = new TreeMap<>();
-    tenures.forEach((name, tenure) -> marks.put(name, tenure.marks()));
     SortedMap<GroupName, GroupRun> named = new TreeMap<>(runs);
     GroupRun ofDefault = named.remove(GroupName.DEFAULT);
     return new DurableState(

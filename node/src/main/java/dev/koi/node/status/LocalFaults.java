@@ -18,7 +18,7 @@ public interface LocalFaults {
 
   @Nullable String storeFailure();
 
-  @Nullable String folderFailure();
+  List<String> folderFailures();
 
   /** Host names, each with the reason why it cannot be resolved. */
   Map<String, String> unresolvedHosts();

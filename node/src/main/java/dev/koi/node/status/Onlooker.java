@@ -6,29 +6,32 @@ import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Report;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.NodeReason;
+import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.controller.ElectionSide;
 import dev.koi.node.events.Diary;
-import dev.koi.node.state.Memory;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Notes what no single decision says: who is heard no more or again, how long a promotion took. */
 public final class Onlooker {
 
   private final Self self;
   private final Diary diary;
-  private final Memory memory;
+  private final Function<GroupName, @Nullable GiveUp> givingUp;
   private final ElectionSide election;
   private final Map<GroupName, Course> courses = new HashMap<>();
   private Attendance attendance = Attendance.FULL;
 
-  public Onlooker(Self self, Diary diary, Memory memory, ElectionSide election) {
+  public Onlooker(
+      Self self, Diary diary, Function<GroupName, @Nullable GiveUp> givingUp, ElectionSide election) {
     this.self = self;
     this.diary = diary;
-    this.memory = memory;
+    this.givingUp = givingUp;
     this.election = election;
   }
 
@@ -36,7 +39,7 @@ public final class Onlooker {
   public void step(Report own, Moment now) {
     for (GroupReport group : own.groups()) {
       GroupName name = group.group();
-      Course.Hold hold = new Course.Hold(group.held(), memory.tenure(name).givingUp());
+      Course.Hold hold = new Course.Hold(group.held(), givingUp.apply(name));
       Course.Step step = Course.step(name, courses.get(name), hold, now);
       if (step.next() == null) {
         courses.remove(name);

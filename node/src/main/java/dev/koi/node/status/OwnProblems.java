@@ -69,8 +69,7 @@ final class OwnProblems {
   }
 
   private void files() {
-    String unread = faults.folderFailure();
-    if (unread != null) {
+    for (String unread : faults.folderFailures()) {
       degrade(
           unread,
           "mend it, or service.folder; until then services that are known go on, and no other begins");

@@ -3,6 +3,7 @@ package dev.koi.node.real;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.node.port.Event;
@@ -17,8 +18,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +32,10 @@ class ServiceFolderTest {
   private static final Duration NEVER = Duration.ofHours(1);
 
   @TempDir Path services;
+
+  @AutoClose private final DirectoryWatcher watcher = DirectoryWatcher.open();
+
+  ServiceFolderTest() throws IOException {}
 
   @Test
   void foldersAndSingleExecutablesAreServicesWithTheirPriorities() throws IOException {
@@ -118,7 +125,7 @@ class ServiceFolderTest {
   @Test
   void whatCannotBeReadIsNoEmptyFolder() throws IOException {
     for (Path none : List.of(services.resolve("none"), Files.createFile(services.resolve("file")))) {
-      Event.Unread look = (Event.Unread) new ServiceFolder(none, services).scan();
+      Event.Unread look = (Event.Unread) new ServiceFolder(GroupName.DEFAULT, none, services).scan();
       assertThat(look.why()).contains(none.toString());
     }
   }
@@ -134,7 +141,7 @@ class ServiceFolderTest {
   @Test
   void aWatchThatIsClosedTellsNothing() throws IOException {
     List<Event> told = Collections.synchronizedList(new ArrayList<>());
-    ServiceWatch watch = ServiceWatch.begin(folder(), NEVER, told::add);
+    ServiceWatch watch = watch(folder(), NEVER, told::add);
     watch.close();
     Event.Unread late = new Event.Unread("late");
     watch.post(late);
@@ -146,7 +153,7 @@ class ServiceFolderTest {
     executable("web/start", "#!/bin/sh\n");
     Path aside = services.resolveSibling(services.getFileName() + "-aside");
     Inbox inbox = new Inbox();
-    try (ServiceWatch _ = ServiceWatch.begin(folder(), Duration.ofMillis(20), inbox)) {
+    try (ServiceWatch _ = watch(folder(), Duration.ofMillis(20), inbox)) {
       inbox.await(Event.Found.class, f -> f.services().size() == 1);
       Files.move(services, aside);
       inbox.await(Event.Unread.class);
@@ -158,7 +165,7 @@ class ServiceFolderTest {
   @Test
   void changesAreToldAtOnceDownToTheExecuteBit() throws IOException {
     Inbox inbox = new Inbox();
-    try (ServiceWatch _ = ServiceWatch.begin(folder(), NEVER, inbox)) {
+    try (ServiceWatch _ = watch(folder(), NEVER, inbox)) {
       assertThat(inbox.await(Event.Found.class).services()).isEmpty();
       Files.createDirectory(services.resolve("web"));
       inbox.await(Event.Found.class, f -> f.services().size() == 1);
@@ -176,7 +183,7 @@ class ServiceFolderTest {
   void changesAreStillToldAfterAFloodOfWrites() throws IOException {
     executable("web/start", "#!/bin/sh\n");
     Inbox inbox = new Inbox();
-    try (ServiceWatch _ = ServiceWatch.begin(folder(), NEVER, inbox)) {
+    try (ServiceWatch _ = watch(folder(), NEVER, inbox)) {
       inbox.await(Event.Found.class);
       try (OutputStream out = Files.newOutputStream(services.resolve("web/nohup.out"))) {
         for (int i = 0; i < 50_000; i++) {
@@ -194,7 +201,7 @@ class ServiceFolderTest {
   void whatIsWrongIsSaidOnceAndAgainOnlyAfterItWasWell() throws IOException {
     executable("a.sh", "#!/bin/sh\n");
     Inbox inbox = new Inbox();
-    try (ServiceWatch _ = ServiceWatch.begin(folder(), NEVER, inbox)) {
+    try (ServiceWatch _ = watch(folder(), NEVER, inbox)) {
       assertThat(inbox.await(Event.Found.class).complaints()).hasSize(1);
       Files.createDirectory(services.resolve("web"));
       Event.Found other = inbox.await(Event.Found.class, f -> f.services().size() == 1);
@@ -210,8 +217,8 @@ class ServiceFolderTest {
   void aFolderThatComesLaterIsFoundAtTheNextUnaskedLook() throws IOException {
     Inbox inbox = new Inbox();
     Path later = services.resolve("later");
-    ServiceFolder folder = new ServiceFolder(later, services);
-    try (ServiceWatch _ = ServiceWatch.begin(folder, Duration.ofMillis(20), inbox)) {
+    ServiceFolder folder = new ServiceFolder(GroupName.DEFAULT, later, services);
+    try (ServiceWatch _ = watch(folder, Duration.ofMillis(20), inbox)) {
       inbox.await(Event.Unread.class);
       Files.createDirectory(later);
       inbox.await(Event.Found.class, f -> f.complaints().isEmpty());
@@ -219,7 +226,11 @@ class ServiceFolderTest {
   }
 
   private ServiceFolder folder() {
-    return new ServiceFolder(services, Path.of("/work-here"));
+    return new ServiceFolder(GroupName.DEFAULT, services, Path.of("/work-here"));
+  }
+
+  private ServiceWatch watch(ServiceFolder folder, Duration rescan, Consumer<Event> inbox) {
+    return ServiceWatch.begin(watcher, folder.path(), folder::scan, () -> rescan, inbox);
   }
 
   private Event.Found scan() {

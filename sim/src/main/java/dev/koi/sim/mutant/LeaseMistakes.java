@@ -34,13 +34,13 @@ final class LeaseMistakes {
           of(
               "released-before-it-is-demoted",
               STORED,
-              NODE + "runner/RunnerSide.java",
-              "boolean free = services.releasable() && guards.isFree();",
-              "boolean free = guards.isFree();"),
+              CORE + "tenure/LeaseHolder.java",
+              "boolean demoted = at.services().releasable() && at.guards().free();",
+              "boolean demoted = at.guards().free();"),
           of(
               "hint-obeyed-as-authority",
               STORED,
-              NODE + "runner/Aim.java",
+              CORE + "tenure/LeaseHolder.java",
               "return switch (standing) {",
               "if (lease.answered() == null) { return new Goal.Master(lease.epoch(), true); }"
                   + " return switch (standing) {"),
@@ -65,9 +65,10 @@ final class LeaseMistakes {
           of(
               "maintenance-releases-what-was-not-demoted",
               AMBUSHES,
-              NODE + "runner/RunnerSide.java",
-              "boolean free = services.releasable() && guards.isFree();",
-              "boolean free = memory.isMaintained() || (services.releasable() && guards.isFree());"),
+              CORE + "tenure/LeaseHolder.java",
+              "boolean demoted = at.services().releasable() && at.guards().free();",
+              "boolean demoted = at.intent().maintained()"
+                  + " || (at.services().releasable() && at.guards().free());"),
           of(
               "round-begun-before-the-renewal",
               INSTANTS,
@@ -77,7 +78,7 @@ final class LeaseMistakes {
           of(
               "lease-counted-from-the-answer",
               INSTANTS,
-              NODE + "runner/RunnerSide.java",
+              CORE + "tenure/LeaseHolder.java",
               "Tenure answered = tenure.withLease(held.answered(lease.nonce(), lease.contested(), now));",
               "RunnerLease next = held.answered(lease.nonce());"
                   + " Tenure answered = tenure.withLease(took == null ? next : new RunnerLease(next.epoch(),"

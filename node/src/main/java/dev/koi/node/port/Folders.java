@@ -1,0 +1,25 @@
+package dev.koi.node.port;
+
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.name.GroupName;
+
+/** Reads the folders that hold the groups' scripts. Nothing here blocks. */
+public interface Folders {
+
+  /**
+   * Where a group's services are.
+   *
+   * @param folder the services folder; of a package, the folder of its control script
+   * @param workingDir where services that are single executables run
+   */
+  record Source(GroupSpec.Type type, String folder, String workingDir) {}
+
+  /**
+   * Reads the source now and whenever it changes; each result arrives as an {@link Event.Look} of this
+   * group. Replaces an earlier watch of the group.
+   */
+  void watch(GroupName group, Source source);
+
+  /** Ends the group's watch, if there is one. */
+  void unwatch(GroupName group);
+}

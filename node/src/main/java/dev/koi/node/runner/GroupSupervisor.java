@@ -1,0 +1,559 @@
+package dev.koi.node.runner;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.ClusterSpec;
+import dev.koi.core.agreed.DurableState;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.agreed.Marks;
+import dev.koi.core.guard.Remains;
+import dev.koi.core.heard.Heard;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.lease.RunnerLease;
+import dev.koi.core.lease.Watchdog;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Message.Lease;
+import dev.koi.core.message.Message.Revoked;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.tenure.GiveUp;
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Post;
+import dev.koi.node.base.Self;
+import dev.koi.node.events.Diary;
+import dev.koi.node.guarding.Watchmen;
+import dev.koi.node.port.Event;
+import dev.koi.node.port.GuardWord;
+import dev.koi.node.port.Guards;
+import dev.koi.node.port.Ports;
+import dev.koi.node.state.Before;
+import dev.koi.node.state.EarlierRun;
+import dev.koi.node.state.Memory;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps one {@link GroupWorker} for each group that this node runs or must clean up, and routes events to
+ * them. An event marks the workers that it affects as dirty, and only those are evaluated. A worker in
+ * transition is also polled with the heartbeat; a settled one costs nothing but its renewals.
+ */
+public final class GroupSupervisor {
+
+  private final Self self;
+  private final Ports ports;
+  private final Post post;
+  private final Memory memory;
+  private final Diary diary;
+  private final Watchmen watchmen;
+  private final Function<NodeId, NodeName> names;
+
+  private final Map<GroupName, GroupWorker> workers = new LinkedHashMap<>();
+  private final Map<Long, GroupWorker> bySerial = new HashMap<>();
+  private final SequencedSet<GroupWorker> dirty = new LinkedHashSet<>();
+  private final Set<GroupWorker> unsettled = new LinkedHashSet<>();
+  private final DeadlineQueue<GroupWorker> deadlines = new DeadlineQueue<>();
+  private final RenewalScheduler renewals = new RenewalScheduler();
+  private final GroupReports reports = new GroupReports();
+
+  private long nextSerial;
+  private long evaluations;
+  private GroupAssignments assignments;
+
+  /** What a leader said last; null before the first. */
+  private @Nullable Agreed agreed;
+
+  private boolean quorate;
+  private boolean hearsLeader;
+  private @Nullable NodeConditions conditions;
+  private @Nullable String stopping;
+  private Moment running;
+  private Moment polled;
+
+  /** What every worker depends on: when it changes, all are evaluated. */
+  private record NodeConditions(
+      boolean hearsLeader,
+      boolean diskPrompt,
+      boolean diskFailed,
+      boolean guardsComplete,
+      boolean cgroups,
+      @Nullable Watchdog device,
+      long ticketRevision) {}
+
+  /**
+   * Creates the workers of {@code default} and of every group that the run before left something of.
+   *
+   * @param loaded the state file as that run left it
+   */
+  public GroupSupervisor(
+      Self self,
+      Ports ports,
+      Post post,
+      Memory memory,
+      Diary diary,
+      Watchmen watchmen,
+      Function<NodeId, NodeName> names,
+      DurableState loaded) {
+    this.self = self;
+    this.ports = ports;
+    this.post = post;
+    this.memory = memory;
+    this.diary = diary;
+    this.watchmen = watchmen;
+    this.names = names;
+    this.running = self.began();
+    this.polled = self.began();
+    this.assignments = assignments(ClusterSpec.INITIAL);
+    recover(GroupName.DEFAULT, loaded);
+    SortedSet<GroupName> recorded = new TreeSet<>(EarlierRun.groups(loaded));
+    Guards guards = ports.guards();
+    if (guards != null) {
+      guards.earlier().stream().filter(cell -> cell.armed() && !cell.isEnded()).forEach(cell -> recorded.add(cell.group()));
+    }
+    recorded.remove(GroupName.DEFAULT);
+    if (self.isRunner()) {
+      recorded.forEach(group -> recover(group, loaded));
+    }
+  }
+
+  private void recover(GroupName group, DurableState loaded) {
+    Before before = EarlierRun.of(loaded, group, self.incarnation().boot(), ports.guards());
+    GroupAssignment assignment =
+        GroupAssignments.isNamed(group) ? assignments.recorded(group, before.traces()) : assignments.ofDefault();
+    add(assignment, before, EarlierRun.remains(ports.guards(), group, before.epoch()), self.began());
+  }
+
+  private GroupWorker add(GroupAssignment assignment, Before before, Remains remains, Moment now) {
+    GroupWorker worker =
+        new GroupWorker(
+            self, ports, post, memory, diary, watchmen, nextSerial++, assignment, before, remains, now);
+    workers.put(worker.group(), worker);
+    bySerial.put(worker.serial(), worker);
+    dirty.add(worker);
+    return worker;
+  }
+
+  /** Begins to read the folders. */
+  public void start() {
+    workers.values().forEach(GroupWorker::watch);
+  }
+
+  /** The state file is on disk: the clean-up after an unclean run begins (SAFETY R7). */
+  public void begin(Moment now) {
+    workers.values().forEach(worker -> worker.begin(now));
+  }
+
+  /** All groups are demoted and stopped, in parallel. */
+  public void stop(String why) {
+    stopping = why;
+    workers.values().forEach(worker -> worker.stop(why));
+    dirty.addAll(workers.values());
+  }
+
+  // Which groups run here.
+
+  /** koi.conf was reloaded. */
+  public void reconfigured(Moment now) {
+    reassign(assignments.spec());
+    if (agreed != null) {
+      distribute(agreed, now);
+    }
+    dirty.addAll(workers.values());
+  }
+
+  /**
+   * What the leader says, while one is heard.
+   *
+   * @param hasQuorum only then can it know whether maintenance is over
+   */
+  @SuppressWarnings("ReferenceEquality") // the state is immutable, and replaced when it changes
+  public void told(Agreed next, boolean hasQuorum, Moment now) {
+    hearsLeader = next.revision() > 0; // else it knows nothing yet: this node may have to stay stopped
+    if (!hearsLeader || (next == agreed && hasQuorum == quorate)) {
+      return;
+    }
+    boolean first = agreed == null;
+    agreed = next;
+    quorate = hasQuorum;
+    if (hasQuorum) {
+      memory.markMaintained(next.maintenance());
+    }
+    if (first || !next.spec().equals(assignments.spec())) {
+      reassign(next.spec());
+    }
+    distribute(next, now);
+  }
+
+  /** No leader is heard. */
+  public void leaderLost() {
+    hearsLeader = false;
+  }
+
+  private GroupAssignments assignments(ClusterSpec spec) {
+    return new GroupAssignments(self.settings().name(), self.configuration(), spec);
+  }
+
+  private boolean hasGroups() {
+    return assignments.spec().level() >= FeatureLevel.GROUPS;
+  }
+
+  /** Whether the leader knows the group's kind: one of level 1 would take any group for {@code default}. */
+  private boolean isSupported(GroupName group) {
+    return agreed == null || hasGroups() || !GroupAssignments.isNamed(group);
+  }
+
+  private void reassign(ClusterSpec spec) {
+    boolean relevel = spec.level() != assignments.spec().level() || spec.level() < FeatureLevel.GROUPS;
+    assignments = assignments(spec);
+    for (GroupWorker worker : workers.values()) {
+      if (reassign(worker) || relevel) {
+        dirty.add(worker);
+      }
+    }
+  }
+
+  private boolean reassign(GroupWorker worker) {
+    GroupName group = worker.group();
+    String exclusion = assignments.exclusion(group);
+    if (exclusion != null) {
+      return withdraw(worker, exclusion);
+    }
+    if (!GroupAssignments.isNamed(group)) {
+      return worker.assign(assignments.ofDefault()); // a changed service.folder applies in place
+    }
+    if (!hasGroups()) {
+      return false;
+    }
+    GroupAssignment wanted = assignments.ofNamed(group);
+    if (wanted == null) {
+      return withdraw(worker, "group " + group + " is not configured on this node");
+    }
+    return wanted.hasSameResources(worker.assignment())
+        ? worker.assign(wanted)
+        : withdraw(worker, "the folder, type or leftovers of " + group + " changed");
+  }
+
+  private boolean withdraw(GroupWorker worker, String why) {
+    boolean news = worker.withdraw(why);
+    if (news) {
+      diary.info("Stopping group " + worker.group() + " on this node: " + why);
+    }
+    return news;
+  }
+
+  /** Starts the workers that are missing, and gives each its orders. */
+  private void distribute(Agreed state, Moment now) {
+    if (hasGroups()) {
+      state.spec().groups().keySet().forEach(group -> startIfNeeded(group, state, now));
+    }
+    for (GroupWorker worker : workers.values()) {
+      instruct(worker, state, now);
+    }
+  }
+
+  private void startIfNeeded(GroupName group, Agreed state, Moment now) {
+    if (workers.containsKey(group)) {
+      return;
+    }
+    boolean declared = state.spec().isDeclared(group) && assignments.exclusion(group) == null;
+    GroupAssignment assignment = declared && stopping == null ? assignments.ofNamed(group) : null;
+    boolean granted = self.isRunner() && state.group(group).isHeldBy(self.id());
+    if (assignment == null && !granted) {
+      // A grant must be above every epoch that a node has seen, also in another role (SAFETY E11, B2).
+      Marks marks = memory.durable(group);
+      boolean ahead = declared && marks.highest().isAfter(state.group(group).epoch());
+      reports.put(group, ahead ? SelfReport.ofElector(group, marks.highest(), marks.dead()) : null);
+      return;
+    }
+    if (state.maintenance(group, self.id())) {
+      memory.markMaintained(group, true);
+    }
+    GroupWorker worker =
+        add(assignment == null ? assignments.withoutServices(group) : assignment, Before.CLEAN, Remains.NONE, now);
+    if (assignment == null) {
+      worker.withdraw("this node does not run " + group);
+    }
+    worker.watch();
+    worker.begin(now);
+    instruct(worker, state, now);
+  }
+
+  private void instruct(GroupWorker worker, Agreed state, Moment now) {
+    GroupName group = worker.group();
+    if (!isSupported(group)) {
+      return;
+    }
+    boolean maintained = state.maintenance(group, self.id());
+    if (quorate) {
+      memory.markMaintained(group, maintained && !state.maintenance());
+    }
+    GroupState of = state.group(group);
+    Holder holder = of.holder();
+    NodeName master = holder == null ? null : names.apply(holder.node());
+    GroupWorker.Orders orders =
+        new GroupWorker.Orders(of, master, state.wish(group, self.id()), quorate ? maintained : null);
+    if (worker.told(orders, now)) {
+      dirty.add(worker);
+    }
+  }
+
+  private void remove(GroupWorker worker, Moment now) {
+    worker.close();
+    workers.remove(worker.group());
+    bySerial.remove(worker.serial());
+    unsettled.remove(worker);
+    deadlines.set(worker, null);
+    reports.put(worker.group(), null);
+    diary.info("Stopped group " + worker.group() + " on this node");
+    if (agreed != null && hasGroups()) {
+      startIfNeeded(worker.group(), agreed, now);
+    }
+  }
+
+  // Events.
+
+  /** Must come first in every event: after a gap above I, promotion waits for a fresh answer (R4). */
+  public void noteGap(Moment now) {
+    Duration gap = now.heldSince(running);
+    running = now;
+    if (renewals.exceedsAnInterval(gap)) {
+      renewals.holders().forEach(worker -> worker.paused(gap, now));
+    }
+  }
+
+  /** A renewal was answered. Returns whether {@link #step} has something to do because of it. */
+  public boolean lease(Lease lease, Moment now) {
+    GroupWorker worker = workers.get(lease.group());
+    if (worker == null) {
+      return false;
+    }
+    Duration took = worker.roundTrip(lease, now);
+    if (took != null) {
+      renewals.measured(took);
+    }
+    boolean news = worker.answered(lease, now);
+    renewals.update(worker);
+    if (news) {
+      dirty.add(worker);
+    } else if (took != null) {
+      deadlines.set(worker, worker.deadline(now));
+    }
+    return news;
+  }
+
+  public void revoked(Revoked word) {
+    deliver(workers.get(word.group()), worker -> worker.revoked(word));
+  }
+
+  /** The state file was saved. */
+  public void saved(Moment now) {
+    for (GroupWorker worker : workers.values()) {
+      if (worker.saved(now)) {
+        renewals.update(worker);
+        dirty.add(worker);
+      }
+    }
+  }
+
+  public void look(Event.Look look, Moment now) {
+    deliver(workers.get(look.group()), worker -> worker.look(look, now));
+  }
+
+  /** A program has ended. Returns whether a worker began it. */
+  public boolean ended(Event.Ended end, Moment now) {
+    if (!WorkerScripts.isOfWorker(end.launch())) {
+      return false;
+    }
+    Event.Ended local = new Event.Ended(WorkerScripts.local(end.launch()), end.report());
+    deliver(ownerOf(end.launch()), worker -> worker.ended(local, now));
+    return true;
+  }
+
+  public void surveyed(Event.Surveyed answer, Moment now) {
+    Set<Long> alive = new TreeSet<>();
+    answer.alive().forEach(id -> alive.add(WorkerScripts.local(id)));
+    long ticket = WorkerScripts.local(answer.ticket());
+    deliver(ownerOf(answer.ticket()), worker -> worker.surveyed(ticket, alive, now));
+  }
+
+  public void left(Event.Left answer) {
+    Event.Left local = new Event.Left(WorkerScripts.local(answer.ticket()), answer.anyone());
+    deliver(ownerOf(answer.ticket()), worker -> worker.left(local));
+  }
+
+  public void guardSaid(GuardWord word, Moment now) {
+    Consumer<GroupWorker> tell = worker -> worker.guardSaid(word, now);
+    switch (word) {
+      case GuardWord.Armed w -> deliver(workers.get(w.group()), tell);
+      case GuardWord.Refused w -> deliver(workers.get(w.group()), tell);
+      case GuardWord.Disarmed w -> deliver(workers.get(w.group()), tell);
+      case GuardWord.Entered w -> deliver(workers.get(w.group()), tell);
+      case GuardWord.Lost _ -> workers.values().forEach(worker -> deliver(worker, tell));
+      case GuardWord.Hello _, GuardWord.Said _ -> {}
+    }
+  }
+
+  private @Nullable GroupWorker ownerOf(long id) {
+    return bySerial.get(WorkerScripts.serialOf(id));
+  }
+
+  /** An event may outlive its worker; it means nothing then. */
+  private void deliver(@Nullable GroupWorker worker, Consumer<GroupWorker> event) {
+    if (worker != null) {
+      event.accept(worker);
+      dirty.add(worker);
+    }
+  }
+
+  // Evaluation.
+
+  /**
+   * Evaluates the workers that are dirty or due, then sends the renewals that are due.
+   *
+   * @param early a heartbeat leaves just now: renewals that are due before the next one go with it
+   */
+  public void step(Moment now, @Nullable NodeId leader, Heard heard, boolean early) {
+    NodeConditions current = conditions(now);
+    if (!current.equals(conditions)) {
+      conditions = current;
+      dirty.addAll(workers.values());
+    }
+    deadlines.expire(now, dirty::add);
+    Duration halfBeat = self.heartbeat().dividedBy(2);
+    if (!now.isBefore(polled.plus(halfBeat))) {
+      polled = now;
+      dirty.addAll(unsettled);
+    }
+    if (!dirty.isEmpty()) {
+      List<Peer> electors = heard.electors();
+      while (!dirty.isEmpty()) {
+        evaluate(dirty.removeFirst(), electors, now);
+      }
+    }
+    List<GroupWorker> due = renewals.due(now, early ? now.plus(halfBeat) : now);
+    List<Peer> fresh = due.isEmpty() ? List.of() : heard.freshElectors(now, self.patience());
+    for (GroupWorker worker : due) {
+      if (worker.hasLapsed(now)) {
+        evaluate(worker, heard.electors(), now);
+      } else if (isSupported(worker.group())) {
+        worker.renew(ports.entropy().draw(), leader, fresh, now);
+      } else {
+        worker.renew(ports.entropy().draw(), null, List.of(), now); // nobody can answer, so it lapses
+      }
+      renewals.update(worker);
+    }
+  }
+
+  private NodeConditions conditions(Moment now) {
+    Guards.Watch watch = watchmen.watch(now);
+    return new NodeConditions(
+        hearsLeader,
+        memory.isPrompt(now),
+        memory.failure() != null,
+        watch == null || watch.complete(),
+        watch != null && watch.cgroups(),
+        watch == null ? null : watch.device(),
+        watchmen.ticketRevision());
+  }
+
+  private void evaluate(GroupWorker worker, List<Peer> electors, Moment now) {
+    evaluations++;
+    worker.evaluate(hearsLeader && isSupported(worker.group()), electors, now);
+    renewals.update(worker);
+    if (worker.isRetired() && GroupAssignments.isNamed(worker.group())) {
+      remove(worker, now);
+      return;
+    }
+    refreshReport(worker, now);
+    deadlines.set(worker, worker.deadline(now));
+    if (worker.isSettled()) {
+      unsettled.remove(worker);
+    } else {
+      unsettled.add(worker);
+    }
+  }
+
+  private void refreshReport(GroupWorker worker, Moment now) {
+    reports.update(worker, isSupported(worker.group()) ? worker.report(now) : null);
+  }
+
+  public Moment nextWake(Moment atLatest) {
+    Moment next = renewals.nextWake(deadlines.next(atLatest));
+    // A heartbeat usually comes first, and the poll goes with it.
+    return unsettled.isEmpty() ? next : next.min(polled.plus(self.heartbeat()).plus(self.heartbeat()));
+  }
+
+  // What others ask.
+
+  /** The reports by group name. The list and each report are the same objects until they change. */
+  public List<GroupReport> report(Moment now) {
+    for (GroupWorker worker : dirty) {
+      refreshReport(worker, now);
+    }
+    return reports.all(now);
+  }
+
+  /** Why folders cannot be read, a sentence for each. */
+  public List<String> folderFailures() {
+    return reports.folderFailures();
+  }
+
+  /** Why the group's lease is being given up; null if it is kept, or none is held. */
+  public @Nullable GiveUp givingUp(GroupName group) {
+    GroupWorker worker = workers.get(group);
+    return worker == null ? null : worker.givingUp();
+  }
+
+  /** The epochs that are held and of which a renewal was answered. */
+  public Map<GroupName, Epoch> answered() {
+    Map<GroupName, Epoch> epochs = new HashMap<>();
+    for (GroupWorker worker : renewals.holders()) {
+      RunnerLease lease = worker.lease();
+      if (lease != null && lease.answered() != null) {
+        epochs.put(worker.group(), lease.epoch());
+      }
+    }
+    return epochs;
+  }
+
+  /** How often a worker was evaluated in this run. */
+  public long evaluations() {
+    return evaluations;
+  }
+
+  /** Whether a clean stop is over: all is down and the leader knows. */
+  public boolean isDone() {
+    return workers.values().stream().allMatch(GroupWorker::isDone);
+  }
+
+  /** Whether every service is down, and every demotion confirmed. */
+  public boolean isStoppedCleanly() {
+    return workers.values().stream().allMatch(worker -> worker.isClean() && worker.isIdle());
+  }
+
+  /** Whether the guards have nothing to end. */
+  public boolean isUnguarded() {
+    return workers.values().stream().allMatch(GroupWorker::isUnguarded);
+  }
+
+  /** How long the scripts of the slowest group may take to stop, with a margin for each rank. */
+  public Duration longestStop(Duration margin) {
+    return workers.values().stream()
+        .map(worker -> worker.longestStop(margin))
+        .max(Duration::compareTo)
+        .orElse(margin);
+  }
+}

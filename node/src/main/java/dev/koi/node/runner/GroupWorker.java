@@ -1,0 +1,600 @@
+package dev.koi.node.runner;
+
+import dev.koi.core.agreed.GrantScope;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.agreed.Traces;
+import dev.koi.core.agreed.Wish;
+import dev.koi.core.guard.Remains;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.lease.RunnerLease;
+import dev.koi.core.message.Action;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Message.Lease;
+import dev.koi.core.message.Message.Revoked;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.reason.HolderReason;
+import dev.koi.core.runner.Goal;
+import dev.koi.core.runner.GroupRunner;
+import dev.koi.core.runner.RunnerInput;
+import dev.koi.core.runner.RunnerSettings;
+import dev.koi.core.runner.RunnerState;
+import dev.koi.core.runner.RunnerStep;
+import dev.koi.core.runner.ServiceSpec;
+import dev.koi.core.tenure.GiveUp;
+import dev.koi.core.tenure.HolderConditions;
+import dev.koi.core.tenure.HolderConditions.Disk;
+import dev.koi.core.tenure.LeaseHolder;
+import dev.koi.core.tenure.Tenure;
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Post;
+import dev.koi.node.base.Self;
+import dev.koi.node.events.Diary;
+import dev.koi.node.guarding.GuardSide;
+import dev.koi.node.guarding.Watchmen;
+import dev.koi.node.port.Event;
+import dev.koi.node.port.Folders;
+import dev.koi.node.port.GuardWord;
+import dev.koi.node.port.Ports;
+import dev.koi.node.port.Scripts;
+import dev.koi.node.state.Before;
+import dev.koi.node.state.Memory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one group on this node. It connects the group's {@link LeaseHolder} and {@link GroupRunner} with its
+ * folder, its scripts, its guard cell and its entries in the state file.
+ */
+final class GroupWorker {
+
+  /** Lease, services and guards react to each other; what is left after this waits for the next poll. */
+  private static final int MAX_ITERATIONS = 4;
+
+  private final Self self;
+  private final GroupName group;
+  private final long serial;
+  private final Folders folders;
+  private final Post post;
+  private final Memory memory;
+  private final Diary diary;
+  private final GuardSide guards;
+  private final Launching launching;
+  private final Inheritance earlier;
+  private final Shelf shelf;
+  private final SelfReport selfReport;
+
+  private GroupAssignment assignment;
+  private GroupRunner runner;
+  private LeaseHolder holder;
+  private RunnerState services = RunnerState.begin();
+
+  /** Null until a leader was heard. */
+  private @Nullable Orders orders;
+
+  private boolean maintained;
+
+  /** Why this node no longer runs the group as assigned; null while it does. */
+  private @Nullable String withdrawal;
+
+  private @Nullable String stopping;
+
+  /** Whether the state file says that this run works on the group. */
+  private boolean recorded;
+
+  /** See {@link #isSettled}. */
+  private boolean settled;
+
+  /**
+   * What is agreed about the group and this node.
+   *
+   * @param master the holder's name, null if there is none
+   * @param maintained null: the leader has no quorum, so it cannot know
+   */
+  record Orders(GroupState state, @Nullable NodeName master, Wish wish, @Nullable Boolean maintained) {}
+
+  /**
+   * A worker that does nothing before {@link #watch} and {@link #begin}.
+   *
+   * @param serial unique among the workers of this run
+   * @param remains the processes that an earlier run left
+   */
+  GroupWorker(
+      Self self,
+      Ports ports,
+      Post post,
+      Memory memory,
+      Diary diary,
+      Watchmen watchmen,
+      long serial,
+      GroupAssignment assignment,
+      Before before,
+      Remains remains,
+      Moment now) {
+    this.self = self;
+    this.group = assignment.settings().group();
+    this.serial = serial;
+    this.folders = ports.folders();
+    this.post = post;
+    this.memory = memory;
+    this.diary = diary;
+    this.assignment = assignment;
+    this.runner = new GroupRunner(assignment.settings());
+    Scripts scripts = new WorkerScripts(ports.scripts(), group, serial);
+    this.guards = new GuardSide(group, assignment.guarded(), watchmen, scripts, diary, before, remains);
+    this.launching = new Launching(scripts, ports.guards() != null, guards, group);
+    this.earlier = new Inheritance(before, now);
+    this.shelf = new Shelf(diary);
+    this.selfReport = new SelfReport(self, group, ports.clock(), diary);
+    this.maintained = memory.isMaintained(group);
+    Tenure tenure = Tenure.begin(group, self.incarnation(), memory.durable(group));
+    LeaseHolder.Inherited inherited =
+        before.held() == null ? null : new LeaseHolder.Inherited(before.held(), self.electorWait());
+    this.holder = LeaseHolder.begin(tenure, inherited, now);
+    memory.mark(group, tenure.marks());
+  }
+
+  GroupName group() {
+    return group;
+  }
+
+  long serial() {
+    return serial;
+  }
+
+  // Life cycle.
+
+  /** Asks for the group's services. */
+  void watch() {
+    Folders.Source source = assignment.source();
+    if (source != null && self.isRunner()) {
+      folders.watch(group, source);
+    }
+  }
+
+  /** What an unclean run left behind is taken down before anything else (SAFETY R7). */
+  void begin(Moment now) {
+    memory.latched(group, guards.ended());
+    if (earlier.isUnclean()) {
+      feed(new RunnerInput.Clean(), now);
+    }
+  }
+
+  GroupAssignment assignment() {
+    return assignment;
+  }
+
+  /** Applies other settings in place; scripts that run keep their time-outs. Returns whether any changed. */
+  boolean assign(GroupAssignment next) {
+    if (withdrawal == null && next.equals(assignment)) {
+      return false;
+    }
+    boolean moved = !Objects.equals(next.source(), assignment.source());
+    withdrawal = null;
+    assignment = next;
+    runner = new GroupRunner(next.settings());
+    guards.configure(next.guarded());
+    if (moved) {
+      watch();
+    }
+    return true;
+  }
+
+  /** Demotes, releases and stops the group. Returns whether that is new. */
+  boolean withdraw(String why) {
+    boolean news = withdrawal == null;
+    withdrawal = why;
+    return news;
+  }
+
+  /** The daemon stops. */
+  void stop(String why) {
+    stopping = why;
+  }
+
+  /** Whether it was withdrawn and is done with that. */
+  boolean isRetired() {
+    return withdrawal != null && isVacated();
+  }
+
+  /** Whether nothing of the group runs or is held here, and the leader knows. */
+  private boolean isVacated() {
+    boolean named = orders != null && orders.state().isHeldBy(self.id());
+    return !named && isDown() && holder.tenure().marks().equals(holder.tenure().durable());
+  }
+
+  /** In maintenance, services may run that this daemon knows nothing of. */
+  private boolean isDown() {
+    boolean untouched = services.found() ? services.services().isEmpty() : !services.cleaning();
+    return holder.isFree() && services.idle() && isClean() && guards.isFree() && (!maintained || untouched);
+  }
+
+  /** Ends the watch and the group's record in the state file. */
+  void close() {
+    folders.unwatch(group);
+    memory.markCleanedUp(group);
+  }
+
+  // Inputs.
+
+  /** Takes what the leader says, and returns whether it is new. */
+  boolean told(Orders next, Moment now) {
+    Orders before = orders;
+    if (next.equals(before)) {
+      return false;
+    }
+    Boolean rests = next.maintained();
+    if (rests != null) {
+      if (rests && !maintained && holder.lease() != null) {
+        writeTraces(); // services may have joined since the grant; outside maintenance the guards know them
+      }
+      maintained = rests;
+    }
+    orders = next;
+    if (self.isRunner()) {
+      Holder granted = next.state().holder();
+      if (granted != null) {
+        guards.terms().compare(granted.timing());
+      }
+      if (before != null && next.wish().recoveries() > before.wish().recoveries()) {
+        guards.recover();
+        feed(new RunnerInput.Recover(), now);
+      }
+    }
+    return true;
+  }
+
+  /** How long this answer took; null if it answers no renewal of this worker. */
+  @Nullable Duration roundTrip(Lease lease, Moment now) {
+    return holder.roundTrip(lease, now);
+  }
+
+  /** Takes an answer, and returns whether it needs an evaluation. That of a settled master needs none. */
+  @SuppressWarnings("ReferenceEquality")
+  boolean answered(Lease lease, Moment now) {
+    RunnerLease before = holder.lease();
+    LeaseHolder next = holder.answered(lease, now);
+    RunnerLease after = next.lease();
+    if (next == holder || before == null || after == null) {
+      return false;
+    }
+    holder = next;
+    guards.renewed(after);
+    return !settled || lease.contested() || after.arming() != before.arming();
+  }
+
+  void revoked(Revoked word) {
+    GiveUp before = givingUp();
+    keep(holder.revoked(word));
+    if (before != givingUp()) {
+      diary.note(new HolderReason.Revoked(word.group(), word.epoch(), word.current()));
+    }
+  }
+
+  /** The state file was saved. Returns whether the group's marks on disk have changed. */
+  @SuppressWarnings("ReferenceEquality")
+  boolean saved(Moment now) {
+    LeaseHolder before = holder;
+    holder = holder.saw(memory.marks(group).highest()).saved(memory.durable(group), now);
+    return holder != before;
+  }
+
+  /** The daemon did not run for this long. */
+  void paused(Duration gap, Moment now) {
+    holder = holder.paused(gap, now);
+  }
+
+  void look(Event.Look look, Moment now) {
+    if (look instanceof Event.Found found) {
+      selfReport.folderProblems(found.problems());
+    }
+    List<ServiceSpec> found = shelf.look(look);
+    if (found != null) {
+      found(found, now);
+    }
+  }
+
+  private void found(List<ServiceSpec> folder, Moment now) {
+    Folders.Source source = assignment.source();
+    List<ServiceSpec> all = earlier.withMissing(folder, source == null ? "" : source.folder());
+    feed(new RunnerInput.Found(all), now);
+    if (!all.equals(folder)) {
+      feed(new RunnerInput.Found(folder), now);
+    }
+  }
+
+  /** A script has ended, or a program that removes a leftover. */
+  void ended(Event.Ended end, Moment now) {
+    if (!guards.removed(end, now)) {
+      feed(new RunnerInput.Ended(end.launch(), end.report()), now);
+    }
+  }
+
+  void surveyed(long ticket, Set<Long> alive, Moment now) {
+    feed(new RunnerInput.Surveyed(ticket, alive), now);
+  }
+
+  void guardSaid(GuardWord word, Moment now) {
+    Boolean confirmed = guards.word(word, now);
+    if (confirmed != null) {
+      feed(new RunnerInput.TakenDown(confirmed), now);
+    }
+  }
+
+  void left(Event.Left answer) {
+    guards.left(answer, services);
+  }
+
+  // Evaluation.
+
+  /**
+   * Does everything that follows from the inputs and the time, except renewing.
+   *
+   * @param current whether the orders are those of a leader that is heard now
+   * @param electors all that are known
+   */
+  @SuppressWarnings("ReferenceEquality") // both state machines return the same object for no change
+  void evaluate(boolean current, List<Peer> electors, Moment now) {
+    holder = holder.saw(memory.marks(group).highest());
+    if (!self.isRunner()) {
+      settled = true;
+      return;
+    }
+    boolean unneeded = assignment.optional() || withdrawal != null;
+    if (!services.found() && (assignment.source() == null || (unneeded && shelf.isMissing()))) {
+      found(List.of(), now);
+    }
+    HolderConditions at = conditions(now);
+    boolean changed = true;
+    for (int i = 0; changed && i < MAX_ITERATIONS; i++) {
+      Tenure tenureBefore = holder.tenure();
+      RunnerState servicesBefore = services;
+      HolderConditions before = at;
+      at = advance(current, at, now);
+      changed = holder.tenure() != tenureBefore || services != servicesBefore || !at.equals(before);
+    }
+    send(holder.announceRelease(electors, stopping != null, now), now);
+    send(holder.announceUnconfirmed(electors, at, self.heartbeat(), now), now);
+    record();
+    settled = !changed && needsNoPolling(at, now);
+  }
+
+  private HolderConditions advance(boolean current, HolderConditions before, Moment now) {
+    HolderConditions at = before;
+    if (current && orders != null) {
+      Holder granted = orders.state().holder();
+      keep(holder.told(orders.state(), granted == null || accepts(granted, now), at, now));
+    }
+    keep(holder.tick(at, now));
+    earlier.look(services, maintained);
+    boolean inhabited = guards.isInhabited(holder.tenure(), services);
+    if (inhabited != services.inhabited()) {
+      feed(new RunnerInput.Tree(inhabited), now);
+      at = conditions(now);
+    }
+    Moment wake = services.nextWake(now);
+    if (!holder.goal(at, now).equals(services.goal()) || (wake != null && !now.isBefore(wake))) {
+      feed(new RunnerInput.Tick(), now);
+    }
+    guards.step(holder.tenure(), services, runner, now);
+    at = conditions(now);
+    keep(holder.release(at, now));
+    return at;
+  }
+
+  /** Whether this node can keep the grant's timing, and promotes nothing outside its scope (E9, E10). */
+  private boolean accepts(Holder granted, Moment now) {
+    GrantScope scope = granted.scope();
+    boolean covered =
+        scope == null
+            || assignment.guarded().leftovers().stream().allMatch(l -> scope.resources().contains(l.name()));
+    return covered && assignment.conflict() == null && guards.terms().accept(granted.timing(), now);
+  }
+
+  /** Whether only an event or {@link #deadline} can change anything; else it must be polled. */
+  boolean isSettled() {
+    return settled;
+  }
+
+  private boolean needsNoPolling(HolderConditions at, Moment now) {
+    Tenure tenure = holder.tenure();
+    RunnerLease lease = tenure.lease();
+    boolean resting = services.goal() instanceof Goal.Rest;
+    boolean steady =
+        lease == null
+            ? holder.isFree() && (orders == null || !orders.state().isHeldBy(self.id()))
+            : lease.isDisarmed()
+                || (services.isMaster() && services.goal() instanceof Goal.Master goal && goal.mayBegin());
+    return steady && !at.services().unconfirmed() && guards.isSteady(resting, now);
+  }
+
+  /** When it must be evaluated at the latest, apart from polling; null: only on an event. */
+  @Nullable Moment deadline(Moment now) {
+    if (!self.isRunner()) {
+      return null;
+    }
+    Moment next = earliest(services.nextWake(now), holder.deadline(now));
+    next = earliest(next, earlier.awaitsWord(orders != null, now) ? earlier.patience() : null);
+    Moment expiry = selfReport.validUntil();
+    next = earliest(next, expiry != null && now.isBefore(expiry) ? expiry : null);
+    return earliest(next, guards.nextWake());
+  }
+
+  private static @Nullable Moment earliest(@Nullable Moment a, @Nullable Moment b) {
+    return a == null || (b != null && b.isBefore(a)) ? b : a;
+  }
+
+  private HolderConditions conditions(Moment now) {
+    boolean seenLeader = orders != null;
+    Disk disk = memory.isPrompt(now) ? Disk.PROMPT : memory.failure() == null ? Disk.SLOW : Disk.FAILED;
+    return new HolderConditions(
+        new HolderConditions.Intent(maintained, earlier.awaitsWord(seenLeader, now), goesDown(), seenLeader),
+        HolderConditions.Services.of(services),
+        guards.health(holder.lease(), now),
+        disk);
+  }
+
+  /** Why the services must be down whatever is granted; null if they need not. */
+  private @Nullable String goesDown() {
+    if (stopping != null) {
+      return stopping;
+    }
+    if (orders != null && orders.wish().stopped()) {
+      return "koi stop";
+    }
+    if (!self.configuration().node().runner()) {
+      return "node.runner is false";
+    }
+    return withdrawal == null && isDormant() ? group + " has no services on this node" : withdrawal;
+  }
+
+  private boolean isDormant() {
+    return assignment.optional()
+        && (services.found() ? services.services().isEmpty() : shelf.failure() == null);
+  }
+
+  private void feed(RunnerInput input, Moment now) {
+    RunnerStep step = runner.step(services, input, holder.goal(conditions(now), now), now);
+    services = step.state();
+    step.reasons().forEach(reason -> diary.note(reason, group));
+    NodeName master = orders == null ? null : orders.master();
+    step.actions().forEach(action -> launching.act(action, holder.tenure(), master, now));
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private void keep(LeaseHolder next) {
+    boolean marked = next.tenure().marks() != holder.tenure().marks();
+    holder = next;
+    if (next.tenure().offer() != null) {
+      writeTraces();
+    }
+    if (marked) {
+      memory.mark(group, next.tenure().marks());
+    }
+  }
+
+  private void send(LeaseHolder.Step step, Moment now) {
+    holder = step.next();
+    for (LeaseHolder.Send send : step.sends()) {
+      post.to(send.to(), send.message(), now);
+    }
+  }
+
+  /** A named group is recorded while its services may run, so that a later run finds its folder. */
+  private void record() {
+    if (!GroupAssignments.isNamed(group) || holder.inherited() != null || services.cleaning()) {
+      return;
+    }
+    if (stopping != null && isDown()) {
+      recorded = false;
+      memory.markCleanedUp(group);
+    } else if (!recorded && !services.services().isEmpty()) {
+      writeTraces();
+    }
+  }
+
+  private void writeTraces() {
+    Folders.Source source = assignment.source();
+    if (source != null) {
+      Set<String> leftovers = new TreeSet<>();
+      assignment.guarded().leftovers().forEach(left -> leftovers.add(left.name()));
+      memory.markThisRun(group, new Traces(leftovers, services.promotable(), source.folder(), source.type()));
+      recorded = true;
+    }
+  }
+
+  // Renewals.
+
+  @Nullable RunnerLease lease() {
+    return holder.lease();
+  }
+
+  @Nullable GiveUp givingUp() {
+    return holder.tenure().givingUp();
+  }
+
+  /** Null: not at all, or not before the guards hold the epoch again after maintenance (SAFETY M3). */
+  @Nullable Moment renewAt(Duration retry) {
+    RunnerLease lease = holder.lease();
+    return lease != null && guards.backs(lease) ? holder.renewAt(retry) : null;
+  }
+
+  boolean isAnswered() {
+    return holder.isAnswered();
+  }
+
+  /** Whether Lsoft has passed. After a suspend that is so before the deadline comes. */
+  boolean hasLapsed(Moment now) {
+    RunnerLease lease = holder.lease();
+    return lease != null && !lease.isDisarmed() && lease.stage(now).compareTo(RunnerLease.Stage.LIVE) > 0;
+  }
+
+  void renew(long nonce, @Nullable NodeId leader, List<Peer> electors, Moment now) {
+    send(holder.renew(nonce, leader, electors, now), now);
+  }
+
+  // What others ask.
+
+  /** What the electors are told; null while the group is not reported. */
+  @Nullable GroupReport report(Moment now) {
+    if (self.isRunner() && (services.cleaning() || isAbsent())) {
+      return null; // the clean-up after an unclean run waits for the folder
+    }
+    HolderConditions at = conditions(now);
+    selfReport.conflict(assignment.conflict());
+    boolean willing = stopping == null && assignment.conflict() == null;
+    boolean able = willing && at.disk() == Disk.PROMPT && at.guards().able();
+    boolean doubtful = holder.unconfirmedInherited(at) != null || !guards.isCleared() || earlier.isSuspect();
+    return selfReport.of(services, runner.settings(), holder.tenure(), able, doubtful, now);
+  }
+
+  private boolean isAbsent() {
+    return (withdrawal != null || isDormant()) && isVacated();
+  }
+
+  /** Time since a service failed; null if none did. */
+  @Nullable Duration sinceFailure(Moment now) {
+    return services.sinceFailure(now);
+  }
+
+  /** Why the folder cannot be read; null if it can, or is not needed. */
+  @Nullable String folderFailure() {
+    return isAbsent() ? null : shelf.failure();
+  }
+
+  /** Whether a clean stop is over: all is down and the leader knows. */
+  boolean isDone() {
+    Tenure tenure = holder.tenure();
+    boolean free = tenure.lease() == null && tenure.offer() == null && tenure.word() == null;
+    boolean resting = services.goal() instanceof Goal.Rest && maintained; // all stays as it is
+    boolean unknown = services.cleaning() && holder.inherited() == null; // no folder was read
+    return !self.isRunner() || resting || unknown || (free && services.idle() && isClean());
+  }
+
+  /** Whether everything is down, though a demotion may be unconfirmed. */
+  boolean isIdle() {
+    return !self.isRunner() || services.idle();
+  }
+
+  boolean isClean() {
+    return !self.isRunner() || (services.releasable() && guards.isCleared());
+  }
+
+  /** Whether the guards have nothing to end. */
+  boolean isUnguarded() {
+    return guards.isUnarmed();
+  }
+
+  /** How long its scripts may take to demote and stop, with a margin for each rank of services. */
+  Duration longestStop(Duration margin) {
+    RunnerSettings settings = runner.settings();
+    Duration each = settings.timeout(Action.DEMOTE).plus(settings.timeout(Action.STOP)).plus(margin);
+    return each.multipliedBy(services.ranks());
+  }
+}

@@ -1,0 +1,115 @@
+package dev.koi.node.runner;
+
+import dev.koi.core.lease.RunnerLease;
+import dev.koi.core.time.Moment;
+import dev.koi.core.time.RoundTrip;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when leases are renewed. When the regular renewal of one group is due, all groups with the same
+ * interval renew with it: they share a datagram and a quorum round, and none is later than its interval.
+ */
+final class RenewalScheduler {
+
+  private final Set<GroupWorker> holders = new LinkedHashSet<>();
+  private RoundTrip roundTrip = RoundTrip.UNKNOWN;
+
+  /** Whether {@link #next} and {@link #shortestInterval} must be computed again. */
+  private boolean stale;
+
+  private @Nullable Moment next;
+  private @Nullable Duration shortestInterval;
+
+  /** The worker's lease may have changed. */
+  void update(GroupWorker worker) {
+    if (worker.lease() == null) {
+      stale |= holders.remove(worker);
+    } else {
+      holders.add(worker);
+      stale = true;
+    }
+  }
+
+  /** An answer took this long. */
+  void measured(Duration sample) {
+    roundTrip = roundTrip.measured(sample);
+  }
+
+  /** The workers that hold a lease. */
+  Collection<GroupWorker> holders() {
+    return holders;
+  }
+
+  /** Whether the daemon missed a renewal interval of any lease by not running for so long. */
+  boolean exceedsAnInterval(Duration gap) {
+    refresh();
+    return shortestInterval != null && gap.compareTo(shortestInterval) > 0;
+  }
+
+  Moment nextWake(Moment atLatest) {
+    refresh();
+    return next == null ? atLatest : atLatest.min(next);
+  }
+
+  /**
+   * The workers that must renew now.
+   *
+   * @param horizon regular renewals that are due by then are sent now
+   */
+  List<GroupWorker> due(Moment now, Moment horizon) {
+    refresh();
+    if (next == null || horizon.isBefore(next)) {
+      return List.of();
+    }
+    Duration retry = roundTrip.retry();
+    Set<Duration> intervals = new LinkedHashSet<>();
+    for (GroupWorker worker : holders) {
+      Moment at = worker.renewAt(retry);
+      if (at != null && !horizon.isBefore(at) && worker.isAnswered()) {
+        intervals.add(interval(worker));
+      }
+    }
+    List<GroupWorker> due = new ArrayList<>();
+    for (GroupWorker worker : holders) {
+      Moment at = worker.renewAt(retry);
+      if (at != null && (!now.isBefore(at) || (intervals.contains(interval(worker)) && worker.isAnswered()))) {
+        due.add(worker);
+      }
+    }
+    return due;
+  }
+
+  private void refresh() {
+    if (!stale) {
+      return;
+    }
+    stale = false;
+    next = null;
+    shortestInterval = null;
+    Duration retry = roundTrip.retry();
+    for (GroupWorker worker : holders) {
+      Moment at = worker.renewAt(retry);
+      if (at != null && (next == null || at.isBefore(next))) {
+        next = at;
+      }
+      Duration interval = interval(worker);
+      if (shortestInterval == null || interval.compareTo(shortestInterval) < 0) {
+        shortestInterval = interval;
+      }
+    }
+  }
+
+  private static Duration interval(GroupWorker holder) {
+    RunnerLease lease = holder.lease();
+    if (lease == null) {
+      throw new IllegalStateException("no lease is held of " + holder.group());
+    }
+    return lease.timing().renew();
+  }
+}
