@@ -37,6 +37,6 @@ class Layout:
             lines += [f"group {name} {{", f'  folder "/etc/koi/{folder_of(name)}"']
             lines.append(f"  profile {section.profile}")
             if section.prefer is not None:
-                lines += [f'  prefer "{section.prefer}"', "  failback after 1s"]
+                lines += [f'  prefer "{section.prefer}"', '  failback "after 1s"']
             lines.append("}")
         return "".join(line + "\n" for line in lines)

@@ -212,7 +212,7 @@ class Stage:
     # How it comes to rest.
 
     def well(self):
-        """The master of each group, once all are whole and agree; else None, and `missing` says what lacks."""
+        """Each group's master, once all are whole and agree; else None, and `missing` says what lacks."""
         for name in self.names:
             if self.site[name].ended():
                 return self._lacks(f"the daemon of {name} has ended")

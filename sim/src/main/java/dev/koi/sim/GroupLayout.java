@@ -67,7 +67,7 @@ record GroupLayout(SortedMap<GroupName, Section> sections, GroupName addressOwne
           + (crashOnly ? "\n  class crash-only" : "")
           + (runners.isEmpty() ? "" : "\n  runners \"" + String.join(", ", runners) + "\"")
           + (prefer.isEmpty() ? "" : "\n  prefer \"" + String.join(", ", prefer) + "\"")
-          + (failbackSeconds == 0 ? "" : "\n  failback after " + failbackSeconds + "s")
+          + (failbackSeconds == 0 ? "" : "\n  failback \"after " + failbackSeconds + "s\"")
           + "\n";
     }
   }
