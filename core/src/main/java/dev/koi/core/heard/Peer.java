@@ -106,15 +106,7 @@ public record Peer(
 
   /** What it said about a group, null if nothing. */
   public @Nullable GroupReport group(GroupName name) {
-    if (report == null) {
-      return null;
-    }
-    for (GroupReport group : report.groups()) {
-      if (group.group().equals(name)) {
-        return group;
-      }
-    }
-    return null;
+    return report == null ? null : report.group(name);
   }
 
   /** Whether it runs services, and has not said since its start how they are. */

@@ -90,7 +90,11 @@ public record GroupReport(
   }
 
   /** The same but for its age, and for which script runs just now and what it said. */
+  @SuppressWarnings("ReferenceEquality") // a delta leaves the other groups' reports as they are
   boolean decidesLike(GroupReport before) {
+    if (this == before) {
+      return true;
+    }
     return group.equals(before.group)
         && state == before.state
         && highest.equals(before.highest)
@@ -124,6 +128,13 @@ public record GroupReport(
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, failure, services, failures,
         problems, digests);
+  }
+
+  /** The same without what only people read: the services and the digests. */
+  public GroupReport withoutDetails() {
+    return new GroupReport(
+        group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, List.of(), failures,
+        problems, GroupDigests.NONE);
   }
 
   public GroupReport with(GroupDigests next) {

@@ -1,6 +1,7 @@
 package dev.koi.core.message;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.lease.Arming;
 import dev.koi.core.lease.Safeguards;
 import dev.koi.core.lease.Timing;
@@ -22,7 +23,7 @@ public sealed interface Message {
    * I am here. Sent every heartbeat to everyone, and at once when something in it changed.
    *
    * @param agreed an elector's copy of what is agreed; the leader's is the one that counts. Null from
-   *     nodes that are no electors
+   *     nodes that are no electors. Only a part of it if {@link #carriesExcerpt}
    * @param promises what this elector has confirmed
    * @param mute how long this elector will still confirm nothing, because it just started (B1)
    * @param hears which electors and holders it hears, so that a one-way cut shows
@@ -46,6 +47,11 @@ public sealed interface Message {
     public Heartbeat {
       promises = List.copyOf(promises);
       hears = List.copyOf(hears);
+    }
+
+    /** Whether {@link #agreed} is only an {@link dev.koi.core.agreed.Excerpt} of the sender's state. */
+    public boolean carriesExcerpt() {
+      return seat != null && agreed != null && agreed.level() >= FeatureLevel.GROUPS;
     }
 
     /** Whether only time has passed since an earlier one: ages, uptimes and pulses grow by themselves. */
@@ -133,7 +139,12 @@ public sealed interface Message {
       implements Message {
 
     public Report {
-      groups = List.copyOf(groups);
+      groups = IndexedReports.of(groups);
+    }
+
+    /** What it says about a group, null if nothing. */
+    public @Nullable GroupReport group(GroupName name) {
+      return IndexedReports.of(groups).find(name);
     }
 
     /** Of a node without problems of its own. */
@@ -154,6 +165,9 @@ public sealed interface Message {
       return true;
     }
   }
+
+  /** State and reports as deltas, from level 2 on. */
+  sealed interface Sync extends Message permits StateSync, ReportSync {}
 
   /** I have your report of this number; {@link #NONE}: I hear you, and have none, or have lost it. */
   record ReportSeen(long sequence) implements Message {

@@ -7,6 +7,7 @@ import dev.koi.node.links.Links;
 import dev.koi.node.port.Datagrams;
 import dev.koi.wire.datagram.MessageCodec;
 import dev.koi.wire.frame.Packet;
+import dev.koi.wire.frame.Priority;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -50,6 +51,15 @@ public final class Post {
     } else {
       send(links.send(node, MessageCodec.encode(message), now));
     }
+  }
+
+  /**
+   * To another node, behind lease traffic: waiting batches leave first, and the message is dropped before
+   * they would be when the send buffer fills. For what is repeated until it is acknowledged.
+   */
+  public void toBehindLeases(NodeId node, Message message, Moment now) {
+    flush(now);
+    send(links.send(node, MessageCodec.encode(message), Priority.BULK, now));
   }
 
   /** To everyone but oneself, also to addresses where nobody was heard yet. */

@@ -2,6 +2,7 @@ package dev.koi.node.controller;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.ChangeHistory;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.Leadership;
@@ -15,6 +16,8 @@ import dev.koi.core.message.Message.Heartbeat;
 import dev.koi.core.message.Message.Pulse;
 import dev.koi.core.message.Message.Report;
 import dev.koi.core.message.Message.Unheard;
+import dev.koi.core.message.ReportSync;
+import dev.koi.core.message.StateSync;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.NodeReason;
@@ -28,9 +31,12 @@ import dev.koi.node.links.Links;
 import dev.koi.node.membership.HeartbeatManager;
 import dev.koi.node.membership.IdentityTracker;
 import dev.koi.node.membership.PeerTracker;
+import dev.koi.node.membership.ReportAssembler;
+import dev.koi.node.membership.StateReplication;
 import dev.koi.node.quorum.Agreement;
 import dev.koi.node.quorum.raft.StoreSide;
 import dev.koi.node.state.Memory;
+import dev.koi.wire.datagram.MalformedMessage;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +54,8 @@ public final class ElectionSide {
   private final Office office;
   private final PeerTracker peers;
   private final HeartbeatManager heartbeats;
+  private final StateReplication replication;
+  private final ReportAssembler reports;
   private final LastWords lastWords;
   private final KeptWords keptWords;
 
@@ -62,6 +70,8 @@ public final class ElectionSide {
     this.office = new Office(self, gear, memory, rule);
     this.peers = new PeerTracker(self, links);
     this.heartbeats = new HeartbeatManager(self, post, peers);
+    this.replication = new StateReplication(self, post);
+    this.reports = new ReportAssembler(post::to);
     this.keptWords = new KeptWords(post, self.heartbeat());
     this.lastWords = new LastWords(self.id(), links.tickets(), this::heard);
   }
@@ -158,6 +168,31 @@ public final class ElectionSide {
     return peers.leading(leader(), now) != null;
   }
 
+  /** Whether {@link #agreed} is at least as recent as the latest heartbeat of a leader that is heard. */
+  public boolean knowsState(Moment now) {
+    Peer leader = followed();
+    return hearsLeader(now) && (leader == null || replication.isCurrent(leader));
+  }
+
+  /** The leader's entry; null if this node leads, or has heard no leader. */
+  private @Nullable Peer followed() {
+    NodeId leader = leader();
+    return leader == null || leader.equals(self.id()) ? null : heard().peer(leader);
+  }
+
+  /** See {@link StateReplication#receive}. */
+  public boolean stateSync(NodeId from, StateSync message, Moment now) throws MalformedMessage {
+    Peer peer = heard().peer(from);
+    ChangeHistory history = leads() ? store.leadersHistory() : null;
+    return peer != null && replication.receive(peer, message, agreed(), history, now);
+  }
+
+  /** See {@link ReportAssembler#receive}. */
+  public @Nullable Report assemble(NodeId from, ReportSync.Delta part, Moment now) {
+    Peer peer = heard().peer(from);
+    return peer == null ? null : reports.receive(peer, part, now);
+  }
+
   /** Whether that leader has a quorum: what another one holds for agreed may be of the past. */
   public boolean followsQuorum(Moment now) {
     Claim.Leading leading = peers.leading(leader(), now);
@@ -187,7 +222,7 @@ public final class ElectionSide {
 
   /**
    * As if it had said farewell and could name no successor, but that it stays known: a person should see
-   * that it is not heard(). What it holds is not freed by this. Said again, or of a run that is over since
+   * that it is not heard. What it holds is not freed by this. Said again, or of a run that is over since
    * long, it is no news.
    */
   private void gone(Incarnation run, Moment now) {
@@ -212,12 +247,14 @@ public final class ElectionSide {
     office.takeOver(heard(), now);
     office.follow(now);
     keptWords.step(this, now);
-    NodeId leader = leader();
+    Peer leader = followed();
     if (leads()) {
       office.decide(this::situation, now);
     } else if (leader != null && hearsLeader(now)) {
-      Peer peer = heard().peer(leader);
-      office.copy(peer == null ? null : peer.heartbeat().agreed());
+      Agreed leaders = replication.follow(leader, store.applied(), now);
+      if (replication.isCurrent(leader)) {
+        office.copy(leaders);
+      }
     }
     leases.step(this, now);
     if (heartbeats.isDue(claim(now), agreed().revision(), leader(), now)) {
@@ -289,20 +326,22 @@ public final class ElectionSide {
     if (ruling != null) {
       office.note(ruling.pulsed(pulse, now, self.electorWait()));
     }
+    replication.announce(agreed(), ruling == null ? null : store.leadersHistory(), now);
     heartbeats.send(compose(now), agreed().revision(), leader(), now);
     store.beat(heard(), now);
   }
 
   private Heartbeat compose(Moment now) {
+    Peer leader = followed();
     return new Heartbeat(
         self.card(office.highWater(), now),
         claim(now),
-        self.isElector() ? agreed() : null,
+        replication.forHeartbeat(agreed(), leads()),
         self.isElector() ? leases.promises(now) : List.of(),
         self.isElector() ? leases.mute(now) : Duration.ZERO,
         hears(now),
         heartbeats.pulse(),
-        heartbeats.echo(leader()),
+        leader != null ? replication.echo(leader) : self.id().equals(leader()) ? heartbeats.pulse() : 0,
         store.seat());
   }
 

@@ -399,7 +399,7 @@ public final class Daemon implements Handler {
       leases.reported(election, self.id(), own, now);
       election.step(now, own);
       fences.step(now);
-      if (election.hearsLeader(now)) {
+      if (election.knowsState(now)) {
         boolean quorate = election.followsQuorum(now);
         runner.told(election.agreed(), quorate, now);
       } else {

@@ -4,6 +4,8 @@ import dev.koi.core.elector.ReleaseEvidence;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.Message.Heartbeat;
+import dev.koi.core.message.ReportSync;
+import dev.koi.core.message.StateSync;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
@@ -79,9 +81,11 @@ final class Mail {
       if (!election.identities().admits(from, message)) {
         return false;
       }
-      return message instanceof Message.Letter letter
-          ? store.received(from, letter, now)
-          : take(from, message, now);
+      return switch (message) {
+        case Message.Letter letter -> store.received(from, letter, now);
+        case StateSync sync -> election.stateSync(from, sync, now);
+        default -> take(from, message, now);
+      };
     } catch (MalformedMessage e) {
       reporting.malformed(from, e);
       return false;
@@ -149,16 +153,22 @@ final class Mail {
         election.report(from, r, now);
         post.to(from, new Message.ReportSeen(r.sequence()), now);
       }
-      case Message.ReportSeen s -> {
-        reporting.seen(from, s);
+      case ReportSync.Delta part -> {
+        Message.Report whole = election.assemble(from, part, now);
+        news = whole != null && take(from, whole, now);
+      }
+      case ReportSync.Next next -> {
+        reporting.requested(from, next, now);
         news = false;
       }
+      case Message.ReportSeen s -> news = reporting.seen(from, s);
+      case StateSync _ -> throw new IllegalStateException("a node sends no state to itself");
       case Message.News n -> {
         heard(from, n, now);
         news = false;
       }
       case Message.NewsSeen s -> {
-        telling.seen(from, s);
+        telling.seen(from, s, now);
         news = false;
       }
       case Message.Renew r -> {

@@ -25,7 +25,7 @@ public final class Chronicle {
   private static final int MOST_OF_ONE = 250;
 
   /** In one message: with the longest sentences that is a sixth of what fits. */
-  private static final int MOST_AT_ONCE = 16;
+  static final int MOST_AT_ONCE = 16;
 
   private final Told.Teller self;
   private final Clock clock;

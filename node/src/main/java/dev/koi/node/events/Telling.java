@@ -34,7 +34,8 @@ public final class Telling {
   private record Sent(long start, long seen, long last, Moment at) {
 
     private boolean isDue(long latest, Moment now) {
-      return last < latest || now.since(at).compareTo(AGAIN) >= 0;
+      boolean full = last - seen >= Chronicle.MOST_AT_ONCE; // another message would say the same
+      return (last < latest && !full) || now.since(at).compareTo(AGAIN) >= 0;
     }
   }
 
@@ -54,17 +55,23 @@ public final class Telling {
       }
       if (!peer.id().equals(self.id()) && before.seen() < last && before.isDue(last, now)) {
         electors.put(peer.id(), new Sent(start, before.seen(), last, now));
-        post.to(peer.id(), chronicle.after(before.seen()), now);
+        post.toBehindLeases(peer.id(), chronicle.after(before.seen()), now);
       }
     }
   }
 
-  public void seen(NodeId by, NewsSeen word) {
+  public void seen(NodeId by, NewsSeen word, Moment now) {
     Sent before = electors.get(by);
     boolean mine = word.start() == self.incarnation().start();
     if (before != null && mine && word.last() > before.seen()) {
-      // There may be more than went into one message: that is due at once.
-      electors.put(by, new Sent(before.start(), word.last(), word.last(), before.at()));
+      // What did not fit into the last message follows at once, one message for each answer.
+      long last = chronicle.last();
+      boolean more = before.last() - before.seen() >= Chronicle.MOST_AT_ONCE && word.last() < last;
+      electors.put(
+          by, new Sent(before.start(), word.last(), more ? last : word.last(), more ? now : before.at()));
+      if (more) {
+        post.toBehindLeases(by, chronicle.after(word.last()), now);
+      }
     }
   }
 }

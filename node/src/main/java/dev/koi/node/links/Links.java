@@ -88,8 +88,12 @@ public final class Links {
    * @throws IllegalArgumentException if the message is longer than 64 KiB
    */
   public List<Packet> send(NodeId to, byte[] message, Moment now) {
+    return send(to, message, message.length <= Frame.MAX_WHOLE ? Priority.CONTROL : Priority.BULK, now);
+  }
+
+  /** The same with a priority that does not depend on its length. */
+  public List<Packet> send(NodeId to, byte[] message, Priority priority, Moment now) {
     List<InetSocketAddress> paths = addresses.of(to, now);
-    Priority priority = message.length <= Frame.MAX_WHOLE ? Priority.CONTROL : Priority.BULK;
     return paths.isEmpty()
         ? List.of()
         : outgoing(to, message, sizeFor(to), priority, paths, List.of(paths.getFirst()), now);

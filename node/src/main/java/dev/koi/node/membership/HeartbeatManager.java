@@ -1,6 +1,5 @@
 package dev.koi.node.membership;
 
-import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.Message.Heartbeat;
@@ -129,15 +128,6 @@ public final class HeartbeatManager {
   /** Takes the number of the next heartbeat. */
   public long nextPulse() {
     return ++pulse;
-  }
-
-  /** The leader's latest pulse that reached this node, 0 if none (SAFETY E9). */
-  public long echo(@Nullable NodeId leader) {
-    if (leader == null || leader.equals(self.id())) {
-      return leader == null ? 0 : pulse;
-    }
-    Peer peer = peers.heard().peer(leader);
-    return peer == null ? 0 : peer.heartbeat().pulse();
   }
 
   /**

@@ -50,7 +50,7 @@ public final class IdentityTracker {
    * epoch are repeated, so those of a process whose heartbeat has not arrived yet can be dropped.
    */
   public boolean admits(NodeId from, Message message) {
-    if (message instanceof Message.Report) {
+    if (message instanceof Message.Report || message instanceof Message.Sync) {
       return current(from) != null;
     }
     if (message instanceof Message.Farewell) {

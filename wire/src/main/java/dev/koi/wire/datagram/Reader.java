@@ -42,6 +42,11 @@ final class Reader {
       case UNHEARD -> new Message.Unheard(envelope.getUnheard().getBase());
       case REPORT -> report(envelope.getReport());
       case REPORT_SEEN -> new Message.ReportSeen(envelope.getReportSeen().getSequence());
+      case STATE_CHANGES -> SyncFields.read(envelope.getStateChanges());
+      case STATE_REQUEST -> SyncFields.read(envelope.getStateRequest());
+      case STATE_PAGE -> SyncFields.read(envelope.getStatePage());
+      case REPORT_DELTA -> SyncFields.read(envelope.getReportDelta());
+      case REPORT_NEXT -> SyncFields.read(envelope.getReportNext());
       case NEWS -> NewsFields.news(envelope.getNews());
       case NEWS_SEEN ->
           new Message.NewsSeen(envelope.getNewsSeen().getStart(), envelope.getNewsSeen().getLast());
@@ -111,7 +116,7 @@ final class Reader {
         ages);
   }
 
-  private static Message report(Proto.Report p) {
+  static Message.Report report(Proto.Report p) {
     return new Message.Report(
         p.getSequence(),
         p.getGroupsList().stream().map(Reader::groupReport).toList(),

@@ -35,6 +35,7 @@ final class Writer {
       case Message.Report m -> b.setReport(report(m));
       case Message.ReportSeen m ->
           b.setReportSeen(Proto.ReportSeen.newBuilder().setSequence(m.sequence()));
+      case Message.Sync m -> SyncFields.write(m, b);
       case Message.News m -> b.setNews(NewsFields.news(m));
       case Message.NewsSeen m ->
           b.setNewsSeen(NewsProto.NewsSeen.newBuilder().setStart(m.start()).setLast(m.last()));
@@ -120,7 +121,7 @@ final class Writer {
     return b.build();
   }
 
-  private static Proto.Report report(Message.Report m) {
+  static Proto.Report report(Message.Report m) {
     Proto.Report.Builder b = Proto.Report.newBuilder().setSequence(m.sequence());
     if (!m.guards().equals(Safeguards.NONE)) {
       b.setGuards(guards(m.guards()));
@@ -283,7 +284,7 @@ final class Writer {
         .build();
   }
 
-  private static Proto.GroupReport groupReport(GroupReport group) {
+  static Proto.GroupReport groupReport(GroupReport group) {
     Proto.GroupReport.Builder b =
         Proto.GroupReport.newBuilder()
             .setGroup(group.group().text())

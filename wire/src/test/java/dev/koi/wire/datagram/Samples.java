@@ -9,8 +9,8 @@ import dev.koi.core.agreed.Proof;
 import dev.koi.core.agreed.Recall;
 import dev.koi.core.agreed.Wish;
 import dev.koi.core.lease.Arming;
-import dev.koi.core.lease.Profile;
 import dev.koi.core.lease.GroupClass;
+import dev.koi.core.lease.Profile;
 import dev.koi.core.lease.Safeguards;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.lease.Watchdog;
@@ -18,15 +18,18 @@ import dev.koi.core.message.Action;
 import dev.koi.core.message.Card;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.FailureNote;
+import dev.koi.core.message.GroupDigests;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Happening;
 import dev.koi.core.message.Held;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.Promise;
+import dev.koi.core.message.ReportSync;
 import dev.koi.core.message.Seat;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.message.ServiceState;
+import dev.koi.core.message.StateSync;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
@@ -106,6 +109,7 @@ final class Samples {
     all.put("news", news());
     all.put("news-seen", new Message.NewsSeen(0x5a5aL, 12));
     ofLeases(all);
+    ofDeltas(all);
     all.put("ask", new Message.Ask(5, "{\"verb\":\"status\"}"));
     all.put(
         "answer",
@@ -113,6 +117,18 @@ final class Samples {
     all.put("farewell", new Message.Farewell(null));
     all.put("farewell-successor", new Message.Farewell(B));
     return all;
+  }
+
+  private static void ofDeltas(SortedMap<String, Message> all) {
+    Bytes bytes = Bytes.wrap(new byte[] {1, 2, 3});
+    all.put("state-changes", new StateSync.Changes(41, List.of(bytes, bytes)));
+    all.put("state-request", new StateSync.Request(41, 900, 8_192));
+    all.put("state-page", new StateSync.Page(900, 8_195, 8_192, bytes));
+    GroupReport group = resting(false).groups().getFirst().with(new GroupDigests(-1, 2));
+    Message.Report changed = new Message.Report(44, List.of(group), Safeguards.NONE);
+    all.put(
+        "report-delta", new ReportSync.Delta(0x5a5aL, 9, 42, 1, 3, changed, List.of(new GroupName("web"))));
+    all.put("report-next", new ReportSync.Next(9, 2));
   }
 
   private static void ofLeases(SortedMap<String, Message> all) {
@@ -277,7 +293,7 @@ final class Samples {
         Safeguards.NONE);
   }
 
-  private static Message resting(boolean over) {
+  private static Message.Report resting(boolean over) {
     FailureNote note = new FailureNote(2, 1_800_000_000_000L, "web: status failed: exit code 1");
     return new Message.Report(
         43,

@@ -1,6 +1,7 @@
 package dev.koi.node.quorum.raft;
 
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.ChangeHistory;
 import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
@@ -96,6 +97,7 @@ public final class Member implements World {
   private final Replacement replacement;
   private List<Change> committed = new ArrayList<>();
   private final GroupCommit<Outcome> writes;
+  private final ChangeHistory history = new ChangeHistory();
   private final Backlog backlog = new Backlog();
   private final PendingChanges pending = new PendingChanges();
   private Moment confirmed;
@@ -202,8 +204,13 @@ public final class Member implements World {
     return all;
   }
 
+  ChangeHistory history() {
+    return history;
+  }
+
   private void agreed(Change change) {
     committed.add(change);
+    history.add(state.agreed().revision(), change);
     news = true;
   }
 

@@ -2,6 +2,7 @@ package dev.koi.node.quorum.raft;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.ChangeHistory;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.founding.Draft;
@@ -157,6 +158,16 @@ public final class StoreSide {
 
   Agreed agreed() {
     return member == null ? Agreed.EMPTY : member.state().agreed();
+  }
+
+  /** What this node has applied of its log; null if it has none, or takes no part any more. */
+  public @Nullable Agreed applied() {
+    return member == null || member.failure() != null ? null : member.state().agreed();
+  }
+
+  /** The latest committed changes; null unless this node leads. */
+  public @Nullable ChangeHistory leadersHistory() {
+    return member != null && member.leads() ? member.history() : null;
   }
 
   PendingChanges pending() {

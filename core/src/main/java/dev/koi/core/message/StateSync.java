@@ -1,0 +1,42 @@
+package dev.koi.core.message;
+
+import dev.koi.core.raft.Bytes;
+import java.util.List;
+
+/**
+ * How the leader of a store at level 2 passes the agreed state to the other nodes. Changes and
+ * snapshots are opaque here; they have the encoding of the log.
+ */
+public sealed interface StateSync extends Message.Sync {
+
+  /**
+   * Committed changes, in order. Each raises the revision by one.
+   *
+   * @param base the revision to which the first one applies
+   */
+  record Changes(long base, List<Bytes> changes) implements StateSync {
+
+    public Changes {
+      changes = List.copyOf(changes);
+    }
+  }
+
+  /**
+   * Asks the leader for what follows a revision.
+   *
+   * @param revision what the sender has; 0: nothing
+   * @param snapshot the revision of the snapshot that it is receiving, 0 if none
+   * @param offset how many bytes of that it has
+   */
+  record Request(long revision, long snapshot, int offset) implements StateSync {}
+
+  /** A part of the state at a revision, which takes {@code size} bytes in all. */
+  record Page(long revision, int size, int offset, Bytes bytes) implements StateSync {
+
+    public Page {
+      if (offset < 0 || bytes.size() == 0 || (long) offset + bytes.size() > size) {
+        throw new IllegalArgumentException("a page lies within its snapshot");
+      }
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package dev.koi.node.membership;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.ChangeHistory;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.message.StateSync;
+import dev.koi.core.raft.Bytes;
+import dev.koi.wire.datagram.SyncFields;
+import dev.koi.wire.frame.Frame;
+import dev.koi.wire.store.Proposal;
+import dev.koi.wire.store.ProposalCodec;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's side of {@link StateSync}: announces committed changes, and answers the requests of
+ * nodes that missed some. It keeps nothing per node.
+ */
+public final class StatePublisher {
+
+  /** The payload of an answer. The next one is sent only on request, which paces the transfer. */
+  static final int PAGE_BYTES = 8 * 1024;
+
+  /** The payload of an announcement: it fits one datagram, unless a single change is larger. */
+  private static final int ANNOUNCEMENT_BYTES = Frame.MAX_WHOLE - 32;
+
+  private static final int TAG_AND_LENGTH = 4;
+
+  private long announced;
+  private long snapshotRevision;
+  private byte[] snapshot = new byte[0];
+
+  /**
+   * What to send to all nodes ahead of a heartbeat. Call it with every heartbeat, as a follower
+   * too.
+   *
+   * @param history null unless this node leads a store
+   */
+  public List<StateSync.Changes> announce(Agreed state, @Nullable ChangeHistory history) {
+    long from = announced;
+    announced = state.revision();
+    if (history == null || from == announced || state.level() < FeatureLevel.GROUPS) {
+      return List.of();
+    }
+    List<Change> changes = history.between(from, announced);
+    List<StateSync.Changes> messages = new ArrayList<>();
+    for (int done = 0; changes != null && done < changes.size(); ) {
+      messages.add(first(from + done, changes.subList(done, changes.size()), ANNOUNCEMENT_BYTES));
+      done += messages.getLast().changes().size();
+    }
+    return messages;
+  }
+
+  /** The next changes or the next page of a snapshot; null if the sender is not behind. */
+  public @Nullable StateSync answer(
+      StateSync.Request request, Agreed state, ChangeHistory history) {
+    if (request.revision() >= state.revision()) {
+      return null;
+    }
+    List<Change> changes =
+        request.revision() == 0 ? null : history.between(request.revision(), state.revision());
+    if (changes != null) {
+      return first(request.revision(), changes, PAGE_BYTES);
+    }
+    // A snapshot is kept while changes lead on from it; otherwise a busy cluster would never finish
+    // one.
+    if (snapshotRevision == 0 || history.between(snapshotRevision, state.revision()) == null) {
+      snapshotRevision = state.revision();
+      snapshot = SyncFields.encodeState(state);
+    }
+    boolean continues =
+        request.snapshot() == snapshotRevision && request.offset() < snapshot.length;
+    int from = continues ? request.offset() : 0;
+    byte[] page = Arrays.copyOfRange(snapshot, from, Math.min(snapshot.length, from + PAGE_BYTES));
+    return new StateSync.Page(snapshotRevision, snapshot.length, from, Bytes.wrap(page));
+  }
+
+  /** As many of the changes as fit, and at least one. */
+  private static StateSync.Changes first(long base, List<Change> changes, int maxBytes) {
+    List<Bytes> encoded = new ArrayList<>();
+    int free = maxBytes;
+    for (Change change : changes) {
+      Bytes bytes = ProposalCodec.encode(new Proposal.OfCluster(change));
+      free -= bytes.size() + TAG_AND_LENGTH;
+      if (free < 0 && !encoded.isEmpty()) {
+        break;
+      }
+      encoded.add(bytes);
+    }
+    return new StateSync.Changes(base, encoded);
+  }
+}

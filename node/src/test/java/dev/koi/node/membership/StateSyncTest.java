@@ -1,0 +1,286 @@
+package dev.koi.node.membership;
+
+import static dev.koi.node.membership.Fixtures.A;
+import static dev.koi.node.membership.Fixtures.B;
+import static dev.koi.node.membership.Fixtures.STORE;
+import static dev.koi.node.membership.Fixtures.group;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.ChangeHistory;
+import dev.koi.core.agreed.Excerpt;
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.agreed.Proof;
+import dev.koi.core.agreed.Wish;
+import dev.koi.core.heard.Heard;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.lease.Profile;
+import dev.koi.core.message.Message;
+import dev.koi.core.message.Message.Heartbeat;
+import dev.koi.core.message.Promise;
+import dev.koi.core.message.StateSync;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.Incarnation;
+import dev.koi.core.raft.Bytes;
+import dev.koi.core.time.Moment;
+import dev.koi.wire.datagram.MalformedMessage;
+import dev.koi.wire.datagram.MessageCodec;
+import dev.koi.wire.frame.Frame;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class StateSyncTest {
+
+  private static final Holder HOLDER = new Holder(B, Profile.NORMAL.lease(), null, null);
+
+  @Test
+  void aFollowerSeesOnlyCommittedStatesWhateverIsLostDuplicatedOrReordered()
+      throws MalformedMessage {
+    for (int seed = 0; seed < 5; seed++) {
+      Pair pair = new Pair(seed, 200);
+      Random random = new Random(seed);
+      pair.out.faulty = true;
+      pair.back.faulty = true;
+      for (int step = 0; step < 300; step++) {
+        for (int i = random.nextInt(30) == 0 ? 67 : random.nextInt(2); i > 0; i--) {
+          pair.toggle(group(random.nextInt(200)));
+        }
+        pair.step(); // compares whatever the follower takes for agreed
+      }
+      assertThat(pair.current).as("steps in which it was current").isGreaterThan(30);
+      pair.out.faulty = false;
+      pair.back.faulty = false;
+      assertThat(pair.settle()).isEqualTo(pair.state);
+      assertThat(pair.out.largest).isLessThan(StatePublisher.PAGE_BYTES + 50);
+    }
+  }
+
+  @Test
+  void changesArriveWithTheirHeartbeatInSingleDatagramsAndNeedNoRequest() throws MalformedMessage {
+    Pair pair = settled(200);
+    for (int i = 0; i < 200; i++) {
+      pair.toggle(group(i));
+    }
+    assertThat(pair.step()).isEqualTo(pair.state);
+    assertThat(pair.back.bytes).isZero();
+    assertThat(pair.out.largest).isLessThanOrEqualTo(Frame.MAX_WHOLE);
+  }
+
+  @Test
+  void aShortGapIsFilledWithChangesAndALongOneWithASnapshot() throws MalformedMessage {
+    Pair pair = settled(200);
+    pair.miss(3);
+    assertThat(pair.settle()).isEqualTo(pair.state);
+    assertThat(pair.pages).isZero();
+    pair.miss(ChangeHistory.CAPACITY + 1);
+    assertThat(pair.settle()).isEqualTo(pair.state);
+    assertThat(pair.pages).isGreaterThan(1);
+  }
+
+  @Test
+  void anElectorReadsItsLogAndAsksOnlyIfThatStaysBehind() throws MalformedMessage {
+    Pair pair = new Pair(0, 200);
+    pair.log = pair.state;
+    assertThat(pair.step()).isEqualTo(pair.state);
+    pair.miss(1);
+    assertThat(pair.step()).as("the log is behind the heartbeat").isNull();
+    assertThat(pair.back.bytes).isZero();
+    assertThat(pair.settle()).isEqualTo(pair.state);
+    assertThat(pair.pages).isZero();
+  }
+
+  @Test
+  void aNodeThatIsBehindDoesNotEchoTheNewerPulse() throws MalformedMessage {
+    Pair pair = settled(2);
+    long before = pair.pulse;
+    pair.miss(1);
+    pair.step();
+    assertThat(pair.replica.echo(pair.leader())).isEqualTo(before);
+    pair.settle();
+    assertThat(pair.replica.echo(pair.leader())).isEqualTo(pair.pulse);
+  }
+
+  @Test
+  void theStateOutlastsAnElectionButNotAChangeOfStore() throws MalformedMessage {
+    Pair pair = settled(2);
+    pair.run = Fixtures.run('c', 1);
+    assertThat(pair.step()).isEqualTo(pair.state);
+    pair.run = Fixtures.run('d', 1);
+    pair.store = new UUID(8, 8);
+    assertThat(pair.step()).isNull();
+    assertThat(pair.settle()).isEqualTo(pair.state);
+    assertThat(pair.pages).isEqualTo(1);
+  }
+
+  @Test
+  void changesOfAnotherNodeAreIgnoredAndUnreadableOnesLeadToASnapshot() throws MalformedMessage {
+    Pair pair = settled(2);
+    StateSync.Changes garbage =
+        new StateSync.Changes(pair.state.revision(), List.of(Bytes.wrap(new byte[] {-1})));
+    Peer other =
+        Heard.NOBODY.heartbeat(Fixtures.heartbeat(B, 2, STORE, Agreed.EMPTY, 1), pair.now).peer(B);
+    assertThat(pair.replica.receive(other, garbage, pair.now)).isFalse();
+    assertThatThrownBy(() -> pair.replica.receive(pair.leader(), garbage, pair.now))
+        .isInstanceOf(MalformedMessage.class);
+    assertThat(pair.settle()).isEqualTo(pair.state);
+    assertThat(pair.pages).isEqualTo(1);
+  }
+
+  @Test
+  void theExcerptTellsALevelOneRunnerWhatHoldsForDefault() {
+    GroupName name = GroupName.DEFAULT;
+    Agreed state =
+        new Pair(0, 200)
+            .state
+            .replay(new Change.Granted(name, new Epoch(1), HOLDER))
+            .replay(new Change.GroupWished(name, A.node(), new Wish(true, 0)))
+            .replay(new Change.GroupMaintained(name, true, 0));
+    Agreed read = Excerpt.atLevelOne(Excerpt.of(state, true));
+    assertThat(read.revision()).isEqualTo(state.revision());
+    assertThat(read.groups()).isEqualTo(Map.of(name, state.group(name)));
+    assertThat(read.wish(A.node()).stopped()).isTrue();
+    assertThat(read.maintenance()).isTrue();
+    assertThat(Excerpt.of(state, false).maintenance()).isFalse();
+  }
+
+  @Test
+  void aBullyHeartbeatWithSixteenGroupsFitsAMessage() {
+    Agreed state = Agreed.EMPTY.replay(new Change.LevelRaised(2));
+    List<Promise> promises = new ArrayList<>();
+    for (int i = 0; i < 16; i++) {
+      GroupName name = new GroupName("g".repeat(30) + i);
+      state = state.replay(new Change.GroupDeclared(name, GroupSpec.of(HOLDER.timing())));
+      for (int n = 1; n <= 3; n++) {
+        state =
+            state
+                .replay(new Change.Granted(name, new Epoch(n), HOLDER))
+                .replay(
+                    new Change.Released(
+                        name, new Epoch(n), B, new Proof.TakenDown(), Long.MAX_VALUE));
+      }
+      state = state.replay(new Change.Granted(name, new Epoch(4), HOLDER));
+      promises.add(
+          new Promise(name, new Epoch(4), B, HOLDER.timing(), false, Duration.ofDays(9), false));
+    }
+    Heartbeat bare = Fixtures.heartbeat(A, 2, null, state, 1);
+    Heartbeat full =
+        new Heartbeat(
+            bare.card(), bare.claim(), state, promises, Duration.ZERO, List.of(), 1, 1, null);
+    assertThat(full.carriesExcerpt()).isFalse();
+    assertThat(MessageCodec.encode(full).length).isLessThan(Frame.MAX_MESSAGE / 4);
+  }
+
+  private static Pair settled(int groups) throws MalformedMessage {
+    Pair pair = new Pair(0, groups);
+    assertThat(pair.settle()).isEqualTo(pair.state);
+    pair.back.bytes = 0;
+    pair.out.largest = 0;
+    pair.pages = 0;
+    return pair;
+  }
+
+  /** A leader and one follower. */
+  private static final class Pair {
+    final LossyLink out;
+    final LossyLink back;
+    final StatePublisher publisher = new StatePublisher();
+    final ChangeHistory history = new ChangeHistory();
+    final StateReplica replica;
+    final Map<Long, Agreed> committed = new HashMap<>();
+    Agreed state = Agreed.EMPTY;
+    @Nullable Agreed log;
+    Incarnation run = A;
+    UUID store = STORE;
+    Heard heard = Heard.NOBODY;
+    Moment now = Moment.ofMillis(0);
+    long pulse;
+    int pages;
+    int current;
+
+    Pair(long seed, int groups) {
+      out = new LossyLink(seed);
+      back = new LossyLink(seed + 100);
+      replica = new StateReplica(back, Duration.ofMillis(20));
+      commit(new Change.LevelRaised(2));
+      for (int i = 0; i < groups; i++) {
+        commit(new Change.GroupDeclared(group(i), GroupSpec.of(HOLDER.timing())));
+        toggle(group(i));
+      }
+    }
+
+    Peer leader() {
+      return heard.peer(run);
+    }
+
+    void commit(Change change) {
+      state = state.replay(change);
+      history.add(state.revision(), change);
+      committed.put(state.revision(), state);
+    }
+
+    void toggle(GroupName name) {
+      GroupState group = state.group(name);
+      commit(
+          group.holder() == null
+              ? new Change.Granted(name, group.epoch().next(), HOLDER)
+              : new Change.Lapsed(name, group.epoch()));
+    }
+
+    /** So many changes are committed, and their announcement is lost. */
+    void miss(int changes) {
+      for (int i = 0; i < changes; i++) {
+        toggle(group(0));
+      }
+      publisher.announce(state, history);
+    }
+
+    /** One heartbeat; returns what the follower then takes for agreed. */
+    @Nullable Agreed step() throws MalformedMessage {
+      now = now.plus(Duration.ofMillis(10));
+      for (Message request : back.take()) {
+        StateSync answer = publisher.answer((StateSync.Request) request, state, history);
+        if (answer != null) {
+          out.send(B.node(), answer, now);
+        }
+      }
+      publisher.announce(state, history).forEach(changes -> out.send(B.node(), changes, now));
+      out.send(B.node(), Fixtures.heartbeat(run, 2, store, Excerpt.of(state, true), ++pulse), now);
+      for (Message message : out.take()) {
+        if (message instanceof Heartbeat heartbeat) {
+          heard = heard.heartbeat(heartbeat, now);
+        } else if (message instanceof StateSync.Page page) {
+          pages += replica.receive(leader(), page, now) ? 1 : 0;
+        } else if (leader() != null) {
+          replica.receive(leader(), (StateSync.Changes) message, now);
+        }
+      }
+      Agreed copy = leader() == null ? null : replica.follow(leader(), log, now);
+      if (copy != null) {
+        current++;
+        assertThat(copy).isEqualTo(committed.get(copy.revision()));
+        assertThat(copy.revision())
+            .isGreaterThanOrEqualTo(leader().heartbeat().agreed().revision());
+      }
+      return copy;
+    }
+
+    @Nullable Agreed settle() throws MalformedMessage {
+      for (int i = 0; i < 20; i++) {
+        step();
+      }
+      return step();
+    }
+  }
+}
