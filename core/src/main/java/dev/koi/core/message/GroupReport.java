@@ -91,7 +91,7 @@ public record GroupReport(
 
   /** The same but for its age, and for which script runs just now and what it said. */
   @SuppressWarnings("ReferenceEquality") // a delta leaves the other groups' reports as they are
-  boolean decidesLike(GroupReport before) {
+  public boolean decidesLike(GroupReport before) {
     if (this == before) {
       return true;
     }
