@@ -112,11 +112,11 @@ public final class ServiceFolder {
       digest.update(in.readNBytes(HASHED_BYTES));
     }
     long size = Files.size(file);
-    if (size > HASHED_BYTES) {
-      long changed = Files.getLastModifiedTime(file).toMillis();
-      digest.update(ByteBuffer.allocate(16).putLong(size).putLong(changed).flip());
+    if (size <= HASHED_BYTES) {
+      return HexFormat.of().formatHex(digest.digest());
     }
-    return HexFormat.of().formatHex(digest.digest());
+    digest.update(ByteBuffer.allocate(Long.BYTES).putLong(size).flip());
+    return HexFormat.of().formatHex(digest.digest()) + "-" + Files.getLastModifiedTime(file).toMillis();
   }
 
   private static MessageDigest sha256() {

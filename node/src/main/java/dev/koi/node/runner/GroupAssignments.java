@@ -7,6 +7,7 @@ import dev.koi.core.agreed.Traces;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.message.Action;
+import dev.koi.core.message.GroupDigests;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
@@ -57,11 +58,18 @@ record GroupAssignments(NodeName node, Configuration configuration, ClusterSpec 
   private boolean hasNamedGroups() {
     return spec.level() >= FeatureLevel.GROUPS
         && (configuration.groups().sections().keySet().stream().anyMatch(GroupAssignments::isNamed)
-            || spec.groups().keySet().stream().anyMatch(name -> isNamed(name) && spec.isDeclared(name)));
+            || spec.groups().keySet().stream()
+                .anyMatch(name -> isNamed(name) && spec.isDeclared(name)));
   }
 
   static boolean isNamed(GroupName group) {
     return !group.equals(GroupName.DEFAULT);
+  }
+
+  /** The digest of the group's section in koi.conf; unknown if it has none. */
+  long settingsDigest(GroupName group) {
+    GroupConfig section = configuration.groups().sections().get(group);
+    return section == null ? GroupDigests.UNKNOWN : GroupDigests.ofSettings(section.spec());
   }
 
   /** A named group; null if this node has nothing to run for it. */
@@ -77,7 +85,8 @@ record GroupAssignments(NodeName node, Configuration configuration, ClusterSpec 
     if (declared == null || declared.origin() != GroupSpec.Origin.COMMAND) {
       return null;
     }
-    return withoutSection(group, source(declared.type(), configuration.groups().packageFolder()), true);
+    return withoutSection(
+        group, source(declared.type(), configuration.groups().packageFolder()), true);
   }
 
   /** A named group as an earlier run recorded it, whatever koi.conf says now (SAFETY R7). */
@@ -108,8 +117,8 @@ record GroupAssignments(NodeName node, Configuration configuration, ClusterSpec 
   }
 
   /**
-   * The leader keeps each resource in one group by the replicated settings (SAFETY E10). It cannot protect
-   * a resource that only this node's file gives to the group.
+   * The leader keeps each resource in one group by the replicated settings (SAFETY E10). It cannot
+   * protect a resource that only this node's file gives to the group.
    */
   private @Nullable ServiceProblem conflict(GroupName group, List<Leftover> leftovers) {
     for (Leftover leftover : leftovers) {
@@ -128,18 +137,24 @@ record GroupAssignments(NodeName node, Configuration configuration, ClusterSpec 
     GroupSpec declared = spec.group(group);
     return declared != null
         ? declared.resources().contains(resource)
-        : spec.groups().values().stream().allMatch(g -> g.removed() || !g.resources().contains(resource));
+        : spec.groups().values().stream()
+            .allMatch(g -> g.removed() || !g.resources().contains(resource));
   }
 
-  private GroupAssignment withoutSection(GroupName group, @Nullable Source source, boolean optional) {
+  private GroupAssignment withoutSection(
+      GroupName group, @Nullable Source source, boolean optional) {
     RunnerSettings settings = settings(group, configuration.time().statusInterval());
     return new GroupAssignment(source, settings, guarded(List.of(), null), optional, null);
   }
 
-  /** Single executables run in their group's folder, unless {@code service.workingdir} is another place. */
+  /**
+   * Single executables run in their group's folder, unless {@code service.workingdir} is another
+   * place.
+   */
   private Source source(GroupSpec.Type type, String folder) {
     Configuration.Service service = configuration.service();
-    boolean elsewhere = type == GroupSpec.Type.SCRIPT && !service.workingDir().equals(service.folder());
+    boolean elsewhere =
+        type == GroupSpec.Type.SCRIPT && !service.workingDir().equals(service.folder());
     return new Source(type, folder, elsewhere ? service.workingDir() : folder);
   }
 

@@ -47,9 +47,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one {@link GroupWorker} for each group that this node runs or must clean up, and routes events to
- * them. An event marks the workers that it affects as dirty, and only those are evaluated. A worker in
- * transition is also polled with the heartbeat; a settled one costs nothing but its renewals.
+ * Keeps one {@link GroupWorker} for each group that this node runs or must clean up, and routes
+ * events to them. An event marks the workers that it affects as dirty, and only those are
+ * evaluated. A worker in transition is also polled with the heartbeat; a settled one costs nothing
+ * but its renewals.
  */
 public final class GroupSupervisor {
 
@@ -94,7 +95,8 @@ public final class GroupSupervisor {
       long ticketRevision) {}
 
   /**
-   * Creates the workers of {@code default} and of every group that the run before left something of.
+   * Creates the workers of {@code default} and of every group that the run before left something
+   * of.
    *
    * @param loaded the state file as that run left it
    */
@@ -121,7 +123,9 @@ public final class GroupSupervisor {
     SortedSet<GroupName> recorded = new TreeSet<>(EarlierRun.groups(loaded));
     Guards guards = ports.guards();
     if (guards != null) {
-      guards.earlier().stream().filter(cell -> cell.armed() && !cell.isEnded()).forEach(cell -> recorded.add(cell.group()));
+      guards.earlier().stream()
+          .filter(cell -> cell.armed() && !cell.isEnded())
+          .forEach(cell -> recorded.add(cell.group()));
     }
     recorded.remove(GroupName.DEFAULT);
     if (self.isRunner()) {
@@ -132,14 +136,31 @@ public final class GroupSupervisor {
   private void recover(GroupName group, DurableState loaded) {
     Before before = EarlierRun.of(loaded, group, self.incarnation().boot(), ports.guards());
     GroupAssignment assignment =
-        GroupAssignments.isNamed(group) ? assignments.recorded(group, before.traces()) : assignments.ofDefault();
-    add(assignment, before, EarlierRun.remains(ports.guards(), group, before.epoch()), self.began());
+        GroupAssignments.isNamed(group)
+            ? assignments.recorded(group, before.traces())
+            : assignments.ofDefault();
+    add(
+        assignment,
+        before,
+        EarlierRun.remains(ports.guards(), group, before.epoch()),
+        self.began());
   }
 
   private GroupWorker add(GroupAssignment assignment, Before before, Remains remains, Moment now) {
     GroupWorker worker =
         new GroupWorker(
-            self, ports, post, memory, diary, watchmen, nextSerial++, assignment, before, remains, now);
+            self,
+            ports,
+            post,
+            memory,
+            diary,
+            watchmen,
+            nextSerial++,
+            assignment,
+            before,
+            remains,
+            now);
+    worker.settingsDigest(assignments.settingsDigest(worker.group()));
     workers.put(worker.group(), worker);
     bySerial.put(worker.serial(), worker);
     dirty.add(worker);
@@ -168,6 +189,7 @@ public final class GroupSupervisor {
   /** koi.conf was reloaded. */
   public void reconfigured(Moment now) {
     reassign(assignments.spec());
+    workers.forEach((group, worker) -> worker.settingsDigest(assignments.settingsDigest(group)));
     if (agreed != null) {
       distribute(agreed, now);
     }
@@ -181,7 +203,8 @@ public final class GroupSupervisor {
    */
   @SuppressWarnings("ReferenceEquality") // the state is immutable, and replaced when it changes
   public void told(Agreed next, boolean hasQuorum, Moment now) {
-    hearsLeader = next.revision() > 0; // else it knows nothing yet: this node may have to stay stopped
+    hearsLeader =
+        next.revision() > 0; // else it knows nothing yet: this node may have to stay stopped
     if (!hearsLeader || (next == agreed && hasQuorum == quorate)) {
       return;
     }
@@ -210,13 +233,17 @@ public final class GroupSupervisor {
     return assignments.spec().level() >= FeatureLevel.GROUPS;
   }
 
-  /** Whether the leader knows the group's kind: one of level 1 would take any group for {@code default}. */
+  /**
+   * Whether the leader knows the group's kind: one of level 1 would take any group for {@code
+   * default}.
+   */
   private boolean isSupported(GroupName group) {
     return agreed == null || hasGroups() || !GroupAssignments.isNamed(group);
   }
 
   private void reassign(ClusterSpec spec) {
-    boolean relevel = spec.level() != assignments.spec().level() || spec.level() < FeatureLevel.GROUPS;
+    boolean relevel =
+        spec.level() != assignments.spec().level() || spec.level() < FeatureLevel.GROUPS;
     assignments = assignments(spec);
     for (GroupWorker worker : workers.values()) {
       if (reassign(worker) || relevel) {
@@ -272,7 +299,8 @@ public final class GroupSupervisor {
     GroupAssignment assignment = declared && stopping == null ? assignments.ofNamed(group) : null;
     boolean granted = self.isRunner() && state.group(group).isHeldBy(self.id());
     if (assignment == null && !granted) {
-      // A grant must be above every epoch that a node has seen, also in another role (SAFETY E11, B2).
+      // A grant must be above every epoch that a node has seen, also in another role (SAFETY E11,
+      // B2).
       Marks marks = memory.durable(group);
       boolean ahead = declared && marks.highest().isAfter(state.group(group).epoch());
       reports.put(group, ahead ? SelfReport.ofElector(group, marks.highest(), marks.dead()) : null);
@@ -282,7 +310,11 @@ public final class GroupSupervisor {
       memory.markMaintained(group, true);
     }
     GroupWorker worker =
-        add(assignment == null ? assignments.withoutServices(group) : assignment, Before.CLEAN, Remains.NONE, now);
+        add(
+            assignment == null ? assignments.withoutServices(group) : assignment,
+            Before.CLEAN,
+            Remains.NONE,
+            now);
     if (assignment == null) {
       worker.withdraw("this node does not run " + group);
     }
@@ -304,7 +336,8 @@ public final class GroupSupervisor {
     Holder holder = of.holder();
     NodeName master = holder == null ? null : names.apply(holder.node());
     GroupWorker.Orders orders =
-        new GroupWorker.Orders(of, master, state.wish(group, self.id()), quorate ? maintained : null);
+        new GroupWorker.Orders(
+            of, master, state.wish(group, self.id()), quorate ? maintained : null);
     if (worker.told(orders, now)) {
       dirty.add(worker);
     }
@@ -325,7 +358,9 @@ public final class GroupSupervisor {
 
   // Events.
 
-  /** Must come first in every event: after a gap above I, promotion waits for a fresh answer (R4). */
+  /**
+   * Must come first in every event: after a gap above I, promotion waits for a fresh answer (R4).
+   */
   public void noteGap(Moment now) {
     Duration gap = now.heldSince(running);
     running = now;
@@ -451,7 +486,8 @@ public final class GroupSupervisor {
       } else if (isSupported(worker.group())) {
         worker.renew(ports.entropy().draw(), leader, fresh, now);
       } else {
-        worker.renew(ports.entropy().draw(), null, List.of(), now); // nobody can answer, so it lapses
+        worker.renew(
+            ports.entropy().draw(), null, List.of(), now); // nobody can answer, so it lapses
       }
       renewals.update(worker);
     }
@@ -487,13 +523,16 @@ public final class GroupSupervisor {
   }
 
   private void refreshReport(GroupWorker worker, Moment now) {
-    reports.update(worker, isSupported(worker.group()) ? worker.report(now) : null);
+    GroupReport report = isSupported(worker.group()) ? worker.report(now) : null;
+    reports.update(worker, report == null || !hasGroups() ? report : report.with(worker.digests()));
   }
 
   public Moment nextWake(Moment atLatest) {
     Moment next = renewals.nextWake(deadlines.next(atLatest));
     // A heartbeat usually comes first, and the poll goes with it.
-    return unsettled.isEmpty() ? next : next.min(polled.plus(self.heartbeat()).plus(self.heartbeat()));
+    return unsettled.isEmpty()
+        ? next
+        : next.min(polled.plus(self.heartbeat()).plus(self.heartbeat()));
   }
 
   // What others ask.

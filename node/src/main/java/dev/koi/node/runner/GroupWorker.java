@@ -9,6 +9,7 @@ import dev.koi.core.guard.Remains;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.message.Action;
+import dev.koi.core.message.GroupDigests;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Lease;
 import dev.koi.core.message.Message.Revoked;
@@ -49,12 +50,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one group on this node. It connects the group's {@link LeaseHolder} and {@link GroupRunner} with its
- * folder, its scripts, its guard cell and its entries in the state file.
+ * Runs one group on this node. It connects the group's {@link LeaseHolder} and {@link GroupRunner}
+ * with its folder, its scripts, its guard cell and its entries in the state file.
  */
 final class GroupWorker {
 
-  /** Lease, services and guards react to each other; what is left after this waits for the next poll. */
+  /**
+   * Lease, services and guards react to each other; what is left after this waits for the next
+   * poll.
+   */
   private static final int MAX_ITERATIONS = 4;
 
   private final Self self;
@@ -79,6 +83,7 @@ final class GroupWorker {
   private @Nullable Orders orders;
 
   private boolean maintained;
+  private GroupDigests digests = GroupDigests.NONE;
 
   /** Why this node no longer runs the group as assigned; null while it does. */
   private @Nullable String withdrawal;
@@ -97,7 +102,8 @@ final class GroupWorker {
    * @param master the holder's name, null if there is none
    * @param maintained null: the leader has no quorum, so it cannot know
    */
-  record Orders(GroupState state, @Nullable NodeName master, Wish wish, @Nullable Boolean maintained) {}
+  record Orders(
+      GroupState state, @Nullable NodeName master, Wish wish, @Nullable Boolean maintained) {}
 
   /**
    * A worker that does nothing before {@link #watch} and {@link #begin}.
@@ -127,7 +133,8 @@ final class GroupWorker {
     this.assignment = assignment;
     this.runner = new GroupRunner(assignment.settings());
     Scripts scripts = new WorkerScripts(ports.scripts(), group, serial);
-    this.guards = new GuardSide(group, assignment.guarded(), watchmen, scripts, diary, before, remains);
+    this.guards =
+        new GuardSide(group, assignment.guarded(), watchmen, scripts, diary, before, remains);
     this.launching = new Launching(scripts, ports.guards() != null, guards, group);
     this.earlier = new Inheritance(before, now);
     this.shelf = new Shelf(diary);
@@ -170,7 +177,10 @@ final class GroupWorker {
     return assignment;
   }
 
-  /** Applies other settings in place; scripts that run keep their time-outs. Returns whether any changed. */
+  /**
+   * Applies other settings in place; scripts that run keep their time-outs. Returns whether any
+   * changed.
+   */
   boolean assign(GroupAssignment next) {
     if (withdrawal == null && next.equals(assignment)) {
       return false;
@@ -184,6 +194,15 @@ final class GroupWorker {
       watch();
     }
     return true;
+  }
+
+  /** Takes the digest of the group's settings in koi.conf. */
+  void settingsDigest(long digest) {
+    digests = new GroupDigests(digest, digests.scripts());
+  }
+
+  GroupDigests digests() {
+    return digests;
   }
 
   /** Demotes, releases and stops the group. Returns whether that is new. */
@@ -212,7 +231,11 @@ final class GroupWorker {
   /** In maintenance, services may run that this daemon knows nothing of. */
   private boolean isDown() {
     boolean untouched = services.found() ? services.services().isEmpty() : !services.cleaning();
-    return holder.isFree() && services.idle() && isClean() && guards.isFree() && (!maintained || untouched);
+    return holder.isFree()
+        && services.idle()
+        && isClean()
+        && guards.isFree()
+        && (!maintained || untouched);
   }
 
   /** Ends the watch and the group's record in the state file. */
@@ -232,7 +255,8 @@ final class GroupWorker {
     Boolean rests = next.maintained();
     if (rests != null) {
       if (rests && !maintained && holder.lease() != null) {
-        writeTraces(); // services may have joined since the grant; outside maintenance the guards know them
+        writeTraces(); // services may have joined since the grant; outside maintenance the guards
+                       // know them
       }
       maintained = rests;
     }
@@ -255,7 +279,10 @@ final class GroupWorker {
     return holder.roundTrip(lease, now);
   }
 
-  /** Takes an answer, and returns whether it needs an evaluation. That of a settled master needs none. */
+  /**
+   * Takes an answer, and returns whether it needs an evaluation. That of a settled master needs
+   * none.
+   */
   @SuppressWarnings("ReferenceEquality")
   boolean answered(Lease lease, Moment now) {
     RunnerLease before = holder.lease();
@@ -293,6 +320,7 @@ final class GroupWorker {
   void look(Event.Look look, Moment now) {
     if (look instanceof Event.Found found) {
       selfReport.folderProblems(found.problems());
+      digests = new GroupDigests(digests.settings(), GroupDigests.ofScripts(found.services()));
     }
     List<ServiceSpec> found = shelf.look(look);
     if (found != null) {
@@ -388,12 +416,16 @@ final class GroupWorker {
     return at;
   }
 
-  /** Whether this node can keep the grant's timing, and promotes nothing outside its scope (E9, E10). */
+  /**
+   * Whether this node can keep the grant's timing, and promotes nothing outside its scope (E9,
+   * E10).
+   */
   private boolean accepts(Holder granted, Moment now) {
     GrantScope scope = granted.scope();
     boolean covered =
         scope == null
-            || assignment.guarded().leftovers().stream().allMatch(l -> scope.resources().contains(l.name()));
+            || assignment.guarded().leftovers().stream()
+                .allMatch(l -> scope.resources().contains(l.name()));
     return covered && assignment.conflict() == null && guards.terms().accept(granted.timing(), now);
   }
 
@@ -410,7 +442,9 @@ final class GroupWorker {
         lease == null
             ? holder.isFree() && (orders == null || !orders.state().isHeldBy(self.id()))
             : lease.isDisarmed()
-                || (services.isMaster() && services.goal() instanceof Goal.Master goal && goal.mayBegin());
+                || (services.isMaster()
+                    && services.goal() instanceof Goal.Master goal
+                    && goal.mayBegin());
     return steady && !at.services().unconfirmed() && guards.isSteady(resting, now);
   }
 
@@ -432,9 +466,11 @@ final class GroupWorker {
 
   private HolderConditions conditions(Moment now) {
     boolean seenLeader = orders != null;
-    Disk disk = memory.isPrompt(now) ? Disk.PROMPT : memory.failure() == null ? Disk.SLOW : Disk.FAILED;
+    Disk disk =
+        memory.isPrompt(now) ? Disk.PROMPT : memory.failure() == null ? Disk.SLOW : Disk.FAILED;
     return new HolderConditions(
-        new HolderConditions.Intent(maintained, earlier.awaitsWord(seenLeader, now), goesDown(), seenLeader),
+        new HolderConditions.Intent(
+            maintained, earlier.awaitsWord(seenLeader, now), goesDown(), seenLeader),
         HolderConditions.Services.of(services),
         guards.health(holder.lease(), now),
         disk);
@@ -504,7 +540,8 @@ final class GroupWorker {
     if (source != null) {
       Set<String> leftovers = new TreeSet<>();
       assignment.guarded().leftovers().forEach(left -> leftovers.add(left.name()));
-      memory.markThisRun(group, new Traces(leftovers, services.promotable(), source.folder(), source.type()));
+      memory.markThisRun(
+          group, new Traces(leftovers, services.promotable(), source.folder(), source.type()));
       recorded = true;
     }
   }
@@ -519,7 +556,9 @@ final class GroupWorker {
     return holder.tenure().givingUp();
   }
 
-  /** Null: not at all, or not before the guards hold the epoch again after maintenance (SAFETY M3). */
+  /**
+   * Null: not at all, or not before the guards hold the epoch again after maintenance (SAFETY M3).
+   */
   @Nullable Moment renewAt(Duration retry) {
     RunnerLease lease = holder.lease();
     return lease != null && guards.backs(lease) ? holder.renewAt(retry) : null;
@@ -532,7 +571,9 @@ final class GroupWorker {
   /** Whether Lsoft has passed. After a suspend that is so before the deadline comes. */
   boolean hasLapsed(Moment now) {
     RunnerLease lease = holder.lease();
-    return lease != null && !lease.isDisarmed() && lease.stage(now).compareTo(RunnerLease.Stage.LIVE) > 0;
+    return lease != null
+        && !lease.isDisarmed()
+        && lease.stage(now).compareTo(RunnerLease.Stage.LIVE) > 0;
   }
 
   void renew(long nonce, @Nullable NodeId leader, List<Peer> electors, Moment now) {
@@ -550,7 +591,8 @@ final class GroupWorker {
     selfReport.conflict(assignment.conflict());
     boolean willing = stopping == null && assignment.conflict() == null;
     boolean able = willing && at.disk() == Disk.PROMPT && at.guards().able();
-    boolean doubtful = holder.unconfirmedInherited(at) != null || !guards.isCleared() || earlier.isSuspect();
+    boolean doubtful =
+        holder.unconfirmedInherited(at) != null || !guards.isCleared() || earlier.isSuspect();
     return selfReport.of(services, runner.settings(), holder.tenure(), able, doubtful, now);
   }
 
@@ -594,7 +636,8 @@ final class GroupWorker {
   /** How long its scripts may take to demote and stop, with a margin for each rank of services. */
   Duration longestStop(Duration margin) {
     RunnerSettings settings = runner.settings();
-    Duration each = settings.timeout(Action.DEMOTE).plus(settings.timeout(Action.STOP)).plus(margin);
+    Duration each =
+        settings.timeout(Action.DEMOTE).plus(settings.timeout(Action.STOP)).plus(margin);
     return each.multipliedBy(services.ranks());
   }
 }
