@@ -150,7 +150,13 @@ public record Agreed(
         } else {
           check(level() >= FeatureLevel.GROUPS, "needs level 2", change);
         }
-        yield new Agreed(revision + 1, maintenance, groups, wishes, fenceTargets, spec.apply(c));
+        SortedMap<GroupName, GroupState> next = groups;
+        if (c instanceof Change.GroupDeclared d && group(d.group()).holder() != null) {
+          // E10: what the holder has must stay known when the settings change.
+          GroupState held = group(d.group()).scoped(spec.groups().getOrDefault(d.group(), d.spec()));
+          next = PersistentMap.from(groups).with(d.group(), held);
+        }
+        yield new Agreed(revision + 1, maintenance, next, wishes, fenceTargets, spec.apply(c));
       }
       case Change.Wished w -> {
         SortedMap<NodeId, Wish> next = new TreeMap<>(wishes);

@@ -16,6 +16,11 @@ public record GrantScope(GroupSpec.Type type, SortedSet<String> resources) {
     resources = Collections.unmodifiableSortedSet(new TreeSet<>(resources));
   }
 
+  /** Whether a grant with these settings would name the same. */
+  public boolean covers(GroupSpec spec) {
+    return type == spec.type() && resources.equals(spec.resources());
+  }
+
   /** The scope of the next grant of a group with these settings. */
   public static GrantScope of(GroupSpec spec) {
     return new GrantScope(spec.type(), spec.resources());

@@ -58,6 +58,17 @@ public record GroupState(
     return new GroupState(next, to, null, manual, target, Arming.ARMED, false, freed, false);
   }
 
+  /** A grant that names no resources (of level 1, or adopted) is taken to cover those of this spec. */
+  GroupState scoped(GroupSpec spec) {
+    if (holder == null || holder.scope() != null) {
+      return this;
+    }
+    Holder named =
+        new Holder(
+            holder.incarnation(), holder.timing(), holder.machine(), holder.name(), GrantScope.of(spec));
+    return new GroupState(epoch, named, recall, manual, target, hold, unconfirmed, freed, fencing);
+  }
+
   GroupState vacated() {
     return new GroupState(epoch, null, null, manual, target, Arming.ARMED, false, freed, false);
   }

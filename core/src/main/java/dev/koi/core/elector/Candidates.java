@@ -1,5 +1,7 @@
 package dev.koi.core.elector;
 
+import dev.koi.core.agreed.ClusterSpec;
+import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.message.GroupReport;
@@ -12,61 +14,25 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.ElectorReason.Fitness;
-import dev.koi.core.reason.ElectorReason.Preference;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Who may be master, and who should (contract, section 4): the one that a person named; of the
- * runners that are ready and did not fail lately the one that has been up the longest; one that
- * failed lately rather than none; then one that lacks a service which others have, for as master it would
- * serve less, and say that all is well; then one that did not take what it was granted last; and one whose
- * guards are late after all others (SAFETY G6).
- */
+/** Whether a node may be master of a group, and how healthy it is for that; {@link Placement} chooses. */
 public final class Candidates {
 
   /** So many services fit into a report whatever they are called; of more it may leave some out. */
   private static final int ALWAYS_TOLD = 100;
 
-  private record Rank(Class<? extends Fitness> fitness, Preference because) {}
-
-  /** The first that anybody has decides. */
-  private static final List<Rank> RANKS =
-      List.of(
-          new Rank(Fitness.Fit.class, Preference.LONGEST_UP),
-          new Rank(Fitness.FailedLately.class, Preference.NOBODY_ELSE),
-          new Rank(Fitness.Lacks.class, Preference.ALL_LACK),
-          new Rank(Fitness.CannotDemote.class, Preference.ALL_CANNOT_DEMOTE),
-          new Rank(Fitness.NotTaken.class, Preference.NOBODY_TAKES),
-          new Rank(Fitness.GuardsLate.class, Preference.ALL_LATE));
-
   private final Situation situation;
 
   public Candidates(Situation situation) {
     this.situation = situation;
-  }
-
-  /** A runner and why it was chosen. */
-  record Choice(Peer runner, Preference because) {}
-
-  Optional<Choice> choose(GroupName group, @Nullable NodeId target) {
-    if (target != null) {
-      Peer named = situation.heard().peer(target);
-      if (named != null && mayServe(fitness(named, group))) {
-        return Optional.of(new Choice(named, Preference.NAMED));
-      }
-    }
-    return RANKS.stream()
-        .flatMap(rank -> longestUp(group, rank.fitness).map(p -> new Choice(p, rank.because)).stream())
-        .findFirst();
   }
 
   /** Whether it may be master: at best, or if nobody else is left. */
@@ -100,7 +66,7 @@ public final class Candidates {
   /** G6: the guards of the holder are late, and there is a node that is well in every respect. */
   boolean isBetterElsewhere(NodeId holder, GroupName group) {
     Peer peer = situation.heard().peer(holder);
-    return peer != null && peer.guards().late() && longestUp(group, Fitness.Fit.class).isPresent();
+    return peer != null && peer.guards().late() && anyIs(group, Fitness.Fit.class);
   }
 
   /**
@@ -115,8 +81,7 @@ public final class Candidates {
     return held != null
         && held.epoch().equals(epoch)
         && held.phase() == Held.Phase.GRANTED
-        && (longestUp(group, Fitness.Fit.class).isPresent()
-            || longestUp(group, Fitness.Lacks.class).isPresent());
+        && (anyIs(group, Fitness.Fit.class) || anyIs(group, Fitness.Lacks.class));
   }
 
   /** Whether this node may be master of the group now, and if not, why not. */
@@ -128,11 +93,15 @@ public final class Candidates {
       return new Fitness.NoRunner();
     }
     GroupReport group = peer.group(name);
+    if (group != null && group.held() != null) {
+      return new Fitness.StillHolds(group.held().epoch());
+    }
+    Fitness excluded = excluded(peer, name);
+    if (excluded != null) {
+      return excluded;
+    }
     if (group == null) {
       return new Fitness.NoReport();
-    }
-    if (group.held() != null) {
-      return new Fitness.StillHolds(group.held().epoch());
     }
     if (group.state() != NodeState.SLAVE || !group.ready()) {
       return new Fitness.NotReady(group.state().word());
@@ -140,15 +109,15 @@ public final class Candidates {
     if (situation.agreed().fenceTargets().contains(peer.id())) {
       return new Fitness.BeingFenced();
     }
-    Duration within = situation.settings().timing().electorWait();
-    if (!situation.leadership().isRecent(peer.heartbeat().echo(), within, situation.now())) {
+    Timing offered = situation.timing(name);
+    if (!situation.leadership().isRecent(peer.heartbeat().echo(), offered.electorWait(), situation.now())) {
       return new Fitness.NoEcho();
     }
     if (peer.tempo().isApart()) {
       return new Fitness.ClockApart();
     }
-    Timing offered = situation.settings().timing();
-    if (!offered.kind().isAtLeast(peer.guards().asked())) {
+    // The class that a node reports is that of default in its file.
+    if (name.equals(GroupName.DEFAULT) && !offered.kind().isAtLeast(peer.guards().asked())) {
       return new Fitness.ClassTooWeak(offered.kind(), peer.guards().asked());
     }
     if (!peer.guards().keep(offered)) {
@@ -158,7 +127,7 @@ public final class Candidates {
       return new Fitness.GuardsLate();
     }
     Duration memory = situation.settings().failureMemory();
-    Moment withdrawn = situation.leadership().untaken().get(peer.id());
+    Moment withdrawn = situation.leadership().untaken(name).get(peer.id());
     Duration missed = withdrawn == null ? memory : situation.now().since(withdrawn);
     if (missed.compareTo(memory) < 0) {
       return new Fitness.NotTaken(missed, memory);
@@ -175,7 +144,7 @@ public final class Candidates {
   }
 
   /** How long ago; null if it did not, or that is forgotten. */
-  private @Nullable Duration failedLately(Peer peer, GroupName name) {
+  @Nullable Duration failedLately(Peer peer, GroupName name) {
     Duration ago = peer.sinceFailure(name, situation.now());
     return ago != null && ago.compareTo(situation.settings().failureMemory()) < 0 ? ago : null;
   }
@@ -199,15 +168,43 @@ public final class Candidates {
     return group == null ? Stream.empty() : group.services().stream().map(ServiceReport::name);
   }
 
-  /** Within each rank too who failed lately comes last: else two that fail would take turns for ever. */
-  private Optional<Peer> longestUp(GroupName group, Class<? extends Fitness> fitness) {
-    List<Peer> everyone = List.copyOf(situation.heard().peers().values());
-    return everyone.stream()
-        .filter(p -> fitness.isInstance(fitness(p, group)))
-        .max(
-            Comparator.comparing((Peer p) -> failedLately(p, group) == null)
-                .thenComparing(p -> p.uptime(situation.now()))
-                .thenComparing(p -> p.card().name(), Comparator.reverseOrder())
-                .thenComparing(Peer::id));
+  private boolean anyIs(GroupName group, Class<? extends Fitness> fitness) {
+    return situation.heard().peers().values().stream().anyMatch(p -> fitness.isInstance(fitness(p, group)));
+  }
+
+  /** Whether any node may be granted the group. */
+  boolean anyMayServe(GroupName group) {
+    return situation.heard().peers().values().stream().anyMatch(p -> mayServe(fitness(p, group)));
+  }
+
+  /** When time alone next improves a candidate, because its failure is forgotten; null: never. */
+  @Nullable Moment nextRecovery(GroupName group) {
+    Moment next = null;
+    for (Peer peer : situation.heard().peers().values()) {
+      Fitness fitness = fitness(peer, group);
+      Duration ago = fitness instanceof Fitness.FailedLately failed ? failed.ago() : null;
+      ago = fitness instanceof Fitness.NotTaken missed ? missed.ago() : ago;
+      if (ago != null) {
+        Moment forgotten = situation.now().plus(situation.settings().failureMemory().minus(ago));
+        next = next == null ? forgotten : next.min(forgotten);
+      }
+    }
+    return next;
+  }
+
+  /** What an administrator's order holds against the node; null if nothing does. */
+  private @Nullable Fitness excluded(Peer peer, GroupName name) {
+    ClusterSpec cluster = situation.agreed().spec();
+    GroupSpec spec = cluster.group(name);
+    if (spec != null && !spec.allows(peer.card().name())) {
+      return new Fitness.NotListed();
+    }
+    if (cluster.wish(name, peer.id()).stopped()) {
+      return new Fitness.Stopped(spec != null && spec.type() == GroupSpec.Type.PACKAGE);
+    }
+    if (cluster.drained().contains(peer.id())) {
+      return new Fitness.Drained();
+    }
+    return cluster.nodeMaintenance().containsKey(peer.id()) ? new Fitness.InMaintenance() : null;
   }
 }

@@ -1,19 +1,34 @@
 package dev.koi.core.elector;
 
 import dev.koi.core.agreed.Change;
+import dev.koi.core.collect.PersistentMap;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.ElectorReason;
+import dev.koi.core.time.Moment;
 import java.util.List;
+import java.util.SortedMap;
 
 /**
  * What a leader decided.
  *
  * @param changes to propose, at most one for each group; once committed it decides again
  * @param reasons one for each change, and one for each group that waits
+ * @param fitSince new values of {@link Leadership#fitSince(GroupName)}
  */
-public record Decision(List<Change> changes, List<ElectorReason> reasons) {
+public record Decision(
+    List<Change> changes,
+    List<ElectorReason> reasons,
+    SortedMap<GroupName, SortedMap<NodeId, Moment>> fitSince) {
+
+  /** One that starts and stops no timer. */
+  public Decision(List<Change> changes, List<ElectorReason> reasons) {
+    this(changes, reasons, PersistentMap.empty());
+  }
 
   public Decision {
     changes = List.copyOf(changes);
     reasons = List.copyOf(reasons);
+    fitSince = PersistentMap.from(fitSince);
   }
 }

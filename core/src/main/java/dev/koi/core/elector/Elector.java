@@ -2,10 +2,16 @@ package dev.koi.core.elector;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.ClusterSpec;
+import dev.koi.core.agreed.GrantScope;
+import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
+import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.agreed.Proof;
 import dev.koi.core.agreed.Recall;
+import dev.koi.core.agreed.Wish;
+import dev.koi.core.collect.PersistentMap;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.message.GroupReport;
@@ -16,11 +22,14 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Obstacle;
+import dev.koi.core.reason.ElectorReason.Relocation;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +43,14 @@ import org.jspecify.annotations.Nullable;
  *   <li>the holder was silent for more than W, and nobody says that it may still be promoted: its epoch
  *       lapses;
  *   <li>a person wants another holder, or none, or the holder's guards are late and those of others are
- *       not, or the holder does not begin to promote and another could: it is asked to give it up;
- *   <li>nobody holds it, and nothing stands in the way: the best candidate is granted the next epoch.
+ *       not, or the holder does not begin to promote and another could: it is asked to give it up. So it
+ *       is when the group was removed or changed, the node is drained, or a failback is due;
+ *   <li>it is declared, nobody holds it, and nothing stands in the way: the best candidate is granted
+ *       the next epoch.
  * </ol>
+ *
+ * <p>A rule that depends on time must say when to look again ({@link #recheckAt}): {@link GroupScheduler}
+ * evaluates a group only then, and when something about it has changed.
  */
 public final class Elector {
 
@@ -53,16 +67,64 @@ public final class Elector {
   private final Ground ground;
   private final List<Change> changes = new ArrayList<>();
   private final List<ElectorReason> reasons = new ArrayList<>();
+  private final SortedMap<GroupName, SortedMap<NodeId, Moment>> fitSince = new TreeMap<>();
+  private final Placement placement;
+  private final ResourceLocks locks;
+
+  // Of the group that is being evaluated.
+  private @Nullable Moment recheck;
+  private @Nullable Obstacle waitsFor;
+
+  /**
+   * What one evaluation leaves besides its part of the decision.
+   *
+   * @param recheck when time alone may change the outcome; null: never
+   * @param obstacle why the group is vacant; null if it is held, or granted now
+   */
+  record Result(@Nullable Moment recheck, @Nullable Obstacle obstacle) {}
 
   Elector(Situation situation) {
-    this.at = situation;
-    this.ground = Ground.of(situation);
+    this(situation, new PendingChanges());
   }
 
+  Elector(Situation situation, PendingChanges pending) {
+    this.at = situation;
+    this.ground = Ground.of(situation);
+    this.placement = new Placement(situation, pending);
+    this.locks = new ResourceLocks(situation, pending);
+  }
+
+  /** Evaluates every group. */
   public static Decision decide(Situation situation) {
     Elector elector = new Elector(situation);
-    elector.groups().forEach(elector::decide);
-    return new Decision(elector.changes, elector.reasons);
+    known(situation).forEach(elector::evaluate);
+    return elector.decision();
+  }
+
+  Decision decision() {
+    return new Decision(changes, reasons, fitSince);
+  }
+
+  /** Why a group has no holder; null if it has one, or is about to be granted. */
+  public static @Nullable Obstacle obstacle(Situation situation, GroupName name) {
+    return new Elector(situation).evaluate(name).obstacle();
+  }
+
+  /** The groups that should have a master, and those that still have a holder. */
+  public static SortedSet<GroupName> groups(Situation situation) {
+    SortedSet<GroupName> names = known(situation);
+    names.removeIf(name -> situation.agreed().group(name).holder() == null && !isWanted(situation, name));
+    return names;
+  }
+
+  /** Declared. Without settings {@code default} counts only if a runner has it, or it is the only group. */
+  private static boolean isWanted(Situation at, GroupName name) {
+    ClusterSpec spec = at.agreed().spec();
+    if (spec.group(name) != null || !name.equals(GroupName.DEFAULT)) {
+      return spec.group(name) != null;
+    }
+    return spec.groups().values().stream().allMatch(GroupSpec::removed)
+        || at.heard().peers().values().stream().anyMatch(p -> p.card().runner() && p.group(name) != null);
   }
 
   /**
@@ -84,11 +146,14 @@ public final class Elector {
     if (desk == null || group.holder() == null) {
       return situation.now();
     }
-    Duration wait = group.holder().timing().electorWait();
+    return lapseAfter(new Elector(situation).lastSign(name, desk), group.holder().timing().electorWait());
+  }
+
+  private static Moment lapseAfter(Moment sign, Duration wait) {
     // The slower of two clocks counts, the alarm goes by one of them; woken a little too early, the leader
     // would look again only with its next heartbeat. They are steered apart by 500 ppm at most.
     Duration margin = Duration.ofNanos(wait.toNanos() / 1_000);
-    return new Elector(situation).lastSign(name, desk).plus(wait).plus(margin);
+    return sign.plus(wait).plus(margin);
   }
 
   /** Whether silence alone ends the epoch that is held (SAFETY E4, M3). */
@@ -101,8 +166,11 @@ public final class Elector {
         && !Ground.of(situation).isPinned(name, group, desk);
   }
 
-  private SortedSet<GroupName> groups() {
+  /** Every group that is agreed, declared or reported. */
+  static SortedSet<GroupName> known(Situation at) {
     SortedSet<GroupName> names = new TreeSet<>(at.agreed().groups().keySet());
+    names.addAll(at.agreed().spec().groups().keySet());
+    names.addAll(at.agreed().spec().groupMaintenance().keySet());
     for (Peer peer : at.heard().peers().values()) {
       if (peer.report() != null && peer.card().runner()) {
         peer.report().groups().forEach(g -> names.add(g.group()));
@@ -111,13 +179,38 @@ public final class Elector {
     return names;
   }
 
-  private void decide(GroupName name) {
-    GroupState group = at.agreed().group(name);
+  /** Adds what follows for one group to the decision. */
+  Result evaluate(GroupName name) {
+    recheck = null;
+    waitsFor = null;
+    int before = changes.size();
+    decide(name, at.agreed().group(name));
+    if (changes.size() > before) {
+      recheckAt(at.now()); // the proposal may be refused
+    }
+    return new Result(recheck, waitsFor);
+  }
+
+  private void recheckAt(@Nullable Moment moment) {
+    if (moment != null && (recheck == null || moment.isBefore(recheck))) {
+      recheck = moment;
+    }
+  }
+
+  private void decide(GroupName name, GroupState group) {
     if (adopts(name, group)) {
       return;
     }
-    if (group.holder() != null) {
+    if (MaintenanceExpiry.isOver(at.agreed().spec().groupMaintenance().get(name), at.wallMillis())) {
+      changes.add(new Change.GroupMaintained(name, false, ClusterSpec.NO_END));
+      reasons.add(new ElectorReason.MaintenanceExpired(name));
+    } else if (group.holder() != null) {
       keepOrTake(name, group, group.holder());
+    } else if (!isWanted(at, name)) {
+      waitsFor = new Obstacle.NotDeclared();
+      if (isRemoved(name) && (group.manual() || group.target() != null)) {
+        steer(name, new ElectorReason.OrdersDropped(name));
+      }
     } else {
       Obstacle obstacle = obstacle(name, group);
       Change.Adopted bound =
@@ -126,10 +219,28 @@ public final class Elector {
         changes.add(bound);
         reasons.add(new ElectorReason.Adopted(name, bound.epoch(), bound.holder().node()));
       } else if (obstacle != null) {
-        reasons.add(new ElectorReason.Waiting(name, obstacle));
+        waitFor(name, obstacle);
       } else {
         grant(name, group);
       }
+    }
+  }
+
+  /** Removing the settings of {@code default} leaves the group, with the leader's time settings. */
+  private boolean isRemoved(GroupName name) {
+    GroupSpec spec = at.agreed().spec().groups().get(name);
+    return spec != null && spec.removed() && !name.equals(GroupName.DEFAULT);
+  }
+
+  private void waitFor(GroupName name, Obstacle obstacle) {
+    waitsFor = obstacle;
+    reasons.add(new ElectorReason.Waiting(name, obstacle));
+    if (obstacle instanceof Obstacle.Settling settling) {
+      recheckAt(at.now().plus(settling.remaining()));
+    } else if (obstacle instanceof Obstacle.LeaseBefore lease) {
+      recheckAt(at.now().plus(lease.remaining()).plus(Duration.ofMillis(1)));
+    } else if (obstacle instanceof Obstacle.ResourceInUse) {
+      recheckAt(at.now()); // it ends with an event of another group
     }
   }
 
@@ -162,8 +273,12 @@ public final class Elector {
     if (desk == null) {
       throw new IllegalStateException("a held group without a desk: " + name + " " + group);
     }
-    if (at.agreed().maintenance()) {
+    if (at.agreed().maintenance(name)) {
       return; // M1: nobody is taken for lost, and nobody is asked to run a script
+    }
+    recheckAt(lapseAfter(lastSign(name, desk), holder.timing().electorWait()));
+    if (isInTransition(name, group, desk, holder)) {
+      recheckAt(at.now());
     }
     NodeId node = holder.node();
     boolean pinned = group.unconfirmed() || ground.isPinned(name, group, desk);
@@ -186,8 +301,18 @@ public final class Elector {
       changes.add(new Change.Lapsed(name, group.epoch()));
       reasons.add(lapse);
     } else if (group.recall() == null) {
-      serveOrder(name, group, desk, node);
+      serveOrder(name, group, desk, holder);
     }
+  }
+
+  /** Brief states in which several timers run: the group is evaluated with every decision. */
+  private boolean isInTransition(GroupName name, GroupState group, Desk desk, Holder holder) {
+    Peer peer = at.heard().peer(holder.node());
+    GroupReport report = peer == null ? null : peer.group(name);
+    return !desk.confirmed()
+        || group.target() != null
+        || (peer != null && !peer.card().incarnation().equals(holder.incarnation()))
+        || (report != null && report.held() != null && report.held().phase() == Held.Phase.GRANTED);
   }
 
   /**
@@ -208,11 +333,15 @@ public final class Elector {
         || (silent && ground.isPinned(name, group, desk));
   }
 
-  private void serveOrder(GroupName name, GroupState group, Desk desk, NodeId node) {
-    if (group.manual()) {
+  private void serveOrder(GroupName name, GroupState group, Desk desk, Holder holder) {
+    NodeId node = holder.node();
+    Relocation forced = forcedRelocation(name, holder);
+    if (forced != null) {
+      relocate(name, group, node, forced);
+    } else if (group.manual()) {
       recall(name, group, node, Recall.MANUAL);
     } else if (desk.allowed() != null
-        && at.now().since(desk.allowed()).compareTo(at.settings().timing().electorWait()) > 0
+        && at.now().since(desk.allowed()).compareTo(holder.timing().electorWait()) > 0
         && candidates().isIdle(node, name, desk.epoch())) {
       recall(name, group, node, Recall.IDLE);
     } else if (node.equals(group.target())) {
@@ -226,12 +355,70 @@ public final class Elector {
       } else {
         steer(name, new ElectorReason.TargetUnfit(name, group.target(), fitness));
       }
-    } else if (desk.confirmed()
-        && at.now().since(desk.applied()).compareTo(LATENESS_SPEAKS) > 0
-        && candidates().isBetterElsewhere(node, name)) {
-      changes.add(new Change.Recalled(name, group.epoch(), Recall.MOVE));
-      reasons.add(new ElectorReason.GuardsLate(name, group.epoch(), node));
+    } else if (at.agreed().spec().drained().contains(node)) {
+      if (candidates().anyMayServe(name)) {
+        relocate(name, group, node, new Relocation.Drained());
+      }
+    } else if (desk.confirmed()) {
+      improve(name, group, desk);
     }
+  }
+
+  /** Why the group's settings no longer allow this grant; null if they do. */
+  private @Nullable Relocation forcedRelocation(GroupName name, Holder holder) {
+    GroupSpec spec = at.agreed().spec().group(name);
+    if (spec == null) {
+      // A group without any entry stays: under Bully the entries are lost with the electors' memory.
+      return isRemoved(name) ? new Relocation.Removed() : null;
+    }
+    if (holder.scope() != null && !holder.scope().covers(spec)) {
+      return new Relocation.ScopeChanged();
+    }
+    return holder.name() == null || spec.allows(holder.name()) ? null : new Relocation.NotARunner();
+  }
+
+  /** Moves that nobody ordered: away from late guards (G6), and back to a preferred node. */
+  private void improve(GroupName name, GroupState group, Desk desk) {
+    Peer holder = at.heard().peer(desk.holder());
+    if (holder == null) {
+      return;
+    }
+    GroupSpec spec = at.agreed().spec().group(name);
+    Duration delay = spec == null ? null : spec.failback();
+    if (holder.guards().late()) {
+      if (at.now().since(desk.applied()).compareTo(LATENESS_SPEAKS) <= 0) {
+        recheckAt(desk.applied().plus(LATENESS_SPEAKS));
+      } else if (candidates().isBetterElsewhere(holder.id(), name)) {
+        changes.add(new Change.Recalled(name, group.epoch(), Recall.MOVE));
+        reasons.add(new ElectorReason.GuardsLate(name, group.epoch(), holder.id()));
+        return;
+      } else {
+        recheckAt(candidates().nextRecovery(name));
+      }
+    }
+    if (delay == null || placement.preference(name, holder) == 0) {
+      noteFitSince(name, PersistentMap.empty());
+      return;
+    }
+    Failback failback = Failback.of(at, placement, name, holder, delay);
+    noteFitSince(name, failback.fitSince());
+    if (failback.to() != null && failback.due() != null && !at.now().isBefore(failback.due())) {
+      relocate(name, group, holder.id(), new Relocation.Failback(failback.to(), delay));
+    } else {
+      recheckAt(failback.due());
+      recheckAt(candidates().nextRecovery(name));
+    }
+  }
+
+  private void noteFitSince(GroupName name, SortedMap<NodeId, Moment> nodes) {
+    if (!nodes.equals(at.leadership().fitSince(name))) {
+      fitSince.put(name, nodes);
+    }
+  }
+
+  private void relocate(GroupName name, GroupState group, NodeId holder, Relocation why) {
+    changes.add(new Change.Recalled(name, group.epoch(), Recall.MOVE));
+    reasons.add(new ElectorReason.Relocated(name, group.epoch(), holder, why));
   }
 
   /** Its promote is about to begin: an entry that merely forgets the order shall not compete with that. */
@@ -275,7 +462,7 @@ public final class Elector {
     Duration sinceGrant = at.now().waitedSince(desk.applied());
     if (desk.own() && !desk.confirmed()) {
       // It did not take the last one in time either: perhaps all disks are slow just now.
-      boolean again = at.leadership().untaken().containsKey(holder.node());
+      boolean again = at.leadership().untaken(name).containsKey(holder.node());
       Duration patience = again ? wait : holder.timing().renew().multipliedBy(RENEWS_TO_TAKE);
       if (desk.renewed() == null && sinceGrant.compareTo(patience) > 0) {
         return new ElectorReason.NeverTaken(name, desk.epoch(), holder.node());
@@ -303,8 +490,14 @@ public final class Elector {
     if (at.agreed().maintenance()) {
       return new Obstacle.Maintenance();
     }
+    if (at.agreed().maintenance(name)) {
+      return new Obstacle.GroupMaintenance(name);
+    }
     if (group.manual()) {
       return new Obstacle.Manual();
+    }
+    if (runsNowhere(name)) {
+      return new Obstacle.NotRun(name);
     }
     Obstacle tooFew = ground.tooFew();
     if (tooFew != null) {
@@ -313,7 +506,20 @@ public final class Elector {
     Duration settling = settling(group);
     Obstacle bound = settling.isPositive() ? new Obstacle.Settling(settling) : ground.bound(name, group);
     NodeId stray = bound == null ? Strays.elsewhere(at, name, null) : null;
-    return stray == null ? bound : new Obstacle.PromotedElsewhere(stray);
+    if (stray != null) {
+      return new Obstacle.PromotedElsewhere(stray);
+    }
+    return bound == null ? locks.conflict(name) : bound;
+  }
+
+  /** A package that was declared by command, and that no node is told to run. */
+  private boolean runsNowhere(GroupName name) {
+    ClusterSpec cluster = at.agreed().spec();
+    GroupSpec spec = cluster.group(name);
+    SortedMap<NodeId, Wish> wishes = cluster.wishes().get(name);
+    return spec != null
+        && spec.origin() == GroupSpec.Origin.COMMAND
+        && (wishes == null || wishes.values().stream().allMatch(Wish::stopped));
   }
 
   private Duration settling(GroupState group) {
@@ -328,22 +534,50 @@ public final class Elector {
   }
 
   private void grant(GroupName name, GroupState group) {
-    var choice = candidates().choose(name, group.target());
-    if (choice.isEmpty()) {
-      reasons.add(new ElectorReason.Waiting(name, new Obstacle.NoCandidate()));
+    Placement.Choice choice = placement.choose(name, group.target());
+    if (choice == null) {
+      waitFor(name, new Obstacle.NoCandidate());
       return;
     }
-    Peer runner = choice.get().runner();
+    Duration patience = waitForBetter(name, group, choice);
+    if (patience.isPositive()) {
+      waitFor(name, new Obstacle.Settling(patience));
+      recheckAt(at.now()); // a grant of another group may change the choice
+      return;
+    }
+    Peer runner = choice.runner();
     Epoch epoch = ground.next(group, highest(name, group));
+    GroupSpec spec = at.agreed().spec().group(name);
     Holder holder =
         new Holder(
             runner.card().incarnation(),
-            at.settings().timing(),
+            at.timing(name),
             runner.card().machine(),
-            runner.card().name());
+            runner.card().name(),
+            spec == null ? null : GrantScope.of(spec));
+    placement.granted(runner.id());
+    locks.lock(name, holder);
     changes.add(new Change.Granted(name, epoch, holder));
-    reasons.add(
-        new ElectorReason.Granted(name, epoch, runner.id(), choice.get().because()));
+    reasons.add(new ElectorReason.Granted(name, epoch, runner.id(), choice.because()));
+  }
+
+  /**
+   * A new group starts on all its runners at once. Its first grant waits briefly for a better node, or
+   * the fastest starter would get every group whatever {@code prefer} says. No failover waits for this.
+   */
+  private Duration waitForBetter(GroupName name, GroupState group, Placement.Choice choice) {
+    if (!group.epoch().equals(Epoch.NONE)
+        || at.agreed().spec().group(name) == null
+        || choice.because() == ElectorReason.Preference.NAMED
+        || !placement.isBetterStarting(name, choice.runner())) {
+      return Duration.ZERO;
+    }
+    Moment first = at.leadership().fitSince(name).values().stream().findFirst().orElse(null);
+    if (first == null) {
+      first = at.now();
+      noteFitSince(name, PersistentMap.<NodeId, Moment>empty().with(choice.runner().id(), first));
+    }
+    return at.settings().firstPromotionWait().minus(at.now().since(first));
   }
 
   /** The highest epoch that anyone has on disk, promised, or agreed to. */

@@ -9,7 +9,7 @@ import java.time.Duration;
  * What a leader needs to know to decide.
  *
  * @param backing what confirms a lease
- * @param timing the lease parameters that it grants with
+ * @param timing the lease parameters that it grants {@code default} with, unless that has settings
  * @param firstPromotionWait how long the first grant of all waits for nodes not heard yet
  * @param extraStartWait an additional wait after the daemon's start; zero unless configured
  * @param extraLeadWait an additional wait after the leadership began or got its quorum back; zero

@@ -44,7 +44,15 @@ public record Impasse(@Nullable Moment since, @Nullable Moment left) {
    * @param mayLead whether an elector could lead in this one's place
    */
   public Step step(Situation at, Decision decision, Predicate<Peer> mayLead) {
-    GroupName group = lacksCandidate(decision);
+    return step(at, lacksCandidate(decision), mayLead);
+  }
+
+  /**
+   * The same.
+   *
+   * @param group one that lacks a candidate; null if none does
+   */
+  public Step step(Situation at, @Nullable GroupName group, Predicate<Peer> mayLead) {
     if (group == null) {
       return new Step(new Impasse(null, left), null);
     }
@@ -67,7 +75,8 @@ public record Impasse(@Nullable Moment since, @Nullable Moment left) {
   }
 
   private static @Nullable Peer whoCan(Situation at, GroupName group, Predicate<Peer> mayLead) {
-    boolean isWeak = refuses(at, group, Fitness.ClassTooWeak.class);
+    boolean byFile = at.agreed().spec().group(group) == null; // else every leader grants the same class
+    boolean isWeak = byFile && refuses(at, group, Fitness.ClassTooWeak.class);
     boolean isOdd = refuses(at, group, Fitness.ClockApart.class) && isOdd(at);
     for (Peer elector : at.heard().freshElectors(at.now(), at.settings().patience())) {
       boolean follows =

@@ -5,12 +5,12 @@ import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Recall;
+import dev.koi.core.collect.PersistentMap;
 import dev.koi.core.message.Promise;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -22,23 +22,18 @@ import org.jspecify.annotations.Nullable;
  * @param since when it began to lead; later, when it had too few followers last, if anyone asks
  * @param freed the latest release of each group that this leader committed: its asks tell electors
  * @param pulses when each of its latest heartbeats left, to date an echo
- * @param untaken nodes that did not take what they were granted last, or did not begin to promote, and when
- *     that ended: whatever they say of themselves, the next grant is better for others
+ * @param untaken for each group, nodes that did not take what they were granted last, or did not begin to
+ *     promote, and when that ended: whatever they say of themselves, the next grant is better for others
+ * @param fitSince see {@link #fitSince(GroupName)}
  */
 public record Leadership(
     Moment began,
     Moment since,
-    SortedMap<GroupName, Desk> desks,
-    SortedMap<GroupName, Change.Released> freed,
-    SortedMap<Long, Moment> pulses,
-    SortedMap<NodeId, Moment> untaken) {
-
-  public Leadership {
-    untaken = Collections.unmodifiableSortedMap(new TreeMap<>(untaken));
-    desks = Collections.unmodifiableSortedMap(new TreeMap<>(desks));
-    freed = Collections.unmodifiableSortedMap(new TreeMap<>(freed));
-    pulses = Collections.unmodifiableSortedMap(new TreeMap<>(pulses));
-  }
+    PersistentMap<GroupName, Desk> desks,
+    PersistentMap<GroupName, Change.Released> freed,
+    PersistentMap<Long, Moment> pulses,
+    PersistentMap<GroupName, PersistentMap<NodeId, Moment>> untaken,
+    PersistentMap<GroupName, SortedMap<NodeId, Moment>> fitSince) {
 
   /**
    * Takes over what is agreed.
@@ -57,43 +52,73 @@ public record Leadership(
       }
     }
     return new Leadership(
-        daemonBegan, now, desks, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+        daemonBegan,
+        now,
+        PersistentMap.from(desks),
+        PersistentMap.empty(),
+        PersistentMap.empty(),
+        PersistentMap.empty(),
+        PersistentMap.empty());
   }
 
   /** Follows a change that this leader committed. */
   public Leadership replay(Change change, Moment now) {
-    SortedMap<GroupName, Desk> next = new TreeMap<>(desks);
-    SortedMap<GroupName, Change.Released> released = new TreeMap<>(freed);
-    SortedMap<NodeId, Moment> missed = new TreeMap<>(untaken);
-    switch (change) {
+    return switch (change) {
       case Change.Granted g ->
-          next.put(g.group(), Desk.granted(g.epoch(), g.holder().node(), now));
+          closed(g.group(), false, now).with(g.group(), Desk.granted(g.epoch(), g.holder().node(), now));
       case Change.Adopted a ->
-          next.put(a.group(), Desk.inherited(a.epoch(), a.holder().node(), now));
+          closed(a.group(), false, now).with(a.group(), Desk.inherited(a.epoch(), a.holder().node(), now));
       case Change.Released r -> {
-        Desk over = next.remove(r.group());
-        released.put(r.group(), r);
-        if (over != null && over.idle()) {
-          missed.put(over.holder(), now);
-        }
+        Desk over = desks.get(r.group());
+        yield new Leadership(began, since, desks, freed.with(r.group(), r), pulses, untaken, fitSince)
+            .closed(r.group(), over != null && over.idle(), now);
       }
-      case Change.Recalled r when r.why() == Recall.IDLE ->
-          next.computeIfPresent(r.group(), (_, desk) -> desk.recalledIdle());
+      case Change.Recalled r when r.why() == Recall.IDLE -> {
+        Desk desk = desks.get(r.group());
+        yield desk == null ? this : with(r.group(), desk.recalledIdle());
+      }
       case Change.Lapsed l -> {
-        Desk over = next.remove(l.group());
-        if (over != null && over.isUntaken()) {
-          missed.put(over.holder(), now);
-        }
+        Desk over = desks.get(l.group());
+        yield closed(l.group(), over != null && over.isUntaken(), now);
       }
-      case Change.Unconfirmed _, Change.Fencing _, Change.Recalled _, Change.Steered _, Change.Armed _ -> {}
-      case Change.Maintained _, Change.Spared _, Change.Wished _, Change.OfSpec _ -> {}
+      case Change.Unconfirmed _, Change.Fencing _, Change.Recalled _, Change.Steered _, Change.Armed _ ->
+          this;
+      case Change.Maintained _, Change.Spared _, Change.Wished _, Change.OfSpec _ -> this;
+    };
+  }
+
+  /** Without the group's desk and timers; {@code missed}: its holder did not take the grant. */
+  private Leadership closed(GroupName group, boolean missed, Moment now) {
+    Desk over = desks.get(group);
+    var next = missed && over != null ? untaken.with(group, untaken(group).with(over.holder(), now)) : untaken;
+    return new Leadership(began, since, desks.without(group), freed, pulses, next, fitSince.without(group));
+  }
+
+  /** The nodes that did not take their last grant of the group, and when it was withdrawn. */
+  PersistentMap<NodeId, Moment> untaken(GroupName group) {
+    return untaken.getOrDefault(group, PersistentMap.empty());
+  }
+
+  /**
+   * Since when nodes have been candidates, where a timer depends on it: for the failback of a held
+   * group, and before the first grant of a new one.
+   */
+  SortedMap<NodeId, Moment> fitSince(GroupName group) {
+    return fitSince.getOrDefault(group, PersistentMap.empty());
+  }
+
+  /** Keeps the timers that a decision started or stopped. Call it before its changes are replayed. */
+  public Leadership decided(Decision decision) {
+    var next = fitSince;
+    for (var entry : decision.fitSince().entrySet()) {
+      next = next.with(entry.getKey(), entry.getValue());
     }
-    return new Leadership(began, since, next, released, pulses, missed);
+    return new Leadership(began, since, desks, freed, pulses, untaken, next);
   }
 
   /** Too few follow now. */
   Leadership countedFrom(Moment now) {
-    return new Leadership(began, now, desks, freed, pulses, untaken);
+    return new Leadership(began, now, desks, freed, pulses, untaken, fitSince);
   }
 
   /** A RENEW of exactly the granted epoch and holder arrived. */
@@ -102,13 +127,11 @@ public record Leadership(
     if (desk == null) {
       return this;
     }
-    Leadership next = with(group, desk.heardRenew(now));
-    if (!untaken.containsKey(desk.holder())) {
-      return next;
-    }
-    SortedMap<NodeId, Moment> others = new TreeMap<>(untaken);
-    others.remove(desk.holder());
-    return new Leadership(began, since, next.desks, freed, pulses, others);
+    var missed = untaken(group);
+    var others =
+        missed.containsKey(desk.holder()) ? untaken.with(group, missed.without(desk.holder())) : untaken;
+    return new Leadership(
+        began, since, desks.with(group, desk.heardRenew(now)), freed, pulses, others, fitSince);
   }
 
   /**
@@ -118,15 +141,20 @@ public record Leadership(
    */
   public Leadership confirmed(GroupName group, boolean contested, Moment now) {
     Desk desk = desks.get(group);
-    return desk == null ? this : with(group, desk.heardQuorum(contested, now));
+    boolean known = desk != null && desk.confirmed() && contested == (desk.allowed() == null);
+    return desk == null || known ? this : with(group, desk.heardQuorum(contested, now));
   }
 
-  /** A heartbeat of this number leaves now. */
+  /** A heartbeat of this number leaves now; the numbers rise. */
   public Leadership pulsed(long pulse, Moment now, Duration memory) {
-    SortedMap<Long, Moment> next = new TreeMap<>(pulses);
-    next.values().removeIf(sent -> now.waitedSince(sent).compareTo(memory) > 0);
-    next.put(pulse, now);
-    return new Leadership(began, since, desks, freed, next, untaken);
+    PersistentMap<Long, Moment> next = pulses;
+    for (var sent : pulses.entrySet()) {
+      if (now.waitedSince(sent.getValue()).compareTo(memory) <= 0) {
+        break;
+      }
+      next = next.without(sent.getKey());
+    }
+    return new Leadership(began, since, desks, freed, next.with(pulse, now), untaken, fitSince);
   }
 
   /** Whether this promise ends as soon as its elector is asked: the ask names the release. */
@@ -152,8 +180,6 @@ public record Leadership(
   }
 
   private Leadership with(GroupName group, Desk desk) {
-    SortedMap<GroupName, Desk> next = new TreeMap<>(desks);
-    next.put(group, desk);
-    return new Leadership(began, since, next, freed, pulses, untaken);
+    return new Leadership(began, since, desks.with(group, desk), freed, pulses, untaken, fitSince);
   }
 }

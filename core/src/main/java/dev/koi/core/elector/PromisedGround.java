@@ -86,7 +86,7 @@ record PromisedGround(Situation at, int quorum) implements Ground {
     int followers = at.followers();
     // The others ignore a clone, so with a quorum of one it would make itself master beside its source.
     Peer self = at.heard().peer(at.settings().self());
-    boolean duplicated = self != null && self.isDuplicated(at.now(), at.settings().timing().electorWait());
+    boolean duplicated = self != null && self.isDuplicated(at.now(), at.longestWait());
     int needed = duplicated ? Math.max(2, needed()) : needed();
     return followers < needed ? new Obstacle.NoQuorum(followers, needed) : null;
   }

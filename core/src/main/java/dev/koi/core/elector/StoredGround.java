@@ -16,7 +16,16 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The voters of a store confirm its leader, and it knows by its log who holds what. */
-record StoredGround(Situation at, UUID cluster) implements Ground {
+final class StoredGround implements Ground {
+
+  private final Situation at;
+  private final UUID cluster;
+  private @Nullable Duration largestWait;
+
+  StoredGround(Situation at, UUID cluster) {
+    this.at = at;
+    this.cluster = cluster;
+  }
 
   /** Nothing is granted here before it is agreed, so an epoch that is not was granted elsewhere. */
   @Override
@@ -57,7 +66,7 @@ record StoredGround(Situation at, UUID cluster) implements Ground {
   public @Nullable Obstacle bound(GroupName name, GroupState group) {
     List<Peer> fresh = at.heard().fresh(at.now(), at.settings().patience());
     boolean first = group.epoch().equals(Epoch.NONE);
-    Duration longest = longer(at.settings().timing().electorWait(), before().electorWait());
+    Duration longest = first ? largestWait() : Duration.ZERO;
     for (Peer peer : fresh) {
       GroupReport report = peer.group(name);
       boolean holds = report != null && report.held() != null;
@@ -74,6 +83,14 @@ record StoredGround(Situation at, UUID cluster) implements Ground {
     }
     Duration left = longest.minus(at.now().waitedSince(at.leadership().since()));
     return first && !left.isNegative() ? new Obstacle.LeaseBefore(left) : null;
+  }
+
+  /** Computed once for all the groups of a decision. */
+  private Duration largestWait() {
+    if (largestWait == null) {
+      largestWait = longer(at.longestWait(), before().electorWait());
+    }
+    return largestWait;
   }
 
   private @Nullable Obstacle stranger(Peer peer) {

@@ -5,7 +5,6 @@ import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Renew;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,10 +40,10 @@ public final class Strays {
    * not waited for.
    */
   private static boolean isYetToLook(Situation at, Peer peer, GroupReport report) {
-    Duration within = at.settings().timing().electorWait();
     return report.resting()
         && report.held() == null
-        && !at.agreed().maintenance()
-        && at.leadership().isRecent(peer.heartbeat().echo(), within, at.now());
+        && !at.agreed().maintenance(report.group(), peer.id())
+        && at.leadership()
+            .isRecent(peer.heartbeat().echo(), at.timing(report.group()).electorWait(), at.now());
   }
 }

@@ -1,6 +1,6 @@
 package dev.koi.core.elector;
 
-import static dev.koi.core.name.Cast.DB;
+import static dev.koi.core.name.GroupName.DEFAULT;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
@@ -111,7 +111,7 @@ final class Court {
       case "agreed" -> {
         Holder holder = new Holder(run(words[2]), offered, Subject.machine(words[2]), null);
         Epoch epoch = new Epoch(Long.parseLong(more));
-        agreed = agreed.replay(new Change.Granted(DB, epoch, holder));
+        agreed = agreed.replay(new Change.Granted(DEFAULT, epoch, holder));
       }
       case "lead" -> {
         Moment confirmed = more.isEmpty() ? now() : now().minus(millis(more));
@@ -119,8 +119,8 @@ final class Court {
       }
       case "all" -> everyone = true;
       case "date" -> date = Long.parseLong(more) * 1_000;
-      case "promote" -> commit(new Change.Steered(DB, false, Cast.node(more)));
-      case "demote", "elect" -> commit(new Change.Steered(DB, words[0].equals("demote"), null));
+      case "promote" -> commit(new Change.Steered(DEFAULT, false, Cast.node(more)));
+      case "demote", "elect" -> commit(new Change.Steered(DEFAULT, words[0].equals("demote"), null));
       case "buried" -> buried(more);
       case "fenced" -> fenced(subject(more));
       case "maintenance" -> commit(new Change.Maintained(!more.equals("off")));
@@ -158,8 +158,8 @@ final class Court {
         Epoch epoch = new Epoch(Long.parseLong(words[2]));
         subject.confirms(ask(epoch, words[3], Arming.ARMED), now());
       }
-      case "released" -> told(new Released(DB, new Epoch(Long.parseLong(words[2])), subject.run));
-      case "unconfirmed" -> told(new Unconfirmed(DB, new Epoch(Long.parseLong(words[2])), subject.run));
+      case "released" -> told(new Released(DEFAULT, new Epoch(Long.parseLong(words[2])), subject.run));
+      case "unconfirmed" -> told(new Unconfirmed(DEFAULT, new Epoch(Long.parseLong(words[2])), subject.run));
       case "boots", "restarts" -> subject.begins(words[1].equals("boots"));
       case "clean" -> subject.cleansUp();
       case "moves" -> subject.moves();
@@ -172,7 +172,7 @@ final class Court {
   }
 
   private void fenced(Subject subject) {
-    commit(new Change.Released(DB, agreed.group(DB).epoch(), subject.run, new Proof.Fenced(), millis));
+    commit(new Change.Released(DEFAULT, agreed.group(DEFAULT).epoch(), subject.run, new Proof.Fenced(), millis));
     commit(new Change.Spared(subject.run.node()));
   }
 
@@ -185,7 +185,7 @@ final class Court {
     Testimony.Verdict verdict = Testimony.judge(at, Cast.node(name), word);
     if (verdict instanceof Testimony.Verdict.Believed believed) {
       believed.changes().forEach(this::commit);
-      say(new ElectorReason.Released(DB, agreed.group(DB).epoch(), Cast.node(name), word));
+      say(new ElectorReason.Released(DEFAULT, agreed.group(DEFAULT).epoch(), Cast.node(name), word));
     } else {
       said.add(verdict.toString());
     }
@@ -197,15 +197,15 @@ final class Court {
 
   /** What a guard says: to each elector, and to the leader among them. */
   private void told(Message.OfEpoch word) {
-    boolean holds = agreed.group(DB).isHeldBy(word.epoch(), word.holder());
+    boolean holds = agreed.group(DEFAULT).isHeldBy(word.epoch(), word.holder());
     switch (word) {
       case Released r when holds && term != null -> released(r);
       case Released r -> subjects.values().forEach(s -> s.book = s.book.released(r));
       case Unconfirmed u -> {
         subjects.values().forEach(s -> s.book = s.book.unconfirmed(u));
         if (holds && term != null) {
-          commit(new Change.Unconfirmed(DB, u.epoch(), u.holder()));
-          say(new ElectorReason.Unconfirmed(DB, u.epoch(), u.holder().node()));
+          commit(new Change.Unconfirmed(DEFAULT, u.epoch(), u.holder()));
+          say(new ElectorReason.Unconfirmed(DEFAULT, u.epoch(), u.holder().node()));
         }
       }
     }
@@ -238,7 +238,7 @@ final class Court {
         if (!agreed.maintenance()) {
           subject.rearm(now());
         }
-        subject.told(agreed.group(DB), now());
+        subject.told(agreed.group(DEFAULT), now());
         if (subject.renewsNow(now())) {
           renewed(subject);
         }
@@ -265,7 +265,7 @@ final class Court {
 
   /** The daemon's way with a RENEW, on a network that takes no time. */
   private void renewed(Subject runner) {
-    GroupState state = agreed.group(DB);
+    GroupState state = agreed.group(DEFAULT);
     Holder holder = state.holder();
     NodeId id = Cast.node(runner.name);
     boolean granted = state.isHeldBy(id) && state.epoch().equals(runner.held());
@@ -279,7 +279,7 @@ final class Court {
       }
       return;
     }
-    term = term.renewed(DB, now());
+    term = term.renewed(DEFAULT, now());
     Arming hold = Arming.of(runner.arming, agreed.maintenance());
     switch (backing) {
       case Backing.Promises promises -> promised(runner, holder, hold, promises);
@@ -289,40 +289,40 @@ final class Court {
 
   /** Its members confirm it at once; but what shall outlive this leader is agreed before. */
   private void stored(Subject runner, Arming hold) {
-    GroupState state = agreed.group(DB);
+    GroupState state = agreed.group(DEFAULT);
     if (!hold.equals(state.hold())) {
-      commit(new Change.Armed(DB, state.epoch(), hold));
+      commit(new Change.Armed(DEFAULT, state.epoch(), hold));
     } else if (term != null) {
-      term = term.confirmed(DB, false, now());
+      term = term.confirmed(DEFAULT, false, now());
       runner.answered(hold.pinned(), now());
     }
   }
 
   private void promised(Subject runner, Holder holder, Arming hold, Backing.Promises by) {
     NodeId id = Cast.node(runner.name);
-    GroupState state = agreed.group(DB);
-    Renew renew = new Renew(DB, state.epoch(), holder.incarnation(), millis, runner.arming);
+    GroupState state = agreed.group(DEFAULT);
+    Renew renew = new Renew(DEFAULT, state.epoch(), holder.incarnation(), millis, runner.arming);
     rounds = rounds.begin(renew, id, holder.timing(), agreed.maintenance(), now());
     for (Subject elector : subjects.values()) {
       boolean asked = elector.elector && elector.heard;
       if (asked && elector.confirms(ask(state.epoch(), runner.name, hold), now())) {
-        Pledge pledge = elector.book.pledge(DB);
+        Pledge pledge = elector.book.pledge(DEFAULT);
         boolean pinned = pledge != null && pledge.arming().pinned();
-        rounds = rounds.confirmed(DB, rounds.last(), Cast.node(elector.name), pinned);
+        rounds = rounds.confirmed(DEFAULT, rounds.last(), Cast.node(elector.name), pinned);
       }
     }
-    Rounds.Round round = rounds.complete(DB, Math.max(1, by.quorum()));
+    Rounds.Round round = rounds.complete(DEFAULT, Math.max(1, by.quorum()));
     if (round != null && term != null) {
-      rounds = rounds.close(DB, now());
-      term = term.confirmed(DB, false, now());
+      rounds = rounds.close(DEFAULT, now());
+      term = term.confirmed(DEFAULT, false, now());
       runner.answered(round.lease(false).pinned(), now());
     }
   }
 
   private void released(Released word) {
     subjects.values().forEach(s -> s.book = s.book.released(word));
-    commit(new Change.Released(DB, word.epoch(), word.holder()));
-    say(new ElectorReason.Released(DB, word.epoch(), word.holder().node(), new Proof.Demoted()));
+    commit(new Change.Released(DEFAULT, word.epoch(), word.holder()));
+    say(new ElectorReason.Released(DEFAULT, word.epoch(), word.holder().node(), new Proof.Demoted()));
   }
 
   private void commit(Change change) {
@@ -331,15 +331,15 @@ final class Court {
     if (change instanceof Change.Released r) {
       freed = new Released(r.group(), r.epoch(), r.incarnation());
     }
-    if (agreed.group(DB).holder() == null) {
-      rounds = rounds.dropped(DB);
+    if (agreed.group(DEFAULT).holder() == null) {
+      rounds = rounds.dropped(DEFAULT);
     }
   }
 
   private ConfirmAsk ask(Epoch epoch, String holder, Arming hold) {
     Epoch dead = freed == null ? Epoch.NONE : freed.epoch();
     return new ConfirmAsk(
-        rounds.last(), DB, epoch, run(holder), Subject.FAST, dead,
+        rounds.last(), DEFAULT, epoch, run(holder), Subject.FAST, dead,
         freed == null ? null : freed.holder(), hold);
   }
 
@@ -355,7 +355,7 @@ final class Court {
   }
 
   private void show() {
-    GroupState state = agreed.group(DB);
+    GroupState state = agreed.group(DEFAULT);
     Holder holder = state.holder();
     said.add(
         "epoch " + state.epoch()

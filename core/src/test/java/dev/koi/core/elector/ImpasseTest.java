@@ -1,6 +1,6 @@
 package dev.koi.core.elector;
 
-import static dev.koi.core.name.Cast.DB;
+import static dev.koi.core.name.GroupName.DEFAULT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.heard.Peer;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ImpasseTest {
 
   private static final Decision NOBODY =
-      new Decision(List.of(), List.of(new Waiting(DB, new Obstacle.NoCandidate())));
+      new Decision(List.of(), List.of(new Waiting(DEFAULT, new Obstacle.NoCandidate())));
   private static final Decision SOMEBODY = new Decision(List.of(), List.of());
   private static final Duration AT_ONCE = Duration.ZERO;
   private static final Duration TWO_SECONDS = Duration.ofSeconds(2);

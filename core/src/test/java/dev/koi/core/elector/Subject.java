@@ -172,7 +172,7 @@ final class Subject {
         pulse,
         List.of(
             new GroupReport(
-                Cast.DB,
+                GroupName.DEFAULT,
                 state,
                 highest,
                 dead,
@@ -264,7 +264,7 @@ final class Subject {
     if (!done || held == null) {
       return null;
     }
-    Released word = new Released(Cast.DB, held, run);
+    Released word = new Released(GroupName.DEFAULT, held, run);
     giveUp();
     return word;
   }
@@ -309,9 +309,9 @@ final class Subject {
   /** What its book would have on disk. */
   SortedMap<GroupName, Pledge> pledges() {
     SortedMap<GroupName, Pledge> pledges = new TreeMap<>();
-    Pledge pledge = book.pledge(Cast.DB);
+    Pledge pledge = book.pledge(GroupName.DEFAULT);
     if (pledge != null) {
-      pledges.put(Cast.DB, pledge);
+      pledges.put(GroupName.DEFAULT, pledge);
     }
     return pledges;
   }

@@ -1,0 +1,44 @@
+package dev.koi.core.elector;
+
+import dev.koi.core.heard.Peer;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of {@code failback after D} for one held group. The delay begins again whenever a node is
+ * not fit, and with each grant and each leader.
+ *
+ * @param fitSince the fit nodes that are preferred to the holder, and since when each has been fit
+ * @param to the most preferred of them, which a new grant would choose; null if there is none
+ * @param due when the group moves there; null if there is none
+ */
+record Failback(SortedMap<NodeId, Moment> fitSince, @Nullable NodeId to, @Nullable Moment due) {
+
+  static Failback of(Situation at, Placement placement, GroupName name, Peer holder, Duration delay) {
+    SortedMap<NodeId, Moment> fitSince = new TreeMap<>();
+    Candidates candidates = new Candidates(at);
+    int current = placement.preference(name, holder);
+    int best = current;
+    NodeId to = null;
+    Moment due = null;
+    for (Peer peer : at.heard().peers().values()) {
+      int preference = placement.preference(name, peer);
+      if (preference < current && candidates.fitness(peer, name) instanceof Fitness.Fit) {
+        Moment since = at.leadership().fitSince(name).getOrDefault(peer.id(), at.now());
+        fitSince.put(peer.id(), since);
+        if (preference < best) {
+          best = preference;
+          to = peer.id();
+          due = since.plus(delay);
+        }
+      }
+    }
+    return new Failback(fitSince, to, due);
+  }
+}

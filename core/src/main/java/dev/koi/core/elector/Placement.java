@@ -1,0 +1,151 @@
+package dev.koi.core.elector;
+
+import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.agreed.PendingChanges;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.reason.ElectorReason.Preference;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the next holder of a group: the node that an administrator named; otherwise by health, then
+ * by {@code prefer}, then by the fewest groups held, then by the longest uptime. One instance serves
+ * one decision, and counts the grants of that decision and the pending ones as held.
+ */
+final class Placement {
+
+  private record Health(Class<? extends Fitness> fitness, Preference because) {}
+
+  /** Best first. A node in none of these states is no candidate. */
+  private static final List<Health> HEALTH =
+      List.of(
+          new Health(Fitness.Fit.class, Preference.LONGEST_UP),
+          new Health(Fitness.FailedLately.class, Preference.NOBODY_ELSE),
+          new Health(Fitness.Lacks.class, Preference.ALL_LACK),
+          new Health(Fitness.CannotDemote.class, Preference.ALL_CANNOT_DEMOTE),
+          new Health(Fitness.NotTaken.class, Preference.NOBODY_TAKES),
+          new Health(Fitness.GuardsLate.class, Preference.ALL_LATE));
+
+  /** A runner and why it was chosen. */
+  record Choice(Peer runner, Preference because) {}
+
+  private record Ranked(Peer peer, int health, boolean failedLately, int preference, int masters) {}
+
+  private final Situation at;
+  private final PendingChanges pending;
+  private final Candidates candidates;
+  private @Nullable Map<NodeId, Integer> masters;
+
+  Placement(Situation at, PendingChanges pending) {
+    this.at = at;
+    this.pending = pending;
+    this.candidates = new Candidates(at);
+  }
+
+  /** Null if there is no candidate. */
+  @Nullable Choice choose(GroupName group, @Nullable NodeId target) {
+    Peer named = target == null ? null : at.heard().peer(target);
+    if (named != null && Candidates.mayServe(candidates.fitness(named, group))) {
+      return new Choice(named, Preference.NAMED);
+    }
+    List<Ranked> ranked = rank(group);
+    return ranked.isEmpty() ? null : new Choice(ranked.getFirst().peer(), because(ranked));
+  }
+
+  private List<Ranked> rank(GroupName group) {
+    List<Ranked> ranked = new ArrayList<>();
+    for (Peer peer : at.heard().peers().values()) {
+      int health = health(candidates.fitness(peer, group));
+      if (health < HEALTH.size()) {
+        boolean failed = candidates.failedLately(peer, group) != null;
+        ranked.add(new Ranked(peer, health, failed, preference(group, peer), masters(peer.id())));
+      }
+    }
+    // At each level of health a recent failure comes last: else two failing nodes take turns for ever.
+    ranked.sort(
+        Comparator.comparingInt(Ranked::health)
+            .thenComparing(Ranked::failedLately)
+            .thenComparingInt(Ranked::preference)
+            .thenComparingInt(Ranked::masters)
+            .thenComparing(r -> r.peer().uptime(at.now()), Comparator.reverseOrder())
+            .thenComparing(r -> r.peer().card().name())
+            .thenComparing(r -> r.peer().id(), Comparator.reverseOrder()));
+    return ranked;
+  }
+
+  private static int health(Fitness fitness) {
+    int index = 0;
+    while (index < HEALTH.size() && !HEALTH.get(index).fitness().isInstance(fitness)) {
+      index++;
+    }
+    return index;
+  }
+
+  private static Preference because(List<Ranked> ranked) {
+    Ranked best = ranked.getFirst();
+    if (best.health() > 0) {
+      return HEALTH.get(best.health()).because();
+    }
+    if (best.preference() != Integer.MAX_VALUE) {
+      return Preference.PREFERRED;
+    }
+    boolean byLoad = ranked.stream().anyMatch(r -> r.health() == 0 && r.masters() > best.masters());
+    return byLoad ? Preference.FEWEST_MASTERS : Preference.LONGEST_UP;
+  }
+
+  /** The node's position in {@code prefer}; the nodes that are not listed share the last one. */
+  int preference(GroupName group, Peer peer) {
+    GroupSpec spec = at.agreed().spec().group(group);
+    int index = spec == null ? -1 : spec.prefer().indexOf(peer.card().name());
+    return index < 0 ? Integer.MAX_VALUE : index;
+  }
+
+  /** Whether a node whose services are not ready yet would be chosen before this one if they were. */
+  boolean isBetterStarting(GroupName group, Peer chosen) {
+    for (Peer peer : at.heard().peers().values()) {
+      int order = Integer.compare(preference(group, peer), preference(group, chosen));
+      if (order < 0 || (order == 0 && masters(peer.id()) < masters(chosen.id()))) {
+        Fitness fitness = candidates.fitness(peer, group);
+        if (fitness instanceof Fitness.NoReport || fitness instanceof Fitness.NotReady) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Counts a grant of this decision. */
+  void granted(NodeId node) {
+    masters().merge(node, 1, Integer::sum);
+  }
+
+  private int masters(NodeId node) {
+    return masters().getOrDefault(node, 0);
+  }
+
+  private Map<NodeId, Integer> masters() {
+    if (masters == null) {
+      masters = new TreeMap<>();
+      for (GroupState group : at.agreed().groups().values()) {
+        Holder holder = group.holder();
+        if (holder != null) {
+          masters.merge(holder.node(), 1, Integer::sum);
+        }
+      }
+      for (Change.Granted grant : pending.grants()) {
+        masters.merge(grant.holder().node(), 1, Integer::sum);
+      }
+    }
+    return masters;
+  }
+}

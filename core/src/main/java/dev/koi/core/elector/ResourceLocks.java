@@ -1,0 +1,101 @@
+package dev.koi.core.elector;
+
+import dev.koi.core.agreed.GrantScope;
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.agreed.PendingChanges;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.reason.ElectorReason.Obstacle;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * SAFETY E10: a resource is not granted while another group that has it is held, is about to be, or is
+ * reported as promoted. One instance serves one decision; it is indexed on first use.
+ */
+final class ResourceLocks {
+
+  private final Situation at;
+  private final PendingChanges pending;
+  private final Map<String, Obstacle.ResourceInUse> granted = new TreeMap<>();
+
+  /** The groups whose settings name each resource, removed groups included. */
+  private final Map<String, List<GroupName>> declared = new TreeMap<>();
+
+  private boolean indexed;
+
+  ResourceLocks(Situation at, PendingChanges pending) {
+    this.at = at;
+    this.pending = pending;
+  }
+
+  /** What keeps this vacant group from one of its resources; null if nothing does. */
+  @Nullable Obstacle conflict(GroupName name) {
+    GroupSpec spec = at.agreed().spec().group(name);
+    if (spec == null || spec.resources().isEmpty()) {
+      return null;
+    }
+    index();
+    for (String resource : spec.resources()) {
+      Obstacle.ResourceInUse use = granted.get(resource);
+      if (use == null || use.by().equals(name)) {
+        use = reported(resource, name);
+      }
+      if (use != null) {
+        return use;
+      }
+    }
+    return null;
+  }
+
+  /** Records a grant, also one of this decision. */
+  void lock(GroupName name, Holder holder) {
+    GrantScope scope = holder.scope();
+    GroupSpec spec = at.agreed().spec().groups().get(name);
+    if (scope == null && spec != null) {
+      scope = GrantScope.of(spec);
+    }
+    if (scope != null) {
+      scope.resources().forEach(r -> granted.put(r, new Obstacle.ResourceInUse(r, name, holder.node())));
+    }
+  }
+
+  private Obstacle.@Nullable ResourceInUse reported(String resource, GroupName asking) {
+    for (GroupName other : declared.getOrDefault(resource, List.of())) {
+      if (other.equals(asking)) {
+        continue;
+      }
+      for (Peer peer : at.heard().fresh(at.now(), at.settings().patience())) {
+        GroupReport report = peer.group(other);
+        if (report != null && (report.held() != null || report.stray() || report.cleaning())) {
+          return new Obstacle.ResourceInUse(resource, other, peer.id());
+        }
+      }
+    }
+    return null;
+  }
+
+  private void index() {
+    if (indexed) {
+      return;
+    }
+    indexed = true;
+    for (var entry : at.agreed().groups().entrySet()) {
+      Holder holder = entry.getValue().holder();
+      if (holder != null) {
+        lock(entry.getKey(), holder);
+      }
+    }
+    pending.grants().forEach(grant -> lock(grant.group(), grant.holder()));
+    for (var entry : at.agreed().spec().groups().entrySet()) {
+      for (String resource : entry.getValue().resources()) {
+        declared.computeIfAbsent(resource, _ -> new ArrayList<>()).add(entry.getKey());
+      }
+    }
+  }
+}
