@@ -137,6 +137,11 @@ public final class GroupScheduler {
     return withoutCandidate.isEmpty() ? null : withoutCandidate.first();
   }
 
+  /** The largest W of the groups' settings as of the last decision; {@code initial} before the first. */
+  public Duration longestWait(Duration initial) {
+    return waits.isEmpty() ? initial : waits.last();
+  }
+
   /** How many times a group was evaluated. */
   public long evaluations() {
     return evaluations;

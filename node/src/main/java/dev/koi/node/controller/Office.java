@@ -2,21 +2,29 @@ package dev.koi.node.controller;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.Freed;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
+import dev.koi.core.elector.Backing;
 import dev.koi.core.elector.Decision;
 import dev.koi.core.elector.Elector;
+import dev.koi.core.elector.ElectorSettings;
+import dev.koi.core.elector.GroupScheduler;
 import dev.koi.core.elector.Impasse;
 import dev.koi.core.elector.Leadership;
+import dev.koi.core.elector.MaintenanceExpiry;
 import dev.koi.core.elector.Remembrance;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.core.upgrade.LevelPolicy;
 import dev.koi.node.base.Gear;
 import dev.koi.node.base.Self;
+import dev.koi.node.base.Settings;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Clock;
 import dev.koi.node.quorum.Agreement;
@@ -41,6 +49,12 @@ final class Office {
   private @Nullable Leadership leadership;
   private long term;
   private Impasse impasse = Impasse.NONE;
+  private GroupScheduler scheduler = new GroupScheduler();
+
+  /** Kept while its sources are the same: the scheduler takes a new object for a change. */
+  private ElectorSettings electorSettings;
+
+  private Settings settingsSource;
 
   Office(Self self, Gear gear, Memory memory, Rule rule) {
     this.self = self;
@@ -50,6 +64,8 @@ final class Office {
     this.agreement = rule.agreement();
     this.leases = rule.leases();
     this.agreed = Agreed.remembered(memory.isMaintained());
+    this.settingsSource = self.settings();
+    this.electorSettings = self.elector(agreement.backing());
   }
 
   Agreed agreed() {
@@ -73,6 +89,23 @@ final class Office {
   /** A RENEW of the holder arrived, or a quorum confirmed it. */
   void note(Leadership next) {
     leadership = next;
+  }
+
+  /** A heartbeat of this number leaves now. Its echo counts for the longest lease of any group. */
+  void pulsed(long pulse, Moment now) {
+    if (leadership != null) {
+      leadership = leadership.pulsed(pulse, now, scheduler.longestWait(self.electorWait()));
+    }
+  }
+
+  /** When time alone may next change a decision; null if it cannot, or this node does not lead. */
+  @Nullable Moment nextDeadline(Moment now) {
+    return leadership == null ? null : scheduler.nextDeadline(now);
+  }
+
+  /** What evaluated the groups in this node's latest term; for inspection only. */
+  GroupScheduler scheduler() {
+    return scheduler;
   }
 
   /** This leader wants it; under Bully it is agreed with that. */
@@ -108,7 +141,12 @@ final class Office {
       Leadership ruling = leadership;
       if (ruling != null) {
         agreed = agreed.replay(change);
-        memory.heard(HighWater.of(agreed)); // one write with what a holder writes down that is this node
+        // One write with what a holder writes down that is this node.
+        if (change instanceof Change.OfGroup c) {
+          memory.heard(HighWater.of(agreed.group(c.group())));
+        } else if (change instanceof Change.LevelRaised) {
+          memory.heard(HighWater.of(agreed));
+        }
         leadership = ruling.replay(change, now);
         forget(change);
       }
@@ -141,6 +179,7 @@ final class Office {
       term = agreement.term();
       agreed = begin.agreed();
       memory.heard(HighWater.of(agreed));
+      scheduler = new GroupScheduler();
       leadership = Leadership.begin(agreed, self.began(), begin.confirmed(), now);
     } else if (!agreement.leads() && leadership != null) {
       leadership = null;
@@ -168,7 +207,7 @@ final class Office {
   /** What a decision looks at. */
   Situation situation(Heard heard, boolean everyone, Leadership ruling, Moment now) {
     return new Situation(
-        self.elector(agreement.backing()),
+        electorSettings(),
         agreed,
         heard,
         ruling,
@@ -177,8 +216,18 @@ final class Office {
         clock.wall().toEpochMilli());
   }
 
-  private void leaveImpasse(Situation at, Decision decision) {
-    Impasse.Step step = impasse.step(at, decision, agreement::mayLead);
+  @SuppressWarnings("ReferenceEquality") // settings are exchanged whole
+  private ElectorSettings electorSettings() {
+    Backing backing = agreement.backing();
+    if (self.settings() != settingsSource || !backing.equals(electorSettings.backing())) {
+      settingsSource = self.settings();
+      electorSettings = self.elector(backing);
+    }
+    return electorSettings;
+  }
+
+  private void leaveImpasse(Situation at) {
+    Impasse.Step step = impasse.step(at, scheduler.withoutCandidate(), agreement::mayLead);
     impasse = step.next();
     if (step.leader() != null) {
       diary.info(step.leader().card().name() + " shall lead: nobody can be master while this node does");
@@ -190,32 +239,44 @@ final class Office {
   void decide(BiFunction<Leadership, Moment, Situation> situation, Moment now) {
     for (int i = 0; i < LONGEST_CHAIN; i++) {
       Leadership ruling = leadership;
-      if (ruling == null || !agreement.isSettled()) {
+      if (ruling == null) {
         return;
       }
       ruling = Elector.counted(situation.apply(ruling, now));
       leadership = ruling;
+      Situation at = situation.apply(ruling, now);
       if (agreed.revision() == 0) {
-        Boolean maintained = Remembrance.ofMaintenance(situation.apply(ruling, now));
-        if (maintained == null) {
+        Boolean maintained = Remembrance.ofMaintenance(at);
+        if (maintained == null || !commitOnce(new Change.Maintained(maintained), now)) {
           return;
         }
-        commit(new Change.Maintained(maintained), now);
         continue;
       }
-      Change raise = LevelPolicy.automatic(situation.apply(ruling, now));
-      if (raise != null) {
-        commit(raise, now);
+      Change raise = LevelPolicy.automatic(at);
+      if ((raise != null && commitOnce(raise, now)) || endNodeMaintenance(at)) {
         continue;
       }
-      Decision decision = Elector.decide(situation.apply(ruling, now));
+      Decision decision = scheduler.decide(at, agreement.pending());
+      leadership = ruling.decided(decision);
       decision.reasons().forEach(diary::note);
       if (decision.changes().isEmpty()) {
-        leaveImpasse(situation.apply(ruling, now), decision);
+        leaveImpasse(at);
         return;
       }
       decision.changes().forEach(change -> commit(change, now));
     }
     throw new IllegalStateException("the elector's rules disagree about " + agreed);
+  }
+
+  /** Whether it proposed to end the maintenance of a node whose time is over. */
+  private boolean endNodeMaintenance(Situation at) {
+    boolean proposed = false;
+    for (NodeId node : MaintenanceExpiry.expired(agreed.spec().nodeMaintenance(), at.wallMillis())) {
+      if (commitOnce(new Change.NodeMaintained(node, false, ClusterSpec.NO_END), at.now())) {
+        diary.note(new NodeReason.MaintenanceExpired(node));
+        proposed = true;
+      }
+    }
+    return proposed;
   }
 }
