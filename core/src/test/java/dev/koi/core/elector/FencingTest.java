@@ -1,0 +1,197 @@
+package dev.koi.core.elector;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.Proof;
+import dev.koi.core.elector.Fencing.Failure;
+import dev.koi.core.elector.Fencing.Output;
+import dev.koi.core.name.Cast;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Node b holds db and mail, of class fence, and web, which is graceful. */
+class FencingTest {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final GroupName DB = new GroupName("db");
+  private static final GroupName MAIL = new GroupName("mail");
+  private static final GroupName WEB = new GroupName("web");
+
+  private final GroupCluster cluster =
+      new GroupCluster()
+          .run(
+              "nodes a b c",
+              "group db class=fence prefer=b",
+              "group mail class=fence prefer=b profile=normal",
+              "group web prefer=b profile=normal",
+              "+2200");
+  private final List<Output> outputs = new ArrayList<>();
+  private Fencing fencing = new Fencing(100);
+  private Fencing.Means means = new Fencing.Means(TIMEOUT, _ -> true, 2, _ -> true);
+
+  private void pass(long millis) {
+    for (long passed = 0; passed < millis; passed += 20) {
+      cluster.run("+20");
+      for (Output output : fencing.lead(cluster.situation(), 1, cluster.pending, means)) {
+        outputs.add(output);
+        if (output instanceof Output.Propose(Change change)) {
+          cluster.propose(change);
+        }
+      }
+    }
+  }
+
+  private void loseB() {
+    cluster.run("b silent");
+    pass(900);
+  }
+
+  private void end(long id, String failure) {
+    outputs.addAll(fencing.ended(id, failure, cluster.now()));
+  }
+
+  private <T extends Output> List<T> all(Class<T> kind) {
+    return outputs.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  private GroupState state(GroupName group) {
+    return cluster.agreed.group(group);
+  }
+
+  private boolean wasFreedByFence(GroupName group) {
+    return state(group).freed().stream().anyMatch(freed -> freed.proof() instanceof Proof.Fenced);
+  }
+
+  @Test
+  void oneAgentServesAllGroupsOfItsTarget() {
+    loseB();
+    pass(1500);
+    assertThat(state(DB).fencing() && state(MAIL).fencing()).isTrue();
+    assertThat(all(Output.Launch.class))
+        .containsExactly(new Output.Launch(101, Cast.node("b"), new NodeName("b"), DB, state(DB).epoch()));
+
+    end(101, null);
+    pass(100);
+
+    assertThat(wasFreedByFence(DB) && wasFreedByFence(MAIL)).isTrue();
+    assertThat(cluster.agreed.fenceTargets()).isEmpty();
+  }
+
+  @Test
+  void aGroupWithALongerLeaseUsesTheEarlierSuccessAndAGracefulOneWaitsOutItsLease() {
+    loseB();
+    end(101, null);
+    pass(100);
+    assertThat(wasFreedByFence(DB)).isTrue();
+    assertThat(state(WEB).isHeldBy(Cast.node("b"))).isTrue();
+
+    pass(1500);
+
+    assertThat(wasFreedByFence(MAIL)).isTrue();
+    assertThat(wasFreedByFence(WEB)).isFalse();
+    assertThat(cluster.agreed.isHolder(Cast.node("b"))).isFalse();
+    assertThat(all(Output.Launch.class)).hasSize(1);
+  }
+
+  @Test
+  void noAgentStartsWithoutAQuorumThatFollowsAfterTheCommit() {
+    cluster.run("b silent");
+    pass(720);
+    cluster.run("c silent"); // it still counts as heard when the fence is committed
+    pass(1000);
+    assertThat(state(DB).fencing()).isTrue();
+    assertThat(all(Output.Launch.class)).isEmpty();
+
+    cluster.run("c heard");
+    pass(20);
+    assertThat(all(Output.Launch.class)).hasSize(1);
+  }
+
+  @Test
+  void aHolderThatIsHeardGetsOneLeaseToReleaseByItself() {
+    cluster.commit(new Change.Fencing(DB, state(DB).epoch(), Cast.run("b")));
+    pass(720);
+    assertThat(all(Output.Launch.class)).isEmpty();
+    pass(40);
+    assertThat(all(Output.Launch.class)).hasSize(1);
+  }
+
+  @Test
+  void maintenanceOfTheNodeHoldsTheAgentBack() {
+    cluster.commit(new Change.Fencing(DB, state(DB).epoch(), Cast.run("b")));
+    cluster.run("maintenance b on", "b silent");
+    pass(3000);
+    assertThat(all(Output.Launch.class)).isEmpty();
+
+    cluster.run("maintenance b off");
+    pass(20);
+    assertThat(all(Output.Launch.class)).hasSize(1);
+  }
+
+  @Test
+  void aFailedAgentIsRetriedAndAfterThreeFailuresAnotherElectorLeads() {
+    loseB();
+    for (long id = 101; id <= 103; id++) {
+      assertThat(all(Output.HandOver.class)).isEmpty();
+      end(id, "exit code 1");
+      pass(4900);
+      assertThat(all(Output.Launch.class).getLast().id()).isEqualTo(id);
+      pass(200);
+    }
+    assertThat(fencing.failure(MAIL)).isEqualTo(new Failure.AgentFailed("exit code 1"));
+    assertThat(all(Output.HandOver.class)).extracting(h -> h.to().id()).containsExactly(Cast.node("c"));
+    assertThat(state(DB).fencing()).isTrue();
+  }
+
+  @Test
+  void aLeaderWithoutAnAgentSaysSoAndHandsOver() {
+    means = new Fencing.Means(TIMEOUT, _ -> false, 2, _ -> true);
+    loseB();
+    assertThat(fencing.failure(DB)).isEqualTo(new Failure.NoAgent(new NodeName("b")));
+    assertThat(outputs).singleElement().isInstanceOf(Output.HandOver.class);
+  }
+
+  @Test
+  void anAgentThatSurvivesItsKillIsReplacedAndKeepsItsTargetFromGrants() {
+    loseB();
+    pass(17_000);
+    assertThat(all(Output.Kill.class)).containsExactly(new Output.Kill(101));
+    assertThat(all(Output.Retry.class)).containsExactly(new Output.Retry(DB, new Failure.Unkillable()));
+
+    end(102, null);
+    pass(200);
+    assertThat(wasFreedByFence(DB)).isTrue();
+    assertThat(cluster.agreed.fenceTargets()).containsExactly(Cast.node("b"));
+
+    end(101, "killed");
+    pass(40);
+    assertThat(cluster.agreed.fenceTargets()).isEmpty();
+  }
+
+  @Test
+  void aNewLeaderWaitsOutTheAgentsOfItsPredecessor() {
+    cluster.commit(new Change.Fencing(DB, state(DB).epoch(), Cast.run("b")));
+    cluster.commit(new Change.Released(DB, state(DB).epoch(), Cast.run("b")));
+    fencing = new Fencing(100);
+    pass(15_000);
+    assertThat(cluster.agreed.fenceTargets()).containsExactly(Cast.node("b"));
+    pass(100);
+    assertThat(cluster.agreed.fenceTargets()).isEmpty();
+  }
+
+  @Test
+  void aDeposedLeaderStillKillsItsAgentAndIgnoresItsResult() {
+    loseB();
+    assertThat(fencing.follow(TIMEOUT, cluster.now().plus(TIMEOUT).plus(TIMEOUT)))
+        .containsExactly(new Output.Kill(101));
+    end(101, null);
+    pass(100);
+    assertThat(wasFreedByFence(DB)).isFalse();
+  }
+}

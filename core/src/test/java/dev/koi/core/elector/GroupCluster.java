@@ -1,0 +1,324 @@
+package dev.koi.core.elector;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.ClusterSpec;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.HighWater;
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.agreed.PendingChanges;
+import dev.koi.core.agreed.Wish;
+import dev.koi.core.heard.Heard;
+import dev.koi.core.lease.GroupClass;
+import dev.koi.core.lease.Profile;
+import dev.koi.core.lease.Safeguards;
+import dev.koi.core.lease.Timing;
+import dev.koi.core.lease.Watchdog;
+import dev.koi.core.message.Card;
+import dev.koi.core.message.Claim;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Held;
+import dev.koi.core.message.Message.Heartbeat;
+import dev.koi.core.message.Message.Report;
+import dev.koi.core.message.NodeState;
+import dev.koi.core.message.Seat;
+import dev.koi.core.name.Cast;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.reason.ElectorReason;
+import dev.koi.core.reason.English;
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Node a leads a store with several groups; the runners are played. A step takes 20 ms, and commits
+ * what the step before proposed. After each step the scheduler is compared with a full scan. Profile
+ * fast (W 720 ms); a first grant waits 500 ms for better nodes; failures are remembered for 3 s.
+ *
+ * <pre>
+ *   nodes a b c          the runners; an earlier one has been up longer
+ *   group db [KEY=V]...  declares or changes it, and every node has it: runners=a,b prefer=b,a failback=MS
+ *                        resources=x,y profile=normal class=fence type=package origin=command
+ *   has db               every node reports a group that is not declared
+ *   remove db | move db b | demote db | run db b | stop db b | drain b | undrain b
+ *   maintenance db|b on|off [MS]   of a group, or of a node (one letter); MS: when it ends
+ *   b silent|heard|late|punctual
+ *   b db ready|unready|failed|deaf|stuck|stray|tame    deaf: takes no grant; stuck: does not release
+ *   hold db | commit db  the log keeps the group's changes pending, or goes on
+ *   show | why db | +MS
+ * </pre>
+ */
+final class GroupCluster {
+
+  private static final long STEP_MILLIS = 20;
+
+  /** One group on one node. */
+  private static final class Worker {
+    boolean ready = true;
+    boolean deaf;
+    boolean stuck;
+    boolean stray;
+    Held held;
+    Moment failed;
+  }
+
+  private static final class Node {
+    final SortedMap<GroupName, Worker> workers = new TreeMap<>();
+    boolean silent;
+    boolean late;
+  }
+
+  final PendingChanges pending = new PendingChanges();
+  final GroupScheduler scheduler = new GroupScheduler();
+  Agreed agreed = Agreed.EMPTY.replay(new Change.LevelRaised(FeatureLevel.GROUPS));
+
+  /** The changes of each decision that had any. */
+  final List<List<Change>> turns = new ArrayList<>();
+
+  private final ElectorSettings settings =
+      new ElectorSettings(
+          Cast.node("a"),
+          new Backing.Store(Subject.STORE),
+          Duration.ofMillis(40),
+          Profile.FAST.lease(),
+          Duration.ofMillis(500),
+          Duration.ZERO,
+          Duration.ZERO,
+          Duration.ofSeconds(3));
+  private final SortedMap<String, Node> nodes = new TreeMap<>();
+  private final List<Change> log = new ArrayList<>();
+  private final Set<GroupName> heldBack = new TreeSet<>();
+  private final Map<GroupName, Class<?>> waits = new TreeMap<>();
+  private final List<String> said = new ArrayList<>();
+  private Heard heard = Heard.NOBODY;
+  private long millis;
+  private Leadership term = Leadership.begin(agreed, now(), now(), now());
+
+  /** Plays lines of a transcript. */
+  GroupCluster run(String... lines) {
+    Arrays.stream(lines).forEach(line -> play(line.split(" ", -1)));
+    return this;
+  }
+
+  List<String> play(String[] w) {
+    said.clear();
+    switch (w[0]) {
+      case "nodes" -> Arrays.stream(w).skip(1).forEach(name -> nodes.put(name, new Node()));
+      case "group" -> commit(new Change.GroupDeclared(has(w[1]), spec(w)));
+      case "has" -> has(w[1]);
+      case "remove" ->
+          commit(new Change.GroupDeclared(group(w[1]), agreed.spec().groups().get(group(w[1])).asRemoved()));
+      case "move" -> commit(new Change.Steered(group(w[1]), false, Cast.node(w[2])));
+      case "demote" -> commit(new Change.Steered(group(w[1]), true, null));
+      case "run", "stop" ->
+          commit(new Change.GroupWished(group(w[1]), Cast.node(w[2]), new Wish(w[0].equals("stop"), 0)));
+      case "drain", "undrain" -> commit(new Change.Drained(Cast.node(w[1]), w[0].equals("drain")));
+      case "maintenance" -> {
+        long until = w.length > 3 ? Long.parseLong(w[3]) : ClusterSpec.NO_END;
+        boolean on = w[2].equals("on");
+        commit(
+            w[1].length() == 1
+                ? new Change.NodeMaintained(Cast.node(w[1]), on, until)
+                : new Change.GroupMaintained(group(w[1]), on, until));
+      }
+      case "hold" -> heldBack.add(group(w[1]));
+      case "commit" -> heldBack.remove(group(w[1]));
+      case "show" -> Elector.groups(situation()).forEach(this::show);
+      case "why" -> why(group(w[1]));
+      default -> {
+        if (w[0].startsWith("+")) {
+          for (long end = millis + Long.parseLong(w[0]); millis < end; ) {
+            step();
+          }
+        } else {
+          direct(nodes.get(w[0]), w);
+        }
+      }
+    }
+    return List.copyOf(said);
+  }
+
+  private GroupName has(String name) {
+    nodes.values().forEach(node -> node.workers.putIfAbsent(group(name), new Worker()));
+    return group(name);
+  }
+
+  private static GroupSpec spec(String[] words) {
+    Map<String, String> keys = new TreeMap<>();
+    Arrays.stream(words).skip(2).map(w -> w.split("=", 2)).forEach(pair -> keys.put(pair[0], pair[1]));
+    Timing timing = (keys.containsKey("profile") ? Profile.NORMAL : Profile.FAST).lease();
+    GroupClass kind = GroupClass.named(keys.getOrDefault("class", "graceful")).orElseThrow();
+    return new GroupSpec(
+        keys.containsKey("type") ? GroupSpec.Type.PACKAGE : GroupSpec.Type.SCRIPT,
+        keys.containsKey("origin") ? GroupSpec.Origin.COMMAND : GroupSpec.Origin.FILE,
+        timing.as(kind, new Watchdog(Duration.ofSeconds(1))),
+        list(keys.get("runners")).stream().map(NodeName::new).toList(),
+        list(keys.get("prefer")).stream().map(NodeName::new).toList(),
+        keys.containsKey("failback") ? Duration.ofMillis(Long.parseLong(keys.get("failback"))) : null,
+        new TreeSet<>(list(keys.get("resources"))),
+        false);
+  }
+
+  private static List<String> list(String text) {
+    return text == null ? List.of() : List.of(text.split(",", -1));
+  }
+
+  private void direct(Node node, String[] w) {
+    Worker worker = w.length > 2 ? node.workers.get(group(w[1])) : null;
+    String how = w[w.length - 1];
+    switch (how) {
+      case "silent", "heard" -> node.silent = how.equals("silent");
+      case "late", "punctual" -> node.late = how.equals("late");
+      case "ready", "unready" -> worker.ready = how.equals("ready");
+      case "stray", "tame" -> worker.stray = how.equals("stray");
+      case "failed" -> worker.failed = now();
+      case "deaf" -> worker.deaf = !worker.deaf;
+      case "stuck" -> worker.stuck = !worker.stuck;
+      default -> throw new IllegalArgumentException("unknown: " + how);
+    }
+  }
+
+  private void step() {
+    millis += STEP_MILLIS;
+    for (Change change : List.copyOf(log)) {
+      GroupName group = PendingChanges.groupOf(change);
+      if (group == null || !heldBack.contains(group)) {
+        log.remove(change);
+        pending.remove(change);
+        commitUnlessLate(change);
+      }
+    }
+    term = term.pulsed(millis, now(), scheduler.longestWait(settings.timing().electorWait()));
+    nodes.forEach(this::act);
+    Decision decision = scheduler.decide(situation(), pending);
+    assertThat(scheduler.missedByLastDecision()).as("missed at %d ms", millis).isEmpty();
+    term = term.decided(decision);
+    decision.reasons().forEach(this::say);
+    decision.changes().forEach(this::propose);
+    if (!decision.changes().isEmpty()) {
+      turns.add(decision.changes());
+    }
+  }
+
+  private void act(String name, Node node) {
+    if (node.silent) {
+      return;
+    }
+    List<GroupReport> reports = new ArrayList<>();
+    node.workers.forEach((group, worker) -> reports.add(act(name, group, worker)));
+    Duration uptime = Duration.ofSeconds('z' - name.charAt(0)).plusMillis(millis);
+    Card card =
+        new Card(
+            Cast.run(name), new NodeName(name), true, true, 0, "1", uptime, Subject.machine(name), HighWater.NONE);
+    Claim claim = name.equals("a") ? new Claim.Leading(3, true, 1) : new Claim.Following(Cast.node("a"));
+    Seat seat = new Seat(Cast.node(name).uuid(), Subject.STORE, true);
+    Heartbeat beat = new Heartbeat(card, claim, null, List.of(), Duration.ZERO, List.of(), millis, millis, seat);
+    Report report = new Report(millis, reports, new Safeguards(true, null, node.late));
+    heard = heard.heartbeat(beat, now()).report(Cast.node(name), report, now());
+  }
+
+  /** The runner takes, renews or releases the group. */
+  private GroupReport act(String name, GroupName group, Worker worker) {
+    GroupState state = agreed.group(group);
+    Holder holder = state.holder();
+    worker.held = null;
+    if (state.isHeldBy(Cast.node(name)) && !worker.deaf) {
+      worker.held = new Held(state.epoch(), holder.timing(), Held.Phase.PROMOTED);
+      term = term.renewed(group, now()).confirmed(group, false, now());
+      if (state.recall() != null && !worker.stuck && !pending.blocks(group)) {
+        propose(new Change.Released(group, state.epoch(), holder.incarnation()));
+      }
+    }
+    return new GroupReport(
+        group,
+        worker.held != null ? NodeState.MASTER : worker.ready ? NodeState.SLAVE : NodeState.LIVE,
+        Epoch.NONE,
+        Epoch.NONE,
+        worker.held,
+        worker.ready,
+        agreed.maintenance(group, Cast.node(name)),
+        worker.stray,
+        false,
+        worker.failed == null ? null : now().since(worker.failed),
+        List.of(),
+        List.of());
+  }
+
+  void propose(Change change) {
+    pending.add(change);
+    log.add(change);
+  }
+
+  /** Orders are committed at once here, so one may overtake a proposal. */
+  private void commitUnlessLate(Change change) {
+    try {
+      commit(change);
+    } catch (Agreed.Misfit misfit) {
+      said.add("refused: " + misfit.getMessage());
+    }
+  }
+
+  void commit(Change change) {
+    agreed = agreed.replay(change);
+    term = term.replay(change, now());
+  }
+
+  private void say(ElectorReason reason) {
+    Class<?> obstacle = reason instanceof ElectorReason.Waiting w ? w.obstacle().getClass() : null;
+    Class<?> before = waits.put(reason.group(), obstacle);
+    if (obstacle == null || !obstacle.equals(before)) {
+      String text = English.of(reason, Cast::letter).replaceAll("epoch \\d+", "epoch " + counter(reason.group()));
+      said.add(String.format(Locale.ROOT, "%.2f %s", millis / 1000.0, text));
+    }
+  }
+
+  /** The epoch without its generation: the next one while the group is vacant. */
+  private long counter(GroupName group) {
+    GroupState state = agreed.group(group);
+    return (state.epoch().number() & 0xffff_ffffL) + (state.holder() == null ? 1 : 0);
+  }
+
+  private void show(GroupName group) {
+    Holder holder = agreed.group(group).holder();
+    said.add(
+        holder == null
+            ? group + ": nobody"
+            : group + ": " + holder.name() + ", " + holder.timing().kind().word() + ", W "
+                + holder.timing().electorWait().toMillis() + " ms, " + holder.scope());
+  }
+
+  private void why(GroupName group) {
+    ElectorReason.Obstacle obstacle = Elector.obstacle(situation(), group);
+    said.add(obstacle == null ? "no obstacle" : English.of(obstacle, Cast::letter));
+    Candidates candidates = new Candidates(situation());
+    for (String name : nodes.keySet()) {
+      said.add(name + ": " + English.of(candidates.fitness(heard.peer(Cast.node(name)), group)));
+    }
+  }
+
+  Situation situation() {
+    return new Situation(settings, agreed, heard, term, true, now(), millis);
+  }
+
+  Moment now() {
+    return Moment.ofMillis(millis);
+  }
+
+  private static GroupName group(String name) {
+    return new GroupName(name);
+  }
+}
