@@ -356,7 +356,7 @@ public final class Elector {
         steer(name, new ElectorReason.TargetUnfit(name, group.target(), fitness));
       }
     } else if (at.agreed().spec().drained().contains(node)) {
-      if (candidates().anyMayServe(name)) {
+      if (candidates().anyMayServe(name) && !isContested(name, node)) {
         relocate(name, group, node, new Relocation.Drained());
       }
     } else if (desk.confirmed()) {
@@ -403,11 +403,18 @@ public final class Elector {
     Failback failback = Failback.of(at, placement, name, holder, delay);
     noteFitSince(name, failback.fitSince());
     if (failback.to() != null && failback.due() != null && !at.now().isBefore(failback.due())) {
-      relocate(name, group, holder.id(), new Relocation.Failback(failback.to(), delay));
+      if (!isContested(name, holder.id())) {
+        relocate(name, group, holder.id(), new Relocation.Failback(failback.to(), delay));
+      }
     } else {
       recheckAt(failback.due());
-      recheckAt(candidates().nextRecovery(name));
     }
+    recheckAt(candidates().nextRecovery(name));
+  }
+
+  /** The next grant would have to wait, so the group would lose its master for nothing. */
+  private boolean isContested(GroupName name, NodeId holder) {
+    return Strays.elsewhere(at, name, holder) != null;
   }
 
   private void noteFitSince(GroupName name, SortedMap<NodeId, Moment> nodes) {

@@ -109,7 +109,7 @@ final class PeerChanges {
       GroupReport report = current.get(i);
       aligned = aligned && (old.get(i) == report || old.get(i).group().equals(report.group()));
       GroupReport earlier = aligned ? old.get(i) : before.group(report.group());
-      if (earlier == null || (earlier != report && !report.equals(earlier))) {
+      if (earlier == null || (earlier != report && !report.decidesLike(earlier))) {
         dirty.add(report.group());
       }
     }

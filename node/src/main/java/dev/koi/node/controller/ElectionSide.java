@@ -3,8 +3,6 @@ package dev.koi.node.controller;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.ChangeHistory;
-import dev.koi.core.agreed.GroupState;
-import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.Leadership;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
@@ -22,7 +20,6 @@ import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
-import dev.koi.node.base.Gear;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
@@ -35,7 +32,6 @@ import dev.koi.node.membership.ReportAssembler;
 import dev.koi.node.membership.StateReplication;
 import dev.koi.node.quorum.Agreement;
 import dev.koi.node.quorum.raft.StoreSide;
-import dev.koi.node.state.Memory;
 import dev.koi.wire.datagram.MalformedMessage;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +47,7 @@ public final class ElectionSide {
   private final Agreement agreement;
   private final Leases leases;
   private final StoreSide store;
-  private final Office office;
+  private final Controller controller;
   private final PeerTracker peers;
   private final HeartbeatManager heartbeats;
   private final StateReplication replication;
@@ -59,15 +55,23 @@ public final class ElectionSide {
   private final LastWords lastWords;
   private final KeptWords keptWords;
 
-  public ElectionSide(Self self, Gear gear, Links links, Memory memory, Rule rule) {
+  public ElectionSide(
+      Self self,
+      Post post,
+      Diary diary,
+      Links links,
+      Agreement agreement,
+      Leases leases,
+      StoreSide store,
+      Controller controller) {
     this.self = self;
-    this.post = gear.post();
-    this.diary = gear.diary();
+    this.post = post;
+    this.diary = diary;
     this.links = links;
-    this.agreement = rule.agreement();
-    this.leases = rule.leases();
-    this.store = rule.store();
-    this.office = new Office(self, gear, memory, rule);
+    this.agreement = agreement;
+    this.leases = leases;
+    this.store = store;
+    this.controller = controller;
     this.peers = new PeerTracker(self, links);
     this.heartbeats = new HeartbeatManager(self, post, peers);
     this.replication = new StateReplication(self, post);
@@ -81,16 +85,16 @@ public final class ElectionSide {
   }
 
   public Agreed agreed() {
-    return office.agreed();
+    return controller.agreed();
   }
 
   public @Nullable Leadership leadership() {
-    return office.leadership();
+    return controller.leadership();
   }
 
-  /** See {@link Office#term}. */
+  /** See {@link Controller#term}. */
   public long term() {
-    return office.term();
+    return controller.term();
   }
 
   public IdentityTracker identities() {
@@ -124,7 +128,7 @@ public final class ElectionSide {
 
   public Situation situation(Leadership term, Moment now) {
     boolean everyone = links.heardFromAllConfigured(now, Heard.FORGOTTEN_AFTER);
-    return office.situation(heard(), everyone, term, now);
+    return controller.situation(heard(), everyone, term, now);
   }
 
   /**
@@ -205,7 +209,7 @@ public final class ElectionSide {
 
   public void farewell(NodeId from, Farewell farewell, Moment now) {
     agreement.farewell(from, farewell.successor(), now);
-    office.takeOver(heard(), now);
+    controller.takeOver(heard(), now);
     peers.left(from);
   }
 
@@ -229,7 +233,7 @@ public final class ElectionSide {
     if (peers.died(run, now)) {
       diary.note(new NodeReason.DaemonGone(run.node()));
       agreement.gone(run.node(), heard(), now);
-      office.takeOver(heard(), now);
+      controller.takeOver(heard(), now);
       heartbeats.sendAtOnce(); // the others shall know at once whom this node hears and follows
     }
   }
@@ -244,16 +248,16 @@ public final class ElectionSide {
     peers.updateSelf(compose(now), own, now);
     store.step(heard(), now);
     agreement.step(heard(), now);
-    office.takeOver(heard(), now);
-    office.follow(now);
+    controller.takeOver(heard(), now);
+    controller.follow(now);
     keptWords.step(this, now);
     Peer leader = followed();
     if (leads()) {
-      office.decide(this::situation, now);
+      controller.decide(this::situation, now);
     } else if (leader != null && hearsLeader(now)) {
       Agreed leaders = replication.follow(leader, store.applied(), now);
       if (replication.isCurrent(leader)) {
-        office.copy(leaders);
+        controller.copy(leaders);
       }
     }
     leases.step(this, now);
@@ -275,23 +279,23 @@ public final class ElectionSide {
     return agreement.mayLeave(now);
   }
 
-  /** See {@link Office#commit}. */
+  /** See {@link Controller#commit}. */
   public void commit(Change change, Moment now) {
-    office.commit(change, now);
+    controller.commit(change, now);
   }
 
-  /** See {@link Office#commitOnce}. */
+  /** See {@link Controller#commitOnce}. */
   public boolean commitOnce(Change change, Moment now) {
-    return office.commitOnce(change, now);
+    return controller.commitOnce(change, now);
   }
 
-  /** See {@link Office#note}. */
+  /** See {@link Controller#note}. */
   public void note(Leadership next) {
-    office.note(next);
+    controller.note(next);
   }
 
   private boolean leads() {
-    return office.leadership() != null;
+    return controller.leadership() != null;
   }
 
   /** Whether a heartbeat left in this very event: what is due soon may as well leave with it. */
@@ -303,30 +307,13 @@ public final class ElectionSide {
     Moment next = heartbeats.sentAt().min(agreement.stepped()).plus(heartbeats.interval(leader(), now));
     Moment retry = leases.nextRetry();
     next = retry != null && retry.isBefore(next) ? retry : next;
-    Leadership ruling = office.leadership();
-    return ruling == null ? next : nextLapse(ruling, next, now);
-  }
-
-  private Moment nextLapse(Leadership term, Moment next, Moment now) {
-    Moment earliest = next;
-    for (var entry : agreed().groups().entrySet()) {
-      GroupState state = entry.getValue();
-      if (state.holder() != null) {
-        Moment lapse = Elector.earliestLapse(situation(term, now), entry.getKey());
-        boolean ahead = now.isBefore(lapse) && lapse.isBefore(earliest);
-        earliest = ahead ? lapse : earliest;
-      }
-    }
-    return earliest;
+    Moment deadline = controller.nextDeadline(now);
+    return deadline != null && deadline.isBefore(next) ? deadline : next;
   }
 
   private void beat(Moment now) {
-    long pulse = heartbeats.nextPulse();
-    Leadership ruling = office.leadership();
-    if (ruling != null) {
-      office.note(ruling.pulsed(pulse, now, self.electorWait()));
-    }
-    replication.announce(agreed(), ruling == null ? null : store.leadersHistory(), now);
+    controller.pulsed(heartbeats.nextPulse(), now);
+    replication.announce(agreed(), leads() ? store.leadersHistory() : null, now);
     heartbeats.send(compose(now), agreed().revision(), leader(), now);
     store.beat(heard(), now);
   }
@@ -334,7 +321,7 @@ public final class ElectionSide {
   private Heartbeat compose(Moment now) {
     Peer leader = followed();
     return new Heartbeat(
-        self.card(office.highWater(), now),
+        self.card(controller.highWater(), now),
         claim(now),
         replication.forHeartbeat(agreed(), leads()),
         self.isElector() ? leases.promises(now) : List.of(),

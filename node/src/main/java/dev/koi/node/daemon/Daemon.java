@@ -5,6 +5,7 @@ import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.PromiseBook;
 import dev.koi.core.message.Message;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
@@ -22,8 +23,9 @@ import dev.koi.node.base.Gear;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.base.Settings;
+import dev.koi.node.controller.Controller;
 import dev.koi.node.controller.ElectionSide;
-import dev.koi.node.controller.Fences;
+import dev.koi.node.controller.FenceAgents;
 import dev.koi.node.controller.Leases;
 import dev.koi.node.controller.Rule;
 import dev.koi.node.events.Chronicle;
@@ -61,6 +63,7 @@ import dev.koi.wire.datagram.MalformedMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -81,8 +84,9 @@ public final class Daemon implements Handler {
   private final Memory memory;
   private final StoreSide store;
   private final Leases leases;
+  private final Controller controller;
   private final ElectionSide election;
-  private final Fences fences;
+  private final FenceAgents fences;
   private final GroupSupervisor runner;
   private final Watchmen watchmen;
   private final Reporting reporting;
@@ -139,8 +143,9 @@ public final class Daemon implements Handler {
     Rule rule = Rule.of(self, gear, memory, book);
     this.store = rule.store();
     this.leases = rule.leases();
-    this.election = new ElectionSide(self, gear, links, memory, rule);
-    this.fences = new Fences(self, gear, election);
+    this.controller = new Controller(self, ports.clock(), diary, memory, rule.agreement(), leases);
+    this.election = new ElectionSide(self, post, diary, links, rule.agreement(), leases, store, controller);
+    this.fences = new FenceAgents(self, ports.scripts(), diary, election);
     Sealed sealed = new Sealed(election.lastWords(), me);
     this.watchmen = new Watchmen(self, ports.guards(), diary, sealed);
     this.runner = new GroupSupervisor(self, ports, post, memory, diary, watchmen, this::nameOf, loaded);
@@ -256,6 +261,11 @@ public final class Daemon implements Handler {
   /** Before it starts: what those are told who asked the one before this. */
   public void owes(List<Owed> owed, Response answer) {
     owed.forEach(o -> counter.owes(o, answer));
+  }
+
+  /** The groups that its last decision as a leader wrongly skipped; a full scan, for the simulation. */
+  public SortedSet<GroupName> missedByLastDecision() {
+    return controller.missedByLastDecision();
   }
 
   /** What it believes now. */

@@ -11,7 +11,7 @@ import dev.koi.core.reason.FoundingReason;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.controller.ElectionSide;
-import dev.koi.node.controller.Fences;
+import dev.koi.node.controller.FenceAgents;
 import dev.koi.node.links.Duplicate;
 import dev.koi.node.links.Links;
 import dev.koi.node.links.Path;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the {@link ClusterView} from the components that own the state. */
 record LiveClusterView(
-    Self self, ElectionSide election, Fences fences, StoreSide store, Links links)
+    Self self, ElectionSide election, FenceAgents fences, StoreSide store, Links links)
     implements ClusterView {
 
   @Override

@@ -9,7 +9,6 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.time.Moment;
-import dev.koi.node.base.Gear;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.events.EndingWords;
@@ -24,7 +23,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the fence agents that {@link Fencing} asks for, and proposes what it concludes. */
-public final class Fences {
+public final class FenceAgents {
 
   /** Agents have the launch ids between this and twice this; workers have all others. */
   private static final long FIRST_ID = 1L << 40;
@@ -35,10 +34,10 @@ public final class Fences {
   private final ElectionSide election;
   private final Fencing fencing = new Fencing(FIRST_ID);
 
-  public Fences(Self self, Gear gear, ElectionSide election) {
+  public FenceAgents(Self self, Scripts scripts, Diary diary, ElectionSide election) {
     this.self = self;
-    this.scripts = gear.ports().scripts();
-    this.diary = gear.diary();
+    this.scripts = scripts;
+    this.diary = diary;
     this.election = election;
   }
 

@@ -22,21 +22,25 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.core.upgrade.LevelPolicy;
-import dev.koi.node.base.Gear;
 import dev.koi.node.base.Self;
 import dev.koi.node.base.Settings;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Clock;
 import dev.koi.node.quorum.Agreement;
 import dev.koi.node.state.Memory;
+import java.util.SortedSet;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What is agreed, and while this node leads, what it decides. */
-final class Office {
+/**
+ * Owns this node's copy of the agreed state. A follower takes it from the leader. A leader evaluates the
+ * groups, proposes what follows, and applies what is committed. The proposals of one turn go into one
+ * write of the log.
+ */
+public final class Controller {
 
   /** Decisions that follow from one another in one event; more means that two rules disagree. */
-  private static final int LONGEST_CHAIN = 16;
+  private static final int MAX_ITERATIONS = 16;
 
   private final Self self;
   private final Clock clock;
@@ -56,13 +60,13 @@ final class Office {
 
   private Settings settingsSource;
 
-  Office(Self self, Gear gear, Memory memory, Rule rule) {
+  public Controller(Self self, Clock clock, Diary diary, Memory memory, Agreement agreement, Leases leases) {
     this.self = self;
-    this.clock = gear.ports().clock();
-    this.diary = gear.diary();
+    this.clock = clock;
+    this.diary = diary;
     this.memory = memory;
-    this.agreement = rule.agreement();
-    this.leases = rule.leases();
+    this.agreement = agreement;
+    this.leases = leases;
     this.agreed = Agreed.remembered(memory.isMaintained());
     this.settingsSource = self.settings();
     this.electorSettings = self.elector(agreement.backing());
@@ -103,9 +107,9 @@ final class Office {
     return leadership == null ? null : scheduler.nextDeadline(now);
   }
 
-  /** What evaluated the groups in this node's latest term; for inspection only. */
-  GroupScheduler scheduler() {
-    return scheduler;
+  /** See {@link GroupScheduler#missedByLastDecision}. */
+  public SortedSet<GroupName> missedByLastDecision() {
+    return scheduler.missedByLastDecision();
   }
 
   /** This leader wants it; under Bully it is agreed with that. */
@@ -138,8 +142,8 @@ final class Office {
   /** What is agreed by now. */
   void follow(Moment now) {
     for (Change change : agreement.committed()) {
-      Leadership ruling = leadership;
-      if (ruling != null) {
+      Leadership current = leadership;
+      if (current != null) {
         agreed = agreed.replay(change);
         // One write with what a holder writes down that is this node.
         if (change instanceof Change.OfGroup c) {
@@ -147,7 +151,7 @@ final class Office {
         } else if (change instanceof Change.LevelRaised) {
           memory.heard(HighWater.of(agreed));
         }
-        leadership = ruling.replay(change, now);
+        leadership = current.replay(change, now);
         forget(change);
       }
     }
@@ -205,12 +209,12 @@ final class Office {
   }
 
   /** What a decision looks at. */
-  Situation situation(Heard heard, boolean everyone, Leadership ruling, Moment now) {
+  Situation situation(Heard heard, boolean everyone, Leadership current, Moment now) {
     return new Situation(
         electorSettings(),
         agreed,
         heard,
-        ruling,
+        current,
         everyone,
         now,
         clock.wall().toEpochMilli());
@@ -237,14 +241,14 @@ final class Office {
 
   /** Everything that follows for the groups. */
   void decide(BiFunction<Leadership, Moment, Situation> situation, Moment now) {
-    for (int i = 0; i < LONGEST_CHAIN; i++) {
-      Leadership ruling = leadership;
-      if (ruling == null) {
+    for (int i = 0; i < MAX_ITERATIONS; i++) {
+      Leadership current = leadership;
+      if (current == null) {
         return;
       }
-      ruling = Elector.counted(situation.apply(ruling, now));
-      leadership = ruling;
-      Situation at = situation.apply(ruling, now);
+      current = Elector.counted(situation.apply(current, now));
+      leadership = current;
+      Situation at = situation.apply(current, now);
       if (agreed.revision() == 0) {
         Boolean maintained = Remembrance.ofMaintenance(at);
         if (maintained == null || !commitOnce(new Change.Maintained(maintained), now)) {
@@ -257,7 +261,7 @@ final class Office {
         continue;
       }
       Decision decision = scheduler.decide(at, agreement.pending());
-      leadership = ruling.decided(decision);
+      leadership = current.decided(decision);
       decision.reasons().forEach(diary::note);
       if (decision.changes().isEmpty()) {
         leaveImpasse(at);
