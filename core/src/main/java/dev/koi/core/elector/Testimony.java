@@ -49,8 +49,14 @@ public final class Testimony {
 
   /** Judges what is said of a node. */
   public static Verdict judge(Situation at, NodeId node, Proof.ConfirmedDead word) {
+    return judge(at, node, at.agreed().groups().keySet(), word);
+  }
+
+  /** The same, for these groups only. */
+  public static Verdict judge(
+      Situation at, NodeId node, Iterable<GroupName> groups, Proof.ConfirmedDead word) {
     List<Change> changes = new ArrayList<>();
-    for (GroupName name : at.agreed().groups().keySet()) {
+    for (GroupName name : groups) {
       GroupState group = at.agreed().group(name);
       Holder holder = group.holder();
       if (holder == null || !holder.node().equals(node)) {

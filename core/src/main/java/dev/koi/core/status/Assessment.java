@@ -35,7 +35,7 @@ public record Assessment(Level level, List<Cause> causes) {
     causes = List.copyOf(causes);
   }
 
-  /** The first that applies counts. */
+  /** The first that applies counts, but maintenance of single groups or nodes only replaces OK. */
   public enum Level {
     NO_QUORUM,
     MAINTENANCE,
@@ -108,14 +108,21 @@ public record Assessment(Level level, List<Cause> causes) {
     if (facts.agreed().maintenance()) {
       return Level.MAINTENANCE;
     }
+    Agreed agreed = facts.agreed();
     boolean served =
         facts.groups().stream()
             .allMatch(
-                group -> facts.promoted().contains(group) || facts.agreed().group(group).manual());
+                group -> facts.promoted().contains(group) || !Groups.needsMaster(agreed, group));
     if (!served || facts.groups().isEmpty()) {
       return Level.NO_MASTER;
     }
-    return causes.isEmpty() ? Level.OK : Level.DEGRADED;
+    if (!causes.isEmpty()) {
+      return Level.DEGRADED;
+    }
+    boolean partly =
+        !agreed.spec().nodeMaintenance().isEmpty()
+            || facts.groups().stream().anyMatch(agreed::maintenance);
+    return partly ? Level.MAINTENANCE : Level.OK;
   }
 
   private static List<Cause> causes(Facts facts) {
@@ -135,7 +142,10 @@ public record Assessment(Level level, List<Cause> causes) {
       causes.add(new Cause.AllGuardsLate());
     }
     for (Peer peer : facts.heard().peers().values()) {
-      if (!isAvailable(peer, facts) && !facts.replaced().contains(peer.id())) {
+      boolean excused =
+          facts.replaced().contains(peer.id())
+              || facts.agreed().spec().nodeMaintenance().containsKey(peer.id());
+      if (!excused && !isAvailable(peer, facts)) {
         causes.add(new Cause.NodeUnavailable(peer.id()));
       }
     }
@@ -145,7 +155,7 @@ public record Assessment(Level level, List<Cause> causes) {
       if (state.unconfirmed()) {
         causes.add(new Cause.DemotionUnconfirmed(group));
       }
-      if (facts.promoted().contains(group) && !state.manual() && !facts.agreed().maintenance()) {
+      if (facts.promoted().contains(group) && Groups.needsMaster(facts.agreed(), group)) {
         SortedMap<NodeId, Fitness> standbys = standbys(group, runners, facts);
         if (!standbys.isEmpty() && standbys.values().stream().noneMatch(Candidates::mayServe)) {
           causes.add(new Cause.NoStandby(group, standbys));
@@ -156,13 +166,16 @@ public record Assessment(Level level, List<Cause> causes) {
   }
 
   private static boolean isAvailable(Peer peer, Facts facts) {
-    if (!peer.isFresh(facts.now(), facts.patience()) || peer.isStarting()) {
+    if (!peer.isFresh(facts.now(), facts.patience())
+        || Groups.isStarting(facts.agreed(), peer, facts.now())) {
       return false;
     }
     if (peer.card().elector() && peer.isMute(facts.now())) {
       return false; // stopping another elector now would stop the master too
     }
-    return peer.report() == null || peer.report().groups().stream().allMatch(Assessment::isSettled);
+    return Groups.reports(peer).stream()
+        .filter(report -> facts.groups().contains(report.group()))
+        .allMatch(report -> isSettled(report) || facts.agreed().maintenance(report.group()));
   }
 
   private static boolean isSettled(GroupReport group) {
@@ -173,18 +186,21 @@ public record Assessment(Level level, List<Cause> causes) {
         && group.problems().isEmpty();
   }
 
-  /** A node that was stopped by order is not expected to take over. */
+  /** A node that was stopped, drained or put into maintenance is not expected to take over. */
   private static SortedMap<NodeId, Fitness> standbys(
       GroupName group, List<Peer> runners, Facts facts) {
     SortedMap<NodeId, Fitness> standbys = new TreeMap<>();
     Candidates candidates = facts.candidates();
     for (Peer peer : runners) {
       if (!facts.agreed().group(group).isHeldBy(peer.id())
-          && !facts.agreed().wish(peer.id()).stopped()) {
+          && Groups.concerns(facts.agreed(), group, peer)
+          && !facts.agreed().wish(group, peer.id()).stopped()
+          && !facts.agreed().spec().drained().contains(peer.id())
+          && !facts.agreed().maintenance(group, peer.id())) {
         standbys.put(
             peer.id(),
             candidates == null
-                ? reportedFitness(peer, group, facts.lease())
+                ? reportedFitness(peer, group, Groups.timing(facts.agreed(), group, facts.lease()))
                 : candidates.fitness(peer, group));
       }
     }
@@ -200,7 +216,7 @@ public record Assessment(Level level, List<Cause> causes) {
     if (group.state() != NodeState.SLAVE || !group.ready()) {
       return new Fitness.NotReady(group.state().word());
     }
-    if (!lease.kind().isAtLeast(peer.guards().asked())) {
+    if (name.equals(GroupName.DEFAULT) && !lease.kind().isAtLeast(peer.guards().asked())) {
       return new Fitness.ClassTooWeak(lease.kind(), peer.guards().asked());
     }
     return peer.guards().keep(lease) ? new Fitness.Fit() : new Fitness.CannotKeep(lease.kind());

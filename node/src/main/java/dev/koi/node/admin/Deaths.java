@@ -1,5 +1,6 @@
 package dev.koi.node.admin;
 
+import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Proof;
@@ -9,13 +10,15 @@ import dev.koi.core.elector.Testimony.Verdict;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
-import dev.koi.core.time.Moment;
 import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.GroupNames;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.time.Duration;
-import java.util.TreeMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code koi confirm-dead} changes, or why it is refused. */
@@ -30,22 +33,34 @@ final class Deaths {
     this.cluster = cluster;
   }
 
-  Plan plan(Request request, GroupName group, Moment now) {
+  Plan plan(Request request, @Nullable GroupName group, Situation at) {
     String name = request.node() == null ? "" : request.node();
     NodeId node = find(name);
-    Situation at = cluster.situation(now);
-    if (node == null || at == null) {
+    if (node == null) {
       return Plans.unknown(request);
     }
     String reason = request.reason() == null ? "" : request.reason();
     String kept = reason.substring(0, Math.min(reason.length(), LONGEST_REASON));
     String by = request.by() == null ? "someone" : request.by();
     Proof.ConfirmedDead word = new Proof.ConfirmedDead(by, kept);
-    return switch (Testimony.judge(at, node, word)) {
-      case Verdict.Believed b -> new Plan.Accepted(group, b.changes(), new TreeMap<>());
+    if (at.agreed().spec().nodeMaintenance().containsKey(node)) {
+      return Plans.inMaintenance(cluster, node);
+    }
+    List<GroupName> held = new ArrayList<>(group == null ? at.agreed().groups().keySet() : Set.of(group));
+    held.removeIf(one -> !at.agreed().group(one).isHeldBy(node));
+    List<GroupName> free = held.stream().filter(one -> !at.agreed().maintenance(one)).toList();
+    if (free.isEmpty() && !held.isEmpty()) {
+      return Plans.inMaintenance(cluster, held.getFirst());
+    }
+    held.removeAll(free);
+    return switch (Testimony.judge(at, node, free, word)) {
+      case Verdict.Believed b ->
+          new Plan.Accepted(group, Set.of(node), b.changes(), _ -> freed(name, b.changes(), held));
       case Verdict.HoldsNothing _ ->
           new Plan.Refused(
-              Response.done(name + " holds nothing, so nobody waits for it; nothing is changed"));
+              Response.done(
+                  name + (group == null ? " holds nothing" : " does not hold " + group)
+                      + ", so nobody waits for it; nothing is changed"));
       case Verdict.WasHeard h ->
           refused(
               name + " was heard " + millis(h.ago()) + " ago: it is not down. This is for a node that"
@@ -57,6 +72,24 @@ final class Deaths {
       case Verdict.TooEarly t ->
           refused("its lease may live for " + millis(t.remaining()) + " more: try again then");
     };
+  }
+
+  /** What the node held when it was said is not its own any more. */
+  private @Nullable Response freed(String node, List<Change> changes, List<GroupName> inMaintenance) {
+    List<GroupName> free = new ArrayList<>();
+    for (Change change : changes) {
+      if (change instanceof Change.Released r) {
+        if (cluster.agreed().group(r.group()).isHeldBy(r.epoch(), r.incarnation())) {
+          return null;
+        }
+        free.add(r.group());
+      }
+    }
+    String kept =
+        inMaintenance.isEmpty() ? "" : "; not freed, as in maintenance: " + GroupNames.list(inMaintenance);
+    return Response.done(
+        node + " is down for good: " + GroupNames.list(free) + (free.size() == 1 ? " is" : " are") + " free"
+            + kept);
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -14,9 +15,10 @@ import java.util.function.Consumer;
 record Order(Request request, Plan.Accepted plan, Moment until, Consumer<Response> answer) {
 
   private enum About {
-    GROUP,
-    NODES,
-    CLUSTER,
+    MASTER,
+    SERVICES,
+    DRAIN,
+    MAINTENANCE,
     NOTHING,
   }
 
@@ -25,19 +27,23 @@ record Order(Request request, Plan.Accepted plan, Moment until, Consumer<Respons
     if (about() != later.about()) {
       return false;
     }
+    boolean sameGroup = Objects.equals(plan.group(), later.plan.group());
+    boolean sharesNode = !Collections.disjoint(plan.nodes(), later.plan.nodes());
     return switch (about()) {
-      case GROUP -> plan.group().equals(later.plan.group());
-      case NODES -> !Collections.disjoint(plan.nodes().keySet(), later.plan.nodes().keySet());
-      case CLUSTER -> true;
+      case MASTER -> sameGroup;
+      case SERVICES -> sharesNode && (sameGroup || later.plan.group() == null);
+      case DRAIN -> sharesNode;
+      case MAINTENANCE -> sameGroup && plan.nodes().equals(later.plan.nodes());
       case NOTHING -> false;
     };
   }
 
   private About about() {
     return switch (request.command()) {
-      case PROMOTE, DEMOTE, ELECT -> About.GROUP;
-      case START, STOP -> About.NODES;
-      case MAINTENANCE -> About.CLUSTER;
+      case PROMOTE, MOVE, DEMOTE, ELECT -> About.MASTER;
+      case START, STOP, PACKAGE_RUN, PACKAGE_STOP -> About.SERVICES;
+      case DRAIN, UNDRAIN -> About.DRAIN;
+      case MAINTENANCE -> About.MAINTENANCE;
       default -> About.NOTHING;
     };
   }

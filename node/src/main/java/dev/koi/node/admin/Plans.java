@@ -1,26 +1,18 @@
 package dev.koi.node.admin;
 
 import dev.koi.core.agreed.Agreed;
-import dev.koi.core.agreed.Change;
-import dev.koi.core.agreed.Wish;
-import dev.koi.core.elector.Candidates;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
-import dev.koi.core.message.NodeState;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
-import dev.koi.core.reason.ElectorReason.Fitness;
-import dev.koi.core.reason.English;
-import dev.koi.core.time.Moment;
 import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.GroupNames;
+import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** What an order is to change in what is agreed, or why it is refused. */
@@ -32,111 +24,83 @@ final class Plans {
     this.cluster = cluster;
   }
 
-  Plan plan(Request request, Moment now) {
-    GroupName group = new GroupName(request.group() == null ? "default" : request.group());
-    return switch (request.command()) {
-      case PROMOTE -> promote(request, group, now);
-      case DEMOTE -> steer(group, true, null);
-      case ELECT -> steer(group, false, null);
-      case START, STOP -> ofOneNode(request, group);
-      case RECOVER -> recover(request, group);
-      case CONFIRM_DEAD -> new Deaths(cluster).plan(request, group, now);
-      case MAINTENANCE ->
-          new Plan.Accepted(
-              group, List.of(new Change.Maintained(Boolean.TRUE.equals(request.on()))), new TreeMap<>());
-      default -> throw new IllegalStateException("no order: " + request.command().word());
+  Plan plan(Request request, Situation at) {
+    Command command = request.command();
+    Agreed agreed = at.agreed();
+    if (agreed.maintenance() && command != Command.MAINTENANCE) {
+      return Plan.refused(
+          Refusal.MAINTENANCE,
+          "the cluster is in maintenance and no script runs: koi maintenance off comes first");
+    }
+    boolean movesDefault = command == Command.MOVE && GroupName.DEFAULT.text().equals(request.group());
+    if (agreed.level() < FeatureLevel.GROUPS && request.isUnknownAtLevel1() && !movesDefault) {
+      return Plan.refused(
+          Refusal.FAILED,
+          "This order needs feature level 2 and the cluster is at level 1: run `koi upgrade finalize`.");
+    }
+    Response unknown = GroupNames.unknown(cluster, request.group());
+    if (unknown != null) {
+      return new Plan.Refused(unknown);
+    }
+    GroupName group = request.group() == null ? null : new GroupName(request.group());
+    if (command == Command.MAINTENANCE) {
+      return new MaintenanceOrders(cluster).plan(request, group, at);
+    }
+    if (group != null && agreed.maintenance(group)) {
+      return inMaintenance(cluster, group);
+    }
+    return switch (command) {
+      case PROMOTE, MOVE, DEMOTE, ELECT -> new MasterOrders(cluster).plan(request, group, at);
+      case START, STOP, RECOVER, PACKAGE_RUN, PACKAGE_STOP ->
+          new ServiceOrders(cluster).plan(request, group, at.now());
+      case DRAIN, UNDRAIN -> new DrainOrders(cluster).plan(request);
+      case CONFIRM_DEAD -> new Deaths(cluster).plan(request, group, at);
+      default -> throw new IllegalStateException("no order: " + command.word());
     };
   }
 
-  private Plan promote(Request request, GroupName group, Moment now) {
-    Optional<Peer> found = named(request);
-    Situation at = cluster.situation(now);
-    if (found.isEmpty() || at == null) {
-      return unknown(request);
+  /** The refusal for a group that is in maintenance itself, or through the node of its master. */
+  static Plan inMaintenance(ClusterView cluster, GroupName group) {
+    Holder holder = cluster.agreed().group(group).holder();
+    if (holder != null && !cluster.agreed().spec().groupMaintenance().containsKey(group)) {
+      return inMaintenance(cluster, holder.node());
     }
-    Peer peer = found.get();
-    Fitness fitness =
-        new Candidates(at).fitness(peer, group);
-    boolean holds = cluster.agreed().group(group).isHeldBy(peer.id());
-    return holds || Candidates.mayServe(fitness)
-        ? steer(group, false, peer.id())
-        : refused(
-            Refusal.NOT_ELIGIBLE,
-            peer.card().name() + " cannot be master now: " + English.of(fitness));
+    return Plan.refused(
+        Refusal.MAINTENANCE,
+        "Group %1$s is in maintenance: run `koi maintenance off --group %1$s` first.".formatted(group));
   }
 
-  private static Plan steer(GroupName group, boolean manual, @Nullable NodeId target) {
-    SortedMap<NodeId, Long> nodes = new TreeMap<>();
-    if (target != null) {
-      nodes.put(target, 0L);
-    }
-    return new Plan.Accepted(group, List.of(new Change.Steered(group, manual, target)), nodes);
+  static Plan inMaintenance(ClusterView cluster, NodeId node) {
+    return Plan.refused(
+        Refusal.MAINTENANCE,
+        "Node %1$s is in maintenance: run `koi maintenance off --node %1$s` first."
+            .formatted(cluster.nameOf(node)));
   }
 
-  private Plan ofOneNode(Request request, GroupName group) {
-    Optional<Peer> found = named(request);
-    if (found.isEmpty()) {
-      return unknown(request);
-    }
-    if (!found.get().card().runner()) {
-      return noServices(found.get());
-    }
-    return wish(group, List.of(found.get()), request);
+  /** The node that the request names; null if none of that name or UUID is known. */
+  static @Nullable Peer named(ClusterView cluster, Request request) {
+    return request.node() == null ? null : cluster.heard().named(request.node()).orElse(null);
   }
 
-  private Plan recover(Request request, GroupName group) {
-    if (request.node() != null) {
-      return ofOneNode(request, group);
+  /** The same, also one of these that is no longer heard: it is named by its UUID then. */
+  static @Nullable NodeId named(ClusterView cluster, Request request, Iterable<NodeId> remembered) {
+    Peer peer = named(cluster, request);
+    if (peer != null) {
+      return peer.id();
     }
-    List<Peer> failed = new ArrayList<>();
-    for (Peer peer : cluster.heard().peers().values()) {
-      boolean has =
-          peer.report() != null
-              && peer.report().groups().stream()
-                  .anyMatch(g -> g.state() == NodeState.FAILED || g.sinceFailure() != null);
-      if (has) {
-        failed.add(peer);
+    for (NodeId node : remembered) {
+      if (node.toString().equals(request.node()) || cluster.nameOf(node).text().equals(request.node())) {
+        return node;
       }
     }
-    return failed.isEmpty()
-        ? new Plan.Refused(Response.done("no node has failed; nothing is changed"))
-        : wish(group, failed, request);
-  }
-
-  private Plan wish(GroupName group, List<Peer> peers, Request request) {
-    Agreed agreed = cluster.agreed();
-    List<Change> changes = new ArrayList<>();
-    SortedMap<NodeId, Long> nodes = new TreeMap<>();
-    for (Peer peer : peers) {
-      Wish before = agreed.wish(peer.id());
-      Wish after =
-          switch (request.command()) {
-            case START -> new Wish(false, before.recoveries());
-            case STOP -> new Wish(true, before.recoveries());
-            case RECOVER -> new Wish(before.stopped(), before.recoveries() + 1);
-            default -> throw new IllegalStateException("no wish of a node: " + request.command());
-          };
-      changes.add(new Change.Wished(peer.id(), after));
-      nodes.put(peer.id(), Outcomes.lastFailure(peer));
-    }
-    return new Plan.Accepted(group, changes, nodes);
-  }
-
-  private Optional<Peer> named(Request request) {
-    String name = request.node() == null ? "" : request.node();
-    return cluster.heard().named(name);
+    return null;
   }
 
   static Plan unknown(Request request) {
-    return refused(
-        Refusal.UNKNOWN_NODE, "no node " + request.node() + " is known in this cluster");
+    return Plan.refused(Refusal.UNKNOWN_NODE, "no node " + request.node() + " is known in this cluster");
   }
 
-  private static Plan noServices(Peer peer) {
-    return refused(Refusal.NOT_ELIGIBLE, peer.card().name() + " is no runner: it has no services");
-  }
-
-  private static Plan refused(Refusal refusal, String why) {
-    return new Plan.Refused(Response.refused(refusal, why));
+  static Plan noServices(Peer peer) {
+    return Plan.refused(Refusal.NOT_ELIGIBLE, peer.card().name() + " is no runner: it has no services");
   }
 }

@@ -22,7 +22,8 @@ public final class StatusHandler implements RequestHandler {
 
   @Override
   public Set<Command> commands() {
-    return Set.of(Command.LOCAL, Command.STATUS, Command.FAILURES);
+    return Set.of(
+        Command.LOCAL, Command.STATUS, Command.FAILURES, Command.GROUP_LIST, Command.GROUP_SHOW);
   }
 
   @Override
@@ -34,8 +35,9 @@ public final class StatusHandler implements RequestHandler {
   public Response withoutLeader(Request request, Moment now) {
     return switch (request.command()) {
       case LOCAL -> Response.local(status.local(now));
-      case STATUS -> status.status(request.node(), now);
-      case FAILURES -> failures.response();
+      case STATUS -> status.status(request, now);
+      case FAILURES -> failures.response(request.group());
+      case GROUP_LIST, GROUP_SHOW -> status.groups(request, now);
       default ->
           throw new IllegalArgumentException("no question about the state: " + request.command());
     };

@@ -40,7 +40,7 @@ final class Waits {
     }
     return request.timeoutMillis() > 0
         ? Duration.ofMillis(request.timeoutMillis())
-        : Orders.budget(cluster.self(), request.command());
+        : Orders.budget(cluster, request);
   }
 
   private static Duration reads(Request request) {

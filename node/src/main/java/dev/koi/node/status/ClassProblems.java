@@ -1,13 +1,19 @@
 package dev.koi.node.status;
 
+import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Timing;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView.Problem;
 import dev.koi.wire.config.Durations;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 
 /** What a person should know of how surely a group ends: its class, and the guards that see to it. */
 public final class ClassProblems {
@@ -18,20 +24,27 @@ public final class ClassProblems {
     this.cluster = cluster;
   }
 
-  void list(List<Problem> problems, Moment now) {
+  void list(List<Problem> problems, SortedSet<GroupName> groups, Moment now) {
+    boolean withDefault = groups.isEmpty() || groups.contains(GroupName.DEFAULT);
     for (Peer peer : cluster.heard().fresh(now, cluster.self().patience())) {
       if (peer.card().runner() && peer.report() != null) {
-        lacking(problems, peer);
+        if (withDefault && Groups.concerns(cluster.agreed(), GroupName.DEFAULT, peer)) {
+          lacking(problems, peer);
+        }
+        cannotKeep(problems, peer, groups);
         unguarded(problems, peer);
         late(problems, peer);
       }
     }
-    differing(problems);
+    if (withDefault && cluster.agreed().spec().group(GroupName.DEFAULT) == null) {
+      differing(problems);
+    }
   }
 
   /** By the class that would be granted next: so it is seen before the first grant. */
   private void lacking(List<Problem> problems, Peer peer) {
-    Timing lease = cluster.self().configuration().time().lease();
+    Timing lease =
+        Groups.timing(cluster.agreed(), GroupName.DEFAULT, cluster.self().configuration().time().lease());
     GroupClass asked = peer.guards().asked();
     if (!lease.kind().isAtLeast(asked)) {
       problems.add(
@@ -50,6 +63,25 @@ public final class ClassProblems {
               "never master: class " + lease.kind().word() + " needs " + needs,
               peer.card().name().text(),
               "run 'koi config check' there; the log there says why too"));
+    }
+  }
+
+  private void cannotKeep(List<Problem> problems, Peer peer, SortedSet<GroupName> groups) {
+    List<GroupName> unfit = new ArrayList<>();
+    for (GroupReport report : Groups.reports(peer)) {
+      GroupName name = report.group();
+      GroupSpec spec = name.equals(GroupName.DEFAULT) ? null : cluster.agreed().spec().group(name);
+      if (spec != null && groups.contains(name) && !peer.guards().keep(spec.timing())) {
+        unfit.add(name);
+      }
+    }
+    if (!unfit.isEmpty()) {
+      problems.add(
+          ProblemList.problem(
+              "Never master of " + GroupNames.list(unfit)
+                  + ": its guards lack the cgroup v2 or the watchdog device that the class needs",
+              peer.card().name().text(),
+              "run `koi config check` there"));
     }
   }
 
@@ -79,7 +111,7 @@ public final class ClassProblems {
     cluster.agreed().groups().forEach(
         (group, state) -> {
           Holder holder = state.holder();
-          if (holder != null && !holder.timing().equals(here)) {
+          if (group.equals(GroupName.DEFAULT) && holder != null && !holder.timing().equals(here)) {
             problems.add(
                 ProblemList.problem(
                     group + " is held by " + text(holder.timing()) + ", and koi.conf here says "

@@ -176,7 +176,8 @@ public final class EventList {
     boolean there =
         group == null
             || group.equals(GroupName.DEFAULT.text())
-            || cluster.agreed().groups().containsKey(new GroupName(group));
+            || cluster.agreed().groups().containsKey(new GroupName(group))
+            || cluster.agreed().spec().groups().containsKey(new GroupName(group));
     return there
         ? null
         : Response.refused(Refusal.UNKNOWN_GROUP, "no group " + group + " is known in this cluster");

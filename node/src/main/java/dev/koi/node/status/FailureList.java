@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last failures of all nodes. Each node tells its own, so that the list survives a change of leader;
@@ -29,7 +30,12 @@ public final class FailureList {
     this.cluster = cluster;
   }
 
-  public Response response() {
+  /** Of one group, or of all if it is null. */
+  public Response response(@Nullable String only) {
+    Response unknown = GroupNames.unknown(cluster, only);
+    if (unknown != null) {
+      return unknown;
+    }
     List<FailuresView.Entry> entries = new ArrayList<>();
     for (Peer peer : cluster.heard().peers().values()) {
       for (GroupReport group :
@@ -39,6 +45,7 @@ public final class FailureList {
     }
     cluster.agreed().groups().forEach(
         (name, state) -> state.freed().forEach(freed -> entries.add(entry(name, freed))));
+    entries.removeIf(entry -> only != null && !entry.group().equals(only));
     entries.sort(Comparator.comparing(FailuresView.Entry::time));
     List<FailuresView.Entry> last =
         entries.subList(Math.max(0, entries.size() - SHOWN), entries.size());

@@ -1,7 +1,10 @@
 package dev.koi.node.status;
 
+import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.GroupClass;
+import dev.koi.core.lease.Timing;
 import dev.koi.core.message.NodeHealth.Finding;
+import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.config.Configuration;
 import java.util.List;
@@ -17,16 +20,15 @@ final class FenceProblems {
   static List<Finding> findings(ClusterView cluster, Moment now) {
     Configuration configuration = cluster.self().configuration();
     Configuration.Fence fence = configuration.fence();
-    if (fence == null
-        || !cluster.self().isElector()
-        || configuration.time().lease().kind() != GroupClass.FENCE) {
+    if (!cluster.self().isElector()) {
       return List.of();
     }
     List<String> names =
         cluster.heard().fresh(now, cluster.self().patience()).stream()
             .filter(peer -> peer.card().runner() && !peer.id().equals(cluster.self().id()))
+            .filter(peer -> mayNeedFencing(cluster, peer))
             .map(peer -> peer.card().name())
-            .filter(name -> !fence.covers(name))
+            .filter(name -> fence == null || !fence.covers(name))
             .map(name -> name.text())
             .toList();
     return names.isEmpty()
@@ -39,5 +41,12 @@ final class FenceProblems {
                 "Add fence { node NAME { ... } } to koi.conf on every elector, then run `koi"
                     + " reconfigure`",
                 true));
+  }
+
+  private static boolean mayNeedFencing(ClusterView cluster, Peer peer) {
+    Timing ofDefault = cluster.self().configuration().time().lease();
+    return Groups.reports(peer).stream()
+        .anyMatch(
+            r -> Groups.timing(cluster.agreed(), r.group(), ofDefault).kind() == GroupClass.FENCE);
   }
 }

@@ -2,17 +2,21 @@ package dev.koi.node.status;
 
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.NodeState;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.English;
 import dev.koi.core.status.Assessment;
 import dev.koi.wire.api.ApiJson;
+import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.StatusView.Problem;
 import dev.koi.wire.api.Verdict;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Turns the health of nodes, and missing standbys, into the problems of a status. */
@@ -28,17 +32,35 @@ final class HealthProblems {
     return new Problem(finding.text(), node, null, finding.next());
   }
 
-  static Problem of(Assessment.Cause.NoStandby cause, ClusterView cluster) {
-    String standbys =
-        cause.standbys().entrySet().stream()
-            .map(standby -> cluster.nameOf(standby.getKey()) + ": " + explain(standby.getValue()))
-            .sorted()
-            .collect(Collectors.joining("; "));
-    return new Problem(
-        "No standby can take over " + cause.group() + " (" + standbys + ")",
-        null,
-        null,
-        "run `koi status NODE` for each standby; do not stop the master until one is ready");
+  /** One problem for all groups whose standbys are unfit for the same reasons. */
+  static List<Problem> ofStandbys(List<Assessment.Cause> causes, ClusterView cluster) {
+    Map<String, List<GroupName>> byReasons = new LinkedHashMap<>();
+    for (Assessment.Cause cause : causes) {
+      if (cause instanceof Assessment.Cause.NoStandby none) {
+        String standbys =
+            none.standbys().entrySet().stream()
+                .map(
+                    standby ->
+                        cluster.nameOf(standby.getKey()) + ": " + explain(standby.getValue()))
+                .sorted()
+                .collect(Collectors.joining("; "));
+        byReasons.computeIfAbsent(standbys, _ -> new ArrayList<>()).add(none.group());
+      }
+    }
+    return byReasons.entrySet().stream()
+        .map(
+            entry ->
+                new Problem(
+                    "No standby can take over "
+                        + GroupNames.list(entry.getValue())
+                        + " ("
+                        + entry.getKey()
+                        + ")",
+                    null,
+                    null,
+                    "run `koi status NODE` for each standby; do not stop the master until one is"
+                        + " ready"))
+        .toList();
   }
 
   private static String explain(Fitness fitness) {
@@ -72,7 +94,8 @@ final class HealthProblems {
         .findings()
         .forEach(finding -> others.remove(problem(node, HealthMonitor.shortened(finding))));
     problems.addAll(others);
-    boolean degrades = view.verdict() == Verdict.OK && health.endangersFailover();
+    boolean well = view.verdict().code() == ExitCode.DONE && !view.maintenance();
+    boolean degrades = well && health.endangersFailover();
     List<StatusView.Node> nodes =
         view.nodes().stream()
             .map(n -> n.name().equals(node) ? n.with(health.limitations()) : n)

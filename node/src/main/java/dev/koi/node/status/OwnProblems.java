@@ -32,6 +32,7 @@ final class OwnProblems {
     own.guards(now);
     own.findings.addAll(DuplicateProblems.findings(cluster, now));
     own.findings.addAll(FenceProblems.findings(cluster, now));
+    own.findings.addAll(GroupProblems.findings(cluster));
     return own.findings;
   }
 

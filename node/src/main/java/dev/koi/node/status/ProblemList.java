@@ -1,5 +1,7 @@
 package dev.koi.node.status;
 
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.Situation;
@@ -20,8 +22,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** What a person should look at, with the next step. */
@@ -35,14 +39,14 @@ final class ProblemList {
     this.clock = clock;
   }
 
-  List<Problem> list(List<Finding> own, Moment now) {
+  List<Problem> list(List<Finding> own, SortedSet<GroupName> groups, Moment now) {
     List<Problem> problems = new ArrayList<>();
-    masterless(problems, now);
+    masterless(problems, groups, now);
     problems.addAll(new StoreProblems(cluster).list(now));
     problems.addAll(DuplicateProblems.of(cluster, now));
     silent(problems, now);
-    unconfirmed(problems, now);
-    new ServiceProblems(cluster).list(problems, now);
+    unconfirmed(problems, groups, now);
+    new ServiceProblems(cluster).list(problems, groups, now);
     String self = cluster.self().settings().name().text();
     own.forEach(finding -> problems.add(HealthProblems.problem(self, finding)));
     strangers(problems, self);
@@ -50,11 +54,23 @@ final class ProblemList {
       promises(problems);
       stores(problems, self);
     }
-    new ClassProblems(cluster).list(problems, now);
+    new ClassProblems(cluster).list(problems, groups, now);
+    problems.addAll(GroupProblems.ofNodes(cluster));
+    problems.addAll(GroupProblems.of(cluster, groups, now));
     return problems;
   }
 
-  private void masterless(List<Problem> problems, Moment now) {
+  /** Only what concerns these groups. */
+  List<Problem> ofGroups(SortedSet<GroupName> groups, Moment now) {
+    List<Problem> problems = new ArrayList<>();
+    masterless(problems, groups, now);
+    unconfirmed(problems, groups, now);
+    new ServiceProblems(cluster).list(problems, groups, now);
+    problems.addAll(GroupProblems.of(cluster, groups, now));
+    return problems;
+  }
+
+  private void masterless(List<Problem> problems, SortedSet<GroupName> groups, Moment now) {
     Situation at = cluster.situation(now);
     if (at == null) {
       if (!cluster.hearsLeader(now) && cluster.foundingWait() == null) {
@@ -62,14 +78,40 @@ final class ProblemList {
       }
       return;
     }
+    Map<Problem, List<GroupName>> byCause = new LinkedHashMap<>();
     for (ElectorReason reason : Elector.decide(at).reasons()) {
-      if (reason instanceof ElectorReason.Waiting waiting) {
-        String obstacle =
-            English.of(waiting.obstacle(), id -> cluster.nameOf(id).text());
-        problems.add(
-            problem(waiting.group() + " has no master: " + obstacle, null, next(waiting.obstacle())));
+      if (reason instanceof ElectorReason.Waiting waiting && groups.contains(waiting.group())) {
+        byCause.computeIfAbsent(cause(waiting, now), _ -> new ArrayList<>()).add(waiting.group());
       }
     }
+    byCause.forEach(
+        (cause, names) -> {
+          String have = names.size() == 1 ? " has" : " have";
+          String text = GroupNames.list(names) + have + " no master: " + cause.text();
+          problems.add(problem(text, null, cause.next()));
+        });
+  }
+
+  private Problem cause(ElectorReason.Waiting waiting, Moment now) {
+    GroupName group = waiting.group();
+    Obstacle obstacle = waiting.obstacle();
+    GroupSpec spec = cluster.agreed().spec().group(group);
+    if (!(obstacle instanceof Obstacle.NoCandidate) || spec == null) {
+      return problem(English.of(obstacle, id -> cluster.nameOf(id).text()), null, next(obstacle));
+    }
+    boolean reported =
+        cluster.heard().fresh(now, cluster.self().patience()).stream()
+            .anyMatch(peer -> peer.group(group) != null && spec.allows(peer.card().name()));
+    if (reported) {
+      return problem(English.of(obstacle, id -> cluster.nameOf(id).text()), null,
+          "`koi group show GROUP` says why no node is a candidate");
+    }
+    return spec.runners().isEmpty()
+        ? problem("no runner that is heard has the group", null,
+            "add the group to koi.conf on a runner, then run `koi reconfigure` there")
+        : problem("none of its runners (" + GroupNames.list(spec.runners()) + ") is heard and has the group",
+            null,
+            "start koinode there, or correct `runners` and run `koi reconfigure`");
   }
 
   /** Null: the obstacle itself says it, or it is over by itself. */
@@ -139,9 +181,10 @@ final class ProblemList {
   }
 
   /** What the holder reports itself, {@link ServiceProblems} tells. */
-  private void unconfirmed(List<Problem> problems, Moment now) {
-    cluster.agreed().groups().forEach(
-        (name, state) -> {
+  private void unconfirmed(List<Problem> problems, SortedSet<GroupName> groups, Moment now) {
+    groups.forEach(
+        name -> {
+          GroupState state = cluster.agreed().group(name);
           Holder holder = state.holder();
           if (state.fencing() && holder != null) {
             problems.add(fencing(name, holder));
@@ -187,7 +230,7 @@ final class ProblemList {
     Situation at = cluster.situation(now);
     Peer peer = cluster.heard().peer(holder.incarnation());
     return at != null
-        && !cluster.agreed().maintenance()
+        && !cluster.agreed().maintenance(name)
         && (peer == null || !peer.isFresh(now, cluster.self().patience()))
         && !Elector.isEndedByTime(at, name);
   }

@@ -11,11 +11,14 @@ import dev.koi.core.message.Held;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.message.ServiceState;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView.Problem;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** What is not well with the services of a node, by its own report. */
@@ -30,28 +33,35 @@ final class ServiceProblems {
     this.cluster = cluster;
   }
 
-  void list(List<Problem> problems, Moment now) {
+  void list(List<Problem> problems, SortedSet<GroupName> groups, Moment now) {
+    Situation at = cluster.situation(now);
     for (Peer peer : cluster.heard().peers().values()) {
       String node = peer.card().name().text();
-      if (peer.isStarting() && peer.isFresh(now, cluster.self().patience())) {
+      if (Groups.isStarting(cluster.agreed(), peer, now) && peer.isFresh(now, cluster.self().patience())) {
         problems.add(
             ProblemList.problem(
                 "just started: it has not told of its services yet",
                 node,
                 "nothing; if it lasts, see the log there"));
       }
-      for (GroupReport group : peer.report() == null ? List.<GroupReport>of() : peer.report().groups()) {
+      for (GroupReport group : Groups.reports(peer)) {
+        if (!groups.contains(group.group())) {
+          continue;
+        }
+        String of = GroupNames.prefix(group.group());
         for (ServiceProblem problem : group.problems()) {
-          problems.add(ProblemList.problem(problem.text(), node, problem.advice()));
+          problems.add(ProblemList.problem(of + problem.text(), node, problem.advice()));
         }
         if (!group.has(ServiceProblem.Impact.BLOCKS_FAILOVER)) {
-          leftover(problems, node, group);
+          leftover(problems, peer, group);
         } else if (!running(group).isEmpty()) {
           String text = "it tries again to demote " + group.group() + running(group);
           problems.add(ProblemList.problem(text, node, "nothing while the script runs"));
         }
-        idle(problems, node, group, now);
-        lacking(problems, peer, group, now);
+        if (at != null) {
+          idle(problems, node, group, at);
+          lacking(problems, peer, group, at);
+        }
         for (ServiceReport service : group.services()) {
           service(problems, node, group, service);
         }
@@ -59,7 +69,8 @@ final class ServiceProblems {
     }
   }
 
-  private void leftover(List<Problem> problems, String node, GroupReport group) {
+  private void leftover(List<Problem> problems, Peer peer, GroupReport group) {
+    String node = peer.card().name().text();
     if (group.held() != null && group.held().phase() == Held.Phase.UNCONFIRMED) {
       problems.add(
           ProblemList.problem(
@@ -67,7 +78,7 @@ final class ServiceProblems {
               node,
               "look at its demote and stop scripts; they are tried again"));
     }
-    if (cluster.agreed().maintenance()) {
+    if (cluster.agreed().maintenance(group.group(), peer.id())) {
       return;
     }
     if (group.stray() && group.held() == null) {
@@ -100,8 +111,8 @@ final class ServiceProblems {
     return "";
   }
 
-  private void idle(List<Problem> problems, String node, GroupReport group, Moment now) {
-    Duration idle = sinceGrant(group, now);
+  private void idle(List<Problem> problems, String node, GroupReport group, Situation at) {
+    Duration idle = sinceGrant(group, at);
     if (idle.compareTo(BEGINS_WITHIN) > 0) {
       problems.add(
           ProblemList.problem(
@@ -113,23 +124,21 @@ final class ServiceProblems {
   }
 
   /** How long the group has been where nothing of it is promoted; zero if it is, or goes down. */
-  private Duration sinceGrant(GroupReport group, Moment now) {
-    Situation at = cluster.situation(now);
+  private Duration sinceGrant(GroupReport group, Situation at) {
     Held held = group.held();
     GroupState state = cluster.agreed().group(group.group());
-    Desk desk = at == null ? null : at.leadership().desk(group.group(), state);
+    Desk desk = at.leadership().desk(group.group(), state);
     boolean waits =
         held != null && held.phase() == Held.Phase.GRANTED && state.epoch().equals(held.epoch());
-    return waits && desk != null && !cluster.agreed().maintenance()
-        ? now.since(desk.applied())
+    return waits && desk != null && !cluster.agreed().maintenance(group.group())
+        ? at.now().since(desk.applied())
         : Duration.ZERO;
   }
 
   /** A folder that was not copied: as master the node would serve less, and nothing would fail. */
-  private void lacking(List<Problem> problems, Peer peer, GroupReport group, Moment now) {
-    Situation at = cluster.situation(now);
-    boolean counts = peer.card().runner() && peer.isFresh(now, cluster.self().patience());
-    if (at == null || !counts) {
+  private void lacking(List<Problem> problems, Peer peer, GroupReport group, Situation at) {
+    boolean counts = peer.card().runner() && peer.isFresh(at.now(), cluster.self().patience());
+    if (!counts) {
       return;
     }
     Candidates candidates = new Candidates(at);
@@ -142,7 +151,9 @@ final class ServiceProblems {
                   ? "it lacks " + what + ": they come first when a master is chosen"
                   : "it is master without " + what,
               peer.card().name().text(),
-              "put the same services into service.folder on every runner"));
+              "put the same services into "
+                  + (group.group().equals(GroupName.DEFAULT) ? "service.folder" : "the group's folder")
+                  + " on every runner"));
     }
   }
 
@@ -151,9 +162,9 @@ final class ServiceProblems {
       String message = service.message() == null ? "" : ": " + service.message();
       problems.add(
           ProblemList.problem(
-              service.name() + " failed" + message,
+              GroupNames.prefix(group.group()) + service.name() + " failed" + message,
               node,
-              "mend the cause, then 'koi recover " + node
+              "mend the cause, then 'koi recover " + node + GroupNames.option(group.group())
                   + "': by itself it is tried only service.auto_recover times"));
     } else if (group.held() != null && service.action() == Action.DEMOTE) {
       problems.add(

@@ -1,46 +1,41 @@
 package dev.koi.node.status;
 
-import dev.koi.core.agreed.GroupState;
-import dev.koi.core.agreed.Holder;
+import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.elector.Candidates;
-import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.Action;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.GroupReport;
-import dev.koi.core.message.Held;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.ServiceReport;
-import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
-import dev.koi.core.reason.ElectorReason.Fitness;
-import dev.koi.core.reason.English;
 import dev.koi.core.status.Assessment;
+import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Path;
 import dev.koi.node.port.Clock;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.GroupsView;
 import dev.koi.wire.api.LocalView;
 import dev.koi.wire.api.PathKind;
 import dev.koi.wire.api.Phase;
 import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -50,54 +45,37 @@ import org.jspecify.annotations.Nullable;
 /** The cluster as this node sees it (DESIGN, section 7). */
 public final class StatusBuilder {
 
-  /** How often it is looked whether a phase has changed: people are shown seconds. */
-  private static final Duration LOOKS = Duration.ofMillis(100);
+  /** Up to so many groups, a summary is the whole status. */
+  private static final int MAX_DETAILED_GROUPS = 8;
 
   private final ClusterView cluster;
   private final Clock clock;
   private final ProblemList problems;
   private final HealthMonitor health;
-  private final Map<GroupName, Since> phases = new HashMap<>();
-
-  private @Nullable Moment looked;
-
-  /** With its epoch: between two looks another may have become master, and the phase is the same. */
-  private record Since(Phase phase, Epoch epoch, Instant at) {
-
-    boolean isOf(Phase other, Epoch current) {
-      return phase == other && epoch.equals(current);
-    }
-  }
+  private final PhaseTracker phases;
 
   public StatusBuilder(ClusterView cluster, Clock clock, HealthMonitor health) {
     this.health = health;
     this.cluster = cluster;
     this.clock = clock;
+    this.phases = new PhaseTracker(cluster, clock);
     this.problems = new ProblemList(cluster, clock);
   }
 
   /** Notes when a phase begins; only what is looked at all the time can be dated. */
   public void step(Moment now) {
-    if (looked != null && now.since(looked).compareTo(LOOKS) < 0) {
-      return;
-    }
-    looked = now;
-    for (GroupName group : groupNames()) {
-      Phase phase = phase(group, now);
-      Epoch epoch = cluster.agreed().group(group).epoch();
-      Since before = phases.get(group);
-      if (before == null || !before.isOf(phase, epoch)) {
-        phases.put(group, new Since(phase, epoch, clock.wall()));
-      }
-    }
+    phases.step(now);
   }
 
-  /**
-   * The answer to a status.
-   *
-   * @param node only this node, by name or UUID; null: all
-   */
-  public Response status(@Nullable String node, Moment now) {
+  /** The answer to a status: of all nodes and groups, or of those that the request names. */
+  public Response status(Request request, Moment now) {
+    Response unknown = GroupNames.unknown(cluster, request.group());
+    if (unknown != null) {
+      return unknown;
+    }
+    SortedSet<GroupName> names = groupNames(request);
+    boolean summary = request.summary() && names.size() > MAX_DETAILED_GROUPS;
+    String node = request.node();
     Optional<Peer> only = node == null ? Optional.empty() : heard().named(node);
     if (node != null && only.isEmpty()) {
       return Response.refused(
@@ -106,13 +84,14 @@ public final class StatusBuilder {
     List<StatusView.Node> nodes = new ArrayList<>();
     for (Peer peer : heard().peers().values()) {
       if (only.isEmpty() || only.get().id().equals(peer.id())) {
-        nodes.add(node(peer, now));
+        nodes.add(node(peer, names, summary, now));
       }
     }
     nodes.sort((a, b) -> a.name().compareTo(b.name()));
-    List<StatusView.Group> groups = groupNames().stream().map(g -> group(g, now)).toList();
+    GroupViews views = new GroupViews(cluster, phases, now);
+    List<StatusView.Group> groups = names.stream().map(g -> views.status(g, !summary)).toList();
     NodeId leader = cluster.leader();
-    Assessment assessment = Assessment.of(facts(now));
+    Assessment assessment = Assessment.of(facts(names, now));
     return Response.status(
         new StatusView(
             StatusView.VERSION,
@@ -123,9 +102,34 @@ public final class StatusBuilder {
             term(now),
             electors(now),
             cluster.agreed().maintenance(),
-            problems(assessment, now),
+            problems(assessment, names, now),
             groups,
-            nodes));
+            nodes,
+            cluster.agreed().level()));
+  }
+
+  /** The answer to {@code koi group list}, and with its nodes and problems to {@code koi group show}. */
+  public Response groups(Request request, Moment now) {
+    Response unknown = GroupNames.unknown(cluster, request.group());
+    if (unknown != null) {
+      return unknown;
+    }
+    GroupViews views = new GroupViews(cluster, phases, now);
+    SortedSet<GroupName> names = groupNames(request);
+    boolean detailed = request.command() == Command.GROUP_SHOW;
+    List<StatusView.Problem> found = new ArrayList<>();
+    if (detailed) {
+      found.addAll(problems.ofGroups(names, now));
+      found.addAll(withoutStandby(Assessment.of(facts(names, now))));
+    }
+    List<GroupsView.Entry> entries = new ArrayList<>();
+    for (GroupName name : names) {
+      List<GroupsView.Runner> runners = detailed ? views.runners(name) : List.of();
+      entries.add(new GroupsView.Entry(views.status(name, false), views.settings(name), runners, found));
+    }
+    return Response.groups(
+        new GroupsView(
+            GroupsView.VERSION, self().settings().name().text(), cluster.agreed().level(), entries));
   }
 
   /** Raft's; under Bully there are none. */
@@ -151,7 +155,7 @@ public final class StatusBuilder {
         configuration.node().elector(),
         clock.wall().minus(now.since(self().began())).truncatedTo(ChronoUnit.SECONDS),
         self().settings().version(),
-        me == null ? NodeState.OTHER : state(me, now),
+        me == null ? NodeState.OTHER : state(me, Groups.reports(me), now),
         configuration.cluster().id(),
         leader == null ? null : cluster.nameOf(leader).text(),
         configuration.cluster().hasStore()
@@ -166,12 +170,12 @@ public final class StatusBuilder {
     return HealthProblems.addedTo(answer, self().settings().name().text(), health.health(now));
   }
 
-  private Assessment.Facts facts(Moment now) {
+  private Assessment.Facts facts(SortedSet<GroupName> groups, Moment now) {
     boolean led = cluster.hearsLeader(now);
     StatusView.Electors electors = electors(now);
     Situation at = cluster.situation(now);
-    SortedSet<GroupName> promoted = groupNames();
-    promoted.removeIf(group -> phase(group, now) != Phase.PROMOTED);
+    SortedSet<GroupName> promoted = new TreeSet<>(groups);
+    promoted.removeIf(group -> phases.phase(group, now) != Phase.PROMOTED);
     SortedSet<NodeId> replaced = new TreeSet<>();
     SortedSet<NodeId> faulty = new TreeSet<>();
     for (Peer peer : heard().peers().values()) {
@@ -190,7 +194,7 @@ public final class StatusBuilder {
             cluster.quorumSize(),
             cluster.foundingWait() != null && !led,
             led || at != null),
-        groupNames(),
+        groups,
         promoted,
         replaced,
         faulty,
@@ -210,17 +214,18 @@ public final class StatusBuilder {
     };
   }
 
-  private List<StatusView.Problem> problems(Assessment assessment, Moment now) {
-    Set<StatusView.Problem> all = new LinkedHashSet<>(problems.list(health.ownFindings(now), now));
-    for (Assessment.Cause cause : assessment.causes()) {
-      if (cause instanceof Assessment.Cause.NoStandby noStandby) {
-        all.add(HealthProblems.of(noStandby, cluster));
-      }
-    }
+  private List<StatusView.Problem> problems(
+      Assessment assessment, SortedSet<GroupName> groups, Moment now) {
+    Set<StatusView.Problem> all = new LinkedHashSet<>(problems.list(health.ownFindings(now), groups, now));
+    all.addAll(withoutStandby(assessment));
     for (Peer peer : heard().fresh(now, patience())) {
       all.addAll(HealthProblems.of(peer.card().name().text(), healthOf(peer, now)));
     }
     return List.copyOf(all);
+  }
+
+  private List<StatusView.Problem> withoutStandby(Assessment assessment) {
+    return HealthProblems.ofStandbys(assessment.causes(), cluster);
   }
 
   private NodeHealth healthOf(Peer peer, Moment now) {
@@ -249,97 +254,18 @@ public final class StatusBuilder {
     return new StatusView.Electors(all, fresh);
   }
 
-  private StatusView.Group group(GroupName name, Moment now) {
-    GroupState state = cluster.agreed().group(name);
-    Phase phase = phase(name, now);
-    Holder holder = state.holder();
-    Since since = phases.get(name);
-    Instant began =
-        since != null && since.isOf(phase, state.epoch()) ? since.at().truncatedTo(ChronoUnit.SECONDS) : null;
-    return new StatusView.Group(
-        name.text(),
-        holder == null ? null : cluster.nameOf(holder.node()).text(),
-        state.epoch().number() == 0 ? null : state.epoch().number(),
-        phase,
-        phase == Phase.WAITING ? untilMillis(name, now) : null,
-        state.manual(),
-        began,
-        candidates(name, state, now));
-  }
-
-  private List<StatusView.Candidate> candidates(GroupName name, GroupState state, Moment now) {
-    Situation at = cluster.situation(now);
-    if (at == null) {
-      return List.of(); // only the leader knows who echoes it
-    }
-    Candidates candidates = new Candidates(at);
-    List<StatusView.Candidate> list = new ArrayList<>();
-    for (Peer peer : heard().peers().values()) {
-      if (peer.card().runner()) {
-        Fitness fitness = candidates.fitness(peer, name);
-        boolean heard = !(fitness instanceof Fitness.NotHeard);
-        boolean last = fitness instanceof Fitness.GuardsLate || fitness instanceof Fitness.Lacks;
-        boolean holds = state.isHeldBy(peer.id());
-        boolean eligible = (Candidates.mayServe(fitness) && !last) || (holds && heard);
-        String held = "holds epoch " + state.epoch();
-        String reason = !holds ? English.of(fitness) : heard ? held : "not heard; " + held;
-        list.add(new StatusView.Candidate(peer.card().name().text(), eligible, capital(reason)));
-      }
-    }
-    list.sort((a, b) -> a.node().compareTo(b.node()));
-    return list;
-  }
-
-  /** What this node can know: without a leader only what it holds itself. */
-  private Phase phase(GroupName name, Moment now) {
-    GroupState state = cluster.agreed().group(name);
-    Holder holder = state.holder();
-    if (holder == null) {
-      return state.manual() ? Phase.MANUAL : Phase.VACANT;
-    }
-    if (state.unconfirmed()) {
-      return Phase.WAITING;
-    }
-    Peer peer = heard().peer(holder.incarnation());
-    boolean mine = holder.node().equals(self().id());
-    boolean knows = mine || cluster.hearsLeader(now);
-    if (peer == null || !knows || !peer.isFresh(now, patience())) {
-      return Phase.WAITING;
-    }
-    GroupReport report = peer.group(name);
-    Held held = report == null ? null : report.held();
-    if (held == null || !held.epoch().equals(state.epoch())) {
-      return cluster.hearsLeader(now) ? Phase.GRANTED : Phase.WAITING;
-    }
-    return switch (held.phase()) {
-      case GRANTED -> Phase.GRANTED;
-      case PROMOTING -> Phase.PROMOTING;
-      case PROMOTED -> Phase.PROMOTED;
-      case DEMOTING -> Phase.DEMOTING;
-      case UNCONFIRMED -> Phase.WAITING;
-    };
-  }
-
-  private @Nullable Long untilMillis(GroupName name, Moment now) {
-    Situation at = cluster.situation(now);
-    if (at == null || !Elector.isEndedByTime(at, name)) {
-      return null; // not known, or not by time
-    }
-    Moment lapse = Elector.earliestLapse(at, name);
-    Duration left = lapse.since(now);
-    return left.isNegative() ? 0 : left.toMillis();
-  }
-
-  private StatusView.Node node(Peer peer, Moment now) {
+  private StatusView.Node node(Peer peer, SortedSet<GroupName> groups, boolean summary, Moment now) {
+    List<GroupReport> reports =
+        Groups.reports(peer).stream().filter(report -> groups.contains(report.group())).toList();
     List<StatusView.Service> services = new ArrayList<>();
-    for (GroupReport group : peer.report() == null ? List.<GroupReport>of() : peer.report().groups()) {
+    for (GroupReport group : reports) {
       for (ServiceReport s : group.services()) {
-        String action = s.action() == null ? null : s.action().word();
-        services.add(
-            new StatusView.Service(
-                group.group().text(), s.name().text(), s.state(), action, s.failed(), s.message()));
+        if (!summary || s.failed() || (s.action() != null && s.action() != Action.STATUS)) {
+          services.add(GroupViews.service(group.group(), s));
+        }
       }
     }
+    ClusterSpec spec = cluster.agreed().spec();
     boolean me = peer.id().equals(self().id());
     List<Path> paths =
         cluster.paths(now).stream().filter(path -> path.peer().equals(peer.id())).toList();
@@ -348,14 +274,16 @@ public final class StatusBuilder {
         peer.id().toString(),
         peer.card().elector(),
         peer.card().runner(),
-        state(peer, now),
+        state(peer, reports, now),
         address(paths),
         me ? 0L : now.since(peer.heardAt()).toMillis(),
         peer.uptime(now).toSeconds(),
         peer.card().version(),
         services,
         paths.stream().map(path -> path(path, now)).toList(),
-        healthOf(peer, now).limitations());
+        healthOf(peer, now).limitations(),
+        spec.drained().contains(peer.id()),
+        GroupViews.maintenance(spec.nodeMaintenance().get(peer.id())));
   }
 
   /** Where its datagrams come from: the address that was heard last. */
@@ -381,27 +309,20 @@ public final class StatusBuilder {
         now.since(path.heard()).toMillis());
   }
 
-  private NodeState state(Peer peer, Moment now) {
+  private NodeState state(Peer peer, List<GroupReport> reports, Moment now) {
     if (!peer.isFresh(now, patience())) {
       return NodeState.DISCONNECTED;
     }
     if (!peer.card().runner()) {
       return NodeState.ELECTOR;
     }
-    GroupReport report = peer.report() == null || peer.report().groups().isEmpty()
-        ? null
-        : peer.report().groups().getFirst();
-    return report == null ? NodeState.OTHER : report.state();
+    return Groups.nodeState(reports);
   }
 
-  private SortedSet<GroupName> groupNames() {
-    SortedSet<GroupName> names = new TreeSet<>(cluster.agreed().groups().keySet());
-    for (Peer peer : heard().peers().values()) {
-      if (peer.card().runner() && peer.report() != null) {
-        peer.report().groups().forEach(g -> names.add(g.group()));
-      }
-    }
-    return names;
+  private SortedSet<GroupName> groupNames(Request request) {
+    return request.group() == null
+        ? Groups.inUse(cluster.agreed(), heard())
+        : new TreeSet<>(Set.of(new GroupName(request.group())));
   }
 
   private Heard heard() {
@@ -414,9 +335,5 @@ public final class StatusBuilder {
 
   private Duration patience() {
     return self().patience();
-  }
-
-  private static String capital(String text) {
-    return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
   }
 }

@@ -1,0 +1,144 @@
+package dev.koi.node.admin;
+
+import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.elector.Candidates;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Held;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.reason.English;
+import dev.koi.core.status.Groups;
+import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.GroupNames;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.config.Durations;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The orders about the master of one group: promote, move, demote and elect. */
+final class MasterOrders {
+
+  private final ClusterView cluster;
+
+  MasterOrders(ClusterView cluster) {
+    this.cluster = cluster;
+  }
+
+  Plan plan(Request request, @Nullable GroupName named, Situation at) {
+    GroupName group = named == null ? GroupName.DEFAULT : named;
+    if (named == null && GroupNames.unknown(cluster, group.text()) != null) {
+      return Plan.refused(
+          Refusal.UNKNOWN_GROUP,
+          "This cluster has no group default: name one with --group (`koi group list` shows"
+              + " them).");
+    }
+    if (at.agreed().maintenance(group)) {
+      return Plans.inMaintenance(cluster, group);
+    }
+    if (!at.agreed().spec().isDeclared(group)) {
+      return Plan.refused(
+          Refusal.UNKNOWN_GROUP, "Group " + group + " was removed and is being demoted.");
+    }
+    return switch (request.command()) {
+      case DEMOTE -> steer(group, true, null, _ -> demoted(group));
+      case ELECT -> steer(group, false, null, _ -> elected(group));
+      default -> move(request, group, at);
+    };
+  }
+
+  private Plan move(Request request, GroupName group, Situation at) {
+    Peer peer = Plans.named(cluster, request);
+    if (peer == null) {
+      return Plans.unknown(request);
+    }
+    Fitness fitness = new Candidates(at).fitness(peer, group);
+    if (at.agreed().group(group).isHeldBy(peer.id()) || Candidates.mayServe(fitness)) {
+      return steer(group, false, peer.id(), _ -> moved(group, peer.id()));
+    }
+    String of = group.equals(GroupName.DEFAULT) ? "" : " of " + group;
+    boolean lacks =
+        fitness instanceof Fitness.NoReport && !Groups.isStarting(at.agreed(), peer, at.now());
+    String why = lacks ? "it does not have that group" : English.of(fitness);
+    return Plan.refused(
+        Refusal.NOT_ELIGIBLE, peer.card().name() + " cannot be master" + of + " now: " + why);
+  }
+
+  private static Plan steer(
+      GroupName group, boolean manual, @Nullable NodeId target, Plan.Completion completion) {
+    return new Plan.Accepted(
+        group, Set.of(), List.of(new Change.Steered(group, manual, target)), completion);
+  }
+
+  private @Nullable Response demoted(GroupName group) {
+    return cluster.agreed().group(group).holder() == null
+        ? Response.done(
+            group
+                + ": nobody is master; koi elect"
+                + GroupNames.option(group)
+                + " ends manual mode")
+        : null;
+  }
+
+  private @Nullable Response elected(GroupName group) {
+    NodeId master = promoted(cluster, group);
+    return master == null ? null : Response.done(masterIs(cluster, group, master));
+  }
+
+  private @Nullable Response moved(GroupName group, NodeId target) {
+    if (target.equals(promoted(cluster, group))) {
+      return Response.done(
+          masterIs(cluster, group, target) + failback(group, cluster.nameOf(target)));
+    }
+    GroupState state = cluster.agreed().group(group);
+    if (state.target() == null && !state.isHeldBy(target)) {
+      return Response.refused(
+          Refusal.FAILED,
+          GroupNames.prefix(group)
+              + cluster.nameOf(target)
+              + " did not become master; koi status says what failed there");
+    }
+    return null;
+  }
+
+  /** A move leaves no rule behind, so the group's own settings may undo it. */
+  private String failback(GroupName group, NodeName master) {
+    GroupSpec spec = cluster.agreed().spec().group(group);
+    Duration delay = spec == null ? null : spec.failback();
+    if (spec == null
+        || delay == null
+        || spec.prefer().isEmpty()
+        || spec.prefer().getFirst().equals(master)) {
+      return "";
+    }
+    return "\nThe group prefers %s and has `failback after %s`, so it will move back."
+        .formatted(spec.prefer().getFirst(), Durations.text(delay));
+  }
+
+  static String masterIs(ClusterView cluster, GroupName group, NodeId master) {
+    return "%s: %s is master (epoch %s)"
+        .formatted(group, cluster.nameOf(master), cluster.agreed().group(group).epoch());
+  }
+
+  /** The holder, if it reports that it is promoted in the agreed epoch. */
+  static @Nullable NodeId promoted(ClusterView cluster, GroupName group) {
+    GroupState state = cluster.agreed().group(group);
+    Holder holder = state.holder();
+    Peer peer = holder == null ? null : cluster.heard().peer(holder.incarnation());
+    GroupReport report = peer == null ? null : peer.group(group);
+    Held held = report == null ? null : report.held();
+    boolean promoted =
+        held != null && held.epoch().equals(state.epoch()) && held.phase() == Held.Phase.PROMOTED;
+    return promoted && holder != null ? holder.node() : null;
+  }
+}

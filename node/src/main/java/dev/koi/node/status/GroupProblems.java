@@ -1,0 +1,215 @@
+package dev.koi.node.status;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupDigests;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.NodeHealth.Finding;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.status.Groups;
+import dev.koi.core.time.Moment;
+import dev.koi.wire.api.StatusView;
+import dev.koi.wire.api.StatusView.Problem;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+
+/**
+ * Reports how groups are set up differently on their nodes, and what an administrator has drained
+ * or put into maintenance. What is the same for several groups is one line.
+ */
+final class GroupProblems {
+
+  private final ClusterView cluster;
+  private final Agreed agreed;
+  private final Moment now;
+
+  /** The text has {@code %s} where the groups go. */
+  private final Map<Problem, List<GroupName>> found = new LinkedHashMap<>();
+
+  private GroupProblems(ClusterView cluster, Moment now) {
+    this.cluster = cluster;
+    this.agreed = cluster.agreed();
+    this.now = now;
+  }
+
+  static List<Problem> of(ClusterView cluster, SortedSet<GroupName> groups, Moment now) {
+    GroupProblems problems = new GroupProblems(cluster, now);
+    List<Peer> runners =
+        cluster.heard().fresh(now, cluster.self().patience()).stream()
+            .filter(peer -> peer.card().runner())
+            .toList();
+    for (GroupName group : groups) {
+      problems.maintenance(group);
+      problems.settings(group, runners);
+      problems.scripts(group, runners);
+    }
+    List<Problem> all = new ArrayList<>();
+    problems.found.forEach(
+        (p, names) ->
+            all.add(
+                new Problem(p.text().formatted(GroupNames.list(names)), p.node(), null, p.next())));
+    return all;
+  }
+
+  /** Drained nodes, and nodes in maintenance, whether they are heard or not. */
+  static List<Problem> ofNodes(ClusterView cluster) {
+    Agreed agreed = cluster.agreed();
+    List<Problem> problems = new ArrayList<>();
+    for (NodeId node : agreed.spec().drained()) {
+      String name = cluster.nameOf(node).text();
+      List<GroupName> held =
+          agreed.groups().keySet().stream()
+              .filter(group -> agreed.group(group).isHeldBy(node))
+              .toList();
+      String text =
+          "Drained: it takes no group"
+              + (held.isEmpty() ? "" : ", and still holds " + GroupNames.list(held));
+      problems.add(
+          new Problem(
+              text, name, null, "run `koi undrain " + name + "` when it may take groups again"));
+    }
+    agreed
+        .spec()
+        .nodeMaintenance()
+        .forEach(
+            (node, until) -> {
+              String name = cluster.nameOf(node).text();
+              problems.add(
+                  new Problem(
+                      "In maintenance"
+                          + end(until)
+                          + ": no script runs there, and its groups do not fail over",
+                      name,
+                      null,
+                      "run `koi maintenance off --node " + name + "` to end it"));
+            });
+    return problems;
+  }
+
+  /** For this node's report: the groups of its koi.conf that wait for the feature level. */
+  static List<Finding> findings(ClusterView cluster) {
+    if (cluster.agreed().level() >= FeatureLevel.GROUPS || cluster.agreed().revision() == 0) {
+      return List.of();
+    }
+    List<GroupName> waiting =
+        cluster.self().configuration().groups().sections().keySet().stream()
+            .filter(group -> !group.equals(GroupName.DEFAULT))
+            .toList();
+    return waiting.isEmpty()
+        ? List.of()
+        : List.of(
+            new Finding(
+                "Configured but not run at feature level 1: " + GroupNames.list(waiting),
+                "upgrade every node, then run `koi upgrade finalize`",
+                false));
+  }
+
+  private static String end(long untilMillis) {
+    StatusView.Maintenance maintenance = GroupViews.maintenance(untilMillis);
+    return maintenance == null || maintenance.until() == null
+        ? ""
+        : " until " + maintenance.until();
+  }
+
+  private void maintenance(GroupName group) {
+    Long until = agreed.spec().groupMaintenance().get(group);
+    if (until != null) {
+      add(
+          group,
+          new Problem(
+              "%s is in maintenance"
+                  + end(until)
+                  + ": its scripts do not run, and it does not fail over",
+              null,
+              null,
+              "run `koi maintenance off --group " + group + "` to end it"));
+    }
+  }
+
+  private void settings(GroupName group, List<Peer> runners) {
+    GroupSpec spec = agreed.spec().group(group);
+    if (spec == null) {
+      return;
+    }
+    long replicated = GroupDigests.ofSettings(spec);
+    for (Peer peer : runners) {
+      GroupReport report = peer.group(group);
+      String node = peer.card().name().text();
+      if (report != null && GroupDigests.differ(report.digests().settings(), replicated)) {
+        add(
+            group,
+            new Problem(
+                "Its settings of %s differ from the cluster's, which are in force",
+                node,
+                null,
+                "compare `koi group show GROUP` with its koi.conf; correct the file, or run `koi"
+                    + " reconfigure "
+                    + node
+                    + "` to apply it"));
+      }
+      boolean listed = spec.runners().contains(peer.card().name());
+      if (report == null && listed && !Groups.isStarting(agreed, peer, now)) {
+        add(
+            group,
+            new Problem(
+                "Listed as a runner of %s, which its koi.conf does not have",
+                node,
+                null,
+                "add the group to its koi.conf, then run `koi reconfigure " + node + "`"));
+      }
+    }
+  }
+
+  /** Names the nodes that differ from the majority; in a tie, from the master. */
+  private void scripts(GroupName group, List<Peer> runners) {
+    Map<Long, Integer> counts = new HashMap<>();
+    List<Peer> known = new ArrayList<>();
+    for (Peer peer : runners) {
+      long digest = scriptsOf(peer, group);
+      if (digest != GroupDigests.UNKNOWN) {
+        known.add(peer);
+        counts.merge(digest, 1, Integer::sum);
+      }
+    }
+    if (counts.size() < 2) {
+      return;
+    }
+    Peer reference =
+        known.stream()
+            .max(
+                Comparator.comparing((Peer peer) -> counts.getOrDefault(scriptsOf(peer, group), 0))
+                    .thenComparing(peer -> agreed.group(group).isHeldBy(peer.id()))
+                    .thenComparing(peer -> peer.card().name(), Comparator.reverseOrder()))
+            .orElseThrow();
+    NodeName name = reference.card().name();
+    for (Peer peer : known) {
+      if (scriptsOf(peer, group) != scriptsOf(reference, group)) {
+        add(
+            group,
+            new Problem(
+                "Its scripts of %s differ from those on " + name,
+                peer.card().name().text(),
+                null,
+                "unless that is intended, copy the same scripts to every runner"));
+      }
+    }
+  }
+
+  private static long scriptsOf(Peer peer, GroupName group) {
+    GroupReport report = peer.group(group);
+    return report == null ? GroupDigests.UNKNOWN : report.digests().scripts();
+  }
+
+  private void add(GroupName group, Problem problem) {
+    found.computeIfAbsent(problem, _ -> new ArrayList<>()).add(group);
+  }
+}

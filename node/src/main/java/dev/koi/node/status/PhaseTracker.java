@@ -1,0 +1,108 @@
+package dev.koi.node.status;
+
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Held;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.status.Groups;
+import dev.koi.core.time.Moment;
+import dev.koi.node.port.Clock;
+import dev.koi.wire.api.Phase;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/** The phase of each group, and when it began. */
+final class PhaseTracker {
+
+  /** People are shown seconds. */
+  private static final Duration INTERVAL = Duration.ofMillis(100);
+
+  /** Of many groups while nothing new is agreed, so that they cost an idle daemon little. */
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
+
+  private static final int MANY_GROUPS = 8;
+
+  private final ClusterView cluster;
+  private final Clock clock;
+  private final Map<GroupName, Since> phases = new HashMap<>();
+  private @Nullable Moment sampled;
+  private long revision;
+  private boolean idle;
+
+  /**
+   * With its epoch: between two samples another may have become master, and the phase is the same.
+   */
+  private record Since(Phase phase, Epoch epoch, Instant at) {}
+
+  PhaseTracker(ClusterView cluster, Clock clock) {
+    this.cluster = cluster;
+    this.clock = clock;
+  }
+
+  void step(Moment now) {
+    Duration interval = idle && revision == cluster.agreed().revision() ? IDLE_INTERVAL : INTERVAL;
+    if (sampled != null && now.since(sampled).compareTo(interval) < 0) {
+      return;
+    }
+    sampled = now;
+    revision = cluster.agreed().revision();
+    SortedSet<GroupName> groups = Groups.inUse(cluster.agreed(), cluster.heard());
+    phases.keySet().retainAll(groups);
+    idle = groups.size() > MANY_GROUPS;
+    for (GroupName group : groups) {
+      Phase phase = phase(group, now);
+      if (since(group, phase) == null) {
+        phases.put(group, new Since(phase, cluster.agreed().group(group).epoch(), clock.wall()));
+      }
+      idle &= phase != Phase.GRANTED && phase != Phase.PROMOTING && phase != Phase.DEMOTING;
+    }
+  }
+
+  /** When the group entered this phase in its present epoch; null if that was not sampled yet. */
+  @Nullable Instant since(GroupName group, Phase phase) {
+    Since since = phases.get(group);
+    boolean same =
+        since != null
+            && since.phase() == phase
+            && since.epoch().equals(cluster.agreed().group(group).epoch());
+    return since != null && same ? since.at().truncatedTo(ChronoUnit.SECONDS) : null;
+  }
+
+  /** What this node can know: without a leader only what it holds itself. */
+  Phase phase(GroupName name, Moment now) {
+    GroupState state = cluster.agreed().group(name);
+    Holder holder = state.holder();
+    if (holder == null) {
+      return state.manual() ? Phase.MANUAL : Phase.VACANT;
+    }
+    if (state.unconfirmed()) {
+      return Phase.WAITING;
+    }
+    Peer peer = cluster.heard().peer(holder.incarnation());
+    boolean mine = holder.node().equals(cluster.self().id());
+    boolean knows = mine || cluster.hearsLeader(now);
+    if (peer == null || !knows || !peer.isFresh(now, cluster.self().patience())) {
+      return Phase.WAITING;
+    }
+    GroupReport report = peer.group(name);
+    Held held = report == null ? null : report.held();
+    if (held == null || !held.epoch().equals(state.epoch())) {
+      return cluster.hearsLeader(now) ? Phase.GRANTED : Phase.WAITING;
+    }
+    return switch (held.phase()) {
+      case GRANTED -> Phase.GRANTED;
+      case PROMOTING -> Phase.PROMOTING;
+      case PROMOTED -> Phase.PROMOTED;
+      case DEMOTING -> Phase.DEMOTING;
+      case UNCONFIRMED -> Phase.WAITING;
+    };
+  }
+}
