@@ -97,6 +97,63 @@ class UpgradeSteps:
         self.check()
         self.eventually(lambda: all(map(demo.is_dead, guards)), "the old guards have ended")
 
+    def finalize_is_refused(self, old_node, asked):
+        """Asked of a new leader while one elector still runs the release."""
+        done = self.site[asked].koi("upgrade", "finalize", "--yes")
+        self.assertEqual(1, done.returncode, done.stdout)
+        self.assertRegex(done.stdout, f"Node {old_node} .* supports only level 1")
+
+    def finalize(self):
+        """Nothing has raised the level so far, and raising it moves no master."""
+        machine = self.site["a"]
+        view = self.koi_json(machine, "upgrade", "status")
+        self.assertEqual((1, []), (view["level"], view["blockers"]))
+        before = self.group("default")
+        self.obeyed(machine, "upgrade", "finalize", "--yes")
+        self.assertEqual(2, self.koi_json(machine, "upgrade", "status")["level"])
+        self.check()
+        after = self.group("default")
+        self.assertEqual((before["master"], before["epoch"]), (after["master"], after["epoch"]))
+
+    def group(self, name, asked="a"):
+        groups = (self.site[asked].status() or {}).get("groups", [])
+        return next((group for group in groups if group["name"] == name), None)
+
+    def master_of(self, name, asked="a"):
+        group = self.group(name, asked)
+        return group["master"] if group and group["phase"] == "Promoted" else None
+
+    def downgrade_is_refused(self, name):
+        """The release does not start on a state file of version 2, and leaves it as it is."""
+        machine = self.site[name]
+        machine.terminate()
+        self.assertEqual(0, machine.exit_code(PATIENCE))
+        state, since = (machine.folder / "state/state").read_bytes(), len(machine.said())
+        machine.daemon_root = self.old
+        machine.start()
+        self.assertEqual(1, machine.exit_code(PATIENCE))
+        self.assertIn("version 2; this koi reads version 1", machine.said(since))
+        self.assertEqual(state, (machine.folder / "state/state").read_bytes())
+        machine.daemon_root = self.new
+        self.check()
+
+    def named_group_runs(self):
+        for machine in self.site.machines.values():
+            folder = machine.folder / "etc/groups/web/server"
+            folder.mkdir(parents=True)
+            for action in ("start", "stop", "promote", "demote"):
+                (folder / action).write_text("#!/bin/sh\nexit 0\n", encoding="ascii")
+                (folder / action).chmod(0o755)
+            machine.configure(machine.conf.read_text(encoding="ascii") + "group web {\n}\n")
+            self.obeyed(machine, "reconfigure")
+        master = self.eventually(lambda: self.master_of("web"), "web has a master")
+        self.site[master].kill()
+        other = self.site.others(master)[0].name
+        self.eventually(lambda: self.master_of("web", other) not in (None, master), "web fails over")
+        self.eventually(
+            lambda: self.master_of("default", other) not in (None, master), "default has a master"
+        )
+
     def koi_json(self, machine, *words):
         return json.loads(self.obeyed(machine, *words, "-o", "json"))
 
@@ -188,8 +245,10 @@ class StoreUpgrade(UpgradeSteps, StoreCase):
         self.two_nodes_upgraded()
         self.one_node_downgraded()
         self.all_nodes_upgraded()
-        # A step that raises the cluster's level goes here: after it no node can be downgraded.
+        self.finalize()
+        self.downgrade_is_refused("b")
         self.assertEqual(members, self.ids(), "a node lost its journal and joined as a new member")
+        self.named_group_runs()
 
     def one_node_upgraded(self):
         self.make_master("a")
@@ -202,6 +261,8 @@ class StoreUpgrade(UpgradeSteps, StoreCase):
 
     def two_nodes_upgraded(self):
         self.upgrade_after_crash("b")
+        self.make_leader("a")
+        self.finalize_is_refused("c", asked="b")
         self.fail_over_under(master="a", leader="c")
         self.fail_over_under(master="c", leader="c")
 
@@ -239,4 +300,6 @@ class BullyUpgrade(UpgradeSteps, ClusterCase):
         self.restart(first, self.new)
         self.restart(third, self.new)
         self.make_master(third)
-        # A step that raises the cluster's level goes here.
+        self.finalize()
+        self.downgrade_is_refused(second)
+        self.named_group_runs()

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.ClusterSpec;
+import dev.koi.core.message.Claim;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.api.ApiJson;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -96,6 +99,52 @@ class FeatureLevelTest {
     far.pass(SETTLE);
     assertThat(far.master().name()).isEqualTo("d");
     assertThat(agreed(far.master()).group(GroupName.DEFAULT).epoch()).isEqualTo(epoch);
+  }
+
+  @Test
+  void withoutAStoreADrainOutlastsARestartOfAllElectorsAndAnOlderLeader() throws Exception {
+    Distance far = cluster(false);
+    assertThat(ask(far, Request.about(Command.DRAIN, "b")).code()).isZero();
+    far.pass(Duration.ofSeconds(1));
+    ClusterSpec spec = agreed(far.master()).spec();
+    assertThat(spec.drained()).hasSize(1);
+    far.nodes.forEach(SimNode::killDaemon);
+    far.nodes.forEach(SimNode::startDaemon);
+    far.pass(SETTLE);
+    assertThat(agreed(far.master()).spec()).isEqualTo(spec);
+
+    SimNode leader = leader(far);
+    older.add(leader.name());
+    leader.killDaemon();
+    leader.startDaemon();
+    far.pass(SETTLE);
+    assertThat(leader(far)).isSameAs(leader);
+    assertLevel(far, 1);
+    leader.crash();
+    far.pass(SETTLE);
+    assertThat(agreed(far.master()).spec()).isEqualTo(spec);
+  }
+
+  @Test
+  void anOlderElectorIsNotAdmittedToAStoreAtLevel2() throws Exception {
+    Distance far = cluster(true);
+    assertThat(ask(far, Request.about(Command.MEMBER_REMOVE, "c")).code()).isZero();
+    SimNode removed = far.nodes.get(2);
+    older.add("c");
+    removed.killDaemon();
+    removed.startDaemon();
+    far.pass(SETTLE);
+    assertThat(ask(far, Request.about(Command.MEMBER_ADD, "c")).message())
+        .contains("does not support", "level 2");
+    upgrade(far, 2);
+    assertThat(ask(far, Request.about(Command.MEMBER_ADD, "c")).code()).isZero();
+  }
+
+  private static SimNode leader(Distance far) {
+    return far.nodes.stream()
+        .filter(node -> requireNonNull(node.inspect()).claim() instanceof Claim.Leading)
+        .findFirst()
+        .orElseThrow();
   }
 
   private static Response finalizeUpgrade(Distance far) throws MalformedResponse {

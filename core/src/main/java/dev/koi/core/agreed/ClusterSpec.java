@@ -3,7 +3,9 @@ package dev.koi.core.agreed;
 import dev.koi.core.collect.PersistentMap;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param groups removed ones included; {@code default} needs no entry
  * @param wishes stop, start and recover of one group on one node
  * @param drained nodes that give up their groups and get none
- * @param groupMaintenance groups in maintenance, each with its end in Unix milliseconds or {@link #NO_END}
+ * @param groupMaintenance groups in maintenance, each with its end in Unix milliseconds or {@link
+ *     #NO_END}
  * @param nodeMaintenance the same of nodes
  */
 public record ClusterSpec(
@@ -71,7 +74,24 @@ public record ClusterSpec(
       return wish;
     }
     GroupSpec spec = groups.get(name);
-    return spec != null && spec.origin() == GroupSpec.Origin.COMMAND ? new Wish(true, 0) : Wish.NONE;
+    return spec != null && spec.origin() == GroupSpec.Origin.COMMAND
+        ? new Wish(true, 0)
+        : Wish.NONE;
+  }
+
+  /** The changes that lead from an empty specification of the same level to this one. */
+  public List<Change> asChanges() {
+    List<Change> changes = new ArrayList<>();
+    groups.forEach((name, group) -> changes.add(new Change.GroupDeclared(name, group)));
+    wishes.forEach(
+        (name, byNode) ->
+            byNode.forEach((node, wish) -> changes.add(new Change.GroupWished(name, node, wish))));
+    drained.forEach(node -> changes.add(new Change.Drained(node, true)));
+    groupMaintenance.forEach(
+        (name, until) -> changes.add(new Change.GroupMaintained(name, true, until)));
+    nodeMaintenance.forEach(
+        (node, until) -> changes.add(new Change.NodeMaintained(node, true, until)));
+    return changes;
   }
 
   ClusterSpec apply(Change.OfSpec change) {
@@ -91,7 +111,8 @@ public record ClusterSpec(
       }
       case Change.GroupWished c -> {
         SortedMap<NodeId, Wish> ofGroup = wishes.getOrDefault(c.group(), PersistentMap.empty());
-        nextWishes = nextWishes.with(c.group(), PersistentMap.from(ofGroup).with(c.node(), c.wish()));
+        nextWishes =
+            nextWishes.with(c.group(), PersistentMap.from(ofGroup).with(c.node(), c.wish()));
       }
       case Change.Drained c -> {
         if (c.on()) {

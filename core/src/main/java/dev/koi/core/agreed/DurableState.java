@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param pledges what it confirmed last of each group: for their W it stays mute after a start (SAFETY B1)
  * @param namedRuns the same as {@code lastRun} and {@code traces} for the other groups
  * @param maintainedGroups groups that were in maintenance on this node, whether or not the cluster was
+ * @param spec what an elector of a cluster without a store last knew to be declared
  */
 public record DurableState(
     UUID nodeId,
@@ -34,7 +35,8 @@ public record DurableState(
     SortedMap<GroupName, Marks> groups,
     SortedMap<GroupName, Pledge> pledges,
     SortedMap<GroupName, GroupRun> namedRuns,
-    SortedSet<GroupName> maintainedGroups) {
+    SortedSet<GroupName> maintainedGroups,
+    ClusterSpec spec) {
 
   public DurableState {
     pledges = Collections.unmodifiableSortedMap(new TreeMap<>(pledges));
@@ -55,7 +57,7 @@ public record DurableState(
       SortedMap<GroupName, Pledge> pledges) {
     this(
         nodeId, clean, lastRun, traces, highWater, maintenance, groups, pledges, new TreeMap<>(),
-        new TreeSet<>());
+        new TreeSet<>(), ClusterSpec.INITIAL);
   }
 
   /** The run that worked on the group last; null if none is recorded. */

@@ -133,13 +133,15 @@ public record UpgradeCheck(List<Node> nodes) {
       }
     }
 
+    private static boolean isMember(Peer peer, MemberId member) {
+      Seat seat = peer.heartbeat().seat();
+      return seat != null && seat.member().equals(member.drawn());
+    }
+
     /** By its drawn id: a node of the same name with a new journal is another member. */
     void addMember(MemberId member, Role role) {
       heard.peers().values().stream()
-          .filter(
-              peer ->
-                  peer.heartbeat().seat() instanceof Seat seat
-                      && seat.member().equals(member.drawn()))
+          .filter(peer -> isMember(peer, member))
           .max(Comparator.comparing(peer -> peer.isFresh(now, patience)))
           .ifPresentOrElse(
               peer -> add(peer, role),

@@ -23,7 +23,7 @@ public record Rule(Agreement agreement, Leases leases, StoreSide store) {
             new Leases(self, gear.post(), gear.diary(), memory, new ReadIndexConfirmer(store)),
             store)
         : new Rule(
-            new BullyAgreement(self, gear.diary()),
+            new BullyAgreement(self, gear.diary(), memory),
             new Leases(
                 self, gear.post(), gear.diary(), memory, new PromisedLeases(self, gear.post(), memory, book)),
             store);

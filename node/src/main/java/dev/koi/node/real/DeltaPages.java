@@ -1,5 +1,6 @@
 package dev.koi.node.real;
 
+import dev.koi.core.raft.Bytes;
 import dev.koi.node.port.DamagedFile;
 import dev.koi.wire.journal.Segment;
 import dev.koi.wire.state.DamagedState;
@@ -32,7 +33,7 @@ final class DeltaPages {
   private static final int PART_BYTES =
       PAYLOAD - Integer.BYTES - StateCodec.FRAME_BYTES - PART_HEAD;
 
-  private record Part(int index, int count, byte[] bytes) {}
+  private record Part(int index, int count, Bytes bytes) {}
 
   private DeltaPages() {}
 
@@ -82,7 +83,7 @@ final class DeltaPages {
         throw new DamagedFile(path, begin, "a save is incomplete, and another one follows");
       }
       end = begin + part.count() * PAGE;
-      delta.writeBytes(part.bytes());
+      delta.writeBytes(part.bytes().toArray());
       if (complete && place + PAGE == end) {
         deltas.add(delta.toByteArray());
         delta.reset();
@@ -112,7 +113,9 @@ final class DeltaPages {
       }
       ByteBuffer head = ByteBuffer.wrap(body);
       return new Part(
-          head.getShort(), head.getShort(), Arrays.copyOfRange(body, PART_HEAD, body.length));
+          head.getShort(),
+          head.getShort(),
+          Bytes.wrap(Arrays.copyOfRange(body, PART_HEAD, body.length)));
     } catch (DamagedState e) {
       throw new DamagedFile(path, place, "a record is no part of a save: " + e.getMessage());
     }

@@ -1,5 +1,6 @@
 package dev.koi.node.state;
 
+import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.DurableState;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupRun;
@@ -46,6 +47,7 @@ public final class Memory {
   private final SortedMap<GroupName, GroupRun> runs;
   private final SortedSet<GroupName> maintainedGroups;
   private HighWater heard;
+  private ClusterSpec spec;
   private boolean maintenance;
   private boolean clean;
 
@@ -79,6 +81,7 @@ public final class Memory {
       runs.put(GroupName.DEFAULT, ofDefault);
     }
     this.maintainedGroups = new TreeSet<>(loaded.maintainedGroups());
+    this.spec = loaded.spec();
     this.heard = loaded.highWater();
     this.maintenance = loaded.maintenance();
     this.clean = loaded.clean();
@@ -169,6 +172,16 @@ public final class Memory {
   /** What the elector promises for the group. */
   public void pledge(GroupName group, Pledge pledge) {
     changed |= !pledge.equals(pledges.put(group, pledge));
+  }
+
+  /** What was declared when this elector last knew it; see {@link DurableState#spec}. */
+  public ClusterSpec spec() {
+    return spec;
+  }
+
+  public void markSpec(ClusterSpec next) {
+    changed |= !next.equals(spec);
+    spec = next;
   }
 
   /** Whether the whole cluster was in maintenance when this node last heard a leader. */
@@ -305,6 +318,7 @@ public final class Memory {
         marks,
         pledges,
         named,
-        maintainedGroups);
+        maintainedGroups,
+        spec);
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.DurableState;
 import dev.koi.core.agreed.GroupRun;
 import dev.koi.core.agreed.GroupSpec;
@@ -191,7 +192,8 @@ class StateFileVersion2Test {
         marks,
         new TreeMap<>(),
         runs,
-        new TreeSet<>());
+        new TreeSet<>(),
+        ClusterSpec.INITIAL);
   }
 
   private static DurableState ofDefault(int level) {

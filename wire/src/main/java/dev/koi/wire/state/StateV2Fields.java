@@ -12,6 +12,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.wire.datagram.Fields;
+import dev.koi.wire.datagram.SpecFields;
 import dev.koi.wire.proto.StateProto;
 import java.util.Set;
 import java.util.SortedMap;
@@ -35,7 +36,8 @@ final class StateV2Fields {
                     .setHighEpoch(state.highWater().epoch().number())
                     .setLongestWaitNanos(Fields.nanos(state.highWater().electorWait()))
                     .setLevel(state.highWater().level())
-                    .setMaintenance(state.maintenance()));
+                    .setMaintenance(state.maintenance())
+                    .setSpec(SpecFields.encode(state.spec())));
     SortedSet<GroupName> names = new TreeSet<>(state.groups().keySet());
     names.addAll(state.pledges().keySet());
     names.addAll(state.namedRuns().keySet());
@@ -117,7 +119,8 @@ final class StateV2Fields {
         marks,
         pledges,
         runs,
-        maintained);
+        maintained,
+        SpecFields.decode(node.getSpec()));
   }
 
   private static GroupRun run(StateProto.Run p) {

@@ -2,6 +2,7 @@ package dev.koi.node.quorum.bully;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.bully.Bully;
 import dev.koi.core.bully.Standing;
@@ -12,10 +13,12 @@ import dev.koi.core.message.Claim;
 import dev.koi.core.message.Message.Heartbeat;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
+import dev.koi.core.upgrade.Level1View;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.quorum.Agreement;
 import dev.koi.node.quorum.Strangers;
+import dev.koi.node.state.Memory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +28,14 @@ public final class BullyAgreement implements Agreement {
 
   private final Self self;
   private final Diary diary;
+  private final Memory memory;
   private final PendingChanges nothingPending = new PendingChanges();
   private Bully bully;
   private long term;
   private List<Change> committed = new ArrayList<>();
 
-  public BullyAgreement(Self self, Diary diary) {
+  public BullyAgreement(Self self, Diary diary, Memory memory) {
+    this.memory = memory;
     this.self = self;
     this.diary = diary;
     this.bully = Bully.begin(self.began());
@@ -57,6 +62,11 @@ public final class BullyAgreement implements Agreement {
   @Override
   public void step(Heard heard, Moment now) {
     take(bully.step(self.bully(), heard, now));
+    Peer own = heard.peer(self.id());
+    Agreed known = own == null ? null : own.heartbeat().agreed();
+    if (known != null && known.level() >= FeatureLevel.GROUPS) {
+      memory.markSpec(known.spec());
+    }
   }
 
   private void take(Bully.Step step) {
@@ -98,14 +108,24 @@ public final class BullyAgreement implements Agreement {
     Agreed latest = known;
     for (Peer peer : heard.freshElectors(now, self.patience())) {
       Agreed copy = peer.heartbeat().agreed();
-      latest = copy != null && copy.revision() > latest.revision() ? copy : latest;
+      latest = copy != null && knowsMore(copy, latest) ? copy : latest;
     }
-    return new Takeover(latest, now);
+    return new Takeover(Level1View.of(latest, self.settings().supportedLevel()), now);
+  }
+
+  /** An older elector's copy has the revision of the others, and lacks what was declared. */
+  private static boolean knowsMore(Agreed copy, Agreed other) {
+    return copy.revision() > other.revision()
+        || (copy.revision() == other.revision() && copy.level() > other.level());
   }
 
   @Override
   public void propose(Change change) {
     committed.add(change);
+    if (change instanceof Change.LevelRaised) {
+      // What was declared is lost together with the level, and returns with it.
+      committed.addAll(memory.spec().asChanges());
+    }
   }
 
   @Override
@@ -122,7 +142,7 @@ public final class BullyAgreement implements Agreement {
 
   @Override
   public Agreed copy(Agreed known, @Nullable Agreed leaders) {
-    return leaders == null ? known : leaders;
+    return leaders == null ? known : Level1View.of(leaders, self.settings().supportedLevel());
   }
 
   @Override

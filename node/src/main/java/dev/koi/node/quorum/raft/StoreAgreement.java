@@ -15,6 +15,7 @@ import dev.koi.core.message.Seat;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.raft.Members;
 import dev.koi.core.time.Moment;
+import dev.koi.core.upgrade.Level1View;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.quorum.Agreement;
@@ -137,7 +138,9 @@ public final class StoreAgreement implements Agreement {
     if (leaders == null) {
       return own.revision() > 0 ? own : known;
     }
-    return own.revision() > leaders.revision() ? own : leaders;
+    return own.revision() > leaders.revision()
+        ? own
+        : Level1View.of(leaders, self.settings().supportedLevel());
   }
 
   @Override
