@@ -99,7 +99,7 @@ class UpgradeSteps:
 
     def finalize_is_refused(self, old_node, asked):
         """Asked of a new leader while one elector still runs the release."""
-        done = self.site[asked].koi("upgrade", "finalize", "--yes")
+        done = self.site[asked].koi("upgrade", "finalize")
         self.assertEqual(1, done.returncode, done.stdout)
         self.assertRegex(done.stdout, f"Node {old_node} .* supports only level 1")
 
@@ -109,7 +109,7 @@ class UpgradeSteps:
         view = self.koi_json(machine, "upgrade", "status")
         self.assertEqual((1, []), (view["level"], view["blockers"]))
         before = self.group("default")
-        self.obeyed(machine, "upgrade", "finalize", "--yes")
+        self.obeyed(machine, "upgrade", "finalize")
         self.assertEqual(2, self.koi_json(machine, "upgrade", "status")["level"])
         self.check()
         after = self.group("default")
