@@ -11,6 +11,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.MalformedResponse;
+import dev.koi.wire.api.MembersView;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.UpgradeView;
@@ -138,6 +139,39 @@ class FeatureLevelTest {
         .contains("does not support", "level 2");
     upgrade(far, 2);
     assertThat(ask(far, Request.about(Command.MEMBER_ADD, "c")).code()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aStoreThatIsFoundedAgainKeepsItsLevel(int level) {
+    Distance far = level == 1 ? cluster(true, "b") : cluster(true);
+    older.clear();
+    far.nodes.forEach(SimNode::killDaemon);
+    far.nodes.forEach(SimNode::loseJournal);
+    far.nodes.forEach(SimNode::startDaemon);
+    far.pass(SETTLE);
+    assertLevel(far, level);
+  }
+
+  @Test
+  void anOlderElectorDoesNotReplaceAMemberThatLostItsJournal() throws Exception {
+    Distance far = cluster(true);
+    List<String> members = memberIds(far);
+    SimNode lost = far.nodes.get(2);
+    older.add("c");
+    lost.killDaemon();
+    lost.loseJournal();
+    lost.startDaemon();
+    far.pass(SETTLE);
+    assertThat(memberIds(far)).isEqualTo(members);
+    assertThat(far.said).anyMatch(line -> line.contains("Elector c cannot rejoin the store"));
+    upgrade(far, 2);
+    assertThat(memberIds(far)).hasSize(3).doesNotContain(members.getLast());
+  }
+
+  private static List<String> memberIds(Distance far) throws MalformedResponse {
+    MembersView view = requireNonNull(ask(far, Request.of(Command.MEMBER_LIST)).members());
+    return view.members().stream().map(MembersView.Member::id).toList();
   }
 
   private static SimNode leader(Distance far) {

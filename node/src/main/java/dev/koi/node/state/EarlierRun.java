@@ -17,6 +17,7 @@ import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Guards;
 import dev.koi.node.port.Ports;
 import dev.koi.wire.state.DamagedState;
+import dev.koi.wire.state.NewerState;
 import dev.koi.wire.state.StateCodec;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,6 +44,11 @@ public final class EarlierRun {
     try {
       byte[] saved = ports.disk().read(Memory.FILE);
       return saved == null ? fresh(settings, ports.entropy()) : StateCodec.decode(saved);
+    } catch (NewerState e) {
+      throw new IOException(
+          "the state file of this node was written by a newer koi (" + e.getMessage()
+              + ")\nnext: install the newer koi again, and keep the file",
+          e);
     } catch (DamagedFile | DamagedState e) {
       throw new IOException(
           "the state of this node is damaged and is not guessed at: " + e.getMessage()

@@ -118,7 +118,7 @@ public final class StateCodec {
       throw new DamagedState(String.format("checksum %08x where %08x is written", found, said));
     }
     if (version != VERSION_1 && version != VERSION_2) {
-      throw new DamagedState(
+      throw new NewerState(
           "version " + Integer.toUnsignedString(version) + "; this koi reads versions 1 and 2");
     }
     return Arrays.copyOfRange(file, HEAD, end);

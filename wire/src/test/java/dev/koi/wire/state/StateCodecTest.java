@@ -96,6 +96,7 @@ class StateCodecTest {
     flipped[20] ^= 1;
     assertDamage(flipped, "checksum ");
     assertDamage(framed(3, new byte[0]), "version 3; this koi reads versions 1 and 2");
+    assertThatThrownBy(() -> StateCodec.decode(framed(3, new byte[0]))).isInstanceOf(NewerState.class);
     assertDamage(framed(1, "garbage".getBytes(StandardCharsets.UTF_8)), "not protobuf");
     assertDamage(framed(1, new byte[0]), "an id has 16 bytes");
   }
