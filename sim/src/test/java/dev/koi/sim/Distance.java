@@ -66,7 +66,7 @@ final class Distance {
   Duration jitter = Duration.ZERO;
 
   /** What a daemon that begins from now on is given instead of its ports. */
-  BiFunction<SimNode, Ports, Ports> gives = (_, ports) -> ports;
+  BiFunction<SimNode, Ports, Ports> gives;
 
   /** What is written in the file of a daemon that begins from now on, instead of what all have. */
   UnaryOperator<Settings> configures;
@@ -151,6 +151,17 @@ final class Distance {
 
   /** With {@link #configures} in force from the first start on. */
   Distance(long seed, Site site, @Nullable Agent agent, UnaryOperator<Settings> configures) {
+    this(seed, site, agent, configures, (_, ports) -> ports);
+  }
+
+  /** The same with {@link #gives}. */
+  Distance(
+      long seed,
+      Site site,
+      @Nullable Agent agent,
+      UnaryOperator<Settings> configures,
+      BiFunction<SimNode, Ports, Ports> gives) {
+    this.gives = gives;
     this.configures = configures;
     this.agent = agent;
     random = new Random(seed);

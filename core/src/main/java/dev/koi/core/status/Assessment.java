@@ -186,7 +186,10 @@ public record Assessment(Level level, List<Cause> causes) {
         && group.problems().isEmpty();
   }
 
-  /** A node that was stopped, drained or put into maintenance is not expected to take over. */
+  /**
+   * The standbys up to the first that could take over. A node that was stopped, drained or put into
+   * maintenance is not expected to.
+   */
   private static SortedMap<NodeId, Fitness> standbys(
       GroupName group, List<Peer> runners, Facts facts) {
     SortedMap<NodeId, Fitness> standbys = new TreeMap<>();
@@ -197,11 +200,14 @@ public record Assessment(Level level, List<Cause> causes) {
           && !facts.agreed().wish(group, peer.id()).stopped()
           && !facts.agreed().spec().drained().contains(peer.id())
           && !facts.agreed().maintenance(group, peer.id())) {
-        standbys.put(
-            peer.id(),
+        Fitness fitness =
             candidates == null
                 ? reportedFitness(peer, group, Groups.timing(facts.agreed(), group, facts.lease()))
-                : candidates.fitness(peer, group));
+                : candidates.fitness(peer, group);
+        standbys.put(peer.id(), fitness);
+        if (Candidates.mayServe(fitness)) {
+          break;
+        }
       }
     }
     return standbys;

@@ -4,9 +4,9 @@ import dev.koi.core.lease.Safeguards;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.TimingText;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Guards;
-import dev.koi.node.status.ClassProblems;
 import org.jspecify.annotations.Nullable;
 
 /** What a lease demands of this node, beside what its own file says. */
@@ -34,8 +34,8 @@ public final class Terms {
   public void compare(Timing granted) {
     if (here != null && !granted.equals(compared) && !granted.equals(here)) {
       diary.warn(
-          group + " is held by " + ClassProblems.text(granted) + ", and koi.conf here says "
-              + ClassProblems.text(here) + ": write the same on every node");
+          group + " is held by " + TimingText.of(granted) + ", and koi.conf here says "
+              + TimingText.of(here) + ": write the same on every node");
     }
     compared = granted;
   }

@@ -9,14 +9,14 @@ import dev.koi.core.message.GroupReport;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.TimingText;
 import dev.koi.wire.api.StatusView.Problem;
-import dev.koi.wire.config.Durations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 
 /** What a person should know of how surely a group ends: its class, and the guards that see to it. */
-public final class ClassProblems {
+final class ClassProblems {
 
   private final ClusterView cluster;
 
@@ -114,23 +114,12 @@ public final class ClassProblems {
           if (group.equals(GroupName.DEFAULT) && holder != null && !holder.timing().equals(here)) {
             problems.add(
                 ProblemList.problem(
-                    group + " is held by " + text(holder.timing()) + ", and koi.conf here says "
-                        + text(here),
+                    group + " is held by " + TimingText.of(holder.timing()) + ", and koi.conf here says "
+                        + TimingText.of(here),
                     cluster.self().settings().name().text(),
                     "nothing if it was changed just now: it counts from the next grant on; else write the"
                         + " same on every node"));
           }
         });
-  }
-
-  public static String text(Timing timing) {
-    return "class %s, renew %s, soft %s, hard %s, guard %s, end %s"
-        .formatted(
-            timing.kind().word(),
-            Durations.text(timing.renew()),
-            Durations.text(timing.soft()),
-            Durations.text(timing.hard()),
-            Durations.text(timing.budget()),
-            Durations.text(timing.end()));
   }
 }

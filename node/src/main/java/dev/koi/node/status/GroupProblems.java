@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.function.ToLongFunction;
 
 /**
  * Reports how groups are set up differently on their nodes, and what an administrator has drained
@@ -28,7 +29,6 @@ import java.util.SortedSet;
  */
 final class GroupProblems {
 
-  private final ClusterView cluster;
   private final Agreed agreed;
   private final Moment now;
 
@@ -36,7 +36,6 @@ final class GroupProblems {
   private final Map<Problem, List<GroupName>> found = new LinkedHashMap<>();
 
   private GroupProblems(ClusterView cluster, Moment now) {
-    this.cluster = cluster;
     this.agreed = cluster.agreed();
     this.now = now;
   }
@@ -50,7 +49,12 @@ final class GroupProblems {
     for (GroupName group : groups) {
       problems.maintenance(group);
       problems.settings(group, runners);
-      problems.scripts(group, runners);
+      problems.compare(
+          group,
+          runners,
+          GroupDigests::scripts,
+          "scripts",
+          "unless that is intended, copy the same scripts to every runner");
     }
     List<Problem> all = new ArrayList<>();
     problems.found.forEach(
@@ -141,6 +145,17 @@ final class GroupProblems {
       return;
     }
     long replicated = GroupDigests.ofSettings(spec);
+    if (spec.type() == GroupSpec.Type.PACKAGE && !anyHas(runners, group, replicated)) {
+      // Its lease may come from its control script, and then no koi.conf equals the replicated
+      // settings.
+      replicated = GroupDigests.UNKNOWN;
+      compare(
+          group,
+          runners,
+          GroupDigests::settings,
+          "settings",
+          "write the same group section on every runner");
+    }
     for (Peer peer : runners) {
       GroupReport report = peer.group(group);
       String node = peer.card().name().text();
@@ -170,11 +185,17 @@ final class GroupProblems {
   }
 
   /** Names the nodes that differ from the majority; in a tie, from the master. */
-  private void scripts(GroupName group, List<Peer> runners) {
+  private void compare(
+      GroupName group,
+      List<Peer> runners,
+      ToLongFunction<GroupDigests> part,
+      String what,
+      String next) {
+    ToLongFunction<Peer> digestOf = peer -> part.applyAsLong(digests(peer, group));
     Map<Long, Integer> counts = new HashMap<>();
     List<Peer> known = new ArrayList<>();
     for (Peer peer : runners) {
-      long digest = scriptsOf(peer, group);
+      long digest = digestOf.applyAsLong(peer);
       if (digest != GroupDigests.UNKNOWN) {
         known.add(peer);
         counts.merge(digest, 1, Integer::sum);
@@ -186,27 +207,32 @@ final class GroupProblems {
     Peer reference =
         known.stream()
             .max(
-                Comparator.comparing((Peer peer) -> counts.getOrDefault(scriptsOf(peer, group), 0))
+                Comparator.comparing(
+                        (Peer peer) -> counts.getOrDefault(digestOf.applyAsLong(peer), 0))
                     .thenComparing(peer -> agreed.group(group).isHeldBy(peer.id()))
                     .thenComparing(peer -> peer.card().name(), Comparator.reverseOrder()))
             .orElseThrow();
     NodeName name = reference.card().name();
     for (Peer peer : known) {
-      if (scriptsOf(peer, group) != scriptsOf(reference, group)) {
+      if (digestOf.applyAsLong(peer) != digestOf.applyAsLong(reference)) {
         add(
             group,
             new Problem(
-                "Its scripts of %s differ from those on " + name,
+                "Its " + what + " of %s differ from those on " + name,
                 peer.card().name().text(),
                 null,
-                "unless that is intended, copy the same scripts to every runner"));
+                next));
       }
     }
   }
 
-  private static long scriptsOf(Peer peer, GroupName group) {
+  private static boolean anyHas(List<Peer> runners, GroupName group, long settings) {
+    return runners.stream().anyMatch(peer -> digests(peer, group).settings() == settings);
+  }
+
+  private static GroupDigests digests(Peer peer, GroupName group) {
     GroupReport report = peer.group(group);
-    return report == null ? GroupDigests.UNKNOWN : report.digests().scripts();
+    return report == null ? GroupDigests.NONE : report.digests();
   }
 
   private void add(GroupName group, Problem problem) {

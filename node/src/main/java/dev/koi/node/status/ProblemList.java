@@ -11,7 +11,6 @@ import dev.koi.core.message.Held;
 import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
-import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.English;
 import dev.koi.core.time.Moment;
@@ -79,9 +78,10 @@ final class ProblemList {
       return;
     }
     Map<Problem, List<GroupName>> byCause = new LinkedHashMap<>();
-    for (ElectorReason reason : Elector.decide(at).reasons()) {
-      if (reason instanceof ElectorReason.Waiting waiting && groups.contains(waiting.group())) {
-        byCause.computeIfAbsent(cause(waiting, now), _ -> new ArrayList<>()).add(waiting.group());
+    for (GroupName group : groups) {
+      Obstacle obstacle = at.agreed().group(group).holder() == null ? Elector.obstacle(at, group) : null;
+      if (obstacle != null) {
+        byCause.computeIfAbsent(cause(group, obstacle, now), _ -> new ArrayList<>()).add(group);
       }
     }
     byCause.forEach(
@@ -92,9 +92,7 @@ final class ProblemList {
         });
   }
 
-  private Problem cause(ElectorReason.Waiting waiting, Moment now) {
-    GroupName group = waiting.group();
-    Obstacle obstacle = waiting.obstacle();
+  private Problem cause(GroupName group, Obstacle obstacle, Moment now) {
     GroupSpec spec = cluster.agreed().spec().group(group);
     if (!(obstacle instanceof Obstacle.NoCandidate) || spec == null) {
       return problem(English.of(obstacle, id -> cluster.nameOf(id).text()), null, next(obstacle));

@@ -1,0 +1,21 @@
+package dev.koi.node.base;
+
+import dev.koi.core.lease.Timing;
+import dev.koi.wire.config.Durations;
+
+/** Writes a lease's parameters for logs and status, under the names of their configuration keys. */
+public final class TimingText {
+
+  private TimingText() {}
+
+  public static String of(Timing timing) {
+    return "class %s, renew %s, soft %s, hard %s, guard %s, end %s"
+        .formatted(
+            timing.kind().word(),
+            Durations.text(timing.renew()),
+            Durations.text(timing.soft()),
+            Durations.text(timing.hard()),
+            Durations.text(timing.budget()),
+            Durations.text(timing.end()));
+  }
+}
