@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * An immutable sorted map whose changed copies share all but O(log n) of its nodes: an AVL tree. A
  * change to one group therefore costs about the same in a cluster with many groups.
  */
+@SuppressWarnings("JdkObsolete") // the records that it backs have SortedMap components
 public final class PersistentMap<K extends Comparable<? super K>, V> extends AbstractMap<K, V>
     implements SortedMap<K, V> {
 
@@ -166,7 +167,8 @@ public final class PersistentMap<K extends Comparable<? super K>, V> extends Abs
   }
 
   /** The entry of {@code top} above two subtrees whose heights differ by at most two. */
-  private Node<K, V> balanced(Node<K, V> top, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
+  private Node<K, V> balanced(
+      Node<K, V> top, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
     if (left != null && left.height > height(right) + 1) {
       Node<K, V> inner = left.right;
       return inner != null && inner.height > height(left.left)

@@ -73,15 +73,17 @@ public final class Elector {
 
   // Of the group that is being evaluated.
   private @Nullable Moment recheck;
+  private boolean again;
   private @Nullable Obstacle waitsFor;
 
   /**
    * What one evaluation leaves besides its part of the decision.
    *
-   * @param recheck when time alone may change the outcome; null: never
+   * @param recheck the next future moment at which time alone may change the outcome; null: none
+   * @param again whether every decision must evaluate the group
    * @param obstacle why the group is vacant; null if it is held, or granted now
    */
-  record Result(@Nullable Moment recheck, @Nullable Obstacle obstacle) {}
+  record Result(@Nullable Moment recheck, boolean again, @Nullable Obstacle obstacle) {}
 
   Elector(Situation situation) {
     this(situation, new PendingChanges());
@@ -182,17 +184,20 @@ public final class Elector {
   /** Adds what follows for one group to the decision. */
   Result evaluate(GroupName name) {
     recheck = null;
+    again = false;
     waitsFor = null;
     int before = changes.size();
     decide(name, at.agreed().group(name));
     if (changes.size() > before) {
-      recheckAt(at.now()); // the proposal may be refused
+      again = true; // the proposal may be refused
     }
-    return new Result(recheck, waitsFor);
+    return new Result(recheck, again, waitsFor);
   }
 
   private void recheckAt(@Nullable Moment moment) {
-    if (moment != null && (recheck == null || moment.isBefore(recheck))) {
+    if (moment != null && !at.now().isBefore(moment)) {
+      again = true;
+    } else if (moment != null && (recheck == null || moment.isBefore(recheck))) {
       recheck = moment;
     }
   }
@@ -240,7 +245,7 @@ public final class Elector {
     } else if (obstacle instanceof Obstacle.LeaseBefore lease) {
       recheckAt(at.now().plus(lease.remaining()).plus(Duration.ofMillis(1)));
     } else if (obstacle instanceof Obstacle.ResourceInUse) {
-      recheckAt(at.now()); // it ends with an event of another group
+      again = true; // it ends with an event of another group
     }
   }
 
@@ -278,7 +283,7 @@ public final class Elector {
     }
     recheckAt(lapseAfter(lastSign(name, desk), holder.timing().electorWait()));
     if (isInTransition(name, group, desk, holder)) {
-      recheckAt(at.now());
+      again = true;
     }
     NodeId node = holder.node();
     boolean pinned = group.unconfirmed() || ground.isPinned(name, group, desk);
@@ -469,8 +474,8 @@ public final class Elector {
     Duration sinceGrant = at.now().waitedSince(desk.applied());
     if (desk.own() && !desk.confirmed()) {
       // It did not take the last one in time either: perhaps all disks are slow just now.
-      boolean again = at.leadership().untaken(name).containsKey(holder.node());
-      Duration patience = again ? wait : holder.timing().renew().multipliedBy(RENEWS_TO_TAKE);
+      boolean repeated = at.leadership().untaken(name).containsKey(holder.node());
+      Duration patience = repeated ? wait : holder.timing().renew().multipliedBy(RENEWS_TO_TAKE);
       if (desk.renewed() == null && sinceGrant.compareTo(patience) > 0) {
         return new ElectorReason.NeverTaken(name, desk.epoch(), holder.node());
       }
@@ -549,7 +554,7 @@ public final class Elector {
     Duration patience = waitForBetter(name, group, choice);
     if (patience.isPositive()) {
       waitFor(name, new Obstacle.Settling(patience));
-      recheckAt(at.now()); // a grant of another group may change the choice
+      again = true; // a grant of another group may change the choice
       return;
     }
     Peer runner = choice.runner();

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of {@code failback after D} for one held group. The delay begins again whenever a node is
- * not fit, and with each grant and each leader.
+ * The state of {@code failback after D} for one held group. The delay begins again whenever a node
+ * is not fit, and with each grant and each leader.
  *
  * @param fitSince the fit nodes that are preferred to the holder, and since when each has been fit
  * @param to the most preferred of them, which a new grant would choose; null if there is none
@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Failback(SortedMap<NodeId, Moment> fitSince, @Nullable NodeId to, @Nullable Moment due) {
 
-  static Failback of(Situation at, Placement placement, GroupName name, Peer holder, Duration delay) {
+  static Failback of(
+      Situation at, Placement placement, GroupName name, Peer holder, Duration delay) {
     SortedMap<NodeId, Moment> fitSince = new TreeMap<>();
     Candidates candidates = new Candidates(at);
     int current = placement.preference(name, holder);

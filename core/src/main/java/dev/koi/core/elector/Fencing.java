@@ -24,12 +24,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when fence agents run, and what their results free (SAFETY E6c, E7). There is one task for
- * each target incarnation, shared by all its groups, so a machine is turned off once.
+ * Decides when fence agents run, and what their results free (SAFETY E6c, E7). There is one task
+ * for each target incarnation, shared by all its groups, so a machine is turned off once.
  *
- * <p>An agent starts only after a quorum has said, later than the fence was committed, that it still
- * follows this leader. A new leader starts again, so an agent may be asked twice about one machine. The
- * state is updated in place; time comes as an argument, and effects leave as {@link Output}s.
+ * <p>An agent starts only after a quorum has said, later than the fence was committed, that it
+ * still follows this leader. A new leader starts again, so an agent may be asked twice about one
+ * machine. The state is updated in place; time comes as an argument, and effects leave as {@link
+ * Output}s.
  */
 public final class Fencing {
 
@@ -40,7 +41,9 @@ public final class Fencing {
   /** A deposed leader may start an agent until it notices, and its launcher may be late. */
   private static final Duration LEEWAY = Duration.ofSeconds(5);
 
-  /** Another leader's agent may succeed where this one's does not: its network or password differs. */
+  /**
+   * Another leader's agent may succeed where this one's does not: its network or password differs.
+   */
   private static final int TRIES_BEFORE_HANDOVER = 3;
 
   /** By then every elector has usually had its turn. */
@@ -58,13 +61,20 @@ public final class Fencing {
    * @param mayLead whether an elector could take the leadership over
    */
   public record Means(
-      @Nullable Duration timeout, Predicate<NodeName> covers, int quorum, Predicate<Peer> mayLead) {}
+      @Nullable Duration timeout,
+      Predicate<NodeName> covers,
+      int quorum,
+      Predicate<Peer> mayLead) {}
 
   /** What the caller must do, in order. */
   public sealed interface Output {
 
-    /** Start the agent, and report its end to {@link #ended}. The group is the one that needs it first. */
-    record Launch(long id, NodeId node, NodeName name, GroupName group, Epoch epoch) implements Output {}
+    /**
+     * Start the agent, and report its end to {@link #ended}. The group is the one that needs it
+     * first.
+     */
+    record Launch(long id, NodeId node, NodeName name, GroupName group, Epoch epoch)
+        implements Output {}
 
     /** Kill an agent that is over its time. */
     record Kill(long id) implements Output {}
@@ -137,7 +147,9 @@ public final class Fencing {
     this.lastId = firstId;
   }
 
-  /** A step of a node that does not lead: agents that it started earlier still have a time limit. */
+  /**
+   * A step of a node that does not lead: agents that it started earlier still have a time limit.
+   */
   public List<Output> follow(@Nullable Duration timeout, Moment now) {
     List<Output> out = new ArrayList<>();
     killLate(timeout, now, out);
@@ -196,7 +208,9 @@ public final class Fencing {
     return null;
   }
 
-  /** A success is kept while its target holds anything: a group with a longer lease needs it later. */
+  /**
+   * A success is kept while its target holds anything: a group with a longer lease needs it later.
+   */
   private void updateTasks(Situation at) {
     List<Incarnation> holders = new ArrayList<>();
     for (Task task : tasks) {
@@ -211,7 +225,8 @@ public final class Fencing {
         }
       }
     }
-    tasks.removeIf(task -> task.groups.isEmpty() && !(task.succeeded && holders.contains(task.target)));
+    tasks.removeIf(
+        task -> task.groups.isEmpty() && !(task.succeeded && holders.contains(task.target)));
   }
 
   private static boolean isFenced(GroupState group, Incarnation target) {
@@ -228,9 +243,11 @@ public final class Fencing {
     return tasks.getLast();
   }
 
-  private void attempt(Task task, Situation at, PendingChanges pending, Means means, List<Output> out) {
+  private void attempt(
+      Task task, Situation at, PendingChanges pending, Means means, List<Output> out) {
     // M1: whoever works on that machine or group wants no agent to act.
-    List<GroupName> active = task.groups.keySet().stream().filter(g -> !at.agreed().maintenance(g)).toList();
+    List<GroupName> active =
+        task.groups.keySet().stream().filter(g -> !at.agreed().maintenance(g)).toList();
     if (active.isEmpty()) {
       task.nextTry = at.now();
       return;
@@ -246,10 +263,13 @@ public final class Fencing {
     } else if (!at.now().isBefore(task.nextTry)) {
       for (GroupName group : active) {
         Moment since = task.groups.getOrDefault(group, at.now());
-        if (!pending.blocks(group) && !mayRelease(group, since, at) && isFollowedSince(since, at, means)) {
+        if (!pending.blocks(group)
+            && !mayRelease(group, since, at)
+            && isFollowedSince(since, at, means)) {
           task.agent = ++lastId;
           agents.put(task.agent, new Agent(node, at.now(), null));
-          out.add(new Output.Launch(task.agent, node, name, group, at.agreed().group(group).epoch()));
+          out.add(
+              new Output.Launch(task.agent, node, name, group, at.agreed().group(group).epoch()));
           return;
         }
       }
@@ -257,8 +277,8 @@ public final class Fencing {
   }
 
   /**
-   * A holder that is heard releases its epoch as soon as it learns of the fence, or says that it cannot.
-   * It gets W for that, so that a node is not turned off for a grant that it never used.
+   * A holder that is heard releases its epoch as soon as it learns of the fence, or says that it
+   * cannot. It gets W for that, so that a node is not turned off for a grant that it never used.
    */
   private static boolean mayRelease(GroupName name, Moment since, Situation at) {
     GroupState group = at.agreed().group(name);
@@ -272,7 +292,9 @@ public final class Fencing {
         && at.now().since(since).compareTo(holder.timing().electorWait()) <= 0;
   }
 
-  /** E7's round: a quorum follows this leader and echoes a heartbeat that was sent after the commit. */
+  /**
+   * E7's round: a quorum follows this leader and echoes a heartbeat that was sent after the commit.
+   */
   private static boolean isFollowedSince(Moment since, Situation at, Means means) {
     int followers = 0;
     for (Peer peer : at.heard().freshElectors(at.now(), at.settings().patience())) {
@@ -284,8 +306,8 @@ public final class Fencing {
   }
 
   /**
-   * Frees the target's groups that time does not free. Its other groups wait out their leases, so they
-   * do not depend on an agent that they did not ask for.
+   * Frees the target's groups that time does not free. Its other groups wait out their leases, so
+   * they do not depend on an agent that they did not ask for.
    */
   private static void release(Task task, Situation at, PendingChanges pending, List<Output> out) {
     for (Map.Entry<GroupName, GroupState> entry : at.agreed().groups().entrySet()) {
@@ -297,7 +319,8 @@ public final class Fencing {
       if (group.fencing() || (!at.agreed().maintenance(name) && !Elector.isEndedByTime(at, name))) {
         out.add(
             new Output.Propose(
-                new Change.Released(name, group.epoch(), task.target, new Proof.Fenced(), at.wallMillis())));
+                new Change.Released(
+                    name, group.epoch(), task.target, new Proof.Fenced(), at.wallMillis())));
       }
     }
   }
@@ -322,12 +345,16 @@ public final class Fencing {
     }
   }
 
-  /** Each agent is killed once. Beside one that survives another is started; its target stays at risk. */
+  /**
+   * Each agent is killed once. Beside one that survives another is started; its target stays at
+   * risk.
+   */
   private void killLate(@Nullable Duration timeout, Moment now, List<Output> out) {
     for (Map.Entry<Long, Agent> entry : agents.entrySet()) {
       Agent agent = entry.getValue();
       Moment killed = agent.killed();
-      if (killed == null && (timeout == null || now.since(agent.started()).compareTo(timeout) > 0)) {
+      if (killed == null
+          && (timeout == null || now.since(agent.started()).compareTo(timeout) > 0)) {
         entry.setValue(new Agent(agent.target(), agent.started(), now));
         out.add(new Output.Kill(entry.getKey()));
       } else if (killed != null && now.since(killed).compareTo(DIES_WITHIN) > 0) {

@@ -15,9 +15,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides as {@link Elector#decide} does, but evaluates only the groups for which the result may have
- * changed: those that an event affected, and those whose deadline is near. One instance serves one
- * term of a leader, and is updated in place.
+ * Decides as {@link Elector#decide} does, but evaluates only the groups for which the result may
+ * have changed: those that an event affected, and those whose deadline is near. One instance serves
+ * one term of a leader, and is updated in place.
  */
 public final class GroupScheduler {
 
@@ -28,7 +28,8 @@ public final class GroupScheduler {
   private final Map<GroupName, Deadline> deadlines = new TreeMap<>();
   private final NavigableSet<Deadline> queue =
       new TreeSet<>(
-          Comparator.comparingLong((Deadline d) -> d.at().monotonic()).thenComparing(Deadline::group));
+          Comparator.comparingLong((Deadline d) -> d.at().monotonic())
+              .thenComparing(Deadline::group));
   private final SortedSet<GroupName> withoutCandidate = new TreeSet<>();
 
   /** The distinct W of the groups' settings. */
@@ -38,7 +39,9 @@ public final class GroupScheduler {
   private SortedSet<GroupName> lastDue = new TreeSet<>();
   private long evaluations;
 
-  /** The changes to propose now. A group with a pending change is evaluated once that is decided. */
+  /**
+   * The changes to propose now. A group with a pending change is evaluated once that is decided.
+   */
   public Decision decide(Situation at, PendingChanges pending) {
     markDirty(at);
     last = at;
@@ -70,7 +73,8 @@ public final class GroupScheduler {
     }
     markChanged(last.agreed(), at.agreed());
     dirty.addAll(MaintenanceExpiry.expired(at.agreed().spec().groupMaintenance(), at.wallMillis()));
-    // Renewals move a deadline without an event. Looking two heartbeats ahead finds the new one before
+    // Renewals move a deadline without an event. Looking two heartbeats ahead finds the new one
+    // before
     // the old one wakes the daemon; the rest covers the margin of Elector.earliestLapse.
     long ahead = 2 * at.settings().heartbeat().toNanos() + waits.last().toNanos() / 1_000;
     Moment horizon = at.now().plus(Duration.ofNanos(ahead));
@@ -107,6 +111,9 @@ public final class GroupScheduler {
     if (old != null) {
       queue.remove(old);
     }
+    if (result.again()) {
+      dirty.add(name);
+    }
     if (result.recheck() != null) {
       Deadline next = new Deadline(result.recheck(), name);
       deadlines.put(name, next);
@@ -137,7 +144,10 @@ public final class GroupScheduler {
     return withoutCandidate.isEmpty() ? null : withoutCandidate.first();
   }
 
-  /** The largest W of the groups' settings as of the last decision; {@code initial} before the first. */
+  /**
+   * The largest W of the groups' settings as of the last decision; {@code initial} before the
+   * first.
+   */
   public Duration longestWait(Duration initial) {
     return waits.isEmpty() ? initial : waits.last();
   }

@@ -90,7 +90,8 @@ public record Leadership(
   /** Without the group's desk and timers; {@code missed}: its holder did not take the grant. */
   private Leadership closed(GroupName group, boolean missed, Moment now) {
     Desk over = desks.get(group);
-    var next = missed && over != null ? untaken.with(group, untaken(group).with(over.holder(), now)) : untaken;
+    var next =
+        missed && over != null ? untaken.with(group, untaken(group).with(over.holder(), now)) : untaken;
     return new Leadership(began, since, desks.without(group), freed, pulses, next, fitSince.without(group));
   }
 

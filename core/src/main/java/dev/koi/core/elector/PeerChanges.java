@@ -18,8 +18,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the groups that are affected by what was heard since the last decision. A rule of the elector
- * that reads a new fact about a node must add it to {@link Facts}.
+ * Finds the groups that are affected by what was heard since the last decision. A rule of the
+ * elector that reads a new fact about a node must add it to {@link Facts}.
  */
 final class PeerChanges {
 
@@ -114,7 +114,10 @@ final class PeerChanges {
       }
     }
     if (!aligned) {
-      old.stream().map(GroupReport::group).filter(name -> after.group(name) == null).forEach(dirty::add);
+      old.stream()
+          .map(GroupReport::group)
+          .filter(name -> after.group(name) == null)
+          .forEach(dirty::add);
     }
   }
 

@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the next holder of a group: the node that an administrator named; otherwise by health, then
- * by {@code prefer}, then by the fewest groups held, then by the longest uptime. One instance serves
- * one decision, and counts the grants of that decision and the pending ones as held.
+ * Chooses the next holder of a group: the node that an administrator named; otherwise by health,
+ * then by {@code prefer}, then by the fewest groups held, then by the longest uptime. One instance
+ * serves one decision, and counts the grants of that decision and the pending ones as held.
  */
 final class Placement {
 
@@ -71,7 +71,8 @@ final class Placement {
         ranked.add(new Ranked(peer, health, failed, preference(group, peer), masters(peer.id())));
       }
     }
-    // At each level of health a recent failure comes last: else two failing nodes take turns for ever.
+    // At each level of health a recent failure comes last: else two failing nodes take turns for
+    // ever.
     ranked.sort(
         Comparator.comparingInt(Ranked::health)
             .thenComparing(Ranked::failedLately)
@@ -110,7 +111,9 @@ final class Placement {
     return index < 0 ? Integer.MAX_VALUE : index;
   }
 
-  /** Whether a node whose services are not ready yet would be chosen before this one if they were. */
+  /**
+   * Whether a node whose services are not ready yet would be chosen before this one if they were.
+   */
   boolean isBetterStarting(GroupName group, Peer chosen) {
     for (Peer peer : at.heard().peers().values()) {
       int order = Integer.compare(preference(group, peer), preference(group, chosen));

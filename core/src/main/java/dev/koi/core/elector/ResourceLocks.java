@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SAFETY E10: a resource is not granted while another group that has it is held, is about to be, or is
- * reported as promoted. One instance serves one decision; it is indexed on first use.
+ * SAFETY E10: a resource is not granted while another group that has it is held, is about to be, or
+ * is reported as promoted. One instance serves one decision; it is indexed on first use.
  */
 final class ResourceLocks {
 
@@ -61,7 +61,9 @@ final class ResourceLocks {
       scope = GrantScope.of(spec);
     }
     if (scope != null) {
-      scope.resources().forEach(r -> granted.put(r, new Obstacle.ResourceInUse(r, name, holder.node())));
+      scope
+          .resources()
+          .forEach(r -> granted.put(r, new Obstacle.ResourceInUse(r, name, holder.node())));
     }
   }
 

@@ -30,7 +30,8 @@ class PersistentMapTest {
       assertThat(map.get(key)).isEqualTo(model.get(key));
       assertThat(before).isEqualTo(modelBefore).hasSameHashCodeAs(modelBefore);
     }
-    assertThat(List.of(map.firstKey(), map.lastKey())).containsExactly(model.firstKey(), model.lastKey());
+    assertThat(List.of(map.firstKey(), map.lastKey()))
+        .containsExactly(model.firstKey(), model.lastKey());
     assertThat(map.subMap(10, 40)).isEqualTo(model.subMap(10, 40));
   }
 

@@ -172,7 +172,8 @@ final class Court {
   }
 
   private void fenced(Subject subject) {
-    commit(new Change.Released(DEFAULT, agreed.group(DEFAULT).epoch(), subject.run, new Proof.Fenced(), millis));
+    Epoch epoch = agreed.group(DEFAULT).epoch();
+    commit(new Change.Released(DEFAULT, epoch, subject.run, new Proof.Fenced(), millis));
     commit(new Change.Spared(subject.run.node()));
   }
 

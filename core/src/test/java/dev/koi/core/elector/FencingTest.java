@@ -74,7 +74,8 @@ class FencingTest {
     pass(1500);
     assertThat(state(DB).fencing() && state(MAIL).fencing()).isTrue();
     assertThat(all(Output.Launch.class))
-        .containsExactly(new Output.Launch(101, Cast.node("b"), new NodeName("b"), DB, state(DB).epoch()));
+        .containsExactly(
+            new Output.Launch(101, Cast.node("b"), new NodeName("b"), DB, state(DB).epoch()));
 
     end(101, null);
     pass(100);
@@ -145,7 +146,9 @@ class FencingTest {
       pass(200);
     }
     assertThat(fencing.failure(MAIL)).isEqualTo(new Failure.AgentFailed("exit code 1"));
-    assertThat(all(Output.HandOver.class)).extracting(h -> h.to().id()).containsExactly(Cast.node("c"));
+    assertThat(all(Output.HandOver.class))
+        .extracting(h -> h.to().id())
+        .containsExactly(Cast.node("c"));
     assertThat(state(DB).fencing()).isTrue();
   }
 
@@ -162,7 +165,8 @@ class FencingTest {
     loseB();
     pass(17_000);
     assertThat(all(Output.Kill.class)).containsExactly(new Output.Kill(101));
-    assertThat(all(Output.Retry.class)).containsExactly(new Output.Retry(DB, new Failure.Unkillable()));
+    assertThat(all(Output.Retry.class))
+        .containsExactly(new Output.Retry(DB, new Failure.Unkillable()));
 
     end(102, null);
     pass(200);

@@ -46,8 +46,9 @@ import java.util.TreeSet;
 
 /**
  * Node a leads a store with several groups; the runners are played. A step takes 20 ms, and commits
- * what the step before proposed. After each step the scheduler is compared with a full scan. Profile
- * fast (W 720 ms); a first grant waits 500 ms for better nodes; failures are remembered for 3 s.
+ * what the step before proposed. After each step the scheduler is compared with a full scan.
+ * Profile fast (W 720 ms); a first grant waits 500 ms for better nodes; failures are remembered for
+ * 3 s.
  *
  * <pre>
  *   nodes a b c          the runners; an earlier one has been up longer
@@ -121,11 +122,15 @@ final class GroupCluster {
       case "group" -> commit(new Change.GroupDeclared(has(w[1]), spec(w)));
       case "has" -> has(w[1]);
       case "remove" ->
-          commit(new Change.GroupDeclared(group(w[1]), agreed.spec().groups().get(group(w[1])).asRemoved()));
+          commit(
+              new Change.GroupDeclared(
+                  group(w[1]), agreed.spec().groups().get(group(w[1])).asRemoved()));
       case "move" -> commit(new Change.Steered(group(w[1]), false, Cast.node(w[2])));
       case "demote" -> commit(new Change.Steered(group(w[1]), true, null));
       case "run", "stop" ->
-          commit(new Change.GroupWished(group(w[1]), Cast.node(w[2]), new Wish(w[0].equals("stop"), 0)));
+          commit(
+              new Change.GroupWished(
+                  group(w[1]), Cast.node(w[2]), new Wish(w[0].equals("stop"), 0)));
       case "drain", "undrain" -> commit(new Change.Drained(Cast.node(w[1]), w[0].equals("drain")));
       case "maintenance" -> {
         long until = w.length > 3 ? Long.parseLong(w[3]) : ClusterSpec.NO_END;
@@ -159,7 +164,10 @@ final class GroupCluster {
 
   private static GroupSpec spec(String[] words) {
     Map<String, String> keys = new TreeMap<>();
-    Arrays.stream(words).skip(2).map(w -> w.split("=", 2)).forEach(pair -> keys.put(pair[0], pair[1]));
+    Arrays.stream(words)
+        .skip(2)
+        .map(w -> w.split("=", 2))
+        .forEach(pair -> keys.put(pair[0], pair[1]));
     Timing timing = (keys.containsKey("profile") ? Profile.NORMAL : Profile.FAST).lease();
     GroupClass kind = GroupClass.named(keys.getOrDefault("class", "graceful")).orElseThrow();
     return new GroupSpec(
@@ -168,7 +176,9 @@ final class GroupCluster {
         timing.as(kind, new Watchdog(Duration.ofSeconds(1))),
         list(keys.get("runners")).stream().map(NodeName::new).toList(),
         list(keys.get("prefer")).stream().map(NodeName::new).toList(),
-        keys.containsKey("failback") ? Duration.ofMillis(Long.parseLong(keys.get("failback"))) : null,
+        keys.containsKey("failback")
+            ? Duration.ofMillis(Long.parseLong(keys.get("failback")))
+            : null,
         new TreeSet<>(list(keys.get("resources"))),
         false);
   }
@@ -223,10 +233,20 @@ final class GroupCluster {
     Duration uptime = Duration.ofSeconds('z' - name.charAt(0)).plusMillis(millis);
     Card card =
         new Card(
-            Cast.run(name), new NodeName(name), true, true, 0, "1", uptime, Subject.machine(name), HighWater.NONE);
-    Claim claim = name.equals("a") ? new Claim.Leading(3, true, 1) : new Claim.Following(Cast.node("a"));
+            Cast.run(name),
+            new NodeName(name),
+            true,
+            true,
+            0,
+            "1",
+            uptime,
+            Subject.machine(name),
+            HighWater.NONE);
+    Claim claim =
+        name.equals("a") ? new Claim.Leading(3, true, 1) : new Claim.Following(Cast.node("a"));
     Seat seat = new Seat(Cast.node(name).uuid(), Subject.STORE, true);
-    Heartbeat beat = new Heartbeat(card, claim, null, List.of(), Duration.ZERO, List.of(), millis, millis, seat);
+    Heartbeat beat =
+        new Heartbeat(card, claim, null, List.of(), Duration.ZERO, List.of(), millis, millis, seat);
     Report report = new Report(millis, reports, new Safeguards(true, null, node.late));
     heard = heard.heartbeat(beat, now()).report(Cast.node(name), report, now());
   }
@@ -281,7 +301,9 @@ final class GroupCluster {
     Class<?> obstacle = reason instanceof ElectorReason.Waiting w ? w.obstacle().getClass() : null;
     Class<?> before = waits.put(reason.group(), obstacle);
     if (obstacle == null || !obstacle.equals(before)) {
-      String text = English.of(reason, Cast::letter).replaceAll("epoch \\d+", "epoch " + counter(reason.group()));
+      String text =
+          English.of(reason, Cast::letter)
+              .replaceAll("epoch \\d+", "epoch " + counter(reason.group()));
       said.add(String.format(Locale.ROOT, "%.2f %s", millis / 1000.0, text));
     }
   }
@@ -297,8 +319,15 @@ final class GroupCluster {
     said.add(
         holder == null
             ? group + ": nobody"
-            : group + ": " + holder.name() + ", " + holder.timing().kind().word() + ", W "
-                + holder.timing().electorWait().toMillis() + " ms, " + holder.scope());
+            : group
+                + ": "
+                + holder.name()
+                + ", "
+                + holder.timing().kind().word()
+                + ", W "
+                + holder.timing().electorWait().toMillis()
+                + " ms, "
+                + holder.scope());
   }
 
   private void why(GroupName group) {

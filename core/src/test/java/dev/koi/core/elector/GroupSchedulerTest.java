@@ -24,7 +24,9 @@ class GroupSchedulerTest {
   }
 
   private static long masters(GroupCluster cluster, String node) {
-    return cluster.agreed.groups().values().stream().filter(g -> g.isHeldBy(Cast.node(node))).count();
+    return cluster.agreed.groups().values().stream()
+        .filter(g -> g.isHeldBy(Cast.node(node)))
+        .count();
   }
 
   @Test
@@ -65,10 +67,18 @@ class GroupSchedulerTest {
   void aRenewedLeaseDoesNotWakeTheLeaderButASilentHolderDoes() {
     GroupCluster cluster = settled(3);
     for (int i = 0; i < 100; i++) {
-      Duration sleep = cluster.run("+20").scheduler.nextDeadline(cluster.now()).since(cluster.now());
+      Duration sleep =
+          cluster.run("+20").scheduler.nextDeadline(cluster.now()).since(cluster.now());
       assertThat(sleep).isGreaterThan(Duration.ofMillis(40));
     }
     cluster.run("b silent", "+700");
+    assertThat(cluster.scheduler.nextDeadline(cluster.now()).since(cluster.now()))
+        .isBetween(Duration.ofMillis(20), Duration.ofMillis(21));
+  }
+
+  @Test
+  void theLapseOfAGroupThatIsEvaluatedEveryTimeStillWakesTheLeader() {
+    GroupCluster cluster = settled(1).run("a g0 stuck", "move g0 b", "+100", "a silent", "+700");
     assertThat(cluster.scheduler.nextDeadline(cluster.now()).since(cluster.now()))
         .isBetween(Duration.ofMillis(20), Duration.ofMillis(21));
   }
@@ -79,12 +89,37 @@ class GroupSchedulerTest {
   void randomEventsGiveWhatAFullScanGivesAndNoResourceIsGrantedTwice(long seed) {
     List<String> events =
         List.of(
-            "N silent", "N heard", "N heard", "N heard", "N late", "N punctual", "N punctual", "N G unready",
-            "N G ready", "N G ready", "N G failed", "N G stray", "N G tame", "N G tame", "N G stuck",
-            "drain N", "undrain N", "undrain N", "move G N", "stop G N", "run G N", "remove G",
-            "group G prefer=N failback=300", "group G resources=x", "group G resources=y runners=N",
-            "group G profile=normal", "maintenance G on 30000", "maintenance G off", "maintenance N on",
-            "maintenance N off", "maintenance N off");
+            "N silent",
+            "N heard",
+            "N heard",
+            "N heard",
+            "N late",
+            "N punctual",
+            "N punctual",
+            "N G unready",
+            "N G ready",
+            "N G ready",
+            "N G failed",
+            "N G stray",
+            "N G tame",
+            "N G tame",
+            "N G stuck",
+            "drain N",
+            "undrain N",
+            "undrain N",
+            "move G N",
+            "stop G N",
+            "run G N",
+            "remove G",
+            "group G prefer=N failback=300",
+            "group G resources=x",
+            "group G resources=y runners=N",
+            "group G profile=normal",
+            "maintenance G on 30000",
+            "maintenance G off",
+            "maintenance N on",
+            "maintenance N off",
+            "maintenance N off");
     Random random = new Random(seed);
     GroupCluster cluster = settled(4);
     for (int i = 0; i < 300; i++) {

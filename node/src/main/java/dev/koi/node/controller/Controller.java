@@ -33,9 +33,9 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns this node's copy of the agreed state. A follower takes it from the leader. A leader evaluates the
- * groups, proposes what follows, and applies what is committed. The proposals of one turn go into one
- * write of the log.
+ * Owns this node's copy of the agreed state. A follower takes it from the leader. A leader
+ * evaluates the groups, proposes what follows, and applies what is committed. The proposals of one
+ * turn go into one write of the log.
  */
 public final class Controller {
 
@@ -60,7 +60,8 @@ public final class Controller {
 
   private Settings settingsSource;
 
-  public Controller(Self self, Clock clock, Diary diary, Memory memory, Agreement agreement, Leases leases) {
+  public Controller(
+      Self self, Clock clock, Diary diary, Memory memory, Agreement agreement, Leases leases) {
     this.self = self;
     this.clock = clock;
     this.diary = diary;
@@ -120,14 +121,19 @@ public final class Controller {
     switch (change) { // E4, E7: first the silence, then the entry
       case Change.Lapsed c -> leases.close(c.group(), c.epoch());
       case Change.Fencing c -> leases.close(c.group(), c.epoch());
-      case Change.OfGroup _, Change.Maintained _, Change.Spared _, Change.Wished _, Change.OfSpec _ -> {}
+      case Change.OfGroup _,
+          Change.Maintained _,
+          Change.Spared _,
+          Change.Wished _,
+          Change.OfSpec _ -> {}
     }
     agreement.propose(change);
     follow(now);
   }
 
   /**
-   * The same, unless a change of its group is undecided: for what is asked again anyway until it is done.
+   * The same, unless a change of its group is undecided: for what is asked again anyway until it is
+   * done.
    *
    * @return whether it was
    */
@@ -211,13 +217,7 @@ public final class Controller {
   /** What a decision looks at. */
   Situation situation(Heard heard, boolean everyone, Leadership current, Moment now) {
     return new Situation(
-        electorSettings(),
-        agreed,
-        heard,
-        current,
-        everyone,
-        now,
-        clock.wall().toEpochMilli());
+        electorSettings(), agreed, heard, current, everyone, now, clock.wall().toEpochMilli());
   }
 
   @SuppressWarnings("ReferenceEquality") // settings are exchanged whole
@@ -234,7 +234,8 @@ public final class Controller {
     Impasse.Step step = impasse.step(at, scheduler.withoutCandidate(), agreement::mayLead);
     impasse = step.next();
     if (step.leader() != null) {
-      diary.info(step.leader().card().name() + " shall lead: nobody can be master while this node does");
+      diary.info(
+          step.leader().card().name() + " shall lead: nobody can be master while this node does");
       agreement.letLead(step.leader());
     }
   }
@@ -275,7 +276,8 @@ public final class Controller {
   /** Whether it proposed to end the maintenance of a node whose time is over. */
   private boolean endNodeMaintenance(Situation at) {
     boolean proposed = false;
-    for (NodeId node : MaintenanceExpiry.expired(agreed.spec().nodeMaintenance(), at.wallMillis())) {
+    for (NodeId node :
+        MaintenanceExpiry.expired(agreed.spec().nodeMaintenance(), at.wallMillis())) {
       if (commitOnce(new Change.NodeMaintained(node, false, ClusterSpec.NO_END), at.now())) {
         diary.note(new NodeReason.MaintenanceExpired(node));
         proposed = true;

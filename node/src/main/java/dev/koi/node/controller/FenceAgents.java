@@ -53,8 +53,13 @@ public final class FenceAgents {
     Agreement agreement = election.agreement();
     Fencing.Means means =
         new Fencing.Means(
-            timeout, node -> fence != null && fence.covers(node), agreement.needed(), agreement::mayLead);
-    perform(fencing.lead(election.situation(term, now), election.term(), agreement.pending(), means), now);
+            timeout,
+            node -> fence != null && fence.covers(node),
+            agreement.needed(),
+            agreement::mayLead);
+    perform(
+        fencing.lead(election.situation(term, now), election.term(), agreement.pending(), means),
+        now);
   }
 
   /** A script ended; returns whether it was an agent. */
@@ -80,17 +85,23 @@ public final class FenceAgents {
         case Output.Kill kill -> scripts.kill(Set.of(kill.id()));
         case Output.Propose(Change change) -> {
           if (change instanceof Change.Released r) {
-            diary.note(new ElectorReason.Released(r.group(), r.epoch(), r.incarnation().node(), r.proof()));
+            diary.note(
+                new ElectorReason.Released(
+                    r.group(), r.epoch(), r.incarnation().node(), r.proof()));
           }
           election.commit(change, now);
         }
         case Output.HandOver(var to) -> {
-          diary.info(to.card().name() + " shall lead: its fence agent may succeed where this one does not");
+          diary.info(
+              to.card().name()
+                  + " shall lead: its fence agent may succeed where this one does not");
           election.agreement().letLead(to);
         }
         case Output.Retry(GroupName group, Failure why) -> {
           String what =
-              why instanceof Failure.Unkillable ? "hangs, and another is begun" : "failed, and is called again";
+              why instanceof Failure.Unkillable
+                  ? "hangs, and another is begun"
+                  : "failed, and is called again";
           diary.warn(group + ": the fence agent " + what + ": " + describe(why));
         }
       }
@@ -115,7 +126,8 @@ public final class FenceAgents {
 
   private static String describe(Failure failure) {
     return switch (failure) {
-      case Failure.NoAgent f -> "this leader has no fence agent for " + f.node() + " in its koi.conf";
+      case Failure.NoAgent f ->
+          "this leader has no fence agent for " + f.node() + " in its koi.conf";
       case Failure.TooManyAgents f -> f.hanging() + " fence agents hang";
       case Failure.Unkillable _ -> "it outlives SIGKILL, as what waits for a hung disk does";
       case Failure.AgentFailed f -> f.ending();
