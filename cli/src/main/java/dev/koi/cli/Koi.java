@@ -1,6 +1,7 @@
 package dev.koi.cli;
 
 import dev.koi.cli.command.Asking;
+import dev.koi.cli.command.Exec;
 import dev.koi.cli.command.FullLine;
 import dev.koi.cli.command.Input;
 import dev.koi.cli.command.OldConfig;
@@ -51,6 +52,10 @@ public final class Koi {
     }
     if (arguments.length > 0 && arguments[0].equals(OldConfig.WORD)) {
       return OldConfig.run(List.of(arguments).subList(1, arguments.length), world);
+    }
+    Exec exec = Exec.read(arguments);
+    if (exec != null) {
+      return exec.run(world);
     }
     QuickLine quick = QuickLine.read(arguments);
     return quick == null ? FullLine.run(arguments, world) : new Asking(world, quick).run();

@@ -4,6 +4,7 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.Program;
 import java.io.PrintWriter;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
@@ -15,8 +16,8 @@ public final class FullLine {
   private FullLine() {}
 
   public static int run(String[] arguments, World world) {
-    // picocli reads further arguments from @FILE. A key or a value that begins with @ is text.
-    boolean takesValues = Stream.of(arguments).anyMatch(word -> word.equals("kv") || word.equals("set"));
+    // picocli reads further arguments from @FILE. A key, a value or a command's argument is text.
+    boolean takesValues = Stream.of(arguments).anyMatch(Set.of("kv", "set", "exec")::contains);
     return commandLine(world).setExpandAtFiles(!takesValues).execute(arguments);
   }
 
@@ -41,6 +42,7 @@ public final class FullLine {
     koi.addSubcommand(new GroupCommands.Move(options, world));
     koi.addSubcommand(new GroupCommands.Drain(options, world));
     koi.addSubcommand(new GroupCommands.Undrain(options, world));
+    koi.addSubcommand(new CommandLine(new ExecCommand(options, world)).setStopAtPositional(true));
     koi.addSubcommand("upgrade", UpgradeCommands.upgrade(options, world));
     koi.addSubcommand("package", PackageCommands.packages(options, world));
     koi.addSubcommand("config", new CommandLine(new Verbs.Parent())

@@ -275,13 +275,16 @@ final class Manual {
   /** How a command ends, as {@code code:meaning}. */
   static List<String> exitCodes(String path) {
     List<String> codes = new ArrayList<>(List.of("0:done", "1:refused or failed", "2:wrong arguments"));
-    if (asksADaemon(path)) {
+    if (asksADaemon(path) || path.equals("koi exec")) {
       codes.add("3:nobody reachable, or no quorum in time");
     }
     if (path.equals("koi") || path.equals("koi status")) {
       codes.add("4:(status) any verdict but OK and MAINTENANCE");
     }
     codes.addAll(ManualOfStore.exitCodes(path));
+    if (path.equals("koi") || path.equals("koi exec")) {
+      codes.addAll(ExecCommand.EXIT_CODES);
+    }
     return codes;
   }
 

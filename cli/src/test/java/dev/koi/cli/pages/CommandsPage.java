@@ -53,7 +53,7 @@ final class CommandsPage {
     options(common, out);
     List<Option> asking = asking(koi, common);
     out.append("\n## Options of all commands that ask a daemon\n\n");
-    out.append("All do but ").append(filesOnly(koi)).append(".\n\n");
+    out.append("All but ").append(filesOnly(koi)).append(" take them.\n\n");
     options(asking, out);
     List<Option> shown = Stream.concat(common.stream(), asking.stream()).toList();
     Map<String, List<CommandTree>> purposes = new LinkedHashMap<>();

@@ -29,7 +29,8 @@ class PagesTest {
     for (String option : List.of("-H, --host HOST", "-t TIME", "--yes", "-h, --help")) {
       assertThat(page).containsOnlyOnce("| `" + option + "` |");
     }
-    assertThat(page).contains("All do but `koi config`, `koi key`, `koi init`, `koi version`.");
+    assertThat(page)
+        .contains("All but `koi exec`, `koi config`, `koi key`, `koi init`, `koi version` take them.");
   }
 
   @Test

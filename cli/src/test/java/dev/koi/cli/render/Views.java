@@ -178,7 +178,8 @@ public final class Views {
         null,
         2,
         1,
-        List.of("db-1", "db-2", "db-3"));
+        List.of("db-1", "db-2", "db-3"),
+        null);
   }
 
   private static StatusView view(

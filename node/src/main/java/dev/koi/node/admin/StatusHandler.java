@@ -23,7 +23,7 @@ public final class StatusHandler implements RequestHandler {
   @Override
   public Set<Command> commands() {
     return Set.of(
-        Command.LOCAL, Command.STATUS, Command.FAILURES, Command.GROUP_LIST, Command.GROUP_SHOW);
+        Command.STATUS, Command.FAILURES, Command.GROUP_LIST, Command.GROUP_SHOW);
   }
 
   @Override
@@ -34,7 +34,6 @@ public final class StatusHandler implements RequestHandler {
   @Override
   public Response withoutLeader(Request request, Moment now) {
     return switch (request.command()) {
-      case LOCAL -> Response.local(status.local(now));
       case STATUS -> status.status(request, now);
       case FAILURES -> failures.response(request.group());
       case GROUP_LIST, GROUP_SHOW -> status.groups(request, now);

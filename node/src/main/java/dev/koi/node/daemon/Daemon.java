@@ -14,6 +14,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.admin.AnswerPager;
 import dev.koi.node.admin.EventsHandler;
 import dev.koi.node.admin.FromAfar;
+import dev.koi.node.admin.LocalHandler;
 import dev.koi.node.admin.Orders;
 import dev.koi.node.admin.Owed;
 import dev.koi.node.admin.RequestRouter;
@@ -162,8 +163,9 @@ public final class Daemon implements Handler {
     this.health = new HealthMonitor(cluster, faults, store::member, diary, reporting::health);
     this.counter =
         new RequestRouter(cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store::member);
-    counter.register(
-        new StatusHandler(new StatusBuilder(cluster, ports.clock(), health), new FailureList(cluster)));
+    StatusBuilder status = new StatusBuilder(cluster, ports.clock(), health);
+    counter.register(new StatusHandler(status, new FailureList(cluster)));
+    counter.register(new LocalHandler(cluster, status, runner::leaseView));
     counter.register(new EventsHandler(new EventList(cluster, chronicle)));
     counter.register(new Orders(cluster, election, diary));
     counter.register(new UpgradeHandler(self, election, store, links));

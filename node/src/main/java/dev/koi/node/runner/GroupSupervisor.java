@@ -32,6 +32,7 @@ import dev.koi.node.port.Ports;
 import dev.koi.node.state.Before;
 import dev.koi.node.state.EarlierRun;
 import dev.koi.node.state.Memory;
+import dev.koi.wire.api.LeaseView;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -554,6 +555,18 @@ public final class GroupSupervisor {
   public @Nullable GiveUp givingUp(GroupName group) {
     GroupWorker worker = workers.get(group);
     return worker == null ? null : worker.givingUp();
+  }
+
+  /**
+   * Whether a command may join the group's promoted tree. The clock is read after the question
+   * arrived.
+   */
+  public LeaseView leaseView(GroupName group) {
+    GroupWorker worker = workers.get(group);
+    boolean guarded = ports.guards() != null;
+    return worker == null
+        ? new LeaseView(group.text(), null, group + " does not run on this node", guarded)
+        : worker.leaseView(guarded, ports.clock().now());
   }
 
   /** The epochs that are held and of which a renewal was answered. */

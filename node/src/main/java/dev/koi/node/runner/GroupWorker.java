@@ -42,6 +42,7 @@ import dev.koi.node.port.Ports;
 import dev.koi.node.port.Scripts;
 import dev.koi.node.state.Before;
 import dev.koi.node.state.Memory;
+import dev.koi.wire.api.LeaseView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -256,7 +257,7 @@ final class GroupWorker {
     if (rests != null) {
       if (rests && !maintained && holder.lease() != null) {
         writeTraces(); // services may have joined since the grant; outside maintenance the guards
-                       // know them
+        // know them
       }
       maintained = rests;
     }
@@ -581,6 +582,31 @@ final class GroupWorker {
   }
 
   // What others ask.
+
+  /**
+   * Names an epoch only before it is given up, and its tree is searched only afterwards. So a
+   * process that joined the tree before this answer is found (SAFETY G2, R5).
+   */
+  LeaseView leaseView(boolean guarded, Moment now) {
+    RunnerLease lease = holder.lease();
+    Tenure.Standing standing = holder.tenure().standing(now);
+    String reason;
+    if (maintained || standing == Tenure.Standing.AT_REST) {
+      reason = " is in maintenance";
+    } else if (lease == null || standing == Tenure.Standing.NONE) {
+      NodeName master =
+          orders == null || orders.state().isHeldBy(self.id()) ? null : orders.master();
+      reason =
+          " is not promoted on this node" + (master == null ? "" : "; its master is " + master);
+    } else if (standing != Tenure.Standing.MASTER) {
+      reason = " is being demoted on this node";
+    } else if (!lease.epoch().equals(services.reached())) {
+      reason = " is not fully promoted on this node";
+    } else {
+      return new LeaseView(group.text(), lease.epoch().number(), null, guarded);
+    }
+    return new LeaseView(group.text(), null, group + reason, guarded);
+  }
 
   /** What the electors are told; null while the group is not reported. */
   @Nullable GroupReport report(Moment now) {

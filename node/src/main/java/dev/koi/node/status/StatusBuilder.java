@@ -162,7 +162,8 @@ public final class StatusBuilder {
             ? cluster.quorumSize()
             : configuration.cluster().quorum(),
         electors(now).heard(),
-        heard().peers().values().stream().map(p -> p.card().name().text()).sorted().toList());
+        heard().peers().values().stream().map(p -> p.card().name().text()).sorted().toList(),
+        null);
   }
 
   /** The leader's answer to a status that was asked here, with what only this node knows. */

@@ -32,5 +32,8 @@ public final class ExitCode {
 
   public static final int NO_KEY = 9;
 
+  /** {@code koi exec} did not start its command: the group is not promoted here (EX_TEMPFAIL). */
+  public static final int NOT_MASTER = 75;
+
   private ExitCode() {}
 }

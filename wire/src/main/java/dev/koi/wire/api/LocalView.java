@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param quorum electors that must confirm a lease, 0: no quorum
  * @param seen how many electors are heard, this node included if it is one
  * @param nodes the names of all nodes that are known, this one included
+ * @param lease of the group that the request names, null if it names none
  */
 @Json
 public record LocalView(
@@ -36,7 +37,8 @@ public record LocalView(
     @Nullable String leader,
     int quorum,
     int seen,
-    List<String> nodes) {
+    List<String> nodes,
+    @Nullable LeaseView lease) {
 
   public static final int VERSION = 1;
 
@@ -48,5 +50,12 @@ public record LocalView(
     Checks.present(program, "program");
     Checks.present(state, "state");
     nodes = Checks.list(nodes, "nodes");
+  }
+
+  /** The same with the lease of one group. */
+  public LocalView with(LeaseView ofGroup) {
+    return new LocalView(
+        version, uuid, name, port, maintenance, runner, elector, started, program, state, cluster, leader,
+        quorum, seen, nodes, ofGroup);
   }
 }

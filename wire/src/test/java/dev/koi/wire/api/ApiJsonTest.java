@@ -245,7 +245,8 @@ class ApiJsonTest {
         "a",
         2,
         3,
-        List.of("a", "b", "c"));
+        List.of("a", "b", "c"),
+        null);
   }
 
   static String golden(String name) throws IOException {

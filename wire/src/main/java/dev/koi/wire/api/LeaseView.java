@@ -1,0 +1,23 @@
+package dev.koi.wire.api;
+
+import io.avaje.jsonb.Json;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether a command may run under a group's lease on this node: what {@code koi exec} asks. {@code
+ * koi-guard exec} searches the answer for {@code "promotedEpoch":N,}, so that key must not be the
+ * last.
+ *
+ * @param promotedEpoch the epoch in which the group is promoted here, with a valid lease and no
+ *     demotion under way; null if it is not
+ * @param reason why it is not; null if it is
+ * @param guarded false with {@code node.guard off}
+ */
+@Json
+public record LeaseView(
+    String group, @Nullable Long promotedEpoch, @Nullable String reason, boolean guarded) {
+
+  public LeaseView {
+    Checks.present(group, "lease.group");
+  }
+}
