@@ -4,6 +4,7 @@
  *   launcher  begins the services' scripts, carries their output, tells how they end (launcher.h)
  *   guard     two of them: what the lease demands when the daemon does not (SAFETY, Guard)
  *   hold      keeps the watchdog device open when its guard ends (holder.h)
+ *   package   runs a package's control script as a service (package.h)
  *   remove    takes away what outlives the services' processes (remove.h)
  *
  * Reading order: main; keep_guard (the guard's loop), watch (one cell), then emergency.h, armed.h, trees.h.
@@ -21,6 +22,7 @@
 #include "device.h"
 #include "reboot.h"
 #include "remove.h"
+#include "package.h"
 
 /* ---- Tickets ---- */
 
@@ -244,6 +246,7 @@ int main(int count, char **arguments) {
   if (count == 3 && strcmp(use, "launcher") == 0) return live(arguments[2]);
   if (count == 3 && strcmp(use, "hold") == 0) return hold();
   if (count == 3 && strcmp(use, "remove") == 0) return remove_leftover(arguments[2]);
+  if (count > 3 && strcmp(use, "package") == 0) return adapt_package(count - 2, arguments + 2);
   const char *which = count > 3 && strcmp(use, "guard") == 0 ? arguments[3] : "";
   bool sound = strcmp(which, "0") == 0 || strcmp(which, "1") == 0;
   for (int i = 4; sound && i < count; i++) {
@@ -256,6 +259,7 @@ int main(int count, char **arguments) {
                   "       koi-guard guard RUN_DIR 0|1 [device PATH] [reboot] (the same)\n"
                   "       koi-guard hold RUN_DIR (started by a guard, keeps the watchdog device open)\n"
                   "       koi-guard daemon COMMAND... (begun by bin/koinode, which it becomes)\n"
+                  "       koi-guard package VERB SCRIPT ... (runs a control script for koinode)\n"
                   "       koi-guard remove ADDRESS|MOUNT|UNIT (ends with 0 when it is gone)\n");
   return 2;
 }

@@ -263,6 +263,7 @@ final class Life implements SimProcess.Parent, Daemon {
           Event.ResourcesChecked _,
           Event.Asked _,
           Event.Reload _,
+          Event.PackageRead _,
           Event.Stop _ ->
           scene.trace().say(node.name(), () -> "<- " + event);
       case Event.Reread r ->
@@ -291,6 +292,7 @@ final class Life implements SimProcess.Parent, Daemon {
       case Event.Left l -> l.ticket() * 2 + (l.anyone() ? 1 : 0);
       case Event.Reload r -> r.why().hashCode();
       case Event.Reread r -> r.ticket();
+      case Event.PackageRead r -> r.ticket();
       case Event.Stop s -> s.why().hashCode();
     };
   }

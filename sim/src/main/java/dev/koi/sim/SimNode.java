@@ -2,6 +2,7 @@ package dev.koi.sim;
 
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
 import dev.koi.node.base.Settings;
 import dev.koi.node.daemon.Inspection;
 import dev.koi.node.port.Event;
@@ -13,6 +14,7 @@ import dev.koi.node.port.Scripts;
 import dev.koi.sim.guard.GuardHouse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -173,6 +175,12 @@ final class SimNode {
                 ? folder
                 : new Event.Found(group, scripts.specs(group, source.folder()), List.of(), List.of());
         scene.timeline().after(chance.micros(500, 20_000), () -> daemon.deliver(found));
+      }
+
+      @Override
+      public void readPackage(long ticket, GroupName group, String folder, Set<NodeName> nodes) {
+        Event none = new Event.PackageRead(ticket, group, null, "no control scripts are simulated", true);
+        scene.timeline().after(0, () -> daemon.deliver(none));
       }
 
       @Override

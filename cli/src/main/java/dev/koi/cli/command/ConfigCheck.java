@@ -66,7 +66,7 @@ final class ConfigCheck implements Callable<Integer> {
       return errors() == 0 ? ExitCode.DONE : ExitCode.FAILED;
     }
     problems.forEach(world.out()::println);
-    boolean several = configuration != null && !configuration.groups().sections().isEmpty();
+    boolean several = configuration != null && !configuration.groups().named().isEmpty();
     String ofWhat = several ? " of a group of that class" : "";
     if (!starts) {
       String count = errors() == 1 ? "1 error" : errors() + " errors";

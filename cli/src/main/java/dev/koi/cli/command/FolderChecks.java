@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +44,7 @@ final class FolderChecks {
     this.configuration = configuration;
     this.book = KeyBook.read(files);
     NodeName self = configuration.node().name() == null ? host : configuration.node().name();
-    named = new TreeMap<>(configuration.groups().sections());
-    named.remove(GroupName.DEFAULT);
+    named = configuration.groups().named();
     named.values().removeIf(group -> self != null && !group.spec().allows(self));
   }
 
@@ -78,7 +76,7 @@ final class FolderChecks {
         countDefault(key, folder);
       }
     } catch (IOException e) {
-      if (configuration.groups().sections().isEmpty()) {
+      if (configuration.groups().named().isEmpty()) {
         unreadable(key, folder, e, "no service begins on this node");
       } else if (!(e instanceof NoSuchFileException)) {
         unreadable(key, folder, e, "this node cannot run default");

@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param timing the lease and class of the next grant; an epoch keeps those of its own grant
  * @param runners the nodes that may hold it; empty: every runner that has it
  * @param prefer the nodes that should hold it, best first
- * @param failback how long a better preferred node must be fit before the group moves to it; null: never
+ * @param failback how long a better preferred node must be fit before the group moves to it; null:
+ *     never
  * @param resources addresses, mounts and units, each of which belongs to one group (SAFETY E10)
- * @param removed its holder is recalled and it is not granted again. The entry stays, so that a file
- *     that still has the group does not declare it again by itself
+ * @param removed its holder is recalled and it is not granted again. The entry stays, so that a
+ *     file that still has the group does not declare it again by itself
  */
 public record GroupSpec(
     Type type,
@@ -60,6 +61,11 @@ public record GroupSpec(
 
   public boolean allows(NodeName node) {
     return runners.isEmpty() || runners.contains(node);
+  }
+
+  /** With what a package's control script says. */
+  public GroupSpec with(Timing lease, List<NodeName> preferred) {
+    return new GroupSpec(type, origin, lease, runners, preferred, failback, resources, removed);
   }
 
   public GroupSpec asRemoved() {

@@ -51,6 +51,14 @@ public record Timing(
     return new Timing(renew, soft, hard, budget, later ? reset : cut, other);
   }
 
+  /** The same with the class of another lease; of class watchdog, also with its wait for the device. */
+  public Timing withClassOf(Timing other) {
+    Duration cut = hard.plus(budget);
+    Duration reset = hard.plus(other.end.minus(other.hard));
+    boolean later = other.kind == GroupClass.WATCHDOG && atMost(cut, reset);
+    return new Timing(renew, soft, hard, budget, later ? reset : cut, other.kind);
+  }
+
   /** Whether a machine with this device is surely reset before the lease has ended. */
   public boolean outlives(Watchdog device) {
     return atMost(hard.plus(device.reset()), end);

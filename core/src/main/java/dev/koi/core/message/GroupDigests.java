@@ -1,7 +1,10 @@
 package dev.koi.core.message;
 
 import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.lease.Profile;
 import dev.koi.core.lease.Timing;
+import dev.koi.core.lease.Watchdog;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.runner.ServiceSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -39,7 +42,13 @@ public record GroupDigests(long settings, long scripts) {
    */
   public static long ofSettings(GroupSpec spec) {
     Timing timing = spec.timing();
+    List<NodeName> prefer = spec.prefer();
     Duration failback = spec.failback();
+    if (spec.type() == GroupSpec.Type.PACKAGE) {
+      // Its control script may set the lease and the preferred nodes, and has a digest of its own.
+      timing = Profile.NORMAL.lease().as(timing.kind(), new Watchdog(Duration.ZERO));
+      prefer = List.of();
+    }
     return ofText(
         String.join(
             "\n",
@@ -51,7 +60,7 @@ public record GroupDigests(long settings, long scripts) {
             Long.toString(timing.budget().toNanos()),
             Long.toString(timing.end().toNanos()),
             String.join(" ", spec.runners().stream().map(node -> node.text()).sorted().toList()),
-            String.join(" ", spec.prefer().stream().map(node -> node.text()).toList()),
+            String.join(" ", prefer.stream().map(node -> node.text()).toList()),
             failback == null ? "never" : failback.toString(),
             String.join("\0", spec.resources())));
   }

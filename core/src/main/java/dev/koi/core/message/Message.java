@@ -338,7 +338,24 @@ public sealed interface Message {
   /** A request that this node cannot answer by itself, in the JSON of the local socket. */
   record Ask(long id, String request) implements Message {}
 
-  /** Its answer. Repeated asks of one id are one request. */
+  /** Level 2: these groups are to be agreed. It is repeated until the leader answers. */
+  record Declare(long id, Declarations declarations) implements Message {}
+
+  /**
+   * The leader's answer to {@link Declare}, once its changes are agreed.
+   *
+   * @param notes what changed
+   * @param errors why groups were refused
+   */
+  record Declared(long id, List<String> notes, List<String> errors) implements Message {
+
+    public Declared {
+      notes = List.copyOf(notes);
+      errors = List.copyOf(errors);
+    }
+  }
+
+  /** The answer to {@link Ask}. Repeated asks of one id are one request. */
   record Answer(long id, String response) implements Message {}
 
   /**

@@ -52,6 +52,8 @@ public final class RunnerWords {
       case RunnerReason.RecoversLater r ->
           "the group failed, and tries again in " + say(r.after())
               + " (attempt " + r.attempt() + " of " + r.attempts() + ")";
+      case RunnerReason.FailedForGood r when r.attempts() == 0 ->
+          "the group failed, and is not started here again until `koi recover`";
       case RunnerReason.FailedForGood r ->
           "the group failed, and stays so after " + r.attempts() + " attempts: koi recover";
       case RunnerReason.Recovers r ->

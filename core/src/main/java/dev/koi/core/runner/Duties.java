@@ -98,8 +98,7 @@ final class Duties {
   }
 
   private Duty duty(ServiceSpec spec, Action action, Script script) {
-    List<String> command =
-        spec.single() ? List.of(script.path(), action.word()) : List.of(script.path());
+    List<String> command = spec.command(script, action, PackageAdapter.Role.SUSPECT);
     Map<String, String> environment = new TreeMap<>(settings.environment());
     environment.put("KOI_IS_PROMOTED", "0");
     environment.put("KOI_STATE", NodeState.LIVE.word());

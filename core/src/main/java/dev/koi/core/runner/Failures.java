@@ -13,40 +13,42 @@ import org.jspecify.annotations.Nullable;
  * @param recovered when it last began again; null if it did not
  * @param asked someone wants it to begin again as soon as everything is down
  * @param log the last {@value #KEPT} since the daemon began, oldest first; they are never forgotten
+ * @param critical the last one needs an administrator: it does not begin again by itself
  */
 record Failures(
     int count,
     @Nullable Moment last,
     @Nullable Moment recovered,
     boolean asked,
-    List<FailureEntry> log) {
+    List<FailureEntry> log,
+    boolean critical) {
 
   /** As many as the original shows. */
   private static final int KEPT = 10;
 
-  static final Failures NONE = new Failures(0, null, null, false, List.of());
+  static final Failures NONE = new Failures(0, null, null, false, List.of(), false);
 
   Failures {
     log = List.copyOf(log);
   }
 
-  Failures another(int counts, Moment now, String what) {
+  Failures another(int counts, Moment now, String what, boolean isCritical) {
     long number = log.isEmpty() ? 1 : log.getLast().number() + 1;
     List<FailureEntry> next = new ArrayList<>(log);
     next.add(new FailureEntry(number, now, what));
     List<FailureEntry> last = next.subList(Math.max(0, next.size() - KEPT), next.size());
-    return new Failures(counts, now, recovered, false, last);
+    return new Failures(counts, now, recovered, false, last, isCritical);
   }
 
   Failures askedToRecover() {
-    return new Failures(0, last, recovered, true, log);
+    return new Failures(0, last, recovered, true, log, false);
   }
 
   Failures forgotten(@Nullable Moment since) {
-    return new Failures(0, null, since, false, log);
+    return new Failures(0, null, since, false, log, false);
   }
 
   Failures recoveredBy(Moment now) {
-    return new Failures(count, last, now, false, log);
+    return new Failures(count, last, now, false, log, false);
   }
 }

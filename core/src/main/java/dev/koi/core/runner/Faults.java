@@ -18,16 +18,24 @@ final class Faults {
       Turn turn, ServiceRun service, Action action, ScriptOutcome outcome, @Nullable String line) {
     turn.say(new RunnerReason.ScriptFailed(service.name(), action, outcome, line));
     String said = line == null ? "" : "; it said: " + line;
-    return failed(turn, service, action.word() + " failed: " + RunnerWords.say(outcome) + said);
+    boolean critical =
+        service.spec().adapter() != null
+            && (action == Action.STATUS || action == Action.PROMOTE)
+            && outcome.equals(new ScriptOutcome.Exited(PackageAdapter.CRITICAL));
+    return failed(turn, service, action.word() + " failed: " + RunnerWords.say(outcome) + said, critical);
   }
 
   /** The first cause is what an administrator wants to know; what follows from it is in the log. */
   static ServiceRun failed(Turn turn, ServiceRun service, String message) {
+    return failed(turn, service, message, false);
+  }
+
+  private static ServiceRun failed(Turn turn, ServiceRun service, String message, boolean critical) {
     if (service.failure() != null) {
       return service;
     }
     if (!turn.services.overview().broken()) {
-      count(turn, service.name() + ": " + message);
+      count(turn, service.name() + ": " + message, critical);
     }
     if (turn.goal instanceof Goal.Master master && !master.epoch().equals(turn.surrendered)) {
       turn.surrendered = master.epoch();
@@ -36,15 +44,17 @@ final class Faults {
     return service.withFailure(new ServiceRun.Failure(false)).withMessage(message);
   }
 
-  private static void count(Turn turn, String what) {
+  private static void count(Turn turn, String what, boolean critical) {
     RunnerSettings.Recovery recovery = turn.settings.recovery();
     Failures before = turn.failures;
     Moment since = before.recovered();
     boolean ranLong =
         since != null && turn.now.since(since).compareTo(recovery.failcountReset()) >= 0;
     int count = ranLong ? 1 : before.count() + 1;
-    turn.failures = before.another(count, turn.now, what);
-    if (count > recovery.attempts()) {
+    turn.failures = before.another(count, turn.now, what, critical);
+    if (critical) {
+      turn.say(new RunnerReason.FailedForGood(0));
+    } else if (count > recovery.attempts()) {
       turn.say(new RunnerReason.FailedForGood(recovery.attempts()));
     } else {
       Duration wait = recovery.waitAfter(count);
@@ -91,7 +101,7 @@ final class Faults {
       return turn.now;
     }
     RunnerSettings.Recovery recovery = turn.settings.recovery();
-    boolean again = failures.count() <= recovery.attempts();
+    boolean again = !failures.critical() && failures.count() <= recovery.attempts();
     return again ? last.plus(recovery.waitAfter(failures.count())) : null;
   }
 

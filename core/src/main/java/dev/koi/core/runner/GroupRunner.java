@@ -24,7 +24,7 @@ public final class GroupRunner {
    * @param goal where the group shall be; may change at any step
    */
   public RunnerStep step(RunnerState state, RunnerInput input, Goal goal, Moment now) {
-    return new Turn(settings, state, goal, now).run(input);
+    return new Turn(settings(state), state, goal, now).run(input);
   }
 
   /**
@@ -32,6 +32,13 @@ public final class GroupRunner {
    * scripts that are there now, and of a service that is promoted also those that were there then.
    */
   public List<Duty> duties(RunnerState state, Epoch epoch) {
-    return Duties.of(settings, state, epoch);
+    return Duties.of(settings(state), state, epoch);
+  }
+
+  /** A package is the only service of its group, and has time-outs of its own. */
+  private RunnerSettings settings(RunnerState state) {
+    PackageAdapter adapter =
+        state.services().size() == 1 ? state.services().values().iterator().next().spec().adapter() : null;
+    return adapter == null ? settings : adapter.settings(settings);
   }
 }

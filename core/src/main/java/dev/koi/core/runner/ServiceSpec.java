@@ -4,6 +4,7 @@ import dev.koi.core.message.Action;
 import dev.koi.core.name.ServiceName;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param folder where its scripts run
  * @param scripts those that are there, see {@link Script#executable}; an absent one succeeds at once
  * @param disabled a file named {@code disabled} is there: it is stopped and its node counts as failed
+ * @param adapter of a package: it runs the control script
  */
 public record ServiceSpec(
     ServiceName name,
@@ -22,11 +24,30 @@ public record ServiceSpec(
     boolean single,
     String folder,
     Map<Action, Script> scripts,
-    boolean disabled) {
+    boolean disabled,
+    @Nullable PackageAdapter adapter) {
+
+  /** A service that is no package. */
+  public ServiceSpec(
+      ServiceName name,
+      @Nullable Integer priority,
+      boolean single,
+      String folder,
+      Map<Action, Script> scripts,
+      boolean disabled) {
+    this(name, priority, single, folder, scripts, disabled, null);
+  }
 
   public ServiceSpec {
     EnumMap<Action, Script> sorted = new EnumMap<>(Action.class);
     sorted.putAll(scripts);
     scripts = Collections.unmodifiableMap(sorted);
+  }
+
+  List<String> command(Script script, Action action, PackageAdapter.Role role) {
+    if (adapter != null) {
+      return adapter.command(script, action, role);
+    }
+    return single ? List.of(script.path(), action.word()) : List.of(script.path());
   }
 }

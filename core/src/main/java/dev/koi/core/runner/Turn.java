@@ -238,10 +238,7 @@ final class Turn {
       throw new IllegalStateException(action + " while one runs: " + service);
     }
     long id = nextId++;
-    List<String> command =
-        service.spec().single()
-            ? List.of(script.path(), action.word())
-            : List.of(script.path());
+    List<String> command = service.spec().command(script, action, role(service));
     emit(
         new RunnerAction.Launch(
             id,
@@ -255,6 +252,13 @@ final class Turn {
     Set<Long> sessions = new TreeSet<>(service.sessions());
     sessions.add(id);
     return prune(service.withRunning(running).withSessions(sessions, service.pruning()));
+  }
+
+  private PackageAdapter.Role role(ServiceRun service) {
+    if (service.promotion() != null) {
+      return wantsPromoted(service) ? PackageAdapter.Role.OWNER : PackageAdapter.Role.SUSPECT;
+    }
+    return service.isStray() ? PackageAdapter.Role.SUSPECT : PackageAdapter.Role.STANDBY;
   }
 
   private Duration timeout(Phase phase, Action action) {

@@ -12,11 +12,16 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.AnswerPager;
+import dev.koi.node.admin.DeclarationServer;
 import dev.koi.node.admin.EventsHandler;
 import dev.koi.node.admin.FromAfar;
+import dev.koi.node.admin.GroupDeclarer;
 import dev.koi.node.admin.LocalHandler;
 import dev.koi.node.admin.Orders;
 import dev.koi.node.admin.Owed;
+import dev.koi.node.admin.PackageInitHandler;
+import dev.koi.node.admin.PackageOrders;
+import dev.koi.node.admin.PackageStatusHandler;
 import dev.koi.node.admin.RequestRouter;
 import dev.koi.node.admin.StatusHandler;
 import dev.koi.node.admin.UpgradeHandler;
@@ -57,6 +62,7 @@ import dev.koi.node.status.FailureList;
 import dev.koi.node.status.HealthMonitor;
 import dev.koi.node.status.LocalFaults;
 import dev.koi.node.status.Onlooker;
+import dev.koi.node.status.PackageList;
 import dev.koi.node.status.StatusBuilder;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
@@ -93,6 +99,8 @@ public final class Daemon implements Handler {
   private final Reporting reporting;
   private final Neighbourhood neighbourhood;
   private final Reloading reloading;
+  private final GroupDeclarer declarer;
+  private final DeclarationServer declarations;
   private final FromAfar fromAfar;
   private final HealthMonitor health;
   private final RequestRouter counter;
@@ -153,7 +161,6 @@ public final class Daemon implements Handler {
     this.reporting = new Reporting(self, post, watchmen);
     this.neighbourhood =
         new Neighbourhood(settings.transport().hosts(), ports.names(), links, diary);
-    this.reloading = new Reloading(self, gear, store::lost);
     AnswerPager pager = new AnswerPager(ports.entropy());
     this.fromAfar = new FromAfar(links, post, diary, ports.replies(), ports.clock()::now, pager);
     this.departure = new Departure(self, diary, memory, election, runner);
@@ -161,6 +168,9 @@ public final class Daemon implements Handler {
     LocalFaults faults =
         new LiveLocalFaults(memory, store, runner::folderFailures, neighbourhood, post, watchmen);
     this.health = new HealthMonitor(cluster, faults, store::member, diary, reporting::health);
+    this.declarer = new GroupDeclarer(cluster, post, ports.folders(), ports.entropy(), diary);
+    this.declarations = new DeclarationServer(cluster, election, post, diary);
+    this.reloading = new Reloading(self, ports.files(), diary, declarer, store::lost);
     this.counter =
         new RequestRouter(cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store::member);
     StatusBuilder status = new StatusBuilder(cluster, ports.clock(), health);
@@ -168,10 +178,14 @@ public final class Daemon implements Handler {
     counter.register(new LocalHandler(cluster, status, runner::leaseView));
     counter.register(new EventsHandler(new EventList(cluster, chronicle)));
     counter.register(new Orders(cluster, election, diary));
+    counter.register(new PackageInitHandler(declarer));
+    counter.register(new PackageOrders(cluster, election, diary));
+    counter.register(new PackageStatusHandler(new PackageList(cluster)));
     counter.register(new UpgradeHandler(self, election, store, links));
     this.telling = new Telling(self, post, chronicle);
     this.onlooker = new Onlooker(self, diary, runner::givingUp, election);
-    Mail.Sides sides = new Mail.Sides(election, runner, reporting, counter, chronicle, telling);
+    Mail.Sides sides =
+        new Mail.Sides(election, runner, reporting, counter, declarer, declarations, chronicle, telling);
     this.mail = new Mail(self, post, rule, sides);
   }
 
@@ -232,7 +246,7 @@ public final class Daemon implements Handler {
     Moment due = store.nextWake();
     next = due == null ? next : next.min(due);
     next = links.nextWake(now).min(next);
-    return counter.nextWake(now, reloading.nextWake(next));
+    return counter.nextWake(now, reloading.nextWake(declarer.nextWake(next)));
   }
 
   @Override
@@ -328,7 +342,8 @@ public final class Daemon implements Handler {
       case Event.HungUp h -> counter.hungUp(h.connection());
       case Event.LauncherLost l -> diary.error(l.why());
       case Event.Reload r -> reloading.signalled(r.why());
-      case Event.Reread r -> reread(r, now);
+      case Event.Reread r -> reloaded(reloading.reread(r, now), now);
+      case Event.PackageRead r -> declarer.scriptRead(r);
       case Event.Stop s -> {
         reloading.giveUp();
         departure.begin(s.why(), now);
@@ -349,8 +364,16 @@ public final class Daemon implements Handler {
         || event instanceof Event.Asked;
   }
 
-  private void reread(Event.Reread event, Moment now) {
-    Reread.Fresh fresh = reloading.reread(event);
+  /** Declares groups, and goes on with a reload that has waited for that. */
+  private void declare(Moment now) {
+    declarations.step(now);
+    declarer.step(now);
+    while (reloading.canResume()) {
+      reloaded(reloading.resume(now), now);
+    }
+  }
+
+  private void reloaded(Reread.@Nullable Fresh fresh, Moment now) {
     if (fresh != null) {
       runner.reconfigured(now);
       links.keys(fresh.keys());
@@ -407,6 +430,7 @@ public final class Daemon implements Handler {
     do {
       before = marker();
       settle(now);
+      declare(now);
       Message.Report own = reporting.current(runner, now);
       leases.reported(election, self.id(), own, now);
       election.step(now, own);

@@ -9,6 +9,8 @@ import dev.koi.core.message.StateSync;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
+import dev.koi.node.admin.DeclarationServer;
+import dev.koi.node.admin.GroupDeclarer;
 import dev.koi.node.admin.RequestRouter;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
@@ -40,6 +42,8 @@ final class Mail {
   private final GroupSupervisor runner;
   private final Reporting reporting;
   private final RequestRouter counter;
+  private final GroupDeclarer declarer;
+  private final DeclarationServer declarations;
   private final Chronicle chronicle;
   private final Telling telling;
   private boolean others;
@@ -53,6 +57,8 @@ final class Mail {
     this.runner = sides.runner();
     this.reporting = sides.reporting();
     this.counter = sides.counter();
+    this.declarer = sides.declarer();
+    this.declarations = sides.declarations();
     this.chronicle = sides.chronicle();
     this.telling = sides.telling();
   }
@@ -63,6 +69,8 @@ final class Mail {
       GroupSupervisor runner,
       Reporting reporting,
       RequestRouter counter,
+      GroupDeclarer declarer,
+      DeclarationServer declarations,
       Chronicle chronicle,
       Telling telling) {}
 
@@ -212,6 +220,8 @@ final class Mail {
         counter.answer(a, now);
         news = false;
       }
+      case Message.Declare d -> declarations.received(from, d, now);
+      case Message.Declared d -> declarer.answered(d);
       case Message.Farewell f -> election.farewell(from, f, now);
       case Message.Letter _ -> throw new IllegalStateException("members write no letters to themselves");
     }

@@ -2,9 +2,10 @@ package dev.koi.node.daemon;
 
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
+import dev.koi.node.admin.Declaration;
+import dev.koi.node.admin.GroupDeclarer;
 import dev.koi.node.admin.Outcomes;
 import dev.koi.node.admin.Owed;
-import dev.koi.node.base.Gear;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.ConfigFiles;
@@ -16,6 +17,7 @@ import dev.koi.wire.config.Changed;
 import dev.koi.wire.config.OnReload;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ public final class Reloading {
   private final Self self;
   private final ConfigFiles files;
   private final Diary diary;
+  private final GroupDeclarer declarer;
   private final Supplier<@Nullable String> lost;
   private final List<Waiting> waiting = new ArrayList<>();
   private long ticket;
@@ -39,6 +42,14 @@ public final class Reloading {
   private @Nullable Taking taking;
 
   private final List<Waiting> leaving = new ArrayList<>();
+
+  /** A reading that counts only once the leader has agreed to its groups. */
+  private @Nullable Declaring declaring;
+
+  /** The latest reading that arrived meanwhile. */
+  private Event.@Nullable Reread queued;
+
+  private record Declaring(long ticket, Reread.Fresh fresh, Declaration declaration) {}
 
   private record Taking(Reread.Fresh by, String text) {}
 
@@ -55,10 +66,12 @@ public final class Reloading {
    *
    * @param lost why no other inside could take up the journal of the store; null: it could
    */
-  Reloading(Self self, Gear gear, Supplier<@Nullable String> lost) {
+  Reloading(
+      Self self, ConfigFiles files, Diary diary, GroupDeclarer declarer, Supplier<@Nullable String> lost) {
     this.self = self;
-    this.files = gear.ports().files();
-    this.diary = gear.diary();
+    this.files = files;
+    this.diary = diary;
+    this.declarer = declarer;
     this.lost = lost;
   }
 
@@ -135,8 +148,12 @@ public final class Reloading {
    *
    * @return what counts from now on in place; null: nothing changes in place
    */
-  Reread.@Nullable Fresh reread(Event.Reread event) {
+  Reread.@Nullable Fresh reread(Event.Reread event, Moment now) {
     if (over) {
+      return null;
+    }
+    if (declaring != null) {
+      queued = event;
       return null;
     }
     return switch (event.what()) {
@@ -148,15 +165,54 @@ public final class Reloading {
         tell(taken(event.ticket()), Response.refused(Refusal.FAILED, text));
         yield null;
       }
-      case Reread.Fresh fresh -> fresh(event.ticket(), fresh);
+      case Reread.Fresh fresh -> declare(event.ticket(), fresh, now);
     };
   }
 
-  private Reread.@Nullable Fresh fresh(long read, Reread.Fresh fresh) {
+  private Reread.@Nullable Fresh declare(long read, Reread.Fresh fresh, Moment now) {
     fresh.warnings().forEach(diary::warn);
+    if (restarts()) {
+      return fresh(read, fresh, List.of()); // this inside may have ended before the leader answers
+    }
+    Declaration declaration = declarer.reconfigure(fresh.configuration(), now);
+    if (declaration == null) {
+      String why = declarer.whyUndeclared(fresh.configuration(), now);
+      return fresh(read, fresh, why == null ? List.of() : List.of(why));
+    }
+    declaring = new Declaring(read, fresh, declaration);
+    return null;
+  }
+
+  /** Whether {@link #resume} has something to do. */
+  boolean canResume() {
+    return !over && (declaring == null ? queued != null : declaring.declaration().outcome() != null);
+  }
+
+  /** Goes on with a reading that has waited; returns the same as {@link #reread}. */
+  Reread.@Nullable Fresh resume(Moment now) {
+    Declaring done = declaring;
+    if (done == null) {
+      Event.Reread next = Objects.requireNonNull(queued);
+      queued = null;
+      return reread(next, now);
+    }
+    declaring = null;
+    Declaration.Outcome outcome = Objects.requireNonNull(done.declaration().outcome());
+    Refusal refusal = outcome.refusal();
+    if (refusal == null) {
+      return fresh(done.ticket(), done.fresh(), outcome.lines());
+    }
+    outcome.lines().forEach(diary::error);
+    diary.note(new NodeReason.NotReloaded());
+    String text = "the running configuration stays:\n" + String.join("\n", outcome.lines());
+    tell(taken(done.ticket()), Response.refused(refusal, text));
+    return null;
+  }
+
+  private Reread.@Nullable Fresh fresh(long read, Reread.Fresh fresh, List<String> groupNotes) {
     List<Changed> changes = files.changes(fresh);
     boolean forced = fresh.configuration().node().forceRestart();
-    String text = describe(changes, forced);
+    String text = describe(changes, forced, groupNotes);
     if (forced || restarts() || changes.stream().anyMatch(c -> c.effect() == OnReload.RESTART)) {
       String why = restarts() ? null : lost.get();
       if (why != null) {
@@ -192,10 +248,19 @@ public final class Reloading {
         .formatted(why, self.configuration().node().stateDir());
   }
 
-  private String describe(List<Changed> changes, boolean forced) {
+  private String describe(List<Changed> changes, boolean forced, List<String> groupNotes) {
     List<String> said = new ArrayList<>();
+    List<String> sections = new ArrayList<>();
     for (Changed change : changes) {
-      said.add("  " + change.key() + ": " + change.effect().words());
+      if (change.key().startsWith(Changed.GROUP_SECTION)) {
+        sections.add(change.key().substring(Changed.GROUP_SECTION.length()));
+      } else {
+        said.add("  " + change.key() + ": " + change.effect().words());
+      }
+    }
+    groupNotes.forEach(note -> said.add("  " + note));
+    if (!sections.isEmpty()) {
+      said.add("  group sections taken up on this node: " + String.join(", ", sections));
     }
     if (forced) {
       said.add("  node.force_restart: " + OnReload.RESTART.words());

@@ -4,6 +4,7 @@ import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
+import dev.koi.core.runner.PackageParameters;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.wire.api.Request;
 import java.net.InetAddress;
@@ -134,6 +135,17 @@ public sealed interface Event {
 
   /** Someone at the machine wants the configuration to be read again. */
   record Reload(String why) implements Event {}
+
+  /**
+   * What the control script of a package says about itself; see {@link Folders#readPackage}.
+   *
+   * @param parameters null if they could not be read
+   * @param why they could not, as a clause; else empty
+   * @param missing there is no such script on this node
+   */
+  record PackageRead(
+      long ticket, GroupName group, @Nullable PackageParameters parameters, String why, boolean missing)
+      implements Event {}
 
   /** The configuration was read again. */
   record Reread(long ticket, dev.koi.node.port.Reread what) implements Event {}

@@ -2,6 +2,8 @@ package dev.koi.node.port;
 
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import java.util.Set;
 
 /** Reads the folders that hold the groups' scripts. Nothing here blocks. */
 public interface Folders {
@@ -15,10 +17,18 @@ public interface Folders {
   record Source(GroupSpec.Type type, String folder, String workingDir) {}
 
   /**
-   * Reads the source now and whenever it changes; each result arrives as an {@link Event.Look} of this
-   * group. Replaces an earlier watch of the group.
+   * Reads the source now and whenever it changes; each result arrives as an {@link Event.Look} of
+   * this group. Replaces an earlier watch of the group.
    */
   void watch(GroupName group, Source source);
+
+  /**
+   * Asks a package's control script for its parameters; exactly one {@link Event.PackageRead}
+   * follows.
+   *
+   * @param nodes whose priority to ask for, beside the hosts that the script's text names
+   */
+  void readPackage(long ticket, GroupName group, String folder, Set<NodeName> nodes);
 
   /** Ends the group's watch, if there is one. */
   void unwatch(GroupName group);

@@ -1,14 +1,18 @@
 package dev.koi.node.real;
 
+import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Watches the folder of each group. */
 public final class RealFolders implements Folders, AutoCloseable {
@@ -18,6 +22,7 @@ public final class RealFolders implements Folders, AutoCloseable {
 
   private final DirectoryWatcher watcher;
   private final Duration rescan;
+  private final @Nullable Path guard;
   private final Consumer<Event> inbox;
   private final Map<GroupName, ServiceWatch> watches = new ConcurrentHashMap<>();
 
@@ -25,9 +30,12 @@ public final class RealFolders implements Folders, AutoCloseable {
    * Watches nothing yet.
    *
    * @param rescan how often a folder is read although the kernel reported no change
+   * @param guard koi-guard, which runs control scripts; null if it is not installed
    * @throws IOException if the kernel has no inotify instance left
    */
-  public RealFolders(Duration rescan, Consumer<Event> inbox) throws IOException {
+  public RealFolders(Duration rescan, @Nullable Path guard, Consumer<Event> inbox)
+      throws IOException {
+    this.guard = guard;
     this.watcher = DirectoryWatcher.open();
     this.rescan = rescan;
     this.inbox = inbox;
@@ -36,8 +44,22 @@ public final class RealFolders implements Folders, AutoCloseable {
   @Override
   public void watch(GroupName group, Source source) {
     unwatch(group);
-    ServiceFolder folder = new ServiceFolder(group, Path.of(source.folder()), Path.of(source.workingDir()));
-    watches.put(group, ServiceWatch.begin(watcher, folder.path(), folder::scan, this::rescan, inbox));
+    if (source.type() == GroupSpec.Type.PACKAGE) {
+      PackageScanner script = new PackageScanner(group, Path.of(source.folder()), guard);
+      watches.put(
+          group, ServiceWatch.begin(watcher, script.folder(), script::scan, this::rescan, inbox));
+      return;
+    }
+    ServiceFolder folder =
+        new ServiceFolder(group, Path.of(source.folder()), Path.of(source.workingDir()));
+    watches.put(
+        group, ServiceWatch.begin(watcher, folder.path(), folder::scan, this::rescan, inbox));
+  }
+
+  @Override
+  public void readPackage(long ticket, GroupName group, String folder, Set<NodeName> nodes) {
+    PackageScanner script = new PackageScanner(group, Path.of(folder), guard);
+    Thread.ofVirtual().name("koi-package").start(() -> inbox.accept(script.read(ticket, nodes)));
   }
 
   private Duration rescan() {

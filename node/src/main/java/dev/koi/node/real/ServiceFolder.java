@@ -84,7 +84,7 @@ public final class ServiceFolder {
         service.name(), service.priority(), service.single(), runsIn.toString(), scripts, service.disabled());
   }
 
-  private static Script script(ScriptFile file) throws IOException {
+  static Script script(ScriptFile file) throws IOException {
     String path = file.path().toString();
     Defect defect = file.defect();
     String cause = defect == null ? null : defect.cause();

@@ -122,7 +122,7 @@ record GroupAssignments(NodeName node, Configuration configuration, ClusterSpec 
    */
   private @Nullable ServiceProblem conflict(GroupName group, List<Leftover> leftovers) {
     for (Leftover leftover : leftovers) {
-      if (!belongsTo(group, leftover.name())) {
+      if (!belongsTo(group, leftover.key())) {
         return new ServiceProblem(
             ServiceProblem.Impact.DEGRADED,
             "Not a candidate for %s: koi.conf here gives it %s, and the cluster's settings do not"

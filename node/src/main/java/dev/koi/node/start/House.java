@@ -79,7 +79,7 @@ final class House implements AutoCloseable {
       door = kept == null ? door(runDir, outside.mailbox()) : kept;
       Addresses addresses = Addresses.of(plan.configuration().cluster().transport());
       datagrams = doors.opened(UdpDatagrams.open(udp(node, addresses), loop));
-      RealFolders folders = doors.opened(new RealFolders(RESCAN, loop));
+      RealFolders folders = doors.opened(new RealFolders(RESCAN, guard, loop));
       // Last: it ends the guards of the run before, which may still try to demote. Nothing should fail after.
       RealGuards guards =
           guard != null && node.guards().on() ? doors.opened(guards(plan, guard, disk)) : null;

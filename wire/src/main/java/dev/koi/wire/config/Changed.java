@@ -5,4 +5,8 @@ package dev.koi.wire.config;
  *
  * @param key with its section
  */
-public record Changed(String key, OnReload effect) {}
+public record Changed(String key, OnReload effect) {
+
+  /** Followed by its name, the key of a named group's whole section. */
+  public static final String GROUP_SECTION = "group ";
+}

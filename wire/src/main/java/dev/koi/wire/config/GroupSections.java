@@ -67,8 +67,9 @@ final class GroupSections {
           role.keyAt(),
           "group.role of group default: accepted, and changes nothing in this version");
     }
-    return Stream.of(GroupKeys.RUNNERS, GroupKeys.PREFER, GroupKeys.FAILBACK, GroupKeys.PROFILE)
-        .anyMatch(keys::isWritten);
+    return !keys.get(ClassSettings.LEFTOVERS).isEmpty() // no other group may have them (SAFETY E10)
+        || Stream.of(GroupKeys.RUNNERS, GroupKeys.PREFER, GroupKeys.FAILBACK, GroupKeys.PROFILE)
+            .anyMatch(keys::isWritten);
   }
 
   private boolean isSupported(GroupName name, Values keys) {

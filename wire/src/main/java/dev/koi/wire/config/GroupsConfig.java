@@ -22,6 +22,13 @@ public record GroupsConfig(SortedMap<GroupName, GroupConfig> sections, String pa
     sections = Collections.unmodifiableSortedMap(new TreeMap<>(sections));
   }
 
+  /** The sections without that of {@code default}. */
+  public SortedMap<GroupName, GroupConfig> named() {
+    SortedMap<GroupName, GroupConfig> named = new TreeMap<>(sections);
+    named.remove(GroupName.DEFAULT);
+    return named;
+  }
+
   /**
    * Whether a group that may run on this node has the class.
    *

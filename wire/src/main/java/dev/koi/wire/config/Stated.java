@@ -67,7 +67,7 @@ public final class Stated {
     names.remove(GroupName.DEFAULT); // compared key by key above
     for (GroupName name : names) {
       if (!Objects.equals(groups.get(name), next.groups.get(name))) {
-        changes.add(new Changed(Settings.GROUP + "." + name, OnReload.IN_PLACE));
+        changes.add(new Changed(Changed.GROUP_SECTION + name, OnReload.IN_PLACE));
       }
     }
     if (next.device && !device && changes.stream().noneMatch(c -> c.effect() == OnReload.RESTART)) {

@@ -62,6 +62,8 @@ final class Reader {
       case CONFIRM_REPLY -> confirmReply(envelope.getConfirmReply());
       case ASK -> ask(envelope.getAsk());
       case ANSWER -> answer(envelope.getAnswer());
+      case DECLARE -> DeclareFields.read(envelope.getDeclare());
+      case DECLARED -> DeclareFields.read(envelope.getDeclared());
       case FAREWELL -> farewell(envelope.getFarewell());
       case LETTER -> new Message.Letter(Bytes.wrap(envelope.getLetter().toByteArray()));
       case KIND_NOT_SET -> throw new UnknownMessageKind("no kind that this version knows");

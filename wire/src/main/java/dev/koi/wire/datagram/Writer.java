@@ -52,6 +52,8 @@ final class Writer {
       case Message.ConfirmReply m -> b.setConfirmReply(confirmReply(m));
       case Message.Ask m -> b.setAsk(ask(m));
       case Message.Answer m -> b.setAnswer(answer(m));
+      case Message.Declare m -> b.setDeclare(DeclareFields.write(m));
+      case Message.Declared m -> b.setDeclared(DeclareFields.write(m));
       case Message.Farewell m -> b.setFarewell(farewell(m));
       case Message.Letter m -> b.setLetter(UnsafeByteOperations.unsafeWrap(m.envelope().toArray()));
     }

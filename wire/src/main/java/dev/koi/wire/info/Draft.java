@@ -60,6 +60,21 @@ final class Draft {
     piece(word);
   }
 
+  /** Whether this word completes {@code failback after}, the one value of two words that needs no quotes. */
+  boolean awaitsDelay(Token.Word word) {
+    return key.equals("failback")
+        && "after".equals(value)
+        && pieces.size() == 1
+        && brace == null
+        && word.text() != null
+        && word.at().line() == valueAt.line();
+  }
+
+  void delay(Token.Word word) {
+    value = value + " " + word.text();
+    piece(word);
+  }
+
   void open(Position where) {
     brace = where;
     end = new Extent.Piece(where, where.column() + 1).behind();

@@ -114,7 +114,14 @@ final class FileParser {
       includes.warning(new Mistake(word.at(), warning));
     }
     switch (expect) {
-      case KEY -> key(word);
+      case KEY -> {
+        Draft before = last;
+        if (before != null && before.awaitsDelay(word)) {
+          before.delay(word);
+        } else {
+          key(word);
+        }
+      }
       case VALUE -> {
         current().value(word);
         expect = word.continued() ? Expect.MORE : Expect.KEY;

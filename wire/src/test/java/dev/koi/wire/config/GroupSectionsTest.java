@@ -43,7 +43,7 @@ class GroupSectionsTest {
                   folder /srv/web
                   runners "a, b"
                   prefer b
-                  failback "after 5m"
+                  failback after 5m
                   profile relaxed
                   class crash-only
                   leftovers 10.0.0.9
@@ -174,7 +174,7 @@ class GroupSectionsTest {
     Stated before = Loader.parse("c", STORE + "group a { }\ngroup b { }").stated();
     assertThat(before.changesTo(Loader.parse("c", STORE + "group a { class crash-only }").stated()))
         .containsExactly(
-            new Changed("group.a", OnReload.IN_PLACE), new Changed("group.b", OnReload.IN_PLACE));
+            new Changed("group a", OnReload.IN_PLACE), new Changed("group b", OnReload.IN_PLACE));
     assertThat(before.changesTo(Loader.parse("c", STORE + "group a { class watchdog }").stated()))
         .contains(new Changed("watchdog.device", OnReload.RESTART));
   }
@@ -198,6 +198,10 @@ class GroupSectionsTest {
     assertThat(book.row("group.web.folder").value()).isEqualTo("/etc/koi/groups/web");
     assertThat(book.row("package.folder").value()).isEqualTo("/etc/koi/packages");
     assertThat(book.set("group.web.prefer", "b").line()).isPositive();
+    KeyBook bare =
+        KeyBook.read(List.of(write(STORE + "group web { failback after 5m prefer a }\n")));
+    assertThat(bare.set("group.web.failback", "never").text())
+        .endsWith("group web { failback never prefer a }\n");
   }
 
   private Path write(String text) throws IOException {

@@ -2,6 +2,7 @@ package dev.koi.wire.datagram;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Freed;
+import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.Holder;
@@ -17,6 +18,7 @@ import dev.koi.core.lease.Watchdog;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.Card;
 import dev.koi.core.message.Claim;
+import dev.koi.core.message.Declarations;
 import dev.koi.core.message.FailureNote;
 import dev.koi.core.message.GroupDigests;
 import dev.koi.core.message.GroupReport;
@@ -40,6 +42,7 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.raft.Bytes;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -114,6 +117,16 @@ final class Samples {
     all.put(
         "answer",
         new Message.Answer(5, "{\"verdict\":\"OK\",\"who\":\"J\u00fcrgen \ud83d\udc1f\"}"));
+    var web = new Declarations.Definition(GroupSpec.of(Profile.NORMAL.lease()), true, true);
+    all.put(
+        "declare",
+        new Message.Declare(
+            7,
+            new Declarations(
+                Declarations.Purpose.RECONFIGURE,
+                new TreeMap<>(Map.of(new GroupName("web"), web)),
+                new TreeSet<>(List.of(new GroupName("old"))))));
+    all.put("declared", new Message.Declared(7, List.of("group web: added"), List.of("No.")));
     all.put("farewell", new Message.Farewell(null));
     all.put("farewell-successor", new Message.Farewell(B));
     return all;

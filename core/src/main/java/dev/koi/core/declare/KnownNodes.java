@@ -1,0 +1,34 @@
+package dev.koi.core.declare;
+
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The nodes that the leader knows of, and the groups that each has.
+ *
+ * @param byName in a stable order
+ */
+public record KnownNodes(Map<NodeName, Node> byName) {
+
+  /**
+   * One node.
+   *
+   * @param runner false only if it has said that it runs no services
+   * @param reported whether {@code groups} is known
+   */
+  public record Node(boolean runner, boolean reported, Set<GroupName> groups) {
+
+    /** Known by name alone. */
+    public static final Node UNHEARD = new Node(true, false, Set.of());
+
+    public Node {
+      groups = Set.copyOf(groups);
+    }
+  }
+
+  Node get(NodeName name) {
+    return byName.getOrDefault(name, Node.UNHEARD);
+  }
+}
