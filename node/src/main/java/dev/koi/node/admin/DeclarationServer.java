@@ -35,6 +35,9 @@ public final class DeclarationServer {
 
   private static final Duration ANSWER_MEMORY = Duration.ofSeconds(30);
 
+  /** After this long a proposal that is not agreed counts as refused by the log. */
+  private static final Duration COMMIT_PATIENCE = Duration.ofSeconds(5);
+
   /** An answer must fit into one message. */
   private static final int MAX_LINES = 40;
 
@@ -42,7 +45,7 @@ public final class DeclarationServer {
 
   private record Key(NodeId from, long id) {}
 
-  private record Work(Key key, DeclarationPlan plan, long term) {}
+  private record Work(Key key, DeclarationPlan plan, long term, Moment deadline) {}
 
   private record Answered(Message.Declared answer, Moment at) {}
 
@@ -83,7 +86,7 @@ public final class DeclarationServer {
     if (isBlocked(plan)) {
       return;
     }
-    work = new Work(key, plan, election.term());
+    work = new Work(key, plan, election.term(), now.plus(COMMIT_PATIENCE));
     if (!plan.changes().isEmpty()) {
       plan.notes().forEach(note -> diary.info(note + ", as " + name + " asks"));
     }
@@ -106,7 +109,7 @@ public final class DeclarationServer {
       answered.put(current.key(), new Answered(answer, now));
       post.to(current.key().from(), answer, now);
       work = null;
-    } else if (!cluster.leads() || election.term() != current.term() || !isBlocked(plan)) {
+    } else if (!cluster.leads() || election.term() != current.term() || !now.isBefore(current.deadline())) {
       work = null; // the node asks again, and is answered by what is agreed then
     }
   }

@@ -45,6 +45,7 @@ public final class PackageOrders implements RequestHandler {
     final Moment scriptDeadline;
     final Reply reply;
     @Nullable Change change;
+    boolean agreed;
 
     Pending(
         Request request, GroupName group, NodeId node, Moment now, Moment deadline, Reply reply) {
@@ -169,8 +170,11 @@ public final class PackageOrders implements RequestHandler {
       return advance(order, now);
     }
     if (!isAgreed(order.change)) {
-      return Response.refused(Refusal.SUPERSEDED, "A later order took this one's place.");
+      return order.agreed
+          ? Response.refused(Refusal.SUPERSEDED, "A later order took this one's place.")
+          : null;
     }
+    order.agreed = true;
     return outcome(order);
   }
 
