@@ -31,6 +31,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -135,9 +136,8 @@ static bool is_name(const char *text, size_t size) {
 }
 
 /* NULL: it is there, and as it should be. */
-static const char *open_board(void) {
+static const char *map_board(void) {
   char path[PATH_MAX + 8];
-  if (board != NULL) return NULL;
   snprintf(path, sizeof path, "%s/cells", run_dir);
   int file = open(path, O_RDWR | O_CLOEXEC);
   struct stat s;
@@ -150,6 +150,13 @@ static const char *open_board(void) {
   board = p;
   bool sound = memcmp(board->magic, "KOICELL1", 8) == 0 && is_name(board->node, sizeof board->node);
   if (!sound) return munmap(p, sizeof *board), board = NULL, "understand the cells";
-  if (me < 0) board->launcher = (uint64_t) getpid();
   return NULL;
+}
+
+/* The same for launcher and guards. */
+static const char *open_board(void) {
+  if (board != NULL) return NULL;
+  const char *trouble = map_board();
+  if (trouble == NULL && me < 0) board->launcher = (uint64_t) getpid();
+  return trouble;
 }

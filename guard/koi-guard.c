@@ -5,6 +5,7 @@
  *   guard     two of them: what the lease demands when the daemon does not (SAFETY, Guard)
  *   hold      keeps the watchdog device open when its guard ends (holder.h)
  *   package   runs a package's control script as a service (package.h)
+ *   exec      becomes the command of `koi exec`, in the tree of a promoted epoch (leased.h)
  *   remove    takes away what outlives the services' processes (remove.h)
  *
  * Reading order: main; keep_guard (the guard's loop), watch (one cell), then emergency.h, armed.h, trees.h.
@@ -23,6 +24,7 @@
 #include "reboot.h"
 #include "remove.h"
 #include "package.h"
+#include "leased.h"
 
 /* ---- Tickets ---- */
 
@@ -247,6 +249,9 @@ int main(int count, char **arguments) {
   if (count == 3 && strcmp(use, "hold") == 0) return hold();
   if (count == 3 && strcmp(use, "remove") == 0) return remove_leftover(arguments[2]);
   if (count > 3 && strcmp(use, "package") == 0) return adapt_package(count - 2, arguments + 2);
+  if (count > 5 && strcmp(use, "exec") == 0) {
+    return exec_under_lease(arguments[2], arguments[3], arguments[4], arguments + 5);
+  }
   const char *which = count > 3 && strcmp(use, "guard") == 0 ? arguments[3] : "";
   bool sound = strcmp(which, "0") == 0 || strcmp(which, "1") == 0;
   for (int i = 4; sound && i < count; i++) {
@@ -260,6 +265,7 @@ int main(int count, char **arguments) {
                   "       koi-guard hold RUN_DIR (started by a guard, keeps the watchdog device open)\n"
                   "       koi-guard daemon COMMAND... (begun by bin/koinode, which it becomes)\n"
                   "       koi-guard package VERB SCRIPT ... (runs a control script for koinode)\n"
+                  "       koi-guard exec RUN_DIR GROUP EPOCH COMMAND... (started by koi exec)\n"
                   "       koi-guard remove ADDRESS|MOUNT|UNIT (ends with 0 when it is gone)\n");
   return 2;
 }
