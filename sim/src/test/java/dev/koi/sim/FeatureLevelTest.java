@@ -84,6 +84,7 @@ class FeatureLevelTest {
         .as("the master stays")
         .isEqualTo(epoch);
     assertThat(finalizeUpgrade(far).code()).isZero();
+    assertThat(far.taken("upgrade finalize")).isOne();
     far.nodes.forEach(SimNode::killDaemon);
     far.nodes.forEach(SimNode::startDaemon);
     far.pass(SETTLE);

@@ -3,12 +3,14 @@ package dev.koi.node.admin;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.message.Card;
+import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.core.upgrade.UpgradeCheck;
 import dev.koi.core.upgrade.UpgradeCheck.Blocker;
 import dev.koi.core.upgrade.UpgradeCheck.Role;
 import dev.koi.node.base.Self;
 import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.events.Diary;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Links;
 import dev.koi.node.links.Path;
@@ -34,16 +36,19 @@ public final class UpgradeHandler implements RequestHandler {
   private final ElectionSide election;
   private final StoreSide store;
   private final Links links;
+  private final Diary diary;
   private final List<Waiter> waiters = new ArrayList<>();
 
   /** A finalize whose entry was proposed in this term and is not committed yet. */
   private record Waiter(long term, Moment deadline, Reply reply) {}
 
-  public UpgradeHandler(Self self, ElectionSide election, StoreSide store, Links links) {
+  public UpgradeHandler(
+      Self self, ElectionSide election, StoreSide store, Links links, Diary diary) {
     this.self = self;
     this.election = election;
     this.store = store;
     this.links = links;
+    this.diary = diary;
   }
 
   @Override
@@ -70,6 +75,7 @@ public final class UpgradeHandler implements RequestHandler {
           "The cluster stays at feature level " + level() + ". " + String.join(" ", blockers);
       reply.with(Response.refused(Refusal.NOT_ELIGIBLE, why));
     } else if (election.commitOnce(new Change.LevelRaised(target()), now)) {
+      diary.note(new NodeReason.Ordered(request.command().word(), request.by(), request.reason()));
       waiters.add(new Waiter(election.term(), deadline, reply));
       step(now);
     } else {

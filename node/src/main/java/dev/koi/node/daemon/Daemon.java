@@ -181,7 +181,7 @@ public final class Daemon implements Handler {
     counter.register(new PackageInitHandler(declarer));
     counter.register(new PackageOrders(cluster, election, diary));
     counter.register(new PackageStatusHandler(new PackageList(cluster)));
-    counter.register(new UpgradeHandler(self, election, store, links));
+    counter.register(new UpgradeHandler(self, election, store, links, diary));
     this.telling = new Telling(self, post, chronicle);
     this.onlooker = new Onlooker(self, diary, runner::givingUp, election);
     Mail.Sides sides =
