@@ -41,6 +41,7 @@ static struct watch {
   uint64_t elapsed, begun, end; /* since t0: now, and of this cut */
   uint32_t tries;               /* of a cut that could not be confirmed in time */
   bool failed, emptied, forced, twice;
+  bool ending, latched; /* as the cell said before this round: no promote can begin; nothing can */
   char sending;
   uint64_t since, again, rests; /* CLOCK_BOOTTIME */
 } watches[CELLS];
@@ -61,7 +62,7 @@ static struct seat seat_of(const struct watch *w, enum tree t) {
 /* Kills who is left, and says whether anyone was. */
 static bool left_in(const struct watch *w, enum tree t) {
   struct seat seat = seat_of(w, t);
-  return inhabited(&seat, true);
+  return inhabited_in_round(&seat, true, t == PROMOTED ? w->ending : w->latched);
 }
 
 static void want(uint64_t nanos) {
@@ -187,6 +188,7 @@ static void disarm(struct watch *w) {
 
 static bool serve_guard(char kind, uint64_t id, unsigned char *body, size_t length) {
   if (id >= CELLS || length != 8) return false;
+  beat(); /* hundreds of requests may come at once */
   struct watch *w = &watches[id];
   uint64_t epoch = long_number(body);
   bool mine = w->epoch == epoch && epoch != 0;

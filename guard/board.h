@@ -27,6 +27,7 @@
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/reboot.h>
+#include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -123,6 +124,11 @@ static uint64_t read_clock(clockid_t id) {
 
 static struct moment now(void) {
   return (struct moment){read_clock(CLOCK_BOOTTIME), read_clock(CLOCK_MONOTONIC_RAW)};
+}
+
+/* A guard that works for long shows that it is not stuck. */
+static void beat(void) {
+  if (me >= 0) board->guards[me].beat = read_clock(CLOCK_BOOTTIME);
 }
 
 static uint64_t since(struct moment then, struct moment t) {

@@ -13,6 +13,7 @@
 
 #include "board.h"
 #include "trees.h"
+#include "census.h"
 #include "frames.h"
 #include "exec.h"
 #include "scripts.h"
@@ -46,11 +47,16 @@ static void send_all(const struct watch *w, char kind) {
   }
 }
 
+/* Cells that sent tickets in the last round. An elector opens about 1,000 tickets a second (Links,
+   SourceLimits), so repetitions are spaced out: 250 a second of all cells together. */
+static unsigned announcing;
+
 static void announce(struct watch *w, char kind) {
   if (w->sending != kind) w->sending = kind, w->since = w->again = at.boot;
   if (at.boot >= w->again) {
     send_all(w, kind);
-    w->again = at.boot + (at.boot - w->since < w->w ? 20 * MILLI : SECOND);
+    uint64_t pause = announcing <= 5 ? 20 * MILLI : announcing * 4 * MILLI;
+    w->again = at.boot + (at.boot - w->since < w->w ? pause : SECOND);
   }
   want(w->again - at.boot);
 }
@@ -112,6 +118,21 @@ static void watch(struct watch *w) {
   if (c->phase == UNCONFIRMED) announce(w, 'U');
   advance(w);
   if (c->phase == CONFIRMED) announce(w, 'R'); /* at once */
+}
+
+static void watch_all(void) {
+  begin_round();
+  announcing = 0;
+  for (struct watch *w = watches; w < watches + CELLS; w++) {
+    if (w->epoch == 0) continue;
+    w->ending = cell_of(w)->phase >= ORDERLY;
+    w->latched = cell_of(w)->latch >= w->epoch;
+    announcing += w->sending != 0;
+  }
+  for (struct watch *w = watches; w < watches + CELLS; w++) {
+    watch(w);
+    if (w->epoch != 0 && w->stage != NONE && w->stage != REST) at = now(); /* its work took time */
+  }
 }
 
 static char missing[2048];
@@ -212,7 +233,8 @@ static int keep_guard(const char *folder) {
     serve(serve_guard);
     reap(end_child);
     if (is_over()) return 0;
-    for (struct watch *w = watches; w < watches + CELLS; w++) watch(w);
+    uint64_t begun = at.boot;
+    watch_all();
     feed();
     flush();
     /* Half of a core at most: we are ahead of what is to die. By processor time: who was stopped is late. */
@@ -221,7 +243,7 @@ static int keep_guard(const char *folder) {
     if (wake < spent) wake = spent < board->k / 8 ? spent : board->k / 8;
     await_all(polls, signals);
     polls[3] = (struct pollfd){gone_since != 0 ? -1 : daemon, POLLIN, 0};
-    planned = at.boot + spent + wake; /* not from now: who was held up at its work is late too */
+    planned = begun + spent + wake; /* not from now: who was held up at its work is late too */
     must(ppoll(polls, 5, &(struct timespec){(time_t) (wake / SECOND), (long) (wake % SECOND)}, NULL), "poll");
     drain(&polls[2]);
     hear(&polls[0]);

@@ -5,7 +5,8 @@
  */
 
 enum {
-  LAUNCHES = 1024,         /* known at once: running, or with something of their session or output left */
+  LAUNCHES = 4096,         /* known at once: running, or with something of their session or output left */
+  OWN_DESCRIPTORS = 32,    /* beside one for each launch */
   OUT_RESERVE = 64 * 1024, /* output may not fill this part: it is for endings and answers */
   CHUNK = 16 * 1024,
   TAIL = 4096,             /* the end of a script's output, kept for its report */
@@ -40,6 +41,7 @@ struct launch {
 static struct launch launches[LAUNCHES];
 static char (*tails)[TAIL]; /* a page costs memory only once it was used */
 static int used;            /* places from here on were never taken */
+static int capacity;        /* places that the limit on descriptors allows; a quarter is reserved */
 static int ended_since_look;
 #define EACH(l) for (struct launch *l = launches; l < launches + used; l++)
 
@@ -193,26 +195,27 @@ static void tell(void) {
   }
 }
 
-static struct launch *take_place(uint64_t id) {
-  int free = 0;
+/* `reserved`: it takes something down, so it must not fail because of what other groups have begun. */
+static struct launch *take_place(uint64_t id, bool reserved) {
+  int free = 0, limit = reserved ? capacity : capacity - capacity / 4;
   for (int tries = 0; tries < 2; tries++) {
     if (ended_since_look >= SWEEP || tries > 0) {
       look();
       tell();
     }
     for (free = 0; free < used && launches[free].leader != 0;) free++;
-    if (free < LAUNCHES) break;
+    if (free < limit) break;
   }
-  if (free == LAUNCHES) return NULL;
+  if (free >= limit) return NULL;
   if (free == used) used++;
   launches[free] = (struct launch){.id = id, .output = -1};
   failures[free] = (struct failure){NULL, 0};
   return &launches[free];
 }
 
-static void launch(uint64_t id, const struct order *order, const struct seat *seat) {
+static void launch(uint64_t id, const struct order *order, const struct seat *seat, bool reserved) {
   int ends[2], cell = seat->tree == PROMOTED ? (int) (seat->cell - board->cells) : 0;
-  struct launch *l = take_place(id);
+  struct launch *l = take_place(id, reserved);
   if (l == NULL) return put_not_begun(id, "keep track of more scripts with living children", EUSERS);
   if (pipe2(ends, O_CLOEXEC) != 0) return put_not_begun(id, "make a pipe", errno);
   if (cell != 0) count_promotes(cell, 1);
@@ -286,7 +289,7 @@ static void terminate(const struct launch *l) {
 }
 
 static bool adopt(uint64_t id, const unsigned char *body) {
-  struct launch *l = take_place(id);
+  struct launch *l = take_place(id, true);
   if (l == NULL) return false;
   l->leader = (pid_t) number(body);
   l->ended = l->told = l->adopted = true;
@@ -299,21 +302,21 @@ static bool serve_tree(char kind, uint64_t id, char *body, size_t length, struct
   if (length < head || number(body) >= CELLS || (kind == 'X' && length != head)) return false;
   const char *trouble = open_board();
   uint32_t what = number(body + 4);
-  if (kind == 'J' && (what >= ALL || !parse(body + head, length - head, order))) return false;
+  if (kind != 'X' && (what >= ALL || !parse(body + head, length - head, order))) return false;
   if (trouble == NULL) {
     struct seat seat = {&board->cells[number(body)], what, long_number(body + 8)};
     errno = EINVAL;
     if (!is_name(seat.cell->group, sizeof seat.cell->group)) trouble = "find its group's cell";
     else if (board->mode == 0) trouble = "find out about cgroups before a guard has";
-    else if (kind == 'J') return launch(id, order, &seat), true;
+    else if (kind != 'X') return launch(id, order, &seat, kind == 'j'), true;
     else {
       seat.tree = seat.n == 0 ? ALL : PROMOTED;
-      bool left = inhabited(&seat, what & 1);
-      if (seat.n == 0) seat.tree = EMERGENCY, left |= inhabited(&seat, what & 1);
+      bool left = inhabited_in_round(&seat, what & 1, true);
+      if (seat.n == 0) seat.tree = EMERGENCY, left |= inhabited_in_round(&seat, what & 1, true);
       return put('X', id, &(uint32_t){htobe32(left)}, 4), true;
     }
   }
-  if (kind == 'J') put_not_begun(id, trouble, errno);
+  if (kind != 'X') put_not_begun(id, trouble, errno);
   else put('X', id, &(uint32_t){htobe32(1)}, 4); /* cannot know */
   return true;
 }
@@ -322,8 +325,10 @@ static bool serve_tree(char kind, uint64_t id, char *body, size_t length, struct
 static bool serve_launcher(char kind, uint64_t id, unsigned char *body, size_t length) {
   static struct order order;
   switch (kind) {
-    case 'L': return parse((char *) body, length, &order) && (launch(id, &order, &(struct seat){0}), true);
-    case 'J': case 'X': return serve_tree(kind, id, (char *) body, length, &order);
+    case 'L': case 'l':
+      if (!parse((char *) body, length, &order)) return false;
+      return launch(id, &order, &(struct seat){0}, kind == 'l'), true;
+    case 'J': case 'j': case 'X': return serve_tree(kind, id, (char *) body, length, &order);
     case 'T': return length == 0 && (terminate(find(id)), true);
     case 'K': return length % 8 == 0 && (doom(body, length / 8), true);
     case 'S': return length % 8 == 0 && (survey(id, body, length / 8), true);
@@ -336,12 +341,16 @@ static int live(const char *folder) {
   static struct pollfd polls[3 + LAUNCHES];
   int signals = begin(folder);
   must(let_daemon_pass(), "let the daemon pass");
+  struct rlimit files;
+  must(getrlimit(RLIMIT_NOFILE, &files), "read the limit on open files");
+  capacity = files.rlim_cur >= LAUNCHES + OWN_DESCRIPTORS ? LAUNCHES : (int) files.rlim_cur - OWN_DESCRIPTORS;
   failures = memory(LAUNCHES * sizeof *failures);
   tails = memory(LAUNCHES * sizeof *tails);
   if (failures == NULL || tails == NULL) die("share memory");
   for (;;) {
     reap(end_launch);
     go_on_killing();
+    begin_round();
     serve(serve_launcher);
     bool children = reap(end_launch);
     tell();

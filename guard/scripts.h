@@ -59,6 +59,8 @@ static void step(int result, const char *what, struct failure *failure) {
 static pid_t fork_into(const struct seat *s) {
   char own[16] = "", name[16];
   if (s->cell == NULL) return fork();
+  census.forked[s->cell - board->cells] = true;
+  beat(); /* hundreds of groups may fork in one turn */
   snprintf(name, sizeof name, "koi-enter-%u.%u", (unsigned) (s->cell - board->cells) % CELLS, s->tree % 4u);
   if (prctl(PR_GET_NAME, own) != 0 || prctl(PR_SET_NAME, name) != 0) return -1;
   pid_t pid = fork();

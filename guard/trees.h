@@ -120,25 +120,31 @@ static bool is_ours(pid_t pid) {
   return folder < line + n && strcmp(folder, run_argument) == 0;
 }
 
-/* Without cgroups: what stands in its environment, or in its name while it is between fork and exec.
-   1: it belongs there, 0: elsewhere, -1: it says nothing. */
-static int marked(pid_t pid, const struct process *p, const struct seat *s) {
-  static char environment[BUFFER], mark[256];
-  int length = snprintf(mark, sizeof mark, "KOI_TREE=%.63s/%.127s/", board->node, s->cell->group), cell, tree;
-  if (sscanf(p->name, "koi-enter-%d.%d", &cell, &tree) == 2) {
-    if (!is_ours(p->parent)) return 0; /* another node's on this machine, or one that the latch will stop */
-    return cell == s->cell - board->cells && (s->tree == ALL ? tree != EMERGENCY : tree == (int) s->tree);
-  }
+/* The value of a process's KOI_TREE, until the next call; NULL: it has none. */
+static const char *read_mark(pid_t pid) {
+  static char environment[BUFFER];
   char path[32];
   snprintf(path, sizeof path, "/proc/%d/environ", pid);
   size_t n = read_text(path, environment, sizeof environment);
   for (char *v = environment; v < environment + n; v += strlen(v) + 1) {
-    if (strncmp(v, "KOI_TREE=", 9) != 0) continue;
-    const char *name = strncmp(v, mark, (size_t) length) == 0 ? v + length : NULL;
-    if (name == NULL) return 0;
-    return s->tree == ALL ? strcmp(name, "emergency") != 0 : strcmp(name, tree_name(s)) == 0;
+    if (strncmp(v, "KOI_TREE=", 9) == 0) return v + 9;
   }
-  return -1;
+  return NULL;
+}
+
+/* Without cgroups: what stands in its environment, or in its name while it is between fork and exec.
+   1: it belongs there, 0: elsewhere, -1: it says nothing. */
+static int marked(pid_t pid, const struct process *p, const struct seat *s) {
+  static char mark[256];
+  int length = snprintf(mark, sizeof mark, "%.63s/%.127s/", board->node, s->cell->group), cell, tree;
+  if (sscanf(p->name, "koi-enter-%d.%d", &cell, &tree) == 2) {
+    if (!is_ours(p->parent)) return 0; /* another node's on this machine, or one that the latch will stop */
+    return cell == s->cell - board->cells && (s->tree == ALL ? tree != EMERGENCY : tree == (int) s->tree);
+  }
+  const char *said = read_mark(pid);
+  if (said == NULL) return -1;
+  if (strncmp(said, mark, (size_t) length) != 0) return 0;
+  return s->tree == ALL ? strcmp(said + length, "emergency") != 0 : strcmp(said + length, tree_name(s)) == 0;
 }
 
 /* Who says nothing goes with the nearest ancestor that does, below us. If none does it counts to every tree:
@@ -226,7 +232,7 @@ static bool escaped(bool cut) {
   rewind_proc();
   for (pid_t pid; (pid = next_pid()) != 0;) {
     struct process p, up;
-    if (me >= 0) board->guards[me].beat = read_clock(CLOCK_BOOTTIME); /* thousands take their time */
+    beat(); /* thousands take their time */
     int handle = cut ? handle_of(pid) : -1;
     bool below = read_process(pid, &p) == 1 && p.lives && p.session != 0;
     pid_t top = below ? p.parent : 0;
@@ -244,31 +250,40 @@ static bool escaped(bool cut) {
   return found;
 }
 
+/* The base tree and every epoch's, not only the present one's. */
+static bool inhabited_cgroups(const struct cell *c, bool cut) {
+  bool found = false;
+  struct folder f = {.file = open(tree_path(c, "", ""), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+  if (f.file < 0) return errno != ENOENT;
+  for (const char *name; (name = next_entry(&f)) != NULL;) {
+    if (strcmp(name, "base") == 0 || is_promoted(name)) found |= inhabited_cgroup(c, name, cut);
+  }
+  close(f.file);
+  return found || f.filled < 0;
+}
+
+/* Without cgroups: whether the process may be in the tree. `cut`: kills it if it is. */
+static bool visit(pid_t pid, const struct seat *s, bool cut) {
+  beat(); /* as in escaped */
+  int handle = cut ? handle_of(pid) : -1;
+  int member = belongs(pid, s);
+  if (member < 0 && s->tree == ALL && is_of_guard(pid)) member = is_in_exec(pid) ? 0 : belongs(pid, s);
+  bool found = member != 0;
+  if (member < 0 && s->tree != ALL) member = is_in_exec(pid) ? 0 : belongs(pid, s);
+  if (member != 0 && handle >= 0) kill_through(handle);
+  if (handle >= 0) close(handle);
+  return found;
+}
+
 /* Is anyone left of it? `cut`: kills them, which takes effect soon; look again. */
 static bool inhabited(const struct seat *s, bool cut) {
-  bool found = false;
   if (board->mode == 1 && s->tree != ALL) return inhabited_cgroup(s->cell, tree_name(s), cut);
-  if (board->mode == 1) { /* every epoch's, not only the present one's */
-    struct folder f = {.file = open(tree_path(s->cell, "", ""), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-    if (f.file < 0) return errno != ENOENT;
-    for (const char *name; (name = next_entry(&f)) != NULL;) {
-      if (strcmp(name, "base") == 0 || is_promoted(name)) found |= inhabited_cgroup(s->cell, name, cut);
-    }
-    close(f.file);
-    return escaped(cut) || found || f.filled < 0; /* he dies with the others, not after them */
-  }
+  if (board->mode == 1 && access(tree_path(s->cell, "", ""), F_OK) != 0) return errno != ENOENT;
+  bool found = board->mode == 1 && inhabited_cgroups(s->cell, cut);
+  if (board->mode == 1) return escaped(cut) || found; /* he dies with the others, not after them */
   for (int pass = 0; pass < 2; pass++) { /* as in look */
     rewind_proc();
-    for (pid_t pid; (pid = next_pid()) != 0;) {
-      if (me >= 0) board->guards[me].beat = read_clock(CLOCK_BOOTTIME); /* as in escaped */
-      int handle = cut ? handle_of(pid) : -1;
-      int member = belongs(pid, s);
-      if (member < 0 && s->tree == ALL && is_of_guard(pid)) member = is_in_exec(pid) ? 0 : belongs(pid, s);
-      found |= member != 0;
-      if (member < 0 && s->tree != ALL) member = is_in_exec(pid) ? 0 : belongs(pid, s);
-      if (member != 0 && handle >= 0) kill_through(handle);
-      if (handle >= 0) close(handle);
-    }
+    for (pid_t pid; (pid = next_pid()) != 0;) found |= visit(pid, s, cut);
     found |= proc.filled < 0;
   }
   return found;

@@ -213,9 +213,10 @@ final class Cells {
     return get(Word.ARMED.of(cell) + 8 * guard);
   }
 
-  /** Names the group of a cell that is nobody's yet. */
+  /** Clears a cell that no guard has armed, and names its group. */
   void name(int cell, String group) {
     byte[] text = group.getBytes(StandardCharsets.UTF_8);
+    memory.asSlice(cellAt(cell), GROUP + GROUP_BYTES).fill((byte) 0);
     MemorySegment.copy(text, 0, memory, ValueLayout.JAVA_BYTE, groupAt(cell), text.length);
     VarHandle.releaseFence();
   }

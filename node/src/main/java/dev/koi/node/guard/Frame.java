@@ -53,6 +53,11 @@ public record Frame(char kind, long id, byte[] body) {
     return new Frame('J', id, body.array());
   }
 
+  /** The same launch, which may use the launcher's reserved places. */
+  public Frame reserved() {
+    return new Frame(Character.toLowerCase(kind), id, body);
+  }
+
   /** Where a launch is to run: a cell, one of its trees, and the number that a latch is compared with. */
   public record Seat(int cell, int tree, long number) {}
 

@@ -8,7 +8,9 @@ import dev.koi.node.port.Guards.Earlier;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,15 +29,17 @@ record Legacy(@Nullable Trees trees, List<Earlier> groups, LastMeans last) {
 
   /**
    * The same, unless the cells of the run before are lost: then nothing shows that its guards demoted what
-   * the node's state says it held, so that epoch counts as armed and unconfirmed.
+   * the node's state says it held, so those epochs count as armed and unconfirmed.
    *
-   * @param held {@link Epoch#NONE} if nothing
+   * @param held the epoch of each group
    */
-  Legacy orUnconfirmed(Epoch held) {
-    if (trees != null || held.equals(Epoch.NONE)) {
+  Legacy orUnconfirmed(SortedMap<GroupName, Epoch> held) {
+    if (trees != null || held.isEmpty()) {
       return this;
     }
-    return new Legacy(null, List.of(new Earlier(GroupName.DEFAULT, held, Epoch.NONE, true, null)), last);
+    List<Earlier> armed = new ArrayList<>();
+    held.forEach((group, epoch) -> armed.add(new Earlier(group, epoch, Epoch.NONE, true, null)));
+    return new Legacy(null, armed.subList(0, Math.min(armed.size(), Cells.COUNT - 1)), last);
   }
 
   /**

@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -85,7 +87,11 @@ public final class RealGuards implements Guards, AutoCloseable {
     }
     this.seats = new Seats(cells);
     for (int i = 0; i < earlier.size(); i++) {
-      seats.keep(earlier.get(i).group(), i + 1);
+      Earlier cell = earlier.get(i);
+      seats.keep(cell.group(), i + 1);
+      if (!cell.armed() || cell.isEnded()) {
+        seats.vacate(cell.group());
+      }
     }
     this.worker = new Worker(e -> say(new GuardWord.Said(0, "the daemon's side of the guards: " + e)));
     this.armoury = new Armoury(cells, seats, settings.runDir, settings.budget(), this::say);
@@ -109,16 +115,17 @@ public final class RealGuards implements Guards, AutoCloseable {
    */
   public static RealGuards begin(Settings settings, Consumer<Event> inbox, Consumer<String> log)
       throws IOException, InterruptedException {
-    return begin(settings, Epoch.NONE, inbox, log);
+    return begin(settings, new TreeMap<>(), inbox, log);
   }
 
   /**
-   * The same, after a run that ended while it held an epoch.
+   * The same, after a run that ended while it held epochs.
    *
-   * @param held that epoch by the node's state, {@link Epoch#NONE} if none. It keeps the watchdog device
+   * @param held those epochs by the node's state. They keep the watchdog device
    *     unfed even if the run folder was emptied meanwhile (SAFETY G5)
    */
-  public static RealGuards begin(Settings settings, Epoch held, Consumer<Event> inbox, Consumer<String> log)
+  public static RealGuards begin(
+      Settings settings, SortedMap<GroupName, Epoch> held, Consumer<Event> inbox, Consumer<String> log)
       throws IOException, InterruptedException {
     Legacy legacy = EarlierGuards.settle(settings.runDir, settings.lease.hard().plus(settings.budget()), log);
     if (settings.last.after(legacy.last()).device() != null) {
@@ -159,6 +166,11 @@ public final class RealGuards implements Guards, AutoCloseable {
     if (cell != Seats.NONE) {
       cells.set(cell, Cells.Word.LEFT, 0);
     }
+  }
+
+  @Override
+  public void vacated(GroupName group) {
+    seats.vacate(group);
   }
 
   @Override

@@ -5,9 +5,12 @@ import dev.koi.core.name.GroupName;
 import dev.koi.node.port.Scripts.Place;
 import dev.koi.node.port.Scripts.Tree;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
 
-/** Which cell is whose: allotted when a group is first named, and kept as long as the daemon runs. */
+/** Which cell is whose: allotted when a group is first named, and kept until cells run out. */
 public final class Seats {
 
   /** Cell 0 is no group's. */
@@ -15,6 +18,9 @@ public final class Seats {
 
   private final Cells cells;
   private final Map<GroupName, Integer> numbers = new HashMap<>();
+
+  /** Groups that have a cell and do not need it, the longest unused first. */
+  private final SequencedSet<GroupName> vacated = new LinkedHashSet<>();
 
   Seats(Cells cells) {
     this.cells = cells;
@@ -28,13 +34,27 @@ public final class Seats {
   /** The group's cell, {@link #NONE} if none is free. */
   synchronized int of(GroupName group) {
     int known = find(group);
-    int next = numbers.size() + 1;
-    if (known != NONE || next == Cells.COUNT) {
+    if (known != NONE) {
+      vacated.remove(group);
       return known;
+    }
+    int next = numbers.size() + 1;
+    if (next == Cells.COUNT) {
+      if (vacated.isEmpty()) {
+        return NONE;
+      }
+      next = Objects.requireNonNull(numbers.remove(vacated.removeFirst()));
     }
     cells.name(next, group.text());
     numbers.put(group, next);
     return next;
+  }
+
+  /** The group's cell may go to another group, unless this one uses it again before. */
+  synchronized void vacate(GroupName group) {
+    if (numbers.containsKey(group)) {
+      vacated.add(group);
+    }
   }
 
   /** The group's cell, {@link #NONE} if it has none yet. */

@@ -107,7 +107,7 @@ final class Clearing {
     if (next != null) {
       removal = removal.begun(now);
       scripts.launch(
-          new Scripts.Launch(++launch, command(next), "/", Map.of(), "removal of " + next, null));
+          new Scripts.Launch(++launch, command(next), "/", Map.of(), "removal of " + next, null, true));
     } else if (removal.isOverdue(patience().plus(DIES_WITHIN), now)) {
       fail("it outlives SIGKILL, as what waits for a hung disk does", now);
     } else if (killed != launch && removal.isOverdue(patience(), now)) {

@@ -383,6 +383,13 @@ public final class GuardSide {
     }
   }
 
+  /** The group no longer runs here. */
+  public void vacate() {
+    if (guards != null) {
+      guards.vacated(group);
+    }
+  }
+
   /** Someone says: try again. */
   public void recover() {
     if (guards != null && guarding.stage() == Guarding.Stage.UNCONFIRMED) {

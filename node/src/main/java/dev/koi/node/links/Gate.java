@@ -323,6 +323,7 @@ final class Gate {
       return null;
     }
     stubs.keep(header, arrival.now());
+    limits.refundTicket(arrival.from());
     return new Entry.Ticket(header.start().node(), whole.message());
   }
 

@@ -25,19 +25,27 @@ final class SourceLimits {
   /** At 20 microseconds each, four percent of a core. */
   static final int IN_ALL = 2000;
 
+  /**
+   * Authentic tickets that are not charged, of all sources together: the guards of a node send one for each
+   * of up to 255 groups at once, and repeat 250 a second.
+   */
+  static final int FREE_TICKETS = 1000;
+
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   private final Map<InetSocketAddress, Integer> spent = new HashMap<>();
   private final Map<InetAddress, Integer> spentByAddress = new HashMap<>();
   private @Nullable Moment begun;
   private int total;
+  private int refunded;
 
   /** Whether one more may be looked at; if so, it is charged. */
   boolean charge(InetSocketAddress source, Moment now) {
     if (begun == null || now.since(begun).compareTo(PERIOD) >= 0) {
       begun = now;
       total = 0;
-      // Bounded by IN_ALL: nothing is put here that was not charged.
+      refunded = 0;
+      // Bounded by IN_ALL and FREE_TICKETS: nothing is put here that was not charged.
       spent.clear();
       spentByAddress.clear();
     }
@@ -51,5 +59,15 @@ final class SourceLimits {
     spentByAddress.merge(address, 1, Integer::sum);
     spent.merge(source, 1, Integer::sum);
     return true;
+  }
+
+  /** Takes back the last charge of this source, which was for an authentic ticket. */
+  void refundTicket(InetSocketAddress source) {
+    if (refunded < FREE_TICKETS) {
+      refunded++;
+      total--;
+      spentByAddress.merge(source.getAddress(), -1, Integer::sum);
+      spent.merge(source, -1, Integer::sum);
+    }
   }
 }

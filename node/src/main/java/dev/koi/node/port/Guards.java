@@ -28,6 +28,9 @@ public interface Guards {
    */
   void buried(GroupName group);
 
+  /** Nothing of the group is armed or runs any more: if cells run out, another group may get its cell. */
+  default void vacated(GroupName group) {}
+
   /**
    * Hands an epoch over, or, while it is armed, what has changed of it: each guard answers {@link
    * GuardWord.Armed} or {@link GuardWord.Refused}.

@@ -61,6 +61,7 @@ public interface Scripts {
    * @param environment what is added to the daemon's own
    * @param label for the log: service and action
    * @param place null: unguarded, in no tree
+   * @param reserved it takes something down, and may use the launcher's reserved capacity
    */
   record Launch(
       long id,
@@ -68,7 +69,19 @@ public interface Scripts {
       String folder,
       Map<String, String> environment,
       String label,
-      @Nullable Place place) {
+      @Nullable Place place,
+      boolean reserved) {
+
+    /** One that takes nothing down. */
+    public Launch(
+        long id,
+        List<String> command,
+        String folder,
+        Map<String, String> environment,
+        String label,
+        @Nullable Place place) {
+      this(id, command, folder, environment, label, place, false);
+    }
 
     public Launch {
       command = List.copyOf(command);

@@ -138,7 +138,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
       return;
     }
     launched.put(launch.id(), new Launched(scriptLog.open(launch.label())));
-    launcher.send(frame);
+    launcher.send(launch.reserved() ? frame.reserved() : frame);
   }
 
   private Frame frame(Launch launch, List<String> words) {

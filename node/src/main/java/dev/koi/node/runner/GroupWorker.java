@@ -391,6 +391,9 @@ final class GroupWorker {
     send(holder.announceRelease(electors, stopping != null, now), now);
     send(holder.announceUnconfirmed(electors, at, self.heartbeat(), now), now);
     record();
+    if (isAbsent()) {
+      guards.vacate();
+    }
     settled = !changed && needsNoPolling(at, now);
   }
 

@@ -28,7 +28,9 @@ record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName g
   }
 
   private void launch(RunnerAction.Launch l, Tenure tenure, @Nullable NodeName master, Moment now) {
-    if (l.reason() instanceof RunnerReason.Runs runs && runs.why() == RunnerReason.Why.TO_CONFIRM) {
+    boolean confirms =
+        l.reason() instanceof RunnerReason.Runs runs && runs.why() == RunnerReason.Why.TO_CONFIRM;
+    if (confirms) {
       guards.peek(); // the launcher obeys in order, so its answer need not be waited for
     }
     String label = l.service() + " " + l.action().word();
@@ -36,7 +38,8 @@ record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName g
     environment.put("KOI_MASTER", master == null ? "" : master.text());
     environment.put("KOI_LEASE_MS", Long.toString(tenure.millisLeft(now)));
     Scripts.Place place = place(l.action(), tenure);
-    scripts.launch(new Scripts.Launch(l.id(), l.command(), l.folder(), environment, label, place));
+    boolean takesDown = confirms || l.action() == Action.DEMOTE || l.action() == Action.STOP;
+    scripts.launch(new Scripts.Launch(l.id(), l.command(), l.folder(), environment, label, place, takesDown));
   }
 
   /** In which tree a script runs; null: in none. */

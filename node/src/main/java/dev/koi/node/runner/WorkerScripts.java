@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The launcher as one worker uses it. A worker counts its launches and tickets from 1; its serial number in
- * the high bits makes them unique on the node, and routes the answers back. Bit 40 marks fence agents.
+ * The launcher as one worker uses it. A worker counts its launches and tickets from 1; its serial
+ * number in the high bits makes them unique on the node, and routes the answers back. Bit 40 marks
+ * fence agents.
  */
 record WorkerScripts(Scripts launcher, GroupName group, long serial) implements Scripts {
 
@@ -43,7 +44,15 @@ record WorkerScripts(Scripts launcher, GroupName group, long serial) implements 
   @Override
   public void launch(Launch l) {
     String label = GroupAssignments.isNamed(group) ? group + ": " + l.label() : l.label();
-    launcher.launch(new Launch(global(l.id()), l.command(), l.folder(), l.environment(), label, l.place()));
+    launcher.launch(
+        new Launch(
+            global(l.id()),
+            l.command(),
+            l.folder(),
+            l.environment(),
+            label,
+            l.place(),
+            l.reserved()));
   }
 
   @Override

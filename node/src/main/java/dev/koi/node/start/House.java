@@ -1,7 +1,6 @@
 package dev.koi.node.start;
 
 import dev.koi.core.lease.Timing;
-import dev.koi.core.name.Epoch;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.Owed;
 import dev.koi.node.api.UnixSocketServer;
@@ -255,7 +254,7 @@ final class House implements AutoCloseable {
     RealGuards.Settings settings =
         new RealGuards.Settings(binary, runDir, node, lease, Map.of(), last);
     try {
-      Epoch held = EarlierRun.heldUnderLease(disk, BootId.read());
+      var held = EarlierRun.heldUnderLeases(disk, BootId.read());
       return RealGuards.begin(settings, held, loop, text -> journal.say(Level.WARN, text));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

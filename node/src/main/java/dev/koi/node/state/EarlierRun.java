@@ -134,15 +134,6 @@ public final class EarlierRun {
     }
   }
 
-  /**
-   * That of {@code default} among {@link #heldUnderLeases}, else {@link Epoch#NONE}.
-   *
-   * @throws IOException if the state cannot be read
-   */
-  public static Epoch heldUnderLease(Disk disk, UUID boot) throws IOException {
-    return heldUnderLeases(disk, boot).getOrDefault(GroupName.DEFAULT, Epoch.NONE);
-  }
-
   /** What it held of a group when it ended, null if nothing. */
   private static @Nullable Released held(DurableState loaded, GroupName group) {
     Marks marks = loaded.groups().get(group);

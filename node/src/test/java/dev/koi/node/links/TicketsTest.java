@@ -133,6 +133,22 @@ class TicketsTest {
   }
 
   @Test
+  void theTicketsOfAllGroupsOfANodeGetThroughInOneSecond() {
+    for (int group = 0; group < 255; group++) {
+      assertHandedOn(b, GUARD, ticket(b, "group " + group));
+    }
+  }
+
+  @Test
+  void authenticTicketsAreLimitedToo() {
+    long before = b.links.counts().limited();
+    for (int i = 0; i < SourceLimits.FREE_TICKETS + SourceLimits.PER_SOURCE + 7; i++) {
+      net.inject(b, GUARD, ticket(b, "group " + i));
+    }
+    assertThat(b.links.counts().limited() - before).isEqualTo(7);
+  }
+
+  @Test
   void garbageThatLooksLikeTicketsCostsWhatOtherGarbageCosts() {
     byte[] good = ticket(b, "gone");
     LinkCounts before = b.links.counts();

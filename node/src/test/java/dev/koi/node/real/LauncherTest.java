@@ -139,18 +139,18 @@ class LauncherTest {
     Process launcher = begin();
     try (OutputStream in = launcher.getOutputStream()) {
       DataInputStream out = new DataInputStream(launcher.getInputStream());
-      // 1,024 sessions that live: one script that waits for us, and all others adopt its session.
+      // 3,072 sessions that live: one script that waits for us, and all others adopt its session.
       // (Not this JVM's own: in a container it may be the session of nobody.)
       launch(1, "echo here; read x < " + fifo("gate")).writeTo(in);
       in.flush();
       int session = awaitBegun(out);
       awaitOutput(out); // begun is told of a fork: only what runs has its session for certain
-      for (int id = 2; id <= 1024; id++) {
+      for (int id = 2; id <= 3072; id++) {
         Frame.adopt(id, session).writeTo(in);
       }
-      launch(2000, "exit 0").writeTo(in);
+      launch(4000, "exit 0").writeTo(in);
       in.flush();
-      assertThat(awaitEnding(out, 2000))
+      assertThat(awaitEnding(out, 4000))
           .isInstanceOfSatisfying(
               Report.NotBegun.class, n -> assertThat(n.why()).contains("cannot keep track of more"));
       Files.writeString(folder.resolve("gate"), "go\n");
