@@ -16,9 +16,15 @@ import java.util.Map;
  * What a daemon believes, for those who watch it: a simulation's invariants, a test.
  *
  * @param answered for each group the epoch of which this runner got a LEASE and which it still holds
+ * @param evaluations how often the worker of any group was evaluated
  */
 public record Inspection(
-    Card card, Claim claim, Agreed agreed, Map<GroupName, Epoch> answered) {
+    Card card, Claim claim, Agreed agreed, Map<GroupName, Epoch> answered, long evaluations) {
+
+  /** Of a program without workers. */
+  public Inspection(Card card, Claim claim, Agreed agreed, Map<GroupName, Epoch> answered) {
+    this(card, claim, agreed, answered, 0);
+  }
 
   public Inspection {
     answered = Map.copyOf(answered);
@@ -27,6 +33,7 @@ public record Inspection(
   static Inspection of(Self self, ElectionSide election, GroupSupervisor runner, Moment now) {
     Agreed agreed = election.agreed();
     return new Inspection(
-        self.card(HighWater.of(agreed), now), election.claim(now), agreed, runner.answered());
+        self.card(HighWater.of(agreed), now), election.claim(now), agreed, runner.answered(),
+        runner.evaluations());
   }
 }

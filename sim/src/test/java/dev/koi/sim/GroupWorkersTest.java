@@ -1,0 +1,326 @@
+package dev.koi.sim;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.guard.Leftover;
+import dev.koi.core.lease.Profile;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.node.base.Settings;
+import dev.koi.node.daemon.Inspection;
+import dev.koi.node.port.ConfigFiles;
+import dev.koi.node.port.Event;
+import dev.koi.node.port.Ports;
+import dev.koi.node.port.Reread;
+import dev.koi.node.port.Scripts;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.config.Changed;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.GroupConfig;
+import dev.koi.wire.config.GroupsConfig;
+import dev.koi.wire.config.OnReload;
+import dev.koi.wire.config.Stated;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/** Three guarded nodes with a store. Node a is preferred for the groups db and web, and holds both. */
+class GroupWorkersTest {
+
+  private static final GroupName DB = new GroupName("db");
+  private static final GroupName WEB = new GroupName("web");
+  private static final Duration SOON = Duration.ofSeconds(8);
+
+  /** The group sections of koi.conf, on every node. */
+  private final SortedMap<GroupName, GroupConfig> sections = new TreeMap<>();
+
+  private final Map<String, Settings> running = new HashMap<>();
+
+  /** What the daemon of node a has launched. */
+  private final List<Scripts.Launch> launched = new ArrayList<>();
+
+  private Predicate<Scripts.Launch> slow = _ -> false;
+  private final Distance far;
+  private final SimNode a;
+
+  GroupWorkersTest() {
+    Site site = new Site(3, List.of(Distance.service("s", null, Distance.ALL)), true, true);
+    far = new Distance(1, site, null, this::configured);
+    a = far.nodes.getFirst();
+    far.restart(this::ports);
+    sections.put(DB, section("/srv/db", Profile.FAST));
+    sections.put(WEB, section("/srv/web", Profile.NORMAL));
+    reconfigure();
+    for (GroupName group : sections.keySet()) {
+      order(Request.ofGroup(Command.MOVE, group.text(), "a"));
+    }
+    assertThat(masters(DB)).containsExactly("a");
+    assertThat(masters(WEB)).containsExactly("a");
+  }
+
+  @Test
+  void eachGroupRunsItsOwnScriptsUnderItsOwnLease() {
+    assertThat(launched).extracting(Scripts.Launch::id).doesNotHaveDuplicates();
+    for (GroupName group : List.of(DB, WEB)) {
+      Scripts.Launch promote = launches(group, "promote").getLast();
+      assertThat(promote.command()).containsExactly("/srv/" + group + "/s/promote");
+      assertThat(promote.environment()).containsEntry("KOI_EPOCH", state(group).epoch().toString());
+      assertThat(promote.place())
+          .isEqualTo(new Scripts.Place(group, Scripts.Tree.PROMOTED, state(group).epoch()));
+    }
+    far.cut(a, true);
+    far.pass(Duration.ofMillis(600));
+    assertThat(a.scripts().isPromoted(DB)).as("past Lhard of profile fast").isFalse();
+    assertThat(a.scripts().isMaster(WEB)).as("before Lsoft of profile normal").isTrue();
+  }
+
+  @Test
+  void aHangingScriptDelaysNoOtherGroup() {
+    slow = launch -> launch.label().equals("web: s demote");
+    launched.clear();
+    a.tell(new Event.Asked(1, Request.ofGroup(Command.MOVE, "web", "b")));
+    a.tell(new Event.Asked(2, Request.ofGroup(Command.MOVE, "db", "c")));
+    far.pass(Duration.ofSeconds(2));
+    assertThat(masters(DB)).containsExactly("c");
+    assertThat(masters(WEB)).containsExactly("a");
+    assertThat(launched).filteredOn(l -> l.label().endsWith("demote")).hasSize(2).allMatch(l -> l.reserved());
+    assertThat(launched).filteredOn(l -> l.label().endsWith("status")).anyMatch(l -> !l.reserved());
+  }
+
+  @Test
+  void aRemovedGroupIsDemotedAndStoppedAndTheOtherStays() {
+    Epoch before = state(DB).epoch();
+    launched.clear();
+    sections.remove(WEB);
+    reconfigure();
+    assertThat(masters(WEB)).isEmpty();
+    assertThat(state(WEB).holder()).isNull();
+    assertThat(changes(WEB)).containsExactly("/srv/web/s/demote", "/srv/web/s/stop");
+    assertThat(changes(DB)).isEmpty();
+    assertThat(state(DB).epoch()).isEqualTo(before);
+    launched.clear();
+    far.pass(Duration.ofSeconds(20));
+    assertThat(launches(WEB, "")).isEmpty();
+  }
+
+  @Test
+  void aChangedFolderIsStoppedBeforeTheNewOneStarts() {
+    launched.clear();
+    sections.put(WEB, section("/srv/new", Profile.NORMAL));
+    reconfigure();
+    assertThat(changes(WEB)).startsWith("/srv/web/s/demote", "/srv/web/s/stop", "/srv/new/s/start");
+    assertThat(masters(WEB)).hasSize(1);
+    assertThat(changes(DB)).isEmpty();
+  }
+
+  @Test
+  void aRestartCleansUpAGroupThatIsNoLongerConfigured() {
+    a.killDaemon();
+    a.strikeGuard(0, true);
+    a.strikeGuard(1, true);
+    sections.remove(WEB);
+    launched.clear();
+    a.startDaemon();
+    far.pass(SOON);
+    assertThat(changes(WEB)).containsExactly("/srv/web/s/demote", "/srv/web/s/stop");
+    assertThat(a.scripts().isPromoted(WEB)).isFalse();
+    assertThat(masters(DB)).hasSize(1);
+
+    launched.clear();
+    a.killDaemon();
+    a.startDaemon();
+    far.pass(SOON);
+    assertThat(launches(WEB, "")).as("it is forgotten once it is clean").isEmpty();
+  }
+
+  @Test
+  void aCleanStopTakesAllGroupsDownInParallel() {
+    slow = launch -> launch.label().endsWith("s stop");
+    a.tell(new Event.Stop("its machine is shut down"));
+    far.pass(Duration.ofSeconds(6));
+    assertThat(a.inspect()).as("three groups, each of which takes 4 s to stop").isNull();
+    assertThat(far.said).doesNotContain("ended, though not all has stopped");
+    assertThat(masters(DB)).hasSize(1).doesNotContain("a");
+    assertThat(masters(WEB)).hasSize(1).doesNotContain("a");
+  }
+
+  @Test
+  void maintenanceOfOneGroupRunsNoScriptOfItEvenAfterARestart() {
+    order(Request.maintenance(true, "db", null, Duration.ZERO));
+    launched.clear();
+    a.killDaemon();
+    a.startDaemon();
+    far.pass(SOON);
+    assertThat(launches(DB, "")).isEmpty();
+    assertThat(masters(DB)).containsExactly("a");
+    assertThat(changes(WEB)).contains("/srv/web/s/start");
+    assertThat(masters(WEB)).hasSize(1);
+  }
+
+  @Test
+  void stoppingOneGroupOnANodeLeavesItsOtherGroups() {
+    launched.clear();
+    order(Request.ofGroup(Command.STOP, "db", "a"));
+    assertThat(changes(DB)).containsExactly("/srv/db/s/demote", "/srv/db/s/stop");
+    assertThat(changes(WEB)).isEmpty();
+    assertThat(masters(DB)).hasSize(1).doesNotContain("a");
+  }
+
+  @Test
+  void aNodeWhoseFileAloneGivesAGroupAnAddressDoesNotTakeIt() {
+    sections.put(DB, section("/srv/db", Profile.FAST, SimLeftover.ADDRESS));
+    a.tell(new Event.Stop("its file is edited"));
+    far.pass(SOON);
+    a.startDaemon();
+    far.pass(SOON);
+    order(Request.ofGroup(Command.MOVE, "db", "a"));
+    assertThat(masters(DB)).hasSize(1).doesNotContain("a");
+    assertThat(Distance.line(far.ask(Request.of(Command.STATUS), far.addresses())))
+        .contains("Not a candidate for db");
+  }
+
+  @Test
+  void aDefaultGroupWithoutServicesIsGivenUp() {
+    assertThat(state(GroupName.DEFAULT).holder()).isNotNull();
+    order(Request.of(Command.DEMOTE));
+    far.nodes.forEach(node -> node.tell(new Event.Found(List.of(), List.of())));
+    far.pass(SOON);
+    order(Request.of(Command.ELECT));
+    assertThat(state(GroupName.DEFAULT).holder()).isNull();
+    assertThat(masters(DB)).containsExactly("a");
+  }
+
+  @Test
+  void idleGroupsAreEvaluatedOnlyForTheirOwnScripts() {
+    for (int i = 0; i < 20; i++) {
+      sections.put(new GroupName("g" + i), section("/srv/g" + i, Profile.NORMAL));
+    }
+    reconfigure();
+    assertThat(sections.keySet()).allMatch(group -> masters(group).size() == 1);
+    launched.clear();
+    long before = inspect(a).evaluations();
+    far.pass(Duration.ofSeconds(10));
+    assertThat(launched).isNotEmpty();
+    // A script begins and ends, and now and then its service's sessions are surveyed.
+    assertThat(inspect(a).evaluations() - before).isLessThanOrEqualTo(3L * launched.size());
+  }
+
+  private static GroupConfig section(String folder, Profile profile, Leftover... leftovers) {
+    return new GroupConfig(
+        GroupSpec.Type.SCRIPT,
+        folder,
+        profile.lease(),
+        false,
+        profile.statusInterval(),
+        List.of(),
+        List.of(new NodeName("a")),
+        null,
+        List.of(leftovers));
+  }
+
+  private void reconfigure() {
+    far.nodes.forEach(node -> node.tell(new Event.Reload("SIGUSR1")));
+    far.pass(SOON);
+  }
+
+  private void order(Request request) {
+    far.ask(request, far.addresses());
+    far.pass(Duration.ofSeconds(2));
+  }
+
+  private List<String> masters(GroupName group) {
+    return far.nodes.stream().filter(node -> node.scripts().isMaster(group)).map(SimNode::name).toList();
+  }
+
+  private GroupState state(GroupName group) {
+    return inspect(far.nodes.getLast()).agreed().group(group);
+  }
+
+  private static Inspection inspect(SimNode node) {
+    return requireNonNull(node.inspect());
+  }
+
+  private List<Scripts.Launch> launches(GroupName group, String action) {
+    return launched.stream()
+        .filter(l -> group.text().equals(l.environment().get("KOI_GROUP")) && l.label().endsWith(action))
+        .toList();
+  }
+
+  /** The scripts of a group that ran on node a, without status. */
+  private List<String> changes(GroupName group) {
+    return launches(group, "").stream()
+        .map(launch -> launch.command().getFirst())
+        .filter(path -> !path.endsWith("status"))
+        .toList();
+  }
+
+  private Settings configured(Settings s) {
+    running.put(s.name().text(), s);
+    return s.with(fresh(s));
+  }
+
+  private Reread.Fresh fresh(Settings s) {
+    Configuration c = s.configuration();
+    GroupsConfig groups = new GroupsConfig(sections, GroupsConfig.NONE.packageFolder());
+    Configuration edited = new Configuration(c.node(), c.cluster(), c.service(), c.time(), null, groups);
+    return new Reread.Fresh(edited, Stated.NOTHING, s.name(), s.keys(), List.of());
+  }
+
+  private Ports ports(SimNode node, Ports ports) {
+    Ports editable = Exchanged.files(ports, new EditedFiles(node));
+    return node == a ? Exchanged.scripts(editable, new Recorded(ports.scripts())) : editable;
+  }
+
+  private final class Recorded extends ForwardingScripts {
+
+    Recorded(Scripts real) {
+      super(real);
+    }
+
+    @Override
+    public void launch(Launch launch) {
+      launched.add(launch);
+      if (slow.test(launch)) {
+        far.timeline.after(Duration.ofSeconds(4).toNanos(), () -> super.launch(launch));
+      } else {
+        super.launch(launch);
+      }
+    }
+  }
+
+  private final class EditedFiles implements ConfigFiles {
+
+    private final SimNode node;
+
+    EditedFiles(SimNode node) {
+      this.node = node;
+    }
+
+    @Override
+    public void read(long ticket) {
+      Reread.Fresh fresh = fresh(requireNonNull(running.get(node.name())));
+      far.timeline.after(1_000, () -> node.tell(new Event.Reread(ticket, fresh)));
+    }
+
+    @Override
+    public List<Changed> changes(Reread.Fresh fresh) {
+      return List.of(new Changed("group", OnReload.IN_PLACE));
+    }
+
+    @Override
+    public void taken(Reread.Fresh fresh) {
+      // There is no log to move.
+    }
+  }
+}
