@@ -33,7 +33,6 @@ import dev.koi.node.controller.Controller;
 import dev.koi.node.controller.ElectionSide;
 import dev.koi.node.controller.FenceAgents;
 import dev.koi.node.controller.Leases;
-import dev.koi.node.controller.Rule;
 import dev.koi.node.events.Chronicle;
 import dev.koi.node.events.Diary;
 import dev.koi.node.events.Telling;
@@ -50,6 +49,11 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Handler;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Reread;
+import dev.koi.node.quorum.Agreement;
+import dev.koi.node.quorum.bully.BullyAgreement;
+import dev.koi.node.quorum.bully.PromisedLeases;
+import dev.koi.node.quorum.raft.ReadIndexConfirmer;
+import dev.koi.node.quorum.raft.StoreAgreement;
 import dev.koi.node.quorum.raft.StoreSide;
 import dev.koi.node.runner.GroupSupervisor;
 import dev.koi.node.runner.Reporting;
@@ -148,12 +152,18 @@ public final class Daemon implements Handler {
     Duration renew = settings.configuration().time().lease().renew();
     this.memory = new Memory(ports.disk(), me, renew, loaded);
     Duration mute = EarlierRun.mute(loaded, self.electorWait());
-    PromiseBook book = PromiseBook.open(now, mute, loaded.pledges());
-    Rule rule = Rule.of(self, gear, memory, book);
-    this.store = rule.store();
-    this.leases = rule.leases();
-    this.controller = new Controller(self, ports.clock(), diary, memory, rule.agreement(), leases);
-    this.election = new ElectionSide(self, post, diary, links, rule.agreement(), leases, store, controller);
+    this.store = new StoreSide(self, ports, post, diary, memory);
+    Agreement agreement;
+    if (settings.configuration().cluster().hasStore()) {
+      agreement = new StoreAgreement(self, diary, store);
+      this.leases = new Leases(self, post, diary, memory, new ReadIndexConfirmer(store));
+    } else {
+      PromiseBook book = PromiseBook.open(now, mute, loaded.pledges());
+      agreement = new BullyAgreement(self, diary, memory);
+      this.leases = new Leases(self, post, diary, memory, new PromisedLeases(self, post, memory, book));
+    }
+    this.controller = new Controller(self, ports.clock(), diary, memory, agreement, leases);
+    this.election = new ElectionSide(self, post, diary, links, agreement, leases, store, controller);
     this.fences = new FenceAgents(self, ports.scripts(), diary, election);
     Sealed sealed = new Sealed(election.lastWords(), me);
     this.watchmen = new Watchmen(self, ports.guards(), diary, sealed);
@@ -186,7 +196,7 @@ public final class Daemon implements Handler {
     this.onlooker = new Onlooker(self, diary, runner::givingUp, election);
     Mail.Sides sides =
         new Mail.Sides(election, runner, reporting, counter, declarer, declarations, chronicle, telling);
-    this.mail = new Mail(self, post, rule, sides);
+    this.mail = new Mail(self, post, store, leases, sides);
   }
 
   /** Takes up its state. It speaks to no one before that is on disk. */

@@ -16,7 +16,6 @@ import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.controller.ElectionSide;
 import dev.koi.node.controller.Leases;
-import dev.koi.node.controller.Rule;
 import dev.koi.node.events.Chronicle;
 import dev.koi.node.events.Telling;
 import dev.koi.node.links.Delivery;
@@ -48,11 +47,11 @@ final class Mail {
   private final Telling telling;
   private boolean others;
 
-  Mail(Self self, Post post, Rule rule, Sides sides) {
+  Mail(Self self, Post post, StoreSide store, Leases leases, Sides sides) {
     this.self = self;
     this.post = post;
-    this.store = rule.store();
-    this.leases = rule.leases();
+    this.store = store;
+    this.leases = leases;
     this.election = sides.election();
     this.runner = sides.runner();
     this.reporting = sides.reporting();
