@@ -31,7 +31,7 @@ import dev.koi.node.membership.PeerTracker;
 import dev.koi.node.membership.ReportAssembler;
 import dev.koi.node.membership.StateReplication;
 import dev.koi.node.quorum.Agreement;
-import dev.koi.node.quorum.raft.StoreSide;
+import dev.koi.node.quorum.MetadataLog;
 import dev.koi.wire.datagram.MalformedMessage;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class ElectionSide {
   private final Links links;
   private final Agreement agreement;
   private final Leases leases;
-  private final StoreSide store;
+  private final MetadataLog store;
   private final Controller controller;
   private final PeerTracker peers;
   private final HeartbeatManager heartbeats;
@@ -62,7 +62,7 @@ public final class ElectionSide {
       Links links,
       Agreement agreement,
       Leases leases,
-      StoreSide store,
+      MetadataLog store,
       Controller controller) {
     this.self = self;
     this.post = post;

@@ -25,7 +25,6 @@ import dev.koi.node.admin.PackageStatusHandler;
 import dev.koi.node.admin.RequestRouter;
 import dev.koi.node.admin.StatusHandler;
 import dev.koi.node.admin.UpgradeHandler;
-import dev.koi.node.base.Gear;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.base.Settings;
@@ -148,7 +147,6 @@ public final class Daemon implements Handler {
     this.post = new Post(self.id(), links, ports.datagrams());
     Chronicle chronicle = new Chronicle(self.teller(), ports.clock());
     this.diary = new Diary(ports.journal(), this::nameOf, chronicle::add);
-    Gear gear = new Gear(ports, post, diary);
     Duration renew = settings.configuration().time().lease().renew();
     this.memory = new Memory(ports.disk(), me, renew, loaded);
     Duration mute = EarlierRun.mute(loaded, self.electorWait());
@@ -435,10 +433,12 @@ public final class Daemon implements Handler {
    * grant and its first RENEW on one node are one event, not three heartbeats.
    */
   private void conclude(Moment now) {
-    Marker before;
+    long changes;
+    boolean hadMail;
     int turns = 0;
     do {
-      before = marker();
+      changes = changeCount();
+      hadMail = post.hasMailForSelf();
       settle(now);
       declare(now);
       Message.Report own = reporting.current(runner, now);
@@ -453,7 +453,7 @@ public final class Daemon implements Handler {
       }
       runner.step(now, election.leader(), heard(), election.beats(now));
       reporting.current(runner, now);
-    } while (!marker().equals(before) && ++turns < MOST_TURNS);
+    } while ((changeCount() != changes || post.hasMailForSelf() != hadMail) && ++turns < MOST_TURNS);
     health.step(now);
     reporting.send(electors(now), self.heartbeat(), now);
     onlooker.step(reporting.current(runner, now), now);
@@ -463,8 +463,9 @@ public final class Daemon implements Handler {
     reloading.step(now);
   }
 
-  private Marker marker() {
-    return new Marker(election.agreed().revision(), reporting.sequence(), post.hasMailForSelf());
+  /** Grows with each change of the agreed state and of this node's report. */
+  private long changeCount() {
+    return election.agreed().revision() + reporting.sequence();
   }
 
   /** The store takes up what was asked of it, and each side what the other says to it. */

@@ -27,7 +27,6 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
-import dev.koi.node.controller.Leases;
 import dev.koi.node.quorum.Confirmer;
 import dev.koi.node.state.Memory;
 import java.time.Duration;

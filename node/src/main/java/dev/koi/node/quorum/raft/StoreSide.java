@@ -27,6 +27,7 @@ import dev.koi.node.port.Doze;
 import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Ledger;
 import dev.koi.node.port.Ports;
+import dev.koi.node.quorum.MetadataLog;
 import dev.koi.node.state.Memory;
 import dev.koi.wire.datagram.MalformedMessage;
 import dev.koi.wire.raft.EnvelopeCodec;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * ({@link Founding}); from then on it is a {@link Member}. A node that is no elector has no part in it, and
  * answers here like one that knows nothing.
  */
-public final class StoreSide {
+public final class StoreSide implements MetadataLog {
 
   private static final Duration LOOKS_EACH = Duration.ofSeconds(10);
 
@@ -110,6 +111,7 @@ public final class StoreSide {
   // What is known.
 
   /** What its heartbeats say; null if there is nothing to say, or not yet on the disk. */
+  @Override
   public @Nullable Seat seat() {
     if (member != null) {
       return new Seat(member.id().drawn(), member.cluster(), true, member.follows());
@@ -161,11 +163,13 @@ public final class StoreSide {
   }
 
   /** What this node has applied of its log; null if it has none, or takes no part any more. */
+  @Override
   public @Nullable Agreed applied() {
     return member == null || member.failure() != null ? null : member.state().agreed();
   }
 
   /** The latest committed changes; null unless this node leads. */
+  @Override
   public @Nullable ChangeHistory leadersHistory() {
     return member != null && member.leads() ? member.history() : null;
   }
@@ -233,6 +237,7 @@ public final class StoreSide {
   }
 
   /** A heartbeat says that its sender leads the store. */
+  @Override
   public void leaderHeard(@Nullable Seat seat, long term, Moment now) {
     if (member != null && seat != null) {
       member.leaderHeard(seat, term, now);
@@ -240,6 +245,7 @@ public final class StoreSide {
   }
 
   /** This node's own heartbeat leaves just now, to all. */
+  @Override
   public void beat(Heard heard, Moment now) {
     if (member != null && member.leads()) {
       member.beat(heard, now);
@@ -355,6 +361,7 @@ public final class StoreSide {
   }
 
   /** Who is heard: where members are, and, without a journal, with whom there might be one. */
+  @Override
   public void step(Heard heard, Moment now) {
     latest = now;
     places.learn(heard);
