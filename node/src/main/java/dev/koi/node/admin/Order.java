@@ -41,7 +41,7 @@ record Order(Request request, Plan.Accepted plan, Moment until, Consumer<Respons
   private About about() {
     return switch (request.command()) {
       case PROMOTE, MOVE, DEMOTE, ELECT -> About.MASTER;
-      case START, STOP, PACKAGE_RUN, PACKAGE_STOP -> About.SERVICES;
+      case START, STOP -> About.SERVICES;
       case DRAIN, UNDRAIN -> About.DRAIN;
       case MAINTENANCE -> About.MAINTENANCE;
       default -> About.NOTHING;

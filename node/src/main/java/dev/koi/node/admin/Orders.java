@@ -49,8 +49,7 @@ public final class Orders implements RequestHandler {
   public Set<Command> commands() {
     return Set.of(
         Command.PROMOTE, Command.DEMOTE, Command.ELECT, Command.START, Command.STOP, Command.RECOVER,
-        Command.CONFIRM_DEAD, Command.MAINTENANCE, Command.MOVE, Command.DRAIN, Command.UNDRAIN,
-        Command.PACKAGE_RUN, Command.PACKAGE_STOP);
+        Command.CONFIRM_DEAD, Command.MAINTENANCE, Command.MOVE, Command.DRAIN, Command.UNDRAIN);
   }
 
   @Override

@@ -51,8 +51,7 @@ final class Plans {
     }
     return switch (command) {
       case PROMOTE, MOVE, DEMOTE, ELECT -> new MasterOrders(cluster).plan(request, group, at);
-      case START, STOP, RECOVER, PACKAGE_RUN, PACKAGE_STOP ->
-          new ServiceOrders(cluster).plan(request, group, at.now());
+      case START, STOP, RECOVER -> new ServiceOrders(cluster).plan(request, group, at.now());
       case DRAIN, UNDRAIN -> new DrainOrders(cluster).plan(request);
       case CONFIRM_DEAD -> new Deaths(cluster).plan(request, group, at);
       default -> throw new IllegalStateException("no order: " + command.word());

@@ -16,7 +16,6 @@ import dev.koi.node.status.GroupNames;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,28 +26,19 @@ import org.jspecify.annotations.Nullable;
 /** Waits until the services that an order is about are as it asks, or one of them fails. */
 final class ServiceCompletion implements Plan.Completion {
 
-  /** A node that has the control script of a package reports the package within this time. */
-  private static final Duration PACKAGE_REPORTED_WITHIN = Duration.ofSeconds(5);
-
   private final ClusterView cluster;
   private final Command command;
   private final @Nullable GroupName group;
-  private final Moment given;
 
   /** For each node, the failure counts of its groups when the order was given. */
   private final Map<NodeId, Map<GroupName, Long>> failuresBefore = new LinkedHashMap<>();
 
   /** A null group means all groups of the nodes. */
   ServiceCompletion(
-      ClusterView cluster,
-      Command command,
-      List<Peer> peers,
-      @Nullable GroupName group,
-      Moment given) {
+      ClusterView cluster, Command command, List<Peer> peers, @Nullable GroupName group) {
     this.cluster = cluster;
     this.command = command;
     this.group = group;
-    this.given = given;
     for (Peer peer : peers) {
       Map<GroupName, Long> counts = new HashMap<>();
       reports(peer).forEach(report -> counts.put(report.group(), Groups.failures(report)));
@@ -64,7 +54,7 @@ final class ServiceCompletion implements Plan.Completion {
       if (peer == null || Groups.isStarting(cluster.agreed(), peer, now)) {
         return null;
       }
-      Response answer = check(peer, entry.getValue(), now);
+      Response answer = check(peer, entry.getValue());
       if (answer == null || answer.refusal() != null) {
         return answer;
       }
@@ -73,7 +63,7 @@ final class ServiceCompletion implements Plan.Completion {
     return Response.done(String.join("\n", lines));
   }
 
-  private @Nullable Response check(Peer peer, Map<GroupName, Long> before, Moment now) {
+  private @Nullable Response check(Peer peer, Map<GroupName, Long> before) {
     NodeName node = peer.card().name();
     List<GroupReport> reports = reports(peer);
     for (GroupReport report : reports) {
@@ -81,14 +71,6 @@ final class ServiceCompletion implements Plan.Completion {
         String what = GroupNames.prefix(report.group()) + report.failures().getLast().what();
         return Response.refused(Refusal.FAILED, node + " failed: " + what);
       }
-    }
-    if (reports.isEmpty() && command == Command.PACKAGE_RUN) {
-      return now.since(given).compareTo(PACKAGE_REPORTED_WITHIN) < 0
-          ? null
-          : Response.refused(
-              Refusal.NOT_ELIGIBLE,
-              "Node %s has no control script for %s: copy it into package.folder there."
-                  .formatted(node, group));
     }
     Agreed agreed = cluster.agreed();
     List<GroupName> postponed = new ArrayList<>();
@@ -107,10 +89,8 @@ final class ServiceCompletion implements Plan.Completion {
   /** A group that another order has stopped or started since is not waited for. */
   private boolean isDone(GroupReport report, boolean stopped) {
     return switch (command) {
-      case STOP, PACKAGE_STOP -> !stopped || isDown(report);
+      case STOP -> !stopped || isDown(report);
       case START -> stopped || (report.state() != NodeState.STOPPED && areUp(report));
-      case PACKAGE_RUN ->
-          stopped || (report.state() != NodeState.STOPPED && report.state() != NodeState.FAILED);
       default ->
           report.sinceFailure() == null
               && report.state() != NodeState.FAILED
@@ -129,8 +109,6 @@ final class ServiceCompletion implements Plan.Completion {
     return switch (command) {
       case STOP -> group + " is stopped until `koi start --group " + group + "`";
       case START -> "the services of " + group + " run";
-      case PACKAGE_STOP -> group + " is halted until `koi package run " + group + "`";
-      case PACKAGE_RUN -> "is a candidate for " + group;
       default -> group + " has recovered";
     };
   }

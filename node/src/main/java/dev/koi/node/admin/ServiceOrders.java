@@ -23,10 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The orders about the services on a node: start, stop and recover, of one group or of all, and
- * running and stopping a package.
- */
+/** The orders about the services on a node: start, stop and recover, of one group or of all. */
 final class ServiceOrders {
 
   private final ClusterView cluster;
@@ -46,7 +43,7 @@ final class ServiceOrders {
           cluster.heard().peers().values().stream().filter(peer -> hasFailed(peer, group)).toList();
       return failed.isEmpty()
           ? new Plan.Refused(Response.done("no node has failed; nothing is changed"))
-          : accept(command, failed, group, now);
+          : accept(command, failed, group);
     }
     Peer peer = Plans.named(cluster, request);
     if (peer == null) {
@@ -59,33 +56,24 @@ final class ServiceOrders {
       return Plans.inMaintenance(cluster, peer.id());
     }
     Plan refusal = group == null ? null : refusal(command, peer, group, now);
-    return refusal == null ? accept(command, List.of(peer), group, now) : refusal;
+    return refusal == null ? accept(command, List.of(peer), group) : refusal;
   }
 
   private @Nullable Plan refusal(Command command, Peer peer, GroupName group, Moment now) {
     GroupSpec spec = agreed.spec().group(group);
-    boolean ofPackage = command == Command.PACKAGE_RUN || command == Command.PACKAGE_STOP;
-    if (ofPackage && (spec == null || spec.type() != GroupSpec.Type.PACKAGE)) {
-      return Plan.refused(
-          Refusal.NOT_ELIGIBLE,
-          "Group %s is not a package: use `koi %s --group %s`."
-              .formatted(group, command == Command.PACKAGE_RUN ? "start" : "stop", group));
-    }
     if (spec != null && !spec.allows(peer.card().name())) {
       return Plan.refused(
           Refusal.NOT_ELIGIBLE,
           "Node %s may not run %s: the group's runners are %s."
               .formatted(peer.card().name(), group, GroupNames.list(spec.runners())));
     }
-    // A node may learn of a package, and report it, only after the order.
-    if (!ofPackage && peer.group(group) == null && !Groups.isStarting(agreed, peer, now)) {
+    if (peer.group(group) == null && !Groups.isStarting(agreed, peer, now)) {
       return Plan.refused(
           Refusal.NOT_ELIGIBLE,
           "Node %s does not have group %s: `koi group show %s` lists the nodes that do."
               .formatted(peer.card().name(), group, group));
     }
-    if ((command == Command.START || command == Command.PACKAGE_RUN)
-        && agreed.wish(peer.id()).stopped()) {
+    if (command == Command.START && agreed.wish(peer.id()).stopped()) {
       return Plan.refused(
           Refusal.NOT_ELIGIBLE,
           "All groups of %s are stopped: run `koi start %s` first."
@@ -101,7 +89,7 @@ final class ServiceOrders {
         .anyMatch(report -> report.state() == NodeState.FAILED || report.sinceFailure() != null);
   }
 
-  private Plan accept(Command command, List<Peer> peers, @Nullable GroupName group, Moment now) {
+  private Plan accept(Command command, List<Peer> peers, @Nullable GroupName group) {
     List<Change> changes = new ArrayList<>();
     for (Peer peer : peers) {
       NodeId node = peer.id();
@@ -117,7 +105,7 @@ final class ServiceOrders {
     }
     Set<NodeId> nodes = peers.stream().map(Peer::id).collect(Collectors.toSet());
     return new Plan.Accepted(
-        group, nodes, changes, new ServiceCompletion(cluster, command, peers, group, now));
+        group, nodes, changes, new ServiceCompletion(cluster, command, peers, group));
   }
 
   /** Starting a node also starts the groups that were stopped singly, but runs no package on it. */
@@ -135,10 +123,8 @@ final class ServiceOrders {
   private static Wish after(Command command, Wish before) {
     return switch (command) {
       case START -> new Wish(false, before.recoveries());
-      case STOP, PACKAGE_STOP -> new Wish(true, before.recoveries());
+      case STOP -> new Wish(true, before.recoveries());
       case RECOVER -> new Wish(before.stopped(), before.recoveries() + 1);
-      // As in lite-raft, running a package again is how it returns after a critical failure.
-      case PACKAGE_RUN -> new Wish(false, before.recoveries() + 1);
       default -> throw new IllegalStateException("no order about services: " + command);
     };
   }
