@@ -1,8 +1,9 @@
-"""bin/demo: three real nodes, two masters that are killed, and what happens then, in milliseconds."""
+"""bin/demo: three real nodes, two groups and a package, two killed nodes, the failovers in milliseconds."""
 
 import argparse
 import os
 import re
+import shutil
 import signal
 import socket
 import subprocess
@@ -29,6 +30,29 @@ TOLERANT_TIMES = """profile fast
   lease_soft 1500ms
   lease_hard 2s
   guard_budget 1500ms"""
+
+GROUPS = """\
+group web {{
+  folder "{folder}/web"
+  prefer "a, c"
+}}
+group mail {{
+  folder "{folder}/mail"
+  prefer "b, a"
+}}
+group reports {{
+  type package
+  prefer "b, c"
+  {package_profile}
+}}
+package {{
+  folder "{folder}/packages"
+}}
+"""
+
+NAMES = ("web", "mail", "reports")
+# The group of each service in the scripts' log.
+GROUP_OF = {"hello": "web", "web": "web", "queue": "mail", "reports": "reports"}
 
 
 def has_real_time_priority() -> bool:
@@ -111,7 +135,7 @@ class Reasons:
     """What the daemons decide and why, out of their own logs."""
 
     LINE = re.compile(r"(\d\d:\d\d:\d\d\.\d{3}) [A-Z]+ +(.*)")
-    TOLD = re.compile(r"lost leader|leading:|following|\w+: epoch|.* is demoted and stopped first")
+    TOLD = re.compile(r"lost leader|leading:|following|\w+: epoch")
 
     def __init__(self, nodes):
         self.read = {node: 0 for node in nodes}
@@ -146,6 +170,7 @@ class Story:
         self.real_time = has_real_time_priority()
         self.cluster = Cluster(["a", "b", "c"], Path(__file__).parent / "services",
                                times="profile fast" if self.real_time else TOLERANT_TIMES)
+        self.configure_groups()
         port = free_ports(socket.SOCK_STREAM, 1)[0]
         (self.cluster.folder / "http.port").write_text(f"{port}\n")
         self.client = Client(port)
@@ -154,54 +179,96 @@ class Story:
         self.events = []
         self.blows = []  # (seconds, node): whatever ran there has ended
 
+    def configure_groups(self) -> None:
+        """The services become the group web; the flat folder stays empty, so there is no group default."""
+        folder = self.cluster.folder
+        (folder / "services").rename(folder / "web")
+        (folder / "services").mkdir()
+        for name in ("mail", "packages"):
+            shutil.copytree(Path(__file__).parent / name, folder / name)
+        groups = GROUPS.format(folder=folder, package_profile="profile fast" if self.real_time else "")
+        for node in self.cluster.nodes.values():
+            node.conf.write_text(node.conf.read_text() + groups)
+
+    def masters(self) -> dict[str, tuple[str, int]] | None:
+        """Master and epoch of each group, once all nodes are ready and agree that all is well."""
+        found = []
+        for node in self.cluster.nodes.values():
+            view = node.status()
+            if view is None or view["verdict"] != "OK" or view["problems"]:
+                return None
+            ready = [each for each in view["nodes"] if each["state"] in ("Master", "Slave")]
+            groups = [g for g in view["groups"] if g["phase"] == "Promoted" and g["standbys"] == 2]
+            if len(ready) != len(self.cluster.nodes) or len(groups) != len(NAMES):
+                return None
+            found.append({each["name"]: (each["master"], each["epoch"]) for each in groups})
+        return found[0] if all(each == found[0] for each in found) else None
+
     def tell(self):
         folder = self.cluster.folder
-        self.say(self.paint.title("koi: three nodes on this machine, at most one master"))
-        self.say(f"The folder is {folder}; the service answers at http://127.0.0.1:{self.client.port}")
+        self.say(self.paint.title("koi: three nodes on this machine, at most one master for each group"))
+        self.say(f"The folder is {folder}; the group web answers at http://127.0.0.1:{self.client.port}")
         if not self.real_time:
             self.say("No real-time priority here, so the lease is longer than that of profile fast:")
             self.say("a lost machine is replaced after about 4 s instead of 1 s.")
         self.start()
+        self.place({"web": ("a",), "mail": ("b",), "reports": ("b",)})
         self.show_status(self.cluster.nodes["a"])
-        self.come_back(self.fail_over(whole=False))
-        self.show_status(self.cluster.nodes["a"])
-        self.come_back(self.fail_over(whole=True))
+        self.come_back(self.fail_over("web", whole=False))
+        self.place({"web": ("c", "a"), "mail": ("b",), "reports": ("b",)})
+        self.come_back(self.fail_over("reports", whole=True))
         self.show_status(self.cluster.nodes["a"])
 
     def start(self):
-        self.chapter("Start a, b and c: none knows more than the addresses and the password")
+        self.chapter("Start a, b and c, with the groups web and mail and the package reports")
         zero = time.time()
         self.cluster.start()
         self.reasons = Reasons(self.cluster.nodes.values())
         self.client.start()
-        self.follow(zero, lambda: self.client.last, PATIENCE, "the service answers")
+        self.follow(zero, lambda: self.client.last and self.masters(), PATIENCE, "every group has a master")
+
+    def place(self, wanted: dict[str, tuple[str, ...]]) -> None:
+        """Moves each group to one of these nodes: a node that is slow to start, or busy, is passed over."""
+        for _ in range(2 * len(wanted)):
+            masters = self.await_settled()
+            group = next((name for name, nodes in wanted.items() if masters[name][0] not in nodes), None)
+            if group is None:
+                return
+            node = wanted[group][0]
+            self.chapter(f"Move {group} to {node} (koi move {group} {node})")
+            zero = time.time()
+            answer = self.cluster.nodes[node].ask("move", PATIENCE, group=group, node=node)
+            self.follow(zero, self.masters, PATIENCE, "every group has a master")
+            self.say(f"  {answer['message'] if answer else f'{node} did not answer'}")
 
     def await_settled(self):
-        """The master, once all is well. Says what it waits for if that takes long."""
+        """The masters, once all is well. Says what it waits for if that takes long."""
         try:
-            return await_that(self.cluster.settled, 10, "every node is well", POLL)
+            return await_that(self.masters, 10, "every node is well", POLL)
         except Failure:
             status = self.cluster.nodes["a"].status() or {"problems": []}
             for problem in status["problems"]:
                 self.say(self.paint.faint(f"  waiting: {problem['node'] or 'cluster'}: {problem['text']}"))
-        return await_that(self.cluster.settled, PATIENCE, "every node is well", POLL)
+        return await_that(self.masters, PATIENCE, "every node is well", POLL)
 
     def show_status(self, node):
         def well():
             self.await_settled()
             done = self.cluster.koi(node, "status")  # a busy machine may delay a node just now
-            return done.returncode == 0 and done.stdout
+            return done.returncode == 0 and "\nPROBLEMS\n" not in done.stdout and done.stdout
 
         text = await_that(well, PATIENCE, "koi status ends with 0", POLL)
         self.say()
         self.say(self.paint.faint(f"$ bin/koi -f {node.conf} status"))
         self.say(text.rstrip("\n"))
 
-    def fail_over(self, whole):
-        """Kills the master's daemon, or the whole node: guards, and all that its services run, too."""
-        master = self.await_settled()
+    def fail_over(self, group, whole):
+        """Kills the daemon of a group's master, or the whole node: guards, and all that its services run."""
+        before = self.await_settled()
+        master = self.cluster.nodes[before[group][0]]
+        held = sorted(name for name, (node, _) in before.items() if node == master.name)
         was_leader = await_that(master.sees, PATIENCE, "the master answers")["leader"] == master.name
-        role = "the master, which also leads" if was_leader else "the master"
+        role = f"master of {' and '.join(held)}" + (" and leader" if was_leader else "")
         what = ("all its processes at one blow, as if the machine were lost" if whole
                 else "the daemon alone, with SIGKILL; its services live on, and its guards see to them")
         self.chapter(f"Kill {master.name}, {role}: {what}")
@@ -209,35 +276,45 @@ class Story:
         count = master.kill() if whole else master.kill_daemon()
         if whole:
             self.blows.append((zero, master.name))
+            for file in master.folder.glob("*.up"):  # they stand for work that ends with the machine
+                file.unlink()
         processes = f"{count} processes" if count > 1 else "one process"
         self.events.append((zero, master.name, self.paint.bad(f"{processes} killed")))
-        self.follow(zero, lambda: self.client.last not in (None, master.name), PATIENCE,
-                    "another node serves")
+        self.follow(zero, lambda: self.client.last not in (None, master.name) and all(
+            self.served(name, zero) for name in held), PATIENCE, "other nodes serve")
         await_that(lambda: len(self.client.since(zero)) > 20 and None not in self.client.since(zero)[-5:],
                    PATIENCE, "the client is content")
-        self.sum_up(zero, master)
+        self.sum_up(zero, before)
         return master
 
-    def sum_up(self, zero, master):
-        served = next(t for t, node, _, word, _ in self.history if word == "serves" and t > zero)
-        answers = self.client.since(zero)
-        lost = answers.count(None)
-        again = next(t for t, who in self.client.answers if t > zero and who not in (None, master.name))
-        self.check_history()
-        self.say()
-        self.say(f"  Master again after {self.paint.title(f'{1000 * (served - zero):.0f} ms')}. "
-                 f"A client that asks every {1000 * ASK_EVERY:.0f} ms lost {lost} requests "
-                 f"in {1000 * (again - zero):.0f} ms.")
-        self.say("  By the scripts' own log there were never two masters.")
+    def served(self, group: str, zero: float) -> tuple[float, str] | None:
+        """When and where the group was first promoted since then."""
+        return next(((when, node) for when, node, service, word, _ in self.history
+                     if word == "serves" and GROUP_OF[service] == group and when > zero), None)
 
-    def check_history(self):
+    def sum_up(self, zero, before):
+        self.say()
+        for group in NAMES:
+            self.check_history(group)
+            served, (master, epoch) = self.served(group, zero), before[group]
+            if served:
+                took = self.paint.title(f"{1000 * (served[0] - zero):.0f} ms")
+                self.say(f"  {group:<8} failed over from {master} to {served[1]} in {took}")
+            else:
+                self.say(f"  {group:<8} stayed on {master}, in epoch {epoch}")
+        lost = self.client.since(zero).count(None)
+        self.say(f"  A client that asks web every {1000 * ASK_EVERY:.0f} ms lost {lost} requests.")
+        self.say("  By the scripts' own log no group ever had two masters.")
+
+    def check_history(self, group):
         """Never two who serve: each had ended, or was killed, before the next began."""
         serving = None
         blows = [(when, node, "", "ends", "") for when, node in self.blows]
-        for _, node, _, word, _ in sorted(self.history + blows):
+        lines = [line for line in self.history if GROUP_OF[line[2]] == group]
+        for _, node, _, word, _ in sorted(lines + blows):
             if word == "serves":
                 if serving is not None:
-                    raise Failure(f"two masters: {serving} still served when {node} began")
+                    raise Failure(f"two masters of {group}: {serving} still served when {node} began")
                 serving = node
             elif word == "ends" and serving == node:
                 serving = None
@@ -246,7 +323,7 @@ class Story:
         self.chapter(f"Start {node.name} again: it cleans up after its last run, and moves nobody")
         zero = time.time()
         node.start()
-        self.follow(zero, self.cluster.settled, PATIENCE, f"{node.name} is back")
+        self.follow(zero, self.masters, PATIENCE, f"{node.name} is back")
 
     @property
     def history(self):
@@ -275,7 +352,8 @@ class Story:
     def collect(self):
         for when, node, service, word, epoch in self.scripts.new():
             known = f" (epoch {epoch})" if word in ("promote", "serves") and epoch != "-" else ""
-            self.events.append((when, node, f"{service}: {word}{known}"))
+            name = service if GROUP_OF[service] == service else f"{GROUP_OF[service]}/{service}"
+            self.events.append((when, node, f"{name}: {word}{known}"))
         self.events += self.client.news(self.paint)
         self.events += self.reasons.news(self.paint)
 
@@ -300,9 +378,9 @@ def keep(story):
     other = next(name for name in story.cluster.nodes if name != master)
     shown = os.path.relpath(ROOT / "bin")
     story.say(f"""
-It goes on running. To look, and to move the master:
+It goes on running. To look, and to move a master:
   {shown}/koi -f {folder}/a/koi.conf status
-  {shown}/koi -f {folder}/a/koi.conf promote {other}
+  {shown}/koi -f {folder}/a/koi.conf move web {other}
   curl http://127.0.0.1:{story.client.port}
   tail -f {folder}/a/koinode.log {folder}/scripts.log
 To stop it and remove everything:
@@ -356,7 +434,7 @@ def run(kept):
 def main():
     parser = argparse.ArgumentParser(
         prog="bin/demo",
-        description="Three nodes on this machine, two killed masters, the failovers in milliseconds.")
+        description="Three nodes on this machine; two groups and a package fail over independently.")
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--keep", action="store_true", help="leave the nodes running, say how to look")
     choice.add_argument("--stop", metavar="FOLDER", type=Path, help="end what --keep left running")
