@@ -92,9 +92,13 @@ final class GroupTrial {
 
   private void moveAddress(GroupName group) {
     boolean moves = !group.equals(before.addressOwner());
+    List<GroupName> both = List.of(before.addressOwner(), group);
+    if (moves && both.contains(GroupName.DEFAULT)) {
+      bystanders.clear(); // other leftovers of default restart the daemons
+    }
     expect(
         "moving the address from " + before.addressOwner() + " to " + group,
-        moves ? List.of(before.addressOwner(), group) : List.of(),
+        moves ? both : List.of(),
         () ->
             !moves
                 || hasMaster(group, master -> master.scripts().hasAddressOf(group)));
