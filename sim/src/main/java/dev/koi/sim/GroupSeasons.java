@@ -208,6 +208,7 @@ final class GroupSeasons implements Play {
   }
 
   private void follow(GroupTrial trial, long since) {
+    chaos.mend();
     GroupName disturbed = trial.disturbed();
     if (disturbed != null) {
       complain(trial + " has disturbed " + disturbed);

@@ -99,9 +99,7 @@ final class GroupTrial {
     expect(
         "moving the address from " + before.addressOwner() + " to " + group,
         moves ? both : List.of(),
-        () ->
-            !moves
-                || hasMaster(group, master -> master.scripts().hasAddressOf(group)));
+        () -> !moves || hasMaster(group, master -> master.scripts().hasAddressOf(group)));
     operator.reconfigure(before.withAddressIn(group));
   }
 

@@ -1,8 +1,10 @@
 package dev.koi.core.agreed;
 
+import dev.koi.core.name.GroupName;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a grant covers, fixed for its epoch (SAFETY E10). A group whose settings name something else
@@ -16,9 +18,16 @@ public record GrantScope(GroupSpec.Type type, SortedSet<String> resources) {
     resources = Collections.unmodifiableSortedSet(new TreeSet<>(resources));
   }
 
-  /** Whether a grant with these settings would name the same. */
-  public boolean covers(GroupSpec spec) {
-    return type == spec.type() && resources.equals(spec.resources());
+  /**
+   * The scope of a group's next grant; null if it was never declared. {@code default} is still
+   * granted after its settings were removed, and has no resources then.
+   */
+  public static @Nullable GrantScope next(ClusterSpec cluster, GroupName name) {
+    GroupSpec spec = cluster.groups().get(name);
+    if (spec == null) {
+      return null;
+    }
+    return spec.removed() ? new GrantScope(GroupSpec.Type.SCRIPT, new TreeSet<>()) : of(spec);
   }
 
   /** The scope of the next grant of a group with these settings. */

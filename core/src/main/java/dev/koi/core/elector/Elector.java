@@ -371,15 +371,18 @@ public final class Elector {
 
   /** Why the group's settings no longer allow this grant; null if they do. */
   private @Nullable Relocation forcedRelocation(GroupName name, Holder holder) {
-    GroupSpec spec = at.agreed().spec().group(name);
-    if (spec == null) {
-      // A group without any entry stays: under Bully the entries are lost with the electors' memory.
-      return isRemoved(name) ? new Relocation.Removed() : null;
+    // A group without any entry stays: under Bully the entries are lost with the electors' memory.
+    if (isRemoved(name)) {
+      return new Relocation.Removed();
     }
-    if (holder.scope() != null && !holder.scope().covers(spec)) {
+    GrantScope next = GrantScope.next(at.agreed().spec(), name);
+    if (holder.scope() != null && next != null && !holder.scope().equals(next)) {
       return new Relocation.ScopeChanged();
     }
-    return holder.name() == null || spec.allows(holder.name()) ? null : new Relocation.NotARunner();
+    GroupSpec spec = at.agreed().spec().group(name);
+    return spec == null || holder.name() == null || spec.allows(holder.name())
+        ? null
+        : new Relocation.NotARunner();
   }
 
   /** Moves that nobody ordered: away from late guards (G6), and back to a preferred node. */
@@ -559,14 +562,13 @@ public final class Elector {
     }
     Peer runner = choice.runner();
     Epoch epoch = ground.next(group, highest(name, group));
-    GroupSpec spec = at.agreed().spec().group(name);
     Holder holder =
         new Holder(
             runner.card().incarnation(),
             at.timing(name),
             runner.card().machine(),
             runner.card().name(),
-            spec == null ? null : GrantScope.of(spec));
+            GrantScope.next(at.agreed().spec(), name));
     placement.granted(runner.id());
     locks.lock(name, holder);
     changes.add(new Change.Granted(name, epoch, holder));

@@ -2,10 +2,12 @@ package dev.koi.core.elector;
 
 import dev.koi.core.agreed.GrantScope;
 import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Held;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import java.util.ArrayList;
@@ -74,12 +76,28 @@ final class ResourceLocks {
       }
       for (Peer peer : at.heard().fresh(at.now(), at.settings().patience())) {
         GroupReport report = peer.group(other);
-        if (report != null && (report.held() != null || report.stray() || report.cleaning())) {
+        if (report != null && (mayHold(report, resource) || report.stray() || report.cleaning())) {
           return new Obstacle.ResourceInUse(resource, other, peer.id());
         }
       }
     }
     return null;
+  }
+
+  /**
+   * Whether the reported epoch may have the resource: it does not if its grant is known not to name
+   * it.
+   */
+  private boolean mayHold(GroupReport report, String resource) {
+    Held held = report.held();
+    if (held == null) {
+      return false;
+    }
+    GroupState state = at.agreed().group(report.group());
+    GrantScope scope = state.holder() == null ? null : state.holder().scope();
+    return scope == null
+        || !held.epoch().equals(state.epoch())
+        || scope.resources().contains(resource);
   }
 
   private void index() {

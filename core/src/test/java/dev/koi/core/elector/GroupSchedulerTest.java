@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.name.Cast;
+import dev.koi.core.name.GroupName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -81,6 +82,18 @@ class GroupSchedulerTest {
     GroupCluster cluster = settled(1).run("a g0 stuck", "move g0 b", "+100", "a silent", "+700");
     assertThat(cluster.scheduler.nextDeadline(cluster.now()).since(cluster.now()))
         .isBetween(Duration.ofMillis(20), Duration.ofMillis(21));
+  }
+
+  @Test
+  void aResourceLeavesDefaultWhenItsSettingsAreRemoved() {
+    GroupCluster cluster =
+        new GroupCluster().run("nodes a b", "group default resources=x", "group web", "+1000");
+
+    cluster.run("remove default", "group web resources=x", "+1000");
+
+    assertThat(cluster.agreed.group(GroupName.DEFAULT).holder().scope().resources()).isEmpty();
+    assertThat(cluster.agreed.group(new GroupName("web")).holder().scope().resources())
+        .containsExactly("x");
   }
 
   /** {@link GroupCluster} compares with a full scan after every step. */
