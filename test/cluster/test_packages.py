@@ -89,9 +89,10 @@ class PackageTutorialTest(ClusterCase):
         self.check_finds_a_different_script(script)
         self.a_critical_package_waits_for_run()
         self.reconfigure_leaves_other_groups_alone()
+        self.the_guards_stop_it_when_the_daemon_is_killed()
 
         self.order("e", "package remove", group="testpkg1")
-        self.assertEqual("q stop", self.calls("testpkg1")[-1])
+        self.assertEqual("p stop", self.calls("testpkg1")[-1])
         self.order("e", "package status", 1, group="testpkg1")
 
     def check_finds_a_different_script(self, script):
@@ -108,6 +109,13 @@ class PackageTutorialTest(ClusterCase):
         self.assertIn("is not started here again", self.site["q"].said())
         self.order("q", "package run", group="testpkg1")
         self.await_owner("testpkg1", "q")
+
+    def the_guards_stop_it_when_the_daemon_is_killed(self):
+        self.order("p", "package run", group="testpkg1")
+        self.site["q"].process.kill()
+        self.site["q"].exit_code()
+        self.await_owner("testpkg1", "p")
+        self.assertEqual(["q start", "q stop", "p start"], self.calls("testpkg1")[-3:])
 
     def reconfigure_leaves_other_groups_alone(self):
         before = self.calls("testpkg1")
