@@ -11,6 +11,7 @@ import dev.koi.wire.config.KeyChange;
 import dev.koi.wire.config.KeyRow;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.config.Severity;
+import dev.koi.wire.info.Position;
 import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.ScriptFile;
 import java.io.IOException;
@@ -128,8 +129,15 @@ final class FolderChecks {
 
   private void report(String key, Severity severity, String text) {
     KeyRow row = row(key);
-    String file = row.file() == null ? files.getFirst().toString() : row.file();
-    problems.add(new Problem(severity, file, Math.max(1, row.line()), 1, key + ": " + text));
+    Position at = row.file() == null ? sectionOf(key) : new Position(row.file(), row.line(), 1);
+    problems.add(new Problem(severity, at.file(), at.line(), at.column(), key + ": " + text));
+  }
+
+  /** Where to point for a key that is not written. */
+  private Position sectionOf(String key) {
+    String[] parts = key.split("\\.", -1);
+    Position section = parts.length == 3 ? book.sectionOf(new GroupName(parts[1])) : null;
+    return section == null ? new Position(files.getFirst().toString(), 1, 1) : section;
   }
 
   private KeyRow row(String key) {

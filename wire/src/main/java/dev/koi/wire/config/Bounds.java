@@ -44,7 +44,7 @@ public final class Bounds {
     bounds.lostLeader();
     bounds.demotion(configuration.service().demoteTimeout());
     bounds.lastMeans(configuration.node().guards());
-    bounds.firstPromotion();
+    bounds.firstPromotion(configuration.groups());
     bounds.quorum(configuration.cluster());
     bounds.lines.addAll(GroupBounds.describe(configuration.groups(), bounds.election));
     return List.copyOf(bounds.lines);
@@ -149,17 +149,25 @@ public final class Bounds {
     }
   }
 
-  private void firstPromotion() {
+  private void firstPromotion(GroupsConfig groups) {
+    Duration longest = lease.electorWait(); // the first grant waits for the longest lease (SAFETY E11)
+    boolean scripts = false;
+    for (GroupConfig group : groups.sections().values()) {
+      Duration wait = group.lease().electorWait();
+      longest = wait.compareTo(longest) > 0 ? wait : longest;
+      scripts |= group.leaseFromScript();
+    }
     Duration additional =
         time.initialPromotionDelay() == null ? Duration.ZERO : time.initialPromotionDelay();
     lines.add(
         String.format(
-            "after a cold start: a first master within %s + `start` and `promote`",
+            "after a cold start: a first master within %s + `start` and `promote`%s",
             text(
                 time.firstPromotionWait()
-                    .plus(lease.electorWait())
+                    .plus(longest)
                     .plus(election)
-                    .plus(additional))));
+                    .plus(additional)),
+            scripts ? "; later if a package's lease is longer than " + text(longest) : ""));
     if (time.startupTolerance() != null) {
       lines.add(
           String.format(

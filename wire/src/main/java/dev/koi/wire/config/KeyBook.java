@@ -7,6 +7,7 @@ import dev.koi.wire.info.Entry;
 import dev.koi.wire.info.InfoText;
 import dev.koi.wire.info.Mistake;
 import dev.koi.wire.info.Parsed;
+import dev.koi.wire.info.Position;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,6 +131,12 @@ public final class KeyBook {
         };
     return new KeyRow(
         name, written.value(), written.valueAt().file(), written.valueAt().line(), note, secret);
+  }
+
+  /** Where the first section of a group begins; null if it has none. */
+  public @Nullable Position sectionOf(GroupName group) {
+    Walk.Group found = walk.groups().get(group);
+    return found == null ? null : found.at();
   }
 
   private @Nullable Values valuesOf(String group) {

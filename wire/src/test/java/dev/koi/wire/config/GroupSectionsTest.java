@@ -188,7 +188,8 @@ class GroupSectionsTest {
     assertThat(lines.getLast())
         .startsWith("group slow: class graceful")
         .contains("`demote` may take 10s");
-    assertThat(String.join("\n", lines)).contains(" g0,", " g199,");
+    assertThat(String.join("\n", lines))
+        .contains(" g0,", " g199,", "a first master within 26940ms");
   }
 
   @Test

@@ -1,0 +1,65 @@
+package dev.koi.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ConfigCheckGroupsTest {
+
+  @TempDir Path folder;
+
+  @Test
+  void eachGroupsFolderIsInspectedAndTheFlatOneIsNotMissed() throws IOException {
+    Files.createDirectories(folder.resolve("empty"));
+    Files.writeString(folder.resolve("nfs"), "#!/bin/sh\n");
+    Run run =
+        check(
+            """
+            group web { folder DIR/empty }
+            group nfs { type package }
+            group far { folder DIR/none runners b }
+            """);
+    assertThat(run.code()).isZero();
+    assertThat(run.out())
+        .contains("koi.conf:5:1: warning: group.web.folder: " + folder + "/empty has no services")
+        .contains("koi.conf:6:1: warning: group.nfs.folder: " + folder + "/nfs cannot be run")
+        .doesNotContain("group.far.folder", "service.folder");
+  }
+
+  @Test
+  void aFaultyGroupIsAnErrorThatDoesNotKeepANodeFromStarting() throws IOException {
+    Run run = check("group one { leftovers 10.0.0.9 }\ngroup two { leftovers 10.0.0.9 }\n");
+    assertThat(run.code()).isEqualTo(1);
+    assertThat(run.out())
+        .contains("koi.conf:6:23: error: address 10.0.0.9 is in two groups, one and two")
+        .contains("leaves out the faulty groups");
+  }
+
+  @Test
+  void theFlatFolderCountsAsAGroupIfItHasServices() throws IOException {
+    StringBuilder groups = new StringBuilder();
+    for (int i = 0; i < 16; i++) {
+      groups.append("group g").append(i).append(" { }\n");
+    }
+    assertThat(check(groups.toString()).code()).isZero();
+    Files.createDirectories(folder.resolve("flat/web"));
+    assertThat(check(groups.toString()).out()).contains("the group default, which is one too many");
+  }
+
+  private Run check(String groups) throws IOException {
+    String head =
+        """
+        node { name a runner true }
+        cluster { password long-enough-secret }
+        service { folder DIR/flat }
+        package { folder DIR }
+        """;
+    String text = (head + groups).replace("DIR", folder.toString());
+    return Run.koi(
+        "config", "check", "-f", Files.writeString(folder.resolve("koi.conf"), text).toString());
+  }
+}
