@@ -126,9 +126,11 @@ static struct moment now(void) {
   return (struct moment){read_clock(CLOCK_BOOTTIME), read_clock(CLOCK_MONOTONIC_RAW)};
 }
 
-/* A guard that works for long shows that it is not stuck. */
+static void (*during_work)(uint64_t boot); /* a guard's: what cannot wait for the end of its round */
+
+/* A guard that works for long shows that it is not stuck, and keeps its deadlines meanwhile. */
 static void beat(void) {
-  if (me >= 0) board->guards[me].beat = read_clock(CLOCK_BOOTTIME);
+  if (during_work != NULL) during_work(board->guards[me].beat = read_clock(CLOCK_BOOTTIME));
 }
 
 static uint64_t since(struct moment then, struct moment t) {

@@ -78,22 +78,44 @@ static bool owns(struct watch *w) {
   return false;
 }
 
-static void watch(struct watch *w) {
+/* Reads the lease, and begins to end the epoch when it is time. */
+static void follow_lease(struct watch *w) {
   struct cell *c = cell_of(w);
   uint64_t phase = c->phase, boot = c->t0_boot, raw = c->t0_raw;
-  if (w->epoch == 0) return;
   if (phase <= ARMED && boot > w->t0.boot && boot <= at.boot) w->t0.boot = boot;
   if (phase <= ARMED && raw > w->t0.raw && raw <= at.raw) w->t0.raw = raw;
   w->elapsed = since(w->t0, at);
-  if (w == watches) { /* the node's own */
-    if (gone_since != 0 && board->handover == 0 && owns(w)) announce(w, 'G');
-    return;
-  }
   bool gone = gone_since != 0 && (board->handover == 0 || w->elapsed >= w->soft);
   bool due = w->forced || w->elapsed >= w->hard || (gone && w->class == 0);
   if (due && phase < CUTTING) move(w, phase, CUTTING);
   else if (gone && phase < ORDERLY) move(w, phase, ORDERLY);
-  phase = c->phase;
+}
+
+/* A round in which hundreds of groups begin their scripts can last longer than K. UNCONFIRMED must leave at
+   Lcut all the same: soon after it, electors grant the group to another node (SAFETY E4, G5). */
+static void keep_deadlines(uint64_t boot) {
+  if (boot < at.boot + 5 * MILLI) return;
+  at = now();
+  for (struct watch *w = watches + 1; w < watches + CELLS; w++) {
+    if (w->epoch == 0) continue;
+    follow_lease(w);
+    if (w->elapsed < w->cut || cell_of(w)->phase != CUTTING) continue;
+    latch(w);
+    if (!move(w, CUTTING, UNCONFIRMED)) continue;
+    if (last_resort) reboot_now();
+    send_all(w, 'U');
+  }
+}
+
+static void watch(struct watch *w) {
+  struct cell *c = cell_of(w);
+  if (w->epoch == 0) return;
+  if (w == watches) { /* the node's own */
+    if (gone_since != 0 && board->handover == 0 && owns(w)) announce(w, 'G');
+    return;
+  }
+  follow_lease(w);
+  uint64_t phase = c->phase;
   if (phase < ORDERLY) {
     want((w->elapsed < w->soft ? w->soft : w->hard) - w->elapsed);
     return;
@@ -131,7 +153,7 @@ static void watch_all(void) {
   }
   for (struct watch *w = watches; w < watches + CELLS; w++) {
     watch(w);
-    if (w->epoch != 0 && w->stage != NONE && w->stage != REST) at = now(); /* its work took time */
+    if (w->stage != NONE && w->stage != REST) beat();
   }
 }
 
@@ -219,9 +241,11 @@ static int keep_guard(const char *folder) {
   const char *trouble = open_board();
   if (trouble != NULL) die(trouble);
   begin_guard();
+  during_work = keep_deadlines;
   int daemon = handle_of((pid_t) board->daemon);
   for (;;) {
     at = now();
+    uint64_t begun = at.boot;
     uint64_t late = at.boot > planned ? at.boot - planned : 0;
     if (at.boot - turned > 60 * SECOND) turned = at.boot, worst[1] = worst[0], worst[0] = 0;
     if (late > worst[0]) worst[0] = late;
@@ -233,7 +257,6 @@ static int keep_guard(const char *folder) {
     serve(serve_guard);
     reap(end_child);
     if (is_over()) return 0;
-    uint64_t begun = at.boot;
     watch_all();
     feed();
     flush();

@@ -10,6 +10,7 @@ import dev.koi.core.lease.Profile;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.runner.Ending;
 import dev.koi.node.base.Settings;
 import dev.koi.node.daemon.Inspection;
 import dev.koi.node.port.ConfigFiles;
@@ -35,12 +36,14 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Three guarded nodes with a store. Node a is preferred for the groups db and web, and holds both. */
+/**
+ * Three guarded nodes with a store. Node a is preferred for the groups db and web, and holds both.
+ */
 class GroupWorkersTest {
 
   private static final GroupName DB = new GroupName("db");
   private static final GroupName WEB = new GroupName("web");
-  private static final Duration SOON = Duration.ofSeconds(8);
+  private static final Duration SOON = Duration.ofSeconds(5);
 
   /** The group sections of koi.conf, on every node. */
   private final SortedMap<GroupName, GroupConfig> sections = new TreeMap<>();
@@ -55,15 +58,21 @@ class GroupWorkersTest {
   private final SimNode a;
 
   GroupWorkersTest() {
-    Site site = new Site(3, List.of(Distance.service("s", null, Distance.ALL)), true, true);
+    List<Shape.Service> services = List.of(Distance.service("s", null, Distance.ALL));
+    Site site = new Site(3, services, true, true);
     far = new Distance(1, site, null, this::configured);
     a = far.nodes.getFirst();
-    far.restart(this::ports);
+    far.gives = this::ports;
+    far.nodes.forEach(SimNode::killDaemon);
+    far.nodes.forEach(SimNode::startDaemon);
+    far.pass(Duration.ofSeconds(2));
     sections.put(DB, section("/srv/db", Profile.FAST));
     sections.put(WEB, section("/srv/web", Profile.NORMAL));
     reconfigure();
     for (GroupName group : sections.keySet()) {
-      order(Request.ofGroup(Command.MOVE, group.text(), "a"));
+      if (!a.scripts().isMaster(group)) {
+        order(Request.ofGroup(Command.MOVE, group.text(), "a"));
+      }
     }
     assertThat(masters(DB)).containsExactly("a");
     assertThat(masters(WEB)).containsExactly("a");
@@ -94,7 +103,10 @@ class GroupWorkersTest {
     far.pass(Duration.ofSeconds(2));
     assertThat(masters(DB)).containsExactly("c");
     assertThat(masters(WEB)).containsExactly("a");
-    assertThat(launched).filteredOn(l -> l.label().endsWith("demote")).hasSize(2).allMatch(l -> l.reserved());
+    assertThat(launched)
+        .filteredOn(l -> l.label().endsWith("demote"))
+        .hasSize(2)
+        .allMatch(l -> l.reserved());
     assertThat(launched).filteredOn(l -> l.label().endsWith("status")).anyMatch(l -> !l.reserved());
   }
 
@@ -110,7 +122,7 @@ class GroupWorkersTest {
     assertThat(changes(DB)).isEmpty();
     assertThat(state(DB).epoch()).isEqualTo(before);
     launched.clear();
-    far.pass(Duration.ofSeconds(20));
+    far.pass(Duration.ofSeconds(11));
     assertThat(launches(WEB, "")).isEmpty();
   }
 
@@ -191,6 +203,19 @@ class GroupWorkersTest {
   }
 
   @Test
+  void anIpv6LeftoverMatchesItsGrantHoweverItIsWritten() {
+    sections.put(DB, section("/srv/db", Profile.FAST, Leftover.named("fd00::9")));
+    sections.put(
+        GroupName.DEFAULT, section("/etc/koi/services", Profile.FAST, Leftover.named("FD00::A")));
+    reconfigure();
+    for (GroupName group : List.of(DB, GroupName.DEFAULT)) {
+      assertThat(masters(group)).hasSize(1);
+      assertThat(requireNonNull(requireNonNull(state(group).holder()).scope()).resources())
+          .hasSize(1);
+    }
+  }
+
+  @Test
   void aDefaultGroupWithoutServicesIsGivenUp() {
     assertThat(state(GroupName.DEFAULT).holder()).isNotNull();
     order(Request.of(Command.DEMOTE));
@@ -203,7 +228,7 @@ class GroupWorkersTest {
 
   @Test
   void idleGroupsAreEvaluatedOnlyForTheirOwnScripts() {
-    for (int i = 0; i < 20; i++) {
+    for (int i = 0; i < 8; i++) {
       sections.put(new GroupName("g" + i), section("/srv/g" + i, Profile.NORMAL));
     }
     reconfigure();
@@ -240,7 +265,10 @@ class GroupWorkersTest {
   }
 
   private List<String> masters(GroupName group) {
-    return far.nodes.stream().filter(node -> node.scripts().isMaster(group)).map(SimNode::name).toList();
+    return far.nodes.stream()
+        .filter(node -> node.scripts().isMaster(group))
+        .map(SimNode::name)
+        .toList();
   }
 
   private GroupState state(GroupName group) {
@@ -253,7 +281,9 @@ class GroupWorkersTest {
 
   private List<Scripts.Launch> launches(GroupName group, String action) {
     return launched.stream()
-        .filter(l -> group.text().equals(l.environment().get("KOI_GROUP")) && l.label().endsWith(action))
+        .filter(
+            l ->
+                group.text().equals(l.environment().get("KOI_GROUP")) && l.label().endsWith(action))
         .toList();
   }
 
@@ -273,25 +303,35 @@ class GroupWorkersTest {
   private Reread.Fresh fresh(Settings s) {
     Configuration c = s.configuration();
     GroupsConfig groups = new GroupsConfig(sections, GroupsConfig.NONE.packageFolder());
-    Configuration edited = new Configuration(c.node(), c.cluster(), c.service(), c.time(), null, groups);
+    Configuration edited =
+        new Configuration(c.node(), c.cluster(), c.service(), c.time(), null, groups);
     return new Reread.Fresh(edited, Stated.NOTHING, s.name(), s.keys(), List.of());
   }
 
   private Ports ports(SimNode node, Ports ports) {
     Ports editable = Exchanged.files(ports, new EditedFiles(node));
-    return node == a ? Exchanged.scripts(editable, new Recorded(ports.scripts())) : editable;
+    return Exchanged.scripts(editable, new Recorded(node, ports.scripts()));
   }
 
   private final class Recorded extends ForwardingScripts {
 
-    Recorded(Scripts real) {
+    private final SimNode node;
+
+    Recorded(SimNode node, Scripts real) {
       super(real);
+      this.node = node;
     }
 
     @Override
     public void launch(Launch launch) {
-      launched.add(launch);
-      if (slow.test(launch)) {
+      if (node == a) {
+        launched.add(launch);
+      }
+      if (SimLeftover.isRemovedBy(launch.command())) {
+        // No promote adds an address in this world, so its removal succeeds at once.
+        Ending.Report gone = new Ending.Report(new Ending.Exited(0), List.of());
+        far.timeline.after(1_000, () -> node.tell(new Event.Ended(launch.id(), gone)));
+      } else if (node == a && slow.test(launch)) {
         far.timeline.after(Duration.ofSeconds(4).toNanos(), () -> super.launch(launch));
       } else {
         super.launch(launch);

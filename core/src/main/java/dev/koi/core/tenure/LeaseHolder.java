@@ -28,9 +28,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts, renews and releases the lease of one group on one node (SAFETY R1 to R5, R7, M2, M3). Each
- * input returns the next state, which is the same object if nothing changed. The caller persists
- * {@code tenure().marks()}, sends the messages, and drives the services towards {@link #goal}.
+ * Accepts, renews and releases the lease of one group on one node (SAFETY R1 to R5, R7, M2, M3).
+ * Each input returns the next state, which is the same object if nothing changed. The caller
+ * persists {@code tenure().marks()}, sends the messages, and drives the services towards {@link
+ * #goal}.
  *
  * @param inherited the epoch that an earlier run held and that is not released yet; null if none
  * @param seen the latest epoch that a leader named, and when it was first named
@@ -77,7 +78,8 @@ public record LeaseHolder(
 
   /** Begins with what is on disk. */
   public static LeaseHolder begin(Tenure tenure, @Nullable Inherited inherited, Moment now) {
-    return new LeaseHolder(tenure, inherited, new Seen(Epoch.NONE, now), null, new Announced(null, null));
+    return new LeaseHolder(
+        tenure, inherited, new Seen(Epoch.NONE, now), null, new Announced(null, null));
   }
 
   /** The lease that is held; null if none. */
@@ -87,7 +89,10 @@ public record LeaseHolder(
 
   /** Whether nothing is held, offered, inherited or still being announced. */
   public boolean isFree() {
-    return tenure.lease() == null && tenure.offer() == null && tenure.word() == null && inherited == null;
+    return tenure.lease() == null
+        && tenure.offer() == null
+        && tenure.word() == null
+        && inherited == null;
   }
 
   // Inputs.
@@ -112,15 +117,17 @@ public record LeaseHolder(
     }
     LeaseHolder next = with(tenure.rearm(now).told(state, free, now));
     if (!state.epoch().equals(seen.epoch())) {
-      next = new LeaseHolder(next.tenure, inherited, new Seen(state.epoch(), now), grantor, announced);
+      next =
+          new LeaseHolder(next.tenure, inherited, new Seen(state.epoch(), now), grantor, announced);
     }
     boolean clear = inherited == null && services.releasable() && at.guards().free();
     return clear ? next.declineIfLate(state, now) : next;
   }
 
   /**
-   * A later leader cannot tell a grant that was never taken from a silent holder. It would wait for W, or
-   * fence a node that never held anything (SAFETY E7), so such a grant is released explicitly.
+   * A later leader cannot tell a grant that was never taken from a silent holder. It would wait for
+   * W, or fence a node that never held anything (SAFETY E7), so such a grant is released
+   * explicitly.
    */
   private LeaseHolder declineIfLate(GroupState state, Moment now) {
     Holder holder = state.holder();
@@ -163,16 +170,25 @@ public record LeaseHolder(
     return marks.equals(tenure.durable()) ? this : with(tenure.onDisk(marks, now));
   }
 
-  /** This node has seen the epoch in another role, so no lower one is taken any more (SAFETY R1). */
+  /**
+   * This node has seen the epoch in another role, so no lower one is taken any more (SAFETY R1).
+   */
   public LeaseHolder saw(Epoch epoch) {
     return epoch.isAfter(tenure.marks().highest()) ? with(tenure.saw(epoch)) : this;
   }
 
-  /** The daemon did not run for this long: above I, promotion waits for a fresh answer (SAFETY R4). */
+  /**
+   * The daemon did not run for this long: above I, promotion waits for a fresh answer (SAFETY R4).
+   */
   public LeaseHolder paused(Duration gap, Moment now) {
     RunnerLease lease = tenure.lease();
     boolean missed = lease != null && gap.compareTo(lease.timing().renew()) > 0;
     return lease != null && missed ? with(tenure.withLease(lease.afterGap(now))) : this;
+  }
+
+  /** This node's configuration no longer allows it to hold the group: it demotes in good order. */
+  public LeaseHolder resign() {
+    return with(tenure.giveUp(GiveUp.UNFIT));
   }
 
   /** Lets the lease lapse, or gives it up if this node cannot or must not keep it. */
@@ -200,7 +216,10 @@ public record LeaseHolder(
     return with(unfit ? next.giveUp(GiveUp.UNFIT) : next);
   }
 
-  /** Marks an epoch dead once its demotion is confirmed; it is announced when that is on disk (R5, R7). */
+  /**
+   * Marks an epoch dead once its demotion is confirmed; it is announced when that is on disk (R5,
+   * R7).
+   */
   public LeaseHolder release(HolderConditions at, Moment now) {
     boolean demoted = at.services().releasable() && at.guards().free();
     if (!demoted) {
@@ -293,7 +312,9 @@ public record LeaseHolder(
   /** Whether the last renewal was answered, so that the next one is a regular one. */
   public boolean isAnswered() {
     RunnerLease lease = tenure.lease();
-    return lease != null && lease.lastSent() != null && !lease.asked().containsValue(lease.lastSent());
+    return lease != null
+        && lease.lastSent() != null
+        && !lease.asked().containsValue(lease.lastSent());
   }
 
   /**
@@ -321,7 +342,9 @@ public record LeaseHolder(
     }
     if (lease.lastSent() != null && !isAnswered()) {
       for (Peer peer : electors) {
-        if (!peer.id().equals(leader) && !peer.id().equals(tenure.self().node()) && granted(by, peer)) {
+        if (!peer.id().equals(leader)
+            && !peer.id().equals(tenure.self().node())
+            && granted(by, peer)) {
           sends.add(new Send(peer.id(), renew));
         }
       }
@@ -330,7 +353,9 @@ public record LeaseHolder(
     return new Step(new LeaseHolder(sent, inherited, seen, by, announced), sends);
   }
 
-  /** An elector of another store knows nothing of the epoch, so either answer would be wrong (E11). */
+  /**
+   * An elector of another store knows nothing of the epoch, so either answer would be wrong (E11).
+   */
   private static boolean granted(@Nullable Grantor by, Peer elector) {
     return Objects.equals(by == null ? null : by.store(), elector.home());
   }
@@ -350,15 +375,17 @@ public record LeaseHolder(
     if (announced.released() != null && now.isBefore(announced.released().plus(RELEASE_INTERVAL))) {
       return new Step(this, List.of());
     }
-    Released released = stopping ? word.released().by(Released.By.STOPPING_DAEMON) : word.released();
+    Released released =
+        stopping ? word.released().by(Released.By.STOPPING_DAEMON) : word.released();
     return new Step(with(new Announced(now, announced.unconfirmed())), toAll(electors, released));
   }
 
   /**
-   * Repeats UNCONFIRMED while something may be promoted past its lease, so that time does not free it
-   * (SAFETY E4). The guards say it too, but only at Lcut, and there may be none.
+   * Repeats UNCONFIRMED while something may be promoted past its lease, so that time does not free
+   * it (SAFETY E4). The guards say it too, but only at Lcut, and there may be none.
    */
-  public Step announceUnconfirmed(List<Peer> electors, HolderConditions at, Duration interval, Moment now) {
+  public Step announceUnconfirmed(
+      List<Peer> electors, HolderConditions at, Duration interval, Moment now) {
     RunnerLease lease = tenure.lease();
     Released earlier = unconfirmedInherited(at);
     Unconfirmed message = null;
@@ -368,7 +395,9 @@ public record LeaseHolder(
       message = new Unconfirmed(tenure.group(), lease.epoch(), tenure.self());
     }
     Moment last = announced.unconfirmed();
-    if (message == null || electors.isEmpty() || (last != null && now.isBefore(last.plus(interval)))) {
+    if (message == null
+        || electors.isEmpty()
+        || (last != null && now.isBefore(last.plus(interval)))) {
       return new Step(this, List.of());
     }
     return new Step(with(new Announced(announced.released(), now)), toAll(electors, message));
@@ -380,7 +409,10 @@ public record LeaseHolder(
     return doubtful && inherited != null ? inherited.release() : null;
   }
 
-  /** The next deadline of the lease or of an announcement; renewals are {@link #renewAt}. Null if none. */
+  /**
+   * The next deadline of the lease or of an announcement; renewals are {@link #renewAt}. Null if
+   * none.
+   */
   public @Nullable Moment deadline(Moment now) {
     RunnerLease lease = tenure.lease();
     Moment next = lease == null ? null : lease.deadline(now);

@@ -56,10 +56,12 @@ class LeaseHolderTest {
   private static final Services STANDBY = new Services(true, false, false, false, false, null);
   private static final Services PROMOTED = new Services(true, false, true, false, false, null);
   private static final Services UNCONFIRMED = new Services(false, true, true, true, false, null);
-  private static final HolderConditions IDLE = new HolderConditions(RUN, STANDBY, Guards.OFF, Disk.PROMPT);
+  private static final HolderConditions IDLE =
+      new HolderConditions(RUN, STANDBY, Guards.OFF, Disk.PROMPT);
   private static final HolderConditions SERVING = with(PROMOTED, guards(Cover.ARMED));
 
-  private final LeaseHolder fresh = LeaseHolder.begin(Tenure.begin(DB, SELF, Marks.FRESH), null, at(0));
+  private final LeaseHolder fresh =
+      LeaseHolder.begin(Tenure.begin(DB, SELF, Marks.FRESH), null, at(0));
   private final LeaseHolder offered = fresh.told(granted(null), true, IDLE, at(0));
   private final LeaseHolder taken = saved(offered, 0);
   private final LeaseHolder asking = taken.renew(1, node("b"), ELECTORS, at(0)).next();
@@ -77,7 +79,8 @@ class LeaseHolderTest {
   void aGrantIsNotTakenByANodeThatCannotKeepIt() {
     List<HolderConditions> unfit =
         List.of(
-            new HolderConditions(new Intent(false, false, "koi stop", true), STANDBY, Guards.OFF, Disk.PROMPT),
+            new HolderConditions(
+                new Intent(false, false, "koi stop", true), STANDBY, Guards.OFF, Disk.PROMPT),
             new HolderConditions(RUN, STANDBY, Guards.OFF, Disk.FAILED),
             with(PROMOTED, Guards.OFF),
             with(new Services(false, false, false, false, false, null), Guards.OFF),
@@ -142,7 +145,8 @@ class LeaseHolderTest {
     assertThat(master.renew(2, node("b"), ELECTORS, at(100)).sends())
         .containsExactly(new Send(node("b"), new Renew(DB, epoch(5), SELF, 2, 0)));
     assertThat(asking.renewAt(RETRY)).isEqualTo(at(10));
-    List<Peer> all = List.of(elector("b", STORE), elector("c", STORE), elector("d", new UUID(2, 2)));
+    List<Peer> all =
+        List.of(elector("b", STORE), elector("c", STORE), elector("d", new UUID(2, 2)));
     assertThat(asking.renew(2, node("b"), all, at(10)).sends())
         .extracting(Send::to)
         .containsExactly(node("b"), node("c"));
@@ -169,9 +173,17 @@ class LeaseHolderTest {
   }
 
   @Test
+  void aHolderThatResignsDemotesInGoodOrder() {
+    assertThat(master.resign().goal(SERVING, at(10))).isEqualTo(new Goal.Up());
+    assertThat(master.resign().renewAt(RETRY)).isEqualTo(at(100));
+    assertThat(fresh.resign()).isSameAs(fresh);
+  }
+
+  @Test
   void withASlowDiskTheLeaseRunsOutInsteadOfBeingReleased() {
     LeaseHolder recalled = master.told(granted(Recall.MOVE), true, SERVING, at(10));
-    LeaseHolder stuck = recalled.release(new HolderConditions(RUN, STANDBY, Guards.OFF, Disk.SLOW), at(20));
+    LeaseHolder stuck =
+        recalled.release(new HolderConditions(RUN, STANDBY, Guards.OFF, Disk.SLOW), at(20));
     assertThat(stuck.tenure().marks().held()).isEqualTo(epoch(5));
     assertThat(stuck.renewAt(RETRY)).isNull();
   }
@@ -186,7 +198,9 @@ class LeaseHolderTest {
     assertThat(givingUp(with(PROMOTED, guards(Cover.LOST)))).isEqualTo(GiveUp.UNFIT);
     assertThat(givingUp(with(PROMOTED, guards(Cover.ENDED)))).isEqualTo(GiveUp.LAPSED);
     assertThat(givingUp(with(STANDBY, guards(Cover.REFUSED)))).isEqualTo(GiveUp.UNFIT);
-    assertThat(givingUp(with(PROMOTED, guards(Cover.REFUSED)))).as("what is armed stays so").isNull();
+    assertThat(givingUp(with(PROMOTED, guards(Cover.REFUSED))))
+        .as("what is armed stays so")
+        .isNull();
   }
 
   @Test
@@ -204,7 +218,8 @@ class LeaseHolderTest {
   void onlyAPinnedAnswerLiftsTheDeadlines() {
     HolderConditions at = new HolderConditions(MAINTAIN, PROMOTED, Guards.OFF, Disk.PROMPT);
     assertThat(master.tick(at, at(350)).tenure().givingUp()).isEqualTo(GiveUp.LAPSED);
-    LeaseHolder resting = asking.answered(lease(1, true), at(5)).told(granted(null), true, at, at(5));
+    LeaseHolder resting =
+        asking.answered(lease(1, true), at(5)).told(granted(null), true, at, at(5));
     assertThat(resting.tick(at, at(9_000)).goal(at, at(9_000))).isInstanceOf(Goal.Rest.class);
     assertThat(resting.deadline(at(9_000))).isNull();
     LeaseHolder rearmed = resting.told(granted(null), true, SERVING, at(9_000));
@@ -263,15 +278,26 @@ class LeaseHolderTest {
   }
 
   private static GroupState state(@Nullable Holder holder, @Nullable Recall recall) {
-    return new GroupState(epoch(5), holder, recall, false, null, Arming.ARMED, false, List.of(), false);
+    return new GroupState(
+        epoch(5), holder, recall, false, null, Arming.ARMED, false, List.of(), false);
   }
 
   private static Peer elector(String letter, UUID store) {
     Card card =
-        new Card(run(letter), new NodeName(letter), true, true, 0, "v", Duration.ZERO, null, HighWater.NONE);
+        new Card(
+            run(letter),
+            new NodeName(letter),
+            true,
+            true,
+            0,
+            "v",
+            Duration.ZERO,
+            null,
+            HighWater.NONE);
     Seat seat = new Seat(store, store, true);
     Heartbeat heartbeat =
-        new Heartbeat(card, new Claim.Listening(), null, List.of(), Duration.ZERO, List.of(), 1, 0, seat);
+        new Heartbeat(
+            card, new Claim.Listening(), null, List.of(), Duration.ZERO, List.of(), 1, 0, seat);
     return Heard.NOBODY.heartbeat(heartbeat, at(0)).electors().getFirst();
   }
 

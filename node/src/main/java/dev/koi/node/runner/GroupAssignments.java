@@ -121,6 +121,9 @@ record GroupAssignments(NodeName node, Configuration configuration, ClusterSpec 
    * protect a resource that only this node's file gives to the group.
    */
   private @Nullable ServiceProblem conflict(GroupName group, List<Leftover> leftovers) {
+    if (!hasNamedGroups()) {
+      return null; // as at level 1, where the files of the nodes may differ
+    }
     for (Leftover leftover : leftovers) {
       if (!belongsTo(group, leftover.key())) {
         return new ServiceProblem(
@@ -134,9 +137,9 @@ record GroupAssignments(NodeName node, Configuration configuration, ClusterSpec 
   }
 
   private boolean belongsTo(GroupName group, String resource) {
-    GroupSpec declared = spec.group(group);
+    GroupSpec declared = spec.groups().get(group);
     return declared != null
-        ? declared.resources().contains(resource)
+        ? !declared.removed() && declared.resources().contains(resource)
         : spec.groups().values().stream()
             .allMatch(g -> g.removed() || !g.resources().contains(resource));
   }

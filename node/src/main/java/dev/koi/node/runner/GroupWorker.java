@@ -403,6 +403,9 @@ final class GroupWorker {
       Holder granted = orders.state().holder();
       keep(holder.told(orders.state(), granted == null || accepts(granted, now), at, now));
     }
+    if (assignment.conflict() != null && !maintained) {
+      keep(holder.resign());
+    }
     keep(holder.tick(at, now));
     earlier.look(services, maintained);
     boolean inhabited = guards.isInhabited(holder.tenure(), services);
@@ -425,11 +428,13 @@ final class GroupWorker {
    * E10).
    */
   private boolean accepts(Holder granted, Moment now) {
-    GrantScope scope = granted.scope();
+    boolean alone =
+        !GroupAssignments.isNamed(group) && !assignment.optional(); // no other group exists
+    GrantScope scope = alone ? null : granted.scope();
     boolean covered =
         scope == null
             || assignment.guarded().leftovers().stream()
-                .allMatch(l -> scope.resources().contains(l.name()));
+                .allMatch(l -> scope.resources().contains(l.key()));
     return covered && assignment.conflict() == null && guards.terms().accept(granted.timing(), now);
   }
 
