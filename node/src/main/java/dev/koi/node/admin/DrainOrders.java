@@ -156,8 +156,8 @@ final class DrainOrders {
                 + " takes no new group, but some of its groups cannot move yet; they move when they"
                 + " can");
     stuck.forEach(
-        (why, groups) -> lines.add("  cannot move " + GroupNames.list(groups) + ": " + why));
-    moved.forEach((to, groups) -> lines.add("  moved to " + to + ": " + GroupNames.list(groups)));
+        (why, groups) -> lines.add("cannot move " + GroupNames.list(groups) + ": " + why));
+    moved.forEach((to, groups) -> lines.add("moved to " + to + ": " + GroupNames.list(groups)));
     String text = String.join("\n", lines);
     return stuck.isEmpty() ? Response.done(text) : Response.refused(Refusal.FAILED, text);
   }
