@@ -27,7 +27,8 @@ class FullScanTest {
       if (shape.store() && !shape.groups().upgrade()) {
         worlds++;
         String world = "seed " + seed;
-        new World(shape, chance, (s, ports) -> new Compared(new Daemon(s, ports), world), null, null)
+        new World(
+                shape, chance, (s, ports) -> new Compared(new Daemon(s, ports), world), null, null)
             .run(Duration.ofMinutes(1));
       }
     }

@@ -172,7 +172,6 @@ public final class Elector {
   static SortedSet<GroupName> known(Situation at) {
     SortedSet<GroupName> names = new TreeSet<>(at.agreed().groups().keySet());
     names.addAll(at.agreed().spec().groups().keySet());
-    names.addAll(at.agreed().spec().groupMaintenance().keySet());
     for (Peer peer : at.heard().peers().values()) {
       if (peer.report() != null && peer.card().runner()) {
         peer.report().groups().forEach(g -> names.add(g.group()));
@@ -206,10 +205,7 @@ public final class Elector {
     if (adopts(name, group)) {
       return;
     }
-    if (MaintenanceExpiry.isOver(at.agreed().spec().groupMaintenance().get(name), at.wallMillis())) {
-      changes.add(new Change.GroupMaintained(name, false, ClusterSpec.NO_END));
-      reasons.add(new ElectorReason.MaintenanceExpired(name));
-    } else if (group.holder() != null) {
+    if (group.holder() != null) {
       keepOrTake(name, group, group.holder());
     } else if (!isWanted(at, name)) {
       waitsFor = new Obstacle.NotDeclared();

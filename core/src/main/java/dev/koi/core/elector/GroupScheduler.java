@@ -72,7 +72,6 @@ public final class GroupScheduler {
       return;
     }
     markChanged(last.agreed(), at.agreed());
-    dirty.addAll(MaintenanceExpiry.expired(at.agreed().spec().groupMaintenance(), at.wallMillis()));
     // Renewals move a deadline without an event. Looking two heartbeats ahead finds the new one
     // before
     // the old one wakes the daemon; the rest covers the margin of Elector.earliestLapse.

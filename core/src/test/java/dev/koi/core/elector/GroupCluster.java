@@ -60,7 +60,7 @@ import java.util.TreeSet;
  *   b silent|heard|late|punctual
  *   b db ready|unready|failed|deaf|stuck|stray|tame    deaf: takes no grant; stuck: does not release
  *   hold db | commit db  the log keeps the group's changes pending, or goes on
- *   show | why db | +MS
+ *   show | why db | +MS | date MS (sets the leader's wall clock so far ahead)
  * </pre>
  */
 final class GroupCluster {
@@ -105,6 +105,8 @@ final class GroupCluster {
   private final Set<GroupName> heldBack = new TreeSet<>();
   private final Map<GroupName, Class<?>> waits = new TreeMap<>();
   private final List<String> said = new ArrayList<>();
+  private final MaintenanceTimers timers = new MaintenanceTimers();
+  private long dateOffset;
   private Heard heard = Heard.NOBODY;
   private long millis;
   private Leadership term = Leadership.begin(agreed, now(), now(), now());
@@ -140,6 +142,7 @@ final class GroupCluster {
                 ? new Change.NodeMaintained(Cast.node(w[1]), on, until)
                 : new Change.GroupMaintained(group(w[1]), on, until));
       }
+      case "date" -> dateOffset = Long.parseLong(w[1]);
       case "hold" -> heldBack.add(group(w[1]));
       case "commit" -> heldBack.remove(group(w[1]));
       case "show" -> Elector.groups(situation()).forEach(this::show);
@@ -214,6 +217,12 @@ final class GroupCluster {
     }
     term = term.pulsed(millis, now(), scheduler.longestWait(settings.timing().electorWait()));
     nodes.forEach(this::act);
+    for (MaintenanceTimers.Expiry expiry : timers.expired(situation())) {
+      if (!pending.blocks(expiry.change())) {
+        said.add(stamped(English.of(expiry.reason(), Cast::letter)));
+        propose(expiry.change());
+      }
+    }
     Decision decision = scheduler.decide(situation(), pending);
     assertThat(scheduler.missedByLastDecision()).as("missed at %d ms", millis).isEmpty();
     term = term.decided(decision);
@@ -304,8 +313,12 @@ final class GroupCluster {
       String text =
           English.of(reason, Cast::letter)
               .replaceAll("epoch \\d+", "epoch " + counter(reason.group()));
-      said.add(String.format(Locale.ROOT, "%.2f %s", millis / 1000.0, text));
+      said.add(stamped(text));
     }
+  }
+
+  private String stamped(String text) {
+    return String.format(Locale.ROOT, "%.2f %s", millis / 1000.0, text);
   }
 
   /** The epoch without its generation: the next one while the group is vacant. */
@@ -340,7 +353,7 @@ final class GroupCluster {
   }
 
   Situation situation() {
-    return new Situation(settings, agreed, heard, term, true, now(), millis);
+    return new Situation(settings, agreed, heard, term, true, now(), millis + dateOffset);
   }
 
   Moment now() {

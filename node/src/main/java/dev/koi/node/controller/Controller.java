@@ -2,7 +2,6 @@ package dev.koi.node.controller;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
-import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.Freed;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
@@ -13,13 +12,11 @@ import dev.koi.core.elector.ElectorSettings;
 import dev.koi.core.elector.GroupScheduler;
 import dev.koi.core.elector.Impasse;
 import dev.koi.core.elector.Leadership;
-import dev.koi.core.elector.MaintenanceExpiry;
+import dev.koi.core.elector.MaintenanceTimers;
 import dev.koi.core.elector.Remembrance;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.name.GroupName;
-import dev.koi.core.name.NodeId;
-import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.core.upgrade.LevelPolicy;
 import dev.koi.node.base.Self;
@@ -54,6 +51,7 @@ public final class Controller {
   private long term;
   private Impasse impasse = Impasse.NONE;
   private GroupScheduler scheduler = new GroupScheduler();
+  private MaintenanceTimers maintenanceTimers = new MaintenanceTimers();
 
   /** Kept while its sources are the same: the scheduler takes a new object for a change. */
   private ElectorSettings electorSettings;
@@ -190,6 +188,7 @@ public final class Controller {
       agreed = begin.agreed();
       memory.heard(HighWater.of(agreed));
       scheduler = new GroupScheduler();
+      maintenanceTimers = new MaintenanceTimers();
       leadership = Leadership.begin(agreed, self.began(), begin.confirmed(), now);
     } else if (!agreement.leads() && leadership != null) {
       leadership = null;
@@ -258,7 +257,7 @@ public final class Controller {
         continue;
       }
       Change raise = LevelPolicy.automatic(at);
-      if ((raise != null && commitOnce(raise, now)) || endNodeMaintenance(at)) {
+      if ((raise != null && commitOnce(raise, now)) || endTimedMaintenance(at)) {
         continue;
       }
       Decision decision = scheduler.decide(at, agreement.pending());
@@ -273,13 +272,12 @@ public final class Controller {
     throw new IllegalStateException("the elector's rules disagree about " + agreed);
   }
 
-  /** Whether it proposed to end the maintenance of a node whose time is over. */
-  private boolean endNodeMaintenance(Situation at) {
+  /** Whether it proposed to end a maintenance whose time is over. */
+  private boolean endTimedMaintenance(Situation at) {
     boolean proposed = false;
-    for (NodeId node :
-        MaintenanceExpiry.expired(agreed.spec().nodeMaintenance(), at.wallMillis())) {
-      if (commitOnce(new Change.NodeMaintained(node, false, ClusterSpec.NO_END), at.now())) {
-        diary.note(new NodeReason.MaintenanceExpired(node));
+    for (MaintenanceTimers.Expiry expiry : maintenanceTimers.expired(at)) {
+      if (commitOnce(expiry.change(), at.now())) {
+        diary.note(expiry.reason());
         proposed = true;
       }
     }
