@@ -118,6 +118,9 @@ public final class Daemon implements Handler {
   /** What was put off for the sake of the next event has not been done yet. */
   private boolean owing;
 
+  /** Events were delivered to workers, and the conclusions wait for the event that follows. */
+  private boolean deferred;
+
   /** Of {@link #nextWake}, as long as nothing has happened since. */
   private @Nullable Moment wake;
 
@@ -221,7 +224,10 @@ public final class Daemon implements Handler {
     news |= owing ? mail.toSelf(now) : settle(now);
     neighbourhood.step(now);
     post.send(links.tick(now));
-    if (news && begun && !departure.hasEnded()) {
+    // When hundreds of scripts end at once, the conclusions are drawn once for all that are queued.
+    news |= deferred;
+    deferred = news && owing && isOfWorker(event);
+    if (news && !deferred && begun && !departure.hasEnded()) {
       if (!departure.hasLeft()) {
         conclude(now);
         settle(now);
@@ -390,6 +396,15 @@ public final class Daemon implements Handler {
     if (reloading.restarts()) {
       departure.begin("the configuration has changed: the inside begins anew", now);
     }
+  }
+
+  /** Whether it only marks a worker for evaluation. No lease is renewed before that evaluation. */
+  private static boolean isOfWorker(Event event) {
+    return event instanceof Event.Ended
+        || event instanceof Event.Guarded
+        || event instanceof Event.Surveyed
+        || event instanceof Event.Left
+        || event instanceof Event.Look;
   }
 
   private void saveFailed(Event.SaveFailed failure, Moment now) {

@@ -12,8 +12,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The latest report of each group on this node. The list of them is rebuilt only after a change. */
+/**
+ * The latest report of each group on this node. The list of them is rebuilt only after a change.
+ */
 final class GroupReports {
+
+  /** With several groups, a new age is worth a new list only this often. */
+  private static final Duration AGE_RESOLUTION = Duration.ofMillis(100);
 
   private final SortedMap<GroupName, GroupReport> reports = new TreeMap<>();
   private final SortedMap<GroupName, String> folderFailures = new TreeMap<>();
@@ -22,6 +27,7 @@ final class GroupReports {
   private final Map<GroupName, GroupWorker> ageing = new LinkedHashMap<>();
 
   private @Nullable List<GroupReport> all;
+  private @Nullable Moment aged;
 
   /** Sets the report of a group that has no worker; null removes it. */
   void put(GroupName group, @Nullable GroupReport report) {
@@ -50,6 +56,17 @@ final class GroupReports {
   }
 
   List<GroupReport> all(Moment now) {
+    if (reports.size() == 1 || aged == null || now.since(aged).compareTo(AGE_RESOLUTION) >= 0) {
+      age(now);
+    }
+    if (all == null) {
+      all = List.copyOf(reports.values());
+    }
+    return all;
+  }
+
+  private void age(Moment now) {
+    aged = now;
     for (GroupWorker worker : ageing.values()) {
       GroupReport report = reports.get(worker.group());
       Duration age = worker.sinceFailure(now);
@@ -57,10 +74,6 @@ final class GroupReports {
         store(worker.group(), report.since(age));
       }
     }
-    if (all == null) {
-      all = List.copyOf(reports.values());
-    }
-    return all;
   }
 
   List<String> folderFailures() {

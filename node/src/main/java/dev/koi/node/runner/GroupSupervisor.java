@@ -469,7 +469,7 @@ public final class GroupSupervisor {
     }
     deadlines.expire(now, dirty::add);
     Duration halfBeat = self.heartbeat().dividedBy(2);
-    if (!now.isBefore(polled.plus(halfBeat))) {
+    if (!now.isBefore(polled.plus(halfBeat).max(polled.plus(pollSpacing())))) {
       polled = now;
       dirty.addAll(unsettled);
     }
@@ -492,6 +492,11 @@ public final class GroupSupervisor {
       }
       renewals.update(worker);
     }
+  }
+
+  /** With many workers in transition, polling must leave time for the events that settle them. */
+  private Duration pollSpacing() {
+    return Duration.ofMillis(Math.max(0, unsettled.size() - 1));
   }
 
   private NodeConditions conditions(Moment now) {
@@ -533,7 +538,7 @@ public final class GroupSupervisor {
     // A heartbeat usually comes first, and the poll goes with it.
     return unsettled.isEmpty()
         ? next
-        : next.min(polled.plus(self.heartbeat()).plus(self.heartbeat()));
+        : next.min(polled.plus(self.heartbeat().multipliedBy(2)).max(polled.plus(pollSpacing())));
   }
 
   // What others ask.

@@ -3,6 +3,7 @@ package dev.koi.node.status;
 import dev.koi.core.event.Attendance;
 import dev.koi.core.event.Course;
 import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Held;
 import dev.koi.core.message.Message.Report;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.NodeReason;
@@ -13,6 +14,7 @@ import dev.koi.node.controller.ElectionSide;
 import dev.koi.node.events.Diary;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,11 @@ public final class Onlooker {
   private final Function<GroupName, @Nullable GiveUp> givingUp;
   private final ElectionSide election;
   private final Map<GroupName, Course> courses = new HashMap<>();
+  private List<GroupReport> followed = List.of();
+
+  /** The reason for a demotion may become known without a change of the report. */
+  private boolean demoting;
+
   private Attendance attendance = Attendance.FULL;
 
   public Onlooker(
@@ -36,8 +43,21 @@ public final class Onlooker {
   }
 
   /** Looks around, after an event in which this node said this of itself. */
+  @SuppressWarnings("ReferenceEquality") // the list is replaced when a group changes
   public void step(Report own, Moment now) {
-    for (GroupReport group : own.groups()) {
+    if (own.groups() != followed || demoting) {
+      follow(own.groups(), now);
+    }
+    if (election.beats(now)) {
+      callTheRoll(now);
+    }
+  }
+
+  private void follow(List<GroupReport> groups, Moment now) {
+    followed = groups;
+    demoting = false;
+    for (GroupReport group : groups) {
+      demoting |= group.held() != null && group.held().phase() == Held.Phase.DEMOTING;
       GroupName name = group.group();
       Course.Hold hold = new Course.Hold(group.held(), givingUp.apply(name));
       Course.Step step = Course.step(name, courses.get(name), hold, now);
@@ -47,9 +67,6 @@ public final class Onlooker {
         courses.put(name, step.next());
       }
       step.reasons().forEach(diary::note);
-    }
-    if (election.beats(now)) {
-      callTheRoll(now);
     }
   }
 
