@@ -183,7 +183,8 @@ final class Distance {
             site.guarded(),
             site.leftover(),
             Set.of(),
-            null);
+            null,
+            site.groups());
     Scene scene = new Scene(shape, timeline, new Trace(timeline, null), new Tally(), oracle);
     Chance chance = new Chance(seed);
     network = new SimNetwork(scene, chance.fork(), nodes::get);

@@ -1,6 +1,7 @@
 package dev.koi.sim;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How many machines there are, and what they have.
@@ -9,6 +10,7 @@ import java.util.List;
  * @param judged whether two masters are a mistake, whatever happens
  * @param leftover whether promote adds an address too
  * @param drift of the last machine's crystal, in parts per million
+ * @param groups the named groups, null if there are none
  */
 record Site(
     int machines,
@@ -18,7 +20,20 @@ record Site(
     boolean guarded,
     boolean judged,
     boolean leftover,
-    int drift) {
+    int drift,
+    Shape.@Nullable Groups groups) {
+
+  Site(
+      int machines,
+      int electors,
+      List<Shape.Service> services,
+      boolean store,
+      boolean guarded,
+      boolean judged,
+      boolean leftover,
+      int drift) {
+    this(machines, electors, services, store, guarded, judged, leftover, drift, null);
+  }
 
   Site(int machines, List<Shape.Service> services, boolean store, boolean guarded) {
     this(machines, machines, services, store, guarded, true, false, 0);
