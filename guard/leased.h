@@ -7,6 +7,10 @@
  * stays armed during an orderly demotion, also after the daemon has found the tree empty.
  */
 
+#include <linux/magic.h>
+#include <sys/fsuid.h>
+#include <sys/vfs.h>
+
 enum { EXEC_REFUSED = 1, EXEC_NOT_MASTER = 75, EXEC_CANNOT_RUN = 126, EXEC_NOT_FOUND = 127 };
 enum { EXEC_ANSWER_SECONDS = 30 };
 
@@ -55,12 +59,41 @@ static bool is_still_promoted(const struct seat *s) {
   return answered && strstr(answer, wanted) != NULL;
 }
 
+/* As the daemon's user: if that is not root, it could not kill what is in a cgroup that root made. */
+static void make_tree_as(const struct stat *owner, const struct seat *s) {
+  setfsgid(owner->st_gid);
+  setfsuid(owner->st_uid);
+  make_tree(s);
+  setfsuid(geteuid());
+  setfsgid(getegid());
+}
+
+/* The path comes from the daemon's user, so nothing is written unless it names a cgroup. */
+static bool enter_cgroup(const char *path) {
+  int folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (folder < 0) return false;
+  struct statfs kind;
+  errno = EINVAL;
+  bool is_cgroup = fstatfs(folder, &kind) == 0 && kind.f_type == CGROUP2_SUPER_MAGIC;
+  int file = is_cgroup ? openat(folder, "cgroup.procs", O_WRONLY | O_CLOEXEC) : -1;
+  bool entered = file >= 0 && write(file, "0", 1) == 1;
+  int error = errno;
+  if (file >= 0) close(file);
+  close(folder);
+  errno = error;
+  return entered;
+}
+
 static bool join_tree(const struct seat *s) {
   /* In a container the same path may be another hierarchy, where a new tree would be nobody's. */
-  if (access(guards_cgroup("cgroup.procs"), F_OK) != 0) return false;
+  struct stat guards, cells;
+  if (stat(guards_cgroup(""), &guards) != 0) return false;
+  char path[PATH_MAX + 8];
+  snprintf(path, sizeof path, "%s/cells", run_dir);
+  if (stat(path, &cells) != 0) return false;
   for (int tries = 0; tries < 10; tries++) { /* an empty tree may be removed meanwhile */
-    make_tree(s);
-    if (write_text(tree_path(s->cell, tree_name(s), "cgroup.procs"), "0")) return true;
+    make_tree_as(&cells, s);
+    if (enter_cgroup(tree_path(s->cell, tree_name(s), ""))) return true;
   }
   return false;
 }

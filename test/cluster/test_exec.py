@@ -14,6 +14,7 @@ sys.path.insert(0, str(ROOT / "chaos"))
 import cgroups
 
 EXEC = ("exec", "--if-master", "default", "--")
+NOBODY = 65534
 
 # Each promotion notes whether a process of the command still holds the lock. A file holds back a demotion.
 PROBE = """\
@@ -113,6 +114,17 @@ class ExecTest(ClusterCase):
         self.assertEqual("running\n", process.stdout.readline())
         process.send_signal(signal.SIGTERM)
         self.assertEqual(9, process.wait(PATIENCE))
+
+    def test_a_cgroup_that_it_makes_belongs_to_the_daemons_user(self):
+        master = self.master()
+        group = next((cgroups.mounted() / self.cgroup.name / master.name).glob("koi-*/default"))
+        tree = group / f"e{self.epoch(master)}"
+        tree.rmdir()  # as the guards do during maintenance
+        for path in (group, master.folder / "run/cells"):
+            os.chown(path, NOBODY, NOBODY)
+            self.addCleanup(os.chown, path, 0, 0)
+        self.assertEqual("ran\n", master.koi(*EXEC, "echo", "ran").stdout)
+        self.assertEqual(NOBODY, (tree / "cgroup.kill").stat().st_uid)
 
     def test_a_move_ends_the_command_and_admits_no_other(self):
         master = self.master()
