@@ -3,7 +3,7 @@
 import itertools
 import threading
 
-from case import also_quick, timing
+from case import SLOW_TIER, also_quick, timing
 from store_case import FAST, StoreCase
 
 SLOW = True
@@ -14,6 +14,8 @@ class WordsTest(StoreCase):
 
     def same_answers(self, machines):
         for machine in machines:
+            if not SLOW_TIER:  # a read waits five seconds, and a busy machine may need longer to elect
+                self.eventually(lambda m=machine: self.value(m, "a/b"), f"{machine.name} reaches a leader")
             with self.subTest(node=machine.name):
                 self.assertEqual("b\n", self.obeyed(machine, "kv", "list", "a"))
                 self.assertEqual("2\n", self.obeyed(machine, "kv", "get", "a/b"))

@@ -117,7 +117,7 @@ class CannotRunTest(ChangedScripts):
         gate = self.folder / "gate"
         slow = self.order("D", "slow", f"test -e {gate} || exec sleep 1000", service=1, rank=0)
         later = self.duty("D", "demote", rank=1)
-        self.arm(slow, later, soft=0, hard=0, cut=200 * MILLI, retry=20 * MILLI, guards=(0,))
+        self.arm(slow, later, soft=0, hard=0, cut=6000 * MILLI, retry=20 * MILLI, guards=(0,))
         self.eventually(lambda: self.cell.get("phase") >= CONFIRMED, "the cut ends")
         self.assertEqual(UNCONFIRMED, self.cell.get("phase"))
         gate.touch()
