@@ -111,6 +111,8 @@ static int step_failed(const char *verb, int code) {
 }
 
 static int start_package(void) {
+  bool fence = getenv("KOI_PACKAGE_FENCE") != NULL; /* an earlier owner never confirmed its stop */
+  unsetenv("KOI_PACKAGE_FENCE");
   int code = call_script("status", NULL, package.timeout);
   if (code == PACKAGE_UP || code == PACKAGE_DEGRADED) {
     fprintf(stderr, "`status` says that it is not down: stopping it first\n");
@@ -118,9 +120,11 @@ static int start_package(void) {
   } else if (code != PACKAGE_DOWN) {
     return unusable_status(code);
   }
-  /* Scripts exit with 0 on verbs that they do not know, so its success proves nothing: the lease does. */
-  code = call_script("fence", NULL, package.timeout);
-  if (code != 0 && !lacks_fence(code)) return step_failed("fence", code);
+  if (fence) {
+    /* Scripts exit with 0 on verbs that they do not know, so its success proves nothing: the lease does. */
+    code = call_script("fence", NULL, package.timeout);
+    if (code != 0 && !lacks_fence(code)) return step_failed("fence", code);
+  }
   code = call_script("start", NULL, package.start_timeout);
   return code == CALL_ABORTED || code == SERVICE_CRITICAL ? SERVICE_FAILED : code;
 }

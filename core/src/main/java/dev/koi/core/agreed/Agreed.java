@@ -134,6 +134,16 @@ public record Agreed(
     return null;
   }
 
+  /** Whether the group is held, and as a package. An adopted grant has no scope: the settings decide. */
+  public boolean isHeldAsPackage(GroupName name) {
+    Holder holder = group(name).holder();
+    if (holder == null) {
+      return false;
+    }
+    GrantScope scope = holder.scope() == null ? GrantScope.next(spec, name) : holder.scope();
+    return scope != null && scope.type() == GroupSpec.Type.PACKAGE;
+  }
+
   /**
    * The state after a change.
    *
@@ -183,7 +193,8 @@ public record Agreed(
           }
           case Change.Adopted a -> {
             check(a.epoch().isAfter(before.epoch()), "adopted an epoch of the past", change);
-            yield before.granted(a.epoch(), a.holder());
+            // This leader missed how the earlier grant ended, so it knows of no confirmed stop.
+            yield (isHeldAsPackage(a.group()) ? before.holderLost() : before).granted(a.epoch(), a.holder());
           }
           case Change.Released r -> {
             check(r.epoch().equals(before.epoch()), "released another epoch", change);
@@ -208,7 +219,12 @@ public record Agreed(
             check(!before.unconfirmed(), "lapsed though it is unconfirmed", change);
             check(!before.fencing(), "lapsed though it is being fenced", change);
             check(before.holder() != null, "lapsed though nobody holds it", change);
-            yield before.vacated();
+            yield (l.ownerLost() ? before.holderLost() : before).vacated();
+          }
+          case Change.LostOwnersCleared c -> {
+            check(c.epoch().equals(before.epoch()), "lost owners cleared by another epoch", change);
+            check(before.holder() != null, "lost owners cleared though nobody holds it", change);
+            yield before.withoutLostOwners();
           }
           case Change.Recalled r -> {
             check(r.epoch().equals(before.epoch()), "recalled another epoch", change);

@@ -46,8 +46,20 @@ public sealed interface Change {
    */
   record Fencing(GroupName group, Epoch epoch, Incarnation incarnation) implements OfGroup {}
 
-  /** The holder was silent for longer than W: the epoch is answered no more (SAFETY E4). */
-  record Lapsed(GroupName group, Epoch epoch) implements OfGroup {}
+  /**
+   * The holder was silent for longer than W: the epoch is answered no more (SAFETY E4).
+   *
+   * @param ownerLost it may have started a package, and joins {@link GroupState#lostOwners}. Needs level 2
+   */
+  record Lapsed(GroupName group, Epoch epoch, boolean ownerLost) implements OfGroup {
+
+    public Lapsed(GroupName group, Epoch epoch) {
+      this(group, epoch, false);
+    }
+  }
+
+  /** The holder has started the package, so its {@link GroupState#lostOwners} need no more fencing. */
+  record LostOwnersCleared(GroupName group, Epoch epoch) implements OfGroup {}
 
   /** The holder shall demote and release; it renews until it has. */
   record Recalled(GroupName group, Epoch epoch, Recall why) implements OfGroup {}

@@ -5,7 +5,10 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param freed the latest epochs whose holders went down, oldest first: for people, and for electors that
  *     must not wait for who will never speak again
  * @param fencing whether the holder is being fenced: its epoch is answered no more (SAFETY E7)
+ * @param lostOwners of a package: the nodes that lost it without confirming their stop. They stay listed
+ *     until a later holder has started it, so that a failed {@code fence} lets no other node skip its own
  */
 public record GroupState(
     Epoch epoch,
@@ -33,7 +38,8 @@ public record GroupState(
     Arming hold,
     boolean unconfirmed,
     List<Freed> freed,
-    boolean fencing) {
+    boolean fencing,
+    SortedSet<NodeId> lostOwners) {
 
   /** Each heartbeat that carries what is agreed carries these too. */
   private static final int MOST_FREED = 3;
@@ -43,6 +49,29 @@ public record GroupState(
 
   public GroupState {
     freed = List.copyOf(freed);
+    lostOwners =
+        lostOwners.isEmpty()
+            ? Collections.emptySortedSet()
+            : Collections.unmodifiableSortedSet(new TreeSet<>(lostOwners));
+  }
+
+  /** A state without lost owners. */
+  public GroupState(
+      Epoch epoch,
+      @Nullable Holder holder,
+      @Nullable Recall recall,
+      boolean manual,
+      @Nullable NodeId target,
+      Arming hold,
+      boolean unconfirmed,
+      List<Freed> freed,
+      boolean fencing) {
+    this(epoch, holder, recall, manual, target, hold, unconfirmed, freed, fencing, new TreeSet<>());
+  }
+
+  /** Whether this node must call the package's {@code fence} before {@code start}; never for itself. */
+  public boolean needsFenceBy(NodeId node) {
+    return lostOwners.size() > (lostOwners.contains(node) ? 1 : 0);
   }
 
   public boolean isHeldBy(NodeId node) {
@@ -55,7 +84,7 @@ public record GroupState(
   }
 
   GroupState granted(Epoch next, Holder to) {
-    return new GroupState(next, to, null, manual, target, Arming.ARMED, false, freed, false);
+    return new GroupState(next, to, null, manual, target, Arming.ARMED, false, freed, false, lostOwners);
   }
 
   /** A grant that names no resources (of level 1, or adopted) is taken to cover those of this spec. */
@@ -66,11 +95,12 @@ public record GroupState(
     Holder named =
         new Holder(
             holder.incarnation(), holder.timing(), holder.machine(), holder.name(), GrantScope.of(spec));
-    return new GroupState(epoch, named, recall, manual, target, hold, unconfirmed, freed, fencing);
+    return new GroupState(
+        epoch, named, recall, manual, target, hold, unconfirmed, freed, fencing, lostOwners);
   }
 
   GroupState vacated() {
-    return new GroupState(epoch, null, null, manual, target, Arming.ARMED, false, freed, false);
+    return new GroupState(epoch, null, null, manual, target, Arming.ARMED, false, freed, false, lostOwners);
   }
 
   /** What a holder that is still there did in good order is no news. */
@@ -81,27 +111,42 @@ public record GroupState(
     List<Freed> latest = new ArrayList<>(freed);
     latest.add(new Freed(by.epoch(), by.incarnation(), by.proof(), by.atMillis()));
     int from = Math.max(0, latest.size() - MOST_FREED);
-    return new GroupState(
-        epoch, null, null, manual, target, Arming.ARMED, false, latest.subList(from, latest.size()), false);
+    List<Freed> kept = latest.subList(from, latest.size());
+    return new GroupState(epoch, null, null, manual, target, Arming.ARMED, false, kept, false, lostOwners);
   }
 
   GroupState recalled(Recall why) {
-    return new GroupState(epoch, holder, why, manual, target, hold, unconfirmed, freed, fencing);
+    return new GroupState(epoch, holder, why, manual, target, hold, unconfirmed, freed, fencing, lostOwners);
   }
 
   GroupState steered(boolean nowManual, @Nullable NodeId nowTarget) {
-    return new GroupState(epoch, holder, recall, nowManual, nowTarget, hold, unconfirmed, freed, fencing);
+    return new GroupState(
+        epoch, holder, recall, nowManual, nowTarget, hold, unconfirmed, freed, fencing, lostOwners);
   }
 
   GroupState armed(Arming next) {
-    return new GroupState(epoch, holder, recall, manual, target, next, unconfirmed, freed, fencing);
+    return new GroupState(
+        epoch, holder, recall, manual, target, next, unconfirmed, freed, fencing, lostOwners);
   }
 
   GroupState doubted() {
-    return new GroupState(epoch, holder, recall, manual, target, hold, true, freed, fencing);
+    return new GroupState(epoch, holder, recall, manual, target, hold, true, freed, fencing, lostOwners);
   }
 
   GroupState fenced() {
-    return new GroupState(epoch, holder, recall, manual, target, hold, unconfirmed, freed, true);
+    return new GroupState(epoch, holder, recall, manual, target, hold, unconfirmed, freed, true, lostOwners);
+  }
+
+  /** Adds the holder to the lost owners. */
+  GroupState holderLost() {
+    SortedSet<NodeId> lost = new TreeSet<>(lostOwners);
+    if (holder != null) {
+      lost.add(holder.node());
+    }
+    return new GroupState(epoch, holder, recall, manual, target, hold, unconfirmed, freed, fencing, lost);
+  }
+
+  GroupState withoutLostOwners() {
+    return new GroupState(epoch, holder, recall, manual, target, hold, unconfirmed, freed, fencing);
   }
 }

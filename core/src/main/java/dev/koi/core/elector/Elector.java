@@ -299,11 +299,22 @@ public final class Elector {
     } else if (lapse instanceof ElectorReason.NeverTaken && node.equals(group.target())) {
       steer(name, new ElectorReason.TargetUnfit(name, node, notTaken(name, desk)));
     } else if (lapse != null) {
-      changes.add(new Change.Lapsed(name, group.epoch()));
+      // A holder whose grant was never confirmed has started nothing.
+      boolean ownerLost = lapse instanceof ElectorReason.Silent && at.agreed().isHeldAsPackage(name);
+      changes.add(new Change.Lapsed(name, group.epoch(), ownerLost));
       reasons.add(lapse);
+    } else if (!group.lostOwners().isEmpty() && isPromoted(name, group, node)) {
+      changes.add(new Change.LostOwnersCleared(name, group.epoch()));
     } else if (group.recall() == null) {
       serveOrder(name, group, desk, holder);
     }
+  }
+
+  private boolean isPromoted(GroupName name, GroupState group, NodeId holder) {
+    Peer peer = at.heard().peer(holder);
+    GroupReport report = peer == null ? null : peer.group(name);
+    Held held = report == null ? null : report.held();
+    return held != null && held.epoch().equals(group.epoch()) && held.phase() == Held.Phase.PROMOTED;
   }
 
   /** Brief states in which several timers run: the group is evaluated with every decision. */

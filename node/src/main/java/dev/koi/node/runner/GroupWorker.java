@@ -509,7 +509,8 @@ final class GroupWorker {
     services = step.state();
     step.reasons().forEach(reason -> diary.note(reason, group));
     NodeName master = orders == null ? null : orders.master();
-    step.actions().forEach(action -> launching.act(action, holder.tenure(), master, now));
+    boolean fence = orders != null && orders.state().needsFenceBy(self.id());
+    step.actions().forEach(action -> launching.act(action, holder.tenure(), master, fence, now));
   }
 
   @SuppressWarnings("ReferenceEquality")

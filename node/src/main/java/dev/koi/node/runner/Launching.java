@@ -18,16 +18,18 @@ import org.jspecify.annotations.Nullable;
 /** Does what the runner of a group has decided: scripts begin in their trees, and are told of the lease. */
 record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName group) {
 
-  void act(RunnerAction action, Tenure tenure, @Nullable NodeName master, Moment now) {
+  /** With {@code fence}, a package's promote calls the script's {@code fence} before its {@code start}. */
+  void act(RunnerAction action, Tenure tenure, @Nullable NodeName master, boolean fence, Moment now) {
     switch (action) {
-      case RunnerAction.Launch l -> launch(l, tenure, master, now);
+      case RunnerAction.Launch l -> launch(l, tenure, master, fence, now);
       case RunnerAction.Terminate t -> scripts.terminate(t.id());
       case RunnerAction.Kill k -> scripts.kill(k.ids());
       case RunnerAction.Survey s -> scripts.survey(s.ids(), s.ticket());
     }
   }
 
-  private void launch(RunnerAction.Launch l, Tenure tenure, @Nullable NodeName master, Moment now) {
+  private void launch(
+      RunnerAction.Launch l, Tenure tenure, @Nullable NodeName master, boolean fence, Moment now) {
     boolean confirms =
         l.reason() instanceof RunnerReason.Runs runs && runs.why() == RunnerReason.Why.TO_CONFIRM;
     if (confirms) {
@@ -37,6 +39,9 @@ record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName g
     Map<String, String> environment = new TreeMap<>(l.environment());
     environment.put("KOI_MASTER", master == null ? "" : master.text());
     environment.put("KOI_LEASE_MS", Long.toString(tenure.millisLeft(now)));
+    if (fence && l.action() == Action.PROMOTE) {
+      environment.put("KOI_PACKAGE_FENCE", "1"); // read by guard/package.h
+    }
     Scripts.Place place = place(l.action(), tenure);
     boolean takesDown = confirms || l.action() == Action.DEMOTE || l.action() == Action.STOP;
     scripts.launch(new Scripts.Launch(l.id(), l.command(), l.folder(), environment, label, place, takesDown));

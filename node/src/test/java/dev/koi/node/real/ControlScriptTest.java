@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,14 +30,13 @@ class ControlScriptTest {
       delimiter = '|',
       textBlock =
           """
-          start   | status) exit 1                      | 0  | status fence start
-          start   | status) exit 0                      | 0  | status stop fence start
-          start   | status) exit 2                      | 0  | status stop fence start
+          start   | status) exit 1                      | 0  | status start
+          start   | status) exit 0                      | 0  | status stop start
+          start   | status) exit 2                      | 0  | status stop start
           start   | status) exit 3                      | 94 | status
           start   | status) exit 0;; stop) exit 5       | 1  | status stop
-          start   | status) exit 1;; fence) exit 1      | 1  | status fence
-          start   | status) exit 1;; start) exit 7      | 7  | status fence start
-          start   | status) exit 1;; start) ;; *) exit 2 | 0 | status fence koi-unknown-verb start
+          start   | status) exit 1;; fence) exit 1      | 0  | status start
+          start   | status) exit 1;; start) exit 7      | 7  | status start
           stop    | stop) exit 4                        | 4  | stop
           monitor | status) exit 0                      | 90 | status
           monitor | status) exit 1                      | 1  | status
@@ -47,9 +47,27 @@ class ControlScriptTest {
           probe   | status) exit 2                      | 90 | status
           standby | status) exit 0                      | 91 | ''
           """)
-  void verbsAndExitCodesAreMapped(String verb, String cases, int code, String calls) throws Exception {
+  void verbsAndExitCodesAreMapped(String verb, String cases, int code, String calls)
+      throws Exception {
     write("", cases);
     assertThat(adapter(verb, LONG)).isEqualTo(code);
+    assertThat(calls()).isEqualTo(calls);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          status) exit 1                       | 0 | status fence start
+          status) exit 0                       | 0 | status stop fence start
+          status) exit 1;; fence) exit 1       | 1 | status fence
+          status) exit 1;; start) ;; *) exit 2 | 0 | status fence koi-unknown-verb start
+          """)
+  void fenceRunsBeforeStartWhenAnOwnerWasLost(String cases, int code, String calls)
+      throws Exception {
+    write("", cases);
+    assertThat(adapter("start", LONG, Map.of("KOI_PACKAGE_FENCE", "1"))).isEqualTo(code);
     assertThat(calls()).isEqualTo(calls);
   }
 
@@ -69,8 +87,11 @@ class ControlScriptTest {
 
   @Test
   void parametersComeFromEchoAndFromModulesBesideTheScript() throws IOException {
-    Files.writeString(Files.createDirectory(folder.resolve("modules")).resolve("site"), "stop_timeout=120\n");
-    write(". modules/site; echo noise >&2; timeout=7; off_priority=1; b_priority=2", "echo) eval echo \\$$2");
+    Files.writeString(
+        Files.createDirectory(folder.resolve("modules")).resolve("site"), "stop_timeout=120\n");
+    write(
+        ". modules/site; echo noise >&2; timeout=7; off_priority=1; b_priority=2",
+        "echo) eval echo \\$$2");
     Event.PackageRead read = scanner().read(1, Set.of(new NodeName("db-1")));
     assertThat(read.parameters().timeout()).isEqualTo(Duration.ofSeconds(7));
     assertThat(read.parameters().stopTimeout()).isEqualTo(Duration.ofMinutes(2));
@@ -94,7 +115,8 @@ class ControlScriptTest {
     write("timeout=soon", "echo) eval echo \\$$2");
     Event.Found kept = (Event.Found) scanner.scan();
     assertThat(kept.problems()).hasSize(1);
-    assertThat(kept.services().getFirst().adapter().parameters().timeout()).isEqualTo(Duration.ofSeconds(5));
+    assertThat(kept.services().getFirst().adapter().parameters().timeout())
+        .isEqualTo(Duration.ofSeconds(5));
   }
 
   private PackageScanner scanner() {
@@ -102,14 +124,25 @@ class ControlScriptTest {
   }
 
   private void write(String head, String cases) throws IOException {
-    String text = "#!/bin/sh\ncd ${0%/*}\necho $1 >>calls\n" + head + "\ncase $1 in " + cases + ";; esac\n";
+    String text =
+        "#!/bin/sh\ncd ${0%/*}\necho $1 >>calls\n" + head + "\ncase $1 in " + cases + ";; esac\n";
     Files.setPosixFilePermissions(
-        Files.writeString(folder.resolve("web"), text), PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.writeString(folder.resolve("web"), text),
+        PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   private int adapter(String verb, String timeout) throws IOException, InterruptedException {
+    return adapter(verb, timeout, Map.of());
+  }
+
+  private int adapter(String verb, String timeout, Map<String, String> environment)
+      throws IOException, InterruptedException {
     String script = folder.resolve("web").toString();
-    return new ProcessBuilder(GuardBinary.PATH.toString(), "package", verb, script, timeout, LONG, LONG, "200")
+    var builder =
+        new ProcessBuilder(
+            GuardBinary.PATH.toString(), "package", verb, script, timeout, LONG, LONG, "200");
+    builder.environment().putAll(environment);
+    return builder
         .redirectErrorStream(true)
         .redirectOutput(folder.resolve("output").toFile())
         .start()

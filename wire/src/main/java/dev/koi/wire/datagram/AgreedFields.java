@@ -136,6 +136,7 @@ public final class AgreedFields {
     b.setArming(state.hold().number()).setPinned(state.hold().pinned());
     b.setUnconfirmed(state.unconfirmed()).setFencing(state.fencing());
     state.freed().forEach(freed -> b.addFreed(ProofFields.freed(freed)));
+    state.lostOwners().forEach(node -> b.addLostOwners(Fields.node(node)));
     return b.build();
   }
 
@@ -149,6 +150,7 @@ public final class AgreedFields {
         new Arming(p.getArming(), p.getPinned()),
         p.getUnconfirmed(),
         p.getFreedList().stream().map(ProofFields::freed).toList(),
-        p.getFencing());
+        p.getFencing(),
+        new TreeSet<>(p.getLostOwnersList().stream().map(Fields::node).toList()));
   }
 }

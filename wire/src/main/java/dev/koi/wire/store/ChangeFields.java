@@ -34,6 +34,12 @@ final class ChangeFields {
           b.setLapsed(
               StoreProto.Change.Lapse.newBuilder()
                   .setGroup(c.group().text())
+                  .setEpoch(c.epoch().number())
+                  .setOwnerLost(c.ownerLost()));
+      case Change.LostOwnersCleared c ->
+          b.setLostOwnersCleared(
+              StoreProto.Change.Clearing.newBuilder()
+                  .setGroup(c.group().text())
                   .setEpoch(c.epoch().number()));
       case Change.Recalled c ->
           b.setRecalled(
@@ -67,7 +73,13 @@ final class ChangeFields {
       case FENCING -> fencing(p.getFencing());
       case LAPSED ->
           new Change.Lapsed(
-              new GroupName(p.getLapsed().getGroup()), new Epoch(p.getLapsed().getEpoch()));
+              new GroupName(p.getLapsed().getGroup()),
+              new Epoch(p.getLapsed().getEpoch()),
+              p.getLapsed().getOwnerLost());
+      case LOST_OWNERS_CLEARED ->
+          new Change.LostOwnersCleared(
+              new GroupName(p.getLostOwnersCleared().getGroup()),
+              new Epoch(p.getLostOwnersCleared().getEpoch()));
       case RECALLED -> recalled(p.getRecalled());
       case STEERED -> steered(p.getSteered());
       case ARMED -> armed(p.getArmed());

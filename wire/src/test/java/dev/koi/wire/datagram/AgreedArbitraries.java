@@ -20,6 +20,7 @@ import dev.koi.core.name.Machine;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import java.time.Duration;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -69,7 +70,8 @@ public final class AgreedArbitraries {
             .as(
                 (epoch, holder, recall, manual, target, hold, unconfirmed, freed) ->
                     new GroupState(
-                        epoch, holder, recall, manual, target, hold, unconfirmed, freed, !manual));
+                        epoch, holder, recall, manual, target, hold, unconfirmed, freed, !manual,
+                        new TreeSet<>(target == null ? Set.of() : Set.of(target))));
     return combine(
             Arbitraries.longs().greaterOrEqual(0),
             Arbitraries.of(true, false),

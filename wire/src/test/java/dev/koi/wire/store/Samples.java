@@ -121,6 +121,8 @@ final class Samples {
     all.put("spared", new Change.Spared(A));
     all.put("wished", new Change.Wished(A, new Wish(true, 2)));
     all.putAll(changesOfLevel2());
+    all.put("lapsed-owner-lost", new Change.Lapsed(GROUP, SEVEN, true));
+    all.put("lost-owners-cleared", new Change.LostOwnersCleared(GROUP, SEVEN));
     return all;
   }
 
