@@ -203,6 +203,17 @@ class GroupWorkersTest {
   }
 
   @Test
+  void aNodeWhoseFileAsksForAStrongerClassIsNoCandidate() {
+    sections.put(DB, section("/srv/db", Profile.WATCHDOG));
+    a.killDaemon();
+    a.startDaemon();
+    far.pass(SOON);
+    assertThat(masters(DB)).hasSize(1).doesNotContain("a");
+    assertThat(Distance.line(far.ask(Request.of(Command.STATUS), far.addresses())))
+        .contains("Not a candidate for db: koi.conf here asks for class watchdog");
+  }
+
+  @Test
   void anIpv6LeftoverMatchesItsGrantHoweverItIsWritten() {
     sections.put(DB, section("/srv/db", Profile.FAST, Leftover.named("fd00::9")));
     sections.put(

@@ -261,7 +261,7 @@ public record LeaseHolder(
       return new Goal.HandsOff(guards.takingDown());
     }
     if (standing == Tenure.Standing.AT_REST || (lease == null && intent.maintained())) {
-      return new Goal.Rest("the cluster is in maintenance");
+      return new Goal.Rest("maintenance is on");
     }
     if (intent.awaitsLeader()) {
       return new Goal.Rest("a leader would know whether the cluster is in maintenance");

@@ -18,7 +18,14 @@ record GroupAssignment(
     RunnerSettings settings,
     GuardedGroup guarded,
     boolean optional,
-    @Nullable ServiceProblem conflict) {
+    @Nullable Conflict conflict) {
+
+  /**
+   * A difference between koi.conf here and the cluster's settings.
+   *
+   * @param endsLease a lease that is held must be given up too
+   */
+  record Conflict(ServiceProblem problem, boolean endsLease) {}
 
   /** Whether the other has the same scripts and leftovers, so that it can apply without a stop. */
   boolean hasSameResources(GroupAssignment other) {

@@ -5,6 +5,7 @@ import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.Traces;
 import dev.koi.core.guard.Leftover;
+import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.GroupDigests;
@@ -14,6 +15,7 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.runner.RunnerSettings;
 import dev.koi.node.guarding.GuardedGroup;
 import dev.koi.node.port.Folders.Source;
+import dev.koi.node.runner.GroupAssignment.Conflict;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.GroupConfig;
 import java.time.Duration;
@@ -113,24 +115,46 @@ record GroupAssignments(NodeName node, Configuration configuration, ClusterSpec 
         settings(group, section.statusInterval()),
         guarded(section.leftovers(), section.leaseFromScript() ? null : section.lease()),
         false,
-        conflict(group, section.leftovers()));
+        conflict(group, section));
+  }
+
+  /**
+   * The leader checks the class of {@code default} by itself: the node reports what it asks for.
+   */
+  private @Nullable Conflict conflict(GroupName group, GroupConfig section) {
+    Conflict leftovers = conflict(group, section.leftovers());
+    GroupSpec declared = spec.group(group);
+    GroupClass asked = section.lease().kind();
+    if (leftovers != null
+        || declared == null
+        || !isNamed(group)
+        || declared.timing().kind().isAtLeast(asked)) {
+      return leftovers;
+    }
+    String text =
+        "Not a candidate for %s: koi.conf here asks for class %s, and the cluster's settings have %s"
+            .formatted(group, asked.word(), declared.timing().kind().word());
+    String advice = "write the same class on every node, then run `koi reconfigure`";
+    return new Conflict(new ServiceProblem(ServiceProblem.Impact.DEGRADED, text, advice), false);
   }
 
   /**
    * The leader keeps each resource in one group by the replicated settings (SAFETY E10). It cannot
    * protect a resource that only this node's file gives to the group.
    */
-  private @Nullable ServiceProblem conflict(GroupName group, List<Leftover> leftovers) {
+  private @Nullable Conflict conflict(GroupName group, List<Leftover> leftovers) {
     if (!hasNamedGroups()) {
       return null; // as at level 1, where the files of the nodes may differ
     }
     for (Leftover leftover : leftovers) {
       if (!belongsTo(group, leftover.key())) {
-        return new ServiceProblem(
-            ServiceProblem.Impact.DEGRADED,
-            "Not a candidate for %s: koi.conf here gives it %s, and the cluster's settings do not"
-                .formatted(group, leftover),
-            "write the same leftovers on every node, then run `koi reconfigure`");
+        return new Conflict(
+            new ServiceProblem(
+                ServiceProblem.Impact.DEGRADED,
+                "Not a candidate for %s: koi.conf here gives it %s, and the cluster's settings do not"
+                    .formatted(group, leftover),
+                "write the same leftovers on every node, then run `koi reconfigure`"),
+            true);
       }
     }
     return null;

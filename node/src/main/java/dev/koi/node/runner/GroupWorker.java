@@ -403,7 +403,7 @@ final class GroupWorker {
       Holder granted = orders.state().holder();
       keep(holder.told(orders.state(), granted == null || accepts(granted, now), at, now));
     }
-    if (assignment.conflict() != null && !maintained) {
+    if (assignment.conflict() != null && assignment.conflict().endsLease() && !maintained) {
       keep(holder.resign());
     }
     keep(holder.tick(at, now));
@@ -623,7 +623,7 @@ final class GroupWorker {
       return null; // the clean-up after an unclean run waits for the folder
     }
     HolderConditions at = conditions(now);
-    selfReport.conflict(assignment.conflict());
+    selfReport.conflict(assignment.conflict() == null ? null : assignment.conflict().problem());
     boolean willing = stopping == null && assignment.conflict() == null;
     boolean able = willing && at.disk() == Disk.PROMPT && at.guards().able();
     boolean doubtful =
