@@ -16,11 +16,13 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Whether a node may be master of a group, and how healthy it is for that; {@link Placement} chooses. */
@@ -30,6 +32,9 @@ public final class Candidates {
   private static final int ALWAYS_TOLD = 100;
 
   private final Situation situation;
+
+  /** Collected once for each group: asking every runner for each candidate is quadratic. */
+  private final Map<GroupName, SortedSet<ServiceName>> servicesAnywhere = new HashMap<>();
 
   public Candidates(Situation situation) {
     this.situation = situation;
@@ -151,21 +156,33 @@ public final class Candidates {
 
   /** The first service of the group that another runner has and this one has not; null if there is none. */
   public @Nullable ServiceName lacking(Peer peer, GroupName name) {
-    Set<ServiceName> own = services(peer, name).collect(Collectors.toCollection(TreeSet::new));
+    List<ServiceReport> own = services(peer, name);
     if (own.size() > ALWAYS_TOLD) {
       return null;
     }
-    return situation.heard().fresh(situation.now(), situation.settings().patience()).stream()
-        .filter(other -> other.card().runner())
-        .flatMap(other -> services(other, name))
-        .filter(service -> !own.contains(service))
-        .min(Comparator.naturalOrder())
-        .orElse(null);
+    Set<ServiceName> names = new HashSet<>();
+    own.forEach(service -> names.add(service.name()));
+    for (ServiceName service : servicesAnywhere.computeIfAbsent(name, this::collectServices)) {
+      if (!names.contains(service)) {
+        return service;
+      }
+    }
+    return null;
   }
 
-  private static Stream<ServiceName> services(Peer peer, GroupName name) {
+  private SortedSet<ServiceName> collectServices(GroupName name) {
+    SortedSet<ServiceName> all = new TreeSet<>();
+    for (Peer peer : situation.heard().fresh(situation.now(), situation.settings().patience())) {
+      if (peer.card().runner()) {
+        services(peer, name).forEach(service -> all.add(service.name()));
+      }
+    }
+    return all;
+  }
+
+  private static List<ServiceReport> services(Peer peer, GroupName name) {
     GroupReport group = peer.group(name);
-    return group == null ? Stream.empty() : group.services().stream().map(ServiceReport::name);
+    return group == null ? List.of() : group.services();
   }
 
   private boolean anyIs(GroupName group, Class<? extends Fitness> fitness) {

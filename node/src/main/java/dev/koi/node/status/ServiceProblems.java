@@ -35,6 +35,7 @@ final class ServiceProblems {
 
   void list(List<Problem> problems, SortedSet<GroupName> groups, Moment now) {
     Situation at = cluster.situation(now);
+    Candidates candidates = at == null ? null : new Candidates(at);
     for (Peer peer : cluster.heard().peers().values()) {
       String node = peer.card().name().text();
       if (Groups.isStarting(cluster.agreed(), peer, now) && peer.isFresh(now, cluster.self().patience())) {
@@ -58,9 +59,9 @@ final class ServiceProblems {
           String text = "it tries again to demote " + group.group() + running(group);
           problems.add(ProblemList.problem(text, node, "nothing while the script runs"));
         }
-        if (at != null) {
+        if (at != null && candidates != null) {
           idle(problems, node, group, at);
-          lacking(problems, peer, group, at);
+          lacking(problems, peer, group, candidates, now);
         }
         for (ServiceReport service : group.services()) {
           service(problems, node, group, service);
@@ -136,12 +137,12 @@ final class ServiceProblems {
   }
 
   /** A folder that was not copied: as master the node would serve less, and nothing would fail. */
-  private void lacking(List<Problem> problems, Peer peer, GroupReport group, Situation at) {
-    boolean counts = peer.card().runner() && peer.isFresh(at.now(), cluster.self().patience());
+  private void lacking(
+      List<Problem> problems, Peer peer, GroupReport group, Candidates candidates, Moment now) {
+    boolean counts = peer.card().runner() && peer.isFresh(now, cluster.self().patience());
     if (!counts) {
       return;
     }
-    Candidates candidates = new Candidates(at);
     @Nullable ServiceName lack = candidates.lacking(peer, group.group());
     if (lack != null) {
       String what = lack + ", which others have in " + group.group();
