@@ -130,6 +130,21 @@ class GroupStatusTest {
   }
 
   @Test
+  void aNodeThatLacksAServiceIsNamedForThatGroupOnly() {
+    GroupCluster cluster = new GroupCluster(section("web", "prefer a"));
+    cluster.move("web", "a");
+
+    cluster.node("b").tell(new Event.Found(new GroupName("web"), List.of(), List.of(), List.of()));
+    cluster.settle();
+
+    assertThat(cluster.problems())
+        .filteredOn(line -> line.contains("it lacks"))
+        .singleElement()
+        .asString()
+        .startsWith("b: it lacks s, which others have in web");
+  }
+
+  @Test
   void aSummaryOfManyGroupsOmitsCandidatesAndIdleServices() {
     GroupCluster cluster =
         new GroupCluster(
