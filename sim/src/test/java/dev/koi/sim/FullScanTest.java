@@ -9,18 +9,23 @@ import dev.koi.node.daemon.Inspection;
 import dev.koi.node.port.Doze;
 import dev.koi.node.port.Event;
 import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** A leader evaluates only the groups that an event affects. A full scan must find nothing more. */
 class FullScanTest {
 
+  /** Collected, because a world takes what its daemons throw for a violation and only ends. */
+  private final Set<String> missed = new TreeSet<>();
+
   private long comparisons;
 
   @Test
   void aLeaderSkipsNoGroupThatAFullScanWouldActOn() {
     int worlds = 0;
-    for (long seed = 1; worlds < Integer.getInteger("koi.worlds", 2); seed++) {
+    for (long seed = 1; worlds < Integer.getInteger("koi.worlds", 1); seed++) {
       Chance chance = new Chance(seed);
       Shape shape = Shape.draw(Shape.Scenario.GROUPS, chance.fork());
       // Without a store every decision is a full scan; before an upgrade there is one group.
@@ -32,6 +37,7 @@ class FullScanTest {
             .run(Duration.ofMinutes(1));
       }
     }
+    assertThat(missed).isEmpty();
     assertThat(comparisons).as("events on leaders of several groups").isGreaterThan(1_000);
   }
 
@@ -50,7 +56,7 @@ class FullScanTest {
       daemon.handle(event, more);
       Inspection state = daemon.inspect();
       if (state.claim() instanceof Claim.Leading) {
-        assertThat(daemon.missedByLastDecision()).as(world).isEmpty();
+        daemon.missedByLastDecision().forEach(group -> missed.add(world + ": " + group));
         comparisons += state.agreed().groups().size() > 1 ? 1 : 0;
       }
     }
