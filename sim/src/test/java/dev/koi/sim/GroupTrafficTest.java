@@ -3,6 +3,7 @@ package dev.koi.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.message.Claim;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.ReportSync;
 import dev.koi.core.message.StateSync;
@@ -56,6 +57,29 @@ class GroupTrafficTest {
     tap.sent.clear();
     far.pass(Duration.ofSeconds(1));
     assertThat(tap.of(Message.Sync.class)).as("deltas of a quiet cluster").isEmpty();
+
+    assertUnansweredRenewalsAreSpacedOut(far);
+  }
+
+  /** A node with about 67 masters repeats every 17 ms instead of every 10 ms. */
+  private void assertUnansweredRenewalsAreSpacedOut(Distance far) {
+    SimNode follower =
+        far.nodes.stream()
+            .filter(node -> node.inspect().claim() instanceof Claim.Following)
+            .findFirst()
+            .get();
+    GroupName group = names.stream().filter(follower.scripts()::isMaster).findFirst().get();
+    far.nodes.forEach(other -> far.network.cut(follower.index(), other.index(), 0, true));
+    far.pass(Duration.ofMillis(150));
+    tap.sent.clear();
+    far.pass(Duration.ofMillis(100));
+    long nonces =
+        tap.of(Message.RenewalBatch.class).stream()
+            .flatMap(sent -> ((Message.RenewalBatch) sent.message()).entries().stream())
+            .filter(renew -> renew.group().equals(group))
+            .distinct()
+            .count();
+    assertThat(nonces).isBetween(1L, 7L);
   }
 
   private static int limit(MessageTap.Sent sent) {

@@ -122,10 +122,11 @@ public final class Loop implements Consumer<Event> {
 
   private Event next(Moment wake, Sleep sleep) throws InterruptedException {
     // A deadline goes before the queue, so that a stream of events cannot hold it up; but only every
-    // other time, so that a deadline that never passes cannot hold up the events either.
+    // other time, so that a deadline that never passes cannot hold up the events either. Nor does it part
+    // events that are handled together: an overloaded loop would then take only one for each deadline.
     long nanos = wake.since(clock.now()).toNanos();
     boolean due = nanos <= 0;
-    @Nullable Event event = due && !ticked ? null : waiting(Math.max(nanos, 0), sleep);
+    @Nullable Event event = due && !ticked && !followed ? null : waiting(Math.max(nanos, 0), sleep);
     ticked = event == null;
     return event == null ? new Event.Tick() : event;
   }

@@ -12,10 +12,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when leases are renewed. When the regular renewal of one group is due, all groups with the same
- * interval renew with it: they share a datagram and a quorum round, and none is later than its interval.
+ * Decides when leases are renewed. When the regular renewal of one group is due, all groups with
+ * the same interval renew with it: they share a datagram and a quorum round, and none is later than
+ * its interval.
  */
 final class RenewalScheduler {
+
+  private static final Duration RETRY_PER_LEASE = Duration.ofNanos(250_000);
 
   private final Set<GroupWorker> holders = new LinkedHashSet<>();
   private RoundTrip roundTrip = RoundTrip.UNKNOWN;
@@ -67,7 +70,7 @@ final class RenewalScheduler {
     if (next == null || horizon.isBefore(next)) {
       return List.of();
     }
-    Duration retry = roundTrip.retry();
+    Duration retry = retry();
     Set<Duration> intervals = new LinkedHashSet<>();
     for (GroupWorker worker : holders) {
       Moment at = worker.renewAt(retry);
@@ -78,11 +81,22 @@ final class RenewalScheduler {
     List<GroupWorker> due = new ArrayList<>();
     for (GroupWorker worker : holders) {
       Moment at = worker.renewAt(retry);
-      if (at != null && (!now.isBefore(at) || (intervals.contains(interval(worker)) && worker.isAnswered()))) {
+      if (at != null
+          && (!now.isBefore(at) || (intervals.contains(interval(worker)) && worker.isAnswered()))) {
         due.add(worker);
       }
     }
     return due;
+  }
+
+  /**
+   * When an unanswered renewal is repeated (SAFETY R2). Beyond 40 leases the repetitions are spaced
+   * out: otherwise a slow leader gets so many that neither side catches up again.
+   */
+  private Duration retry() {
+    Duration spaced = RETRY_PER_LEASE.multipliedBy(holders.size());
+    Duration measured = roundTrip.retry();
+    return spaced.compareTo(measured) > 0 ? spaced : measured;
   }
 
   private void refresh() {
@@ -92,7 +106,7 @@ final class RenewalScheduler {
     stale = false;
     next = null;
     shortestInterval = null;
-    Duration retry = roundTrip.retry();
+    Duration retry = retry();
     for (GroupWorker worker : holders) {
       Moment at = worker.renewAt(retry);
       if (at != null && (next == null || at.isBefore(next))) {
