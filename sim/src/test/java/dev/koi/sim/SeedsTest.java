@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the simulation says of the daemon. */
@@ -19,16 +20,26 @@ class SeedsTest {
   private static final int MUCH_TOO_SLOW = -650_000;
 
   @Test
+  void twoSeedsOfEachScenarioViolateNothing() throws Exception {
+    for (String scenario : List.of("apart", "general", "stored", "guards", "refounded")) {
+      assertClean("--seeds", "2", "--minutes", "1", "--scenario", scenario);
+    }
+  }
+
+  @Test
+  @Tag("slow")
   void nodesThatAreCutApartAreNeverTwoMastersInAHundredSeeds() throws Exception {
     assertClean("--seeds", "100", "--minutes", "1", "--scenario", "apart");
   }
 
   @Test
+  @Tag("slow")
   void nothingIsViolatedWhateverGoesWrong() throws Exception {
     assertClean("--seeds", "12", "--minutes", "1", "--first", "1000");
   }
 
   @Test
+  @Tag("slow")
   void nothingIsViolatedWhereTheElectorsKeepAStore() throws Exception {
     assertClean("--seeds", "12", "--minutes", "1", "--first", "2000", "--scenario", "stored");
   }
@@ -41,6 +52,7 @@ class SeedsTest {
   }
 
   @Test
+  @Tag("slow")
   void epochsGrowThoughEveryJournalIsLostAndTheMasterIsCutOff() throws Exception {
     assertClean("--seeds", "6", "--minutes", "1", "--scenario", "refounded");
   }
