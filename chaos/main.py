@@ -21,7 +21,7 @@ import blows  # noqa: F401 (registers kinds of faults, as the next ones do)
 import cables  # noqa: F401
 import disks  # noqa: F401
 import orders  # noqa: F401
-import groups
+import group_faults as groups
 
 FINE, VIOLATED, USAGE, CANNOT = 0, 1, 2, 3
 # A restarted JVM, a learner that becomes a voter, on a machine that does much else.

@@ -8,7 +8,6 @@ import dev.koi.wire.config.Changed;
 import dev.koi.wire.config.Stated;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A machine's configuration, of which only the groups are ever edited. */
@@ -21,7 +20,7 @@ final class SimFiles implements ConfigFiles {
   private final SimNode node;
 
   /** The version of the file behind each reading. */
-  private final Map<Reread.Fresh, GroupLayout> readings = new IdentityHashMap<>();
+  private final IdentityHashMap<Reread.Fresh, GroupLayout> readings = new IdentityHashMap<>();
 
   SimFiles(Scene scene, Life life, SimNode node) {
     this.scene = scene;

@@ -122,9 +122,13 @@ final class LanguageRules extends TreePathScanner<@Nullable Void, @Nullable Void
     }
   }
 
-  /** Ours, and with a known set of cases, so that a new one shall break the build where it matters. */
+  /**
+   * Ours, and with a known set of cases, so that a new one shall break the build where it matters. Not the
+   * API's commands: each handler is registered for a few of them, and never sees the others.
+   */
   private static boolean isClosed(TypeElement type) {
     return type.getQualifiedName().toString().startsWith("dev.koi.")
+        && !type.getQualifiedName().contentEquals("dev.koi.wire.api.Command")
         && (type.getKind() == ElementKind.ENUM || type.getModifiers().contains(Modifier.SEALED));
   }
 

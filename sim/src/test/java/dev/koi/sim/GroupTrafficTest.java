@@ -83,13 +83,19 @@ class GroupTrafficTest {
   }
 
   private static int limit(MessageTap.Sent sent) {
-    return switch (sent.message()) {
-      case Message.Letter _ -> Frame.MAX_MESSAGE; // the log has its own limit and window
-      case StateSync _, ReportSync _, Message.News _ -> 9 * 1024;
-      case Message.Declare _ -> 16 * 1024;
-      case Message.Heartbeat _ -> 600;
-      default -> Frame.MAX_WHOLE;
-    };
+    Message message = sent.message();
+    if (message instanceof Message.Letter) {
+      return Frame.MAX_MESSAGE; // the log has its own limit and window
+    }
+    if (message instanceof StateSync
+        || message instanceof ReportSync
+        || message instanceof Message.News) {
+      return 9 * 1024;
+    }
+    if (message instanceof Message.Declare) {
+      return 16 * 1024;
+    }
+    return message instanceof Message.Heartbeat ? 600 : Frame.MAX_WHOLE;
   }
 
   private void assertNewsIsRarelyRepeated() {

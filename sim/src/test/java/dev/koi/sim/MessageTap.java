@@ -58,12 +58,11 @@ final class MessageTap {
     Header header = requireNonNull(Header.parse(datagram, 13));
     byte[] plain =
         opener.open(datagram, header, Distance.KEYS.keyOf(header.hint(), header.start()));
-    byte[] message =
-        switch (Frame.read(requireNonNull(plain)).frame()) {
-          case Frame.Whole whole -> whole.message();
-          case Frame.Fragment fragment -> assembler.add(fragment, Moment.ofMillis(0));
-          default -> null;
-        };
+    Frame frame = Frame.read(requireNonNull(plain)).frame();
+    byte[] message = frame instanceof Frame.Whole whole ? whole.message() : null;
+    if (frame instanceof Frame.Fragment fragment) {
+      message = assembler.add(fragment, Moment.ofMillis(0));
+    }
     try {
       if (message != null) {
         sent.add(new Sent(node.name(), to, MessageCodec.decode(message), message.length));

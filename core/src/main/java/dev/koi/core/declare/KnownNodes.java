@@ -2,8 +2,10 @@ package dev.koi.core.declare;
 
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The nodes that the leader knows of, and the groups that each has.
@@ -24,7 +26,7 @@ public record KnownNodes(Map<NodeName, Node> byName) {
     public static final Node UNHEARD = new Node(true, false, Set.of());
 
     public Node {
-      groups = Set.copyOf(groups);
+      groups = Collections.unmodifiableSortedSet(new TreeSet<>(groups));
     }
   }
 

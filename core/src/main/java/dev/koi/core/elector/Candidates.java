@@ -16,12 +16,11 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +33,7 @@ public final class Candidates {
   private final Situation situation;
 
   /** Collected once for each group: asking every runner for each candidate is quadratic. */
-  private final Map<GroupName, SortedSet<ServiceName>> servicesAnywhere = new HashMap<>();
+  private final Map<GroupName, SortedSet<ServiceName>> servicesAnywhere = new TreeMap<>();
 
   public Candidates(Situation situation) {
     this.situation = situation;
@@ -160,7 +159,7 @@ public final class Candidates {
     if (own.size() > ALWAYS_TOLD) {
       return null;
     }
-    Set<ServiceName> names = new HashSet<>();
+    Set<ServiceName> names = new TreeSet<>();
     own.forEach(service -> names.add(service.name()));
     for (ServiceName service : servicesAnywhere.computeIfAbsent(name, this::collectServices)) {
       if (!names.contains(service)) {

@@ -15,9 +15,12 @@ public record HolderConditions(Intent intent, Services services, Guards guards, 
    * @param down why the services must be down whatever is granted; null if they need not
    * @param seenLeader whether any leader was heard since the group was started here
    */
-  public record Intent(boolean maintained, boolean awaitsLeader, @Nullable String down, boolean seenLeader) {}
+  public record Intent(
+      boolean maintained, boolean awaitsLeader, @Nullable String down, boolean seenLeader) {}
 
-  /** The state of the group's services; see the methods of the same names in {@link RunnerState}. */
+  /**
+   * The state of the group's services; see the methods of the same names in {@link RunnerState}.
+   */
   public record Services(
       boolean ready,
       boolean failed,
@@ -50,7 +53,8 @@ public record HolderConditions(Intent intent, Services services, Guards guards, 
    * @param free no guard acts for the group, and no leftover remains
    * @param enforcing a guard that has just beaten will cut at Lhard, so the daemon need not
    * @param takingDown why the guards alone may act now; null if the daemon may
-   * @param killingRemains why the processes of an earlier run are killed first; null if there are none
+   * @param killingRemains why the processes of an earlier run are killed first; null if there are
+   *     none
    */
   public record Guards(
       boolean able,

@@ -15,9 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,7 +118,7 @@ public record UpgradeCheck(List<Node> nodes) {
     private final Duration patience;
     private final Moment now;
     private final List<Node> nodes = new ArrayList<>();
-    private final Set<NodeId> counted = new HashSet<>();
+    private final Set<NodeId> counted = new TreeSet<>();
 
     Census(Heard heard, Duration patience, Moment now) {
       this.heard = heard;

@@ -7,7 +7,6 @@ import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupSpec.Origin;
-import dev.koi.core.agreed.GroupSpec.Type;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.message.Declarations;
 import dev.koi.core.message.Declarations.Definition;
@@ -31,8 +30,8 @@ class DeclarationPlannerTest {
   private static final NodeName WITNESS = new NodeName("w");
   private static final GroupName WEB = new GroupName("web");
   private static final GroupSpec PLAIN = GroupSpec.of(Profile.NORMAL.lease());
-  private static final GroupSpec PACKAGE = spec(Type.PACKAGE, Origin.FILE, List.of());
-  private static final GroupSpec INITED = spec(Type.PACKAGE, Origin.COMMAND, List.of());
+  private static final GroupSpec PACKAGE = spec(GroupSpec.Type.PACKAGE, Origin.FILE, List.of());
+  private static final GroupSpec INITED = spec(GroupSpec.Type.PACKAGE, Origin.COMMAND, List.of());
 
   private Agreed agreed = Agreed.EMPTY.replay(new Change.LevelRaised(FeatureLevel.GROUPS));
   private final Map<NodeName, KnownNodes.Node> nodes = new LinkedHashMap<>();
@@ -62,7 +61,8 @@ class DeclarationPlannerTest {
   @Test
   void aReloadSaysWhatItAddsChangesAndRemoves() {
     send(Purpose.AUTOMATIC, Map.of("web", PLAIN, "old", PLAIN, "same", PLAIN));
-    DeclarationPlan plan = send(Purpose.RECONFIGURE, Map.of("web", on(B), "db", PLAIN, "same", PLAIN), "old");
+    DeclarationPlan plan =
+        send(Purpose.RECONFIGURE, Map.of("web", on(B), "db", PLAIN, "same", PLAIN), "old");
     assertThat(plan.notes())
         .containsExactly("group db: added", "group old: removed", "group web: changed runners");
     assertThat(plan.changes()).hasSize(3);
@@ -82,7 +82,7 @@ class DeclarationPlannerTest {
 
   @Test
   void aResourceBelongsToOneGroupButMayMoveInOneReload() {
-    GroupSpec address = spec(Type.SCRIPT, Origin.FILE, List.of(), "10.0.0.9");
+    GroupSpec address = spec(GroupSpec.Type.SCRIPT, Origin.FILE, List.of(), "10.0.0.9");
     send(Purpose.AUTOMATIC, Map.of("web", address));
     nodes.put(B, new KnownNodes.Node(true, true, Set.of(WEB)));
     assertRefused(
@@ -115,7 +115,9 @@ class DeclarationPlannerTest {
   @Test
   void aNodeWithoutTheScriptKeepsWhatTheScriptSaid() {
     var definition = new Definition(PACKAGE, true, true);
-    var request = new Declarations(Purpose.RECONFIGURE, new TreeMap<>(Map.of(WEB, definition)), new TreeSet<>());
+    var request =
+        new Declarations(
+            Purpose.RECONFIGURE, new TreeMap<>(Map.of(WEB, definition)), new TreeSet<>());
     assertThat(apply(request).changes()).isEmpty();
     send(Purpose.AUTOMATIC, Map.of("web", PACKAGE.with(Profile.RELAXED.lease(), List.of(B))));
     assertThat(apply(request).changes()).isEmpty();
@@ -125,7 +127,8 @@ class DeclarationPlannerTest {
   void initTakesNoOtherGroupsName() {
     send(Purpose.AUTOMATIC, Map.of("web", PLAIN, "nfs", PACKAGE));
     assertRefused(send(Purpose.PACKAGE_INIT, Map.of("web", INITED)), "web is a group of services");
-    assertRefused(send(Purpose.PACKAGE_INIT, Map.of("default", INITED)), "default is a group of services");
+    assertRefused(
+        send(Purpose.PACKAGE_INIT, Map.of("default", INITED)), "default is a group of services");
     assertThat(send(Purpose.PACKAGE_INIT, Map.of("nfs", INITED)).changes()).isEmpty();
     send(Purpose.PACKAGE_INIT, Map.of("vm", INITED));
     assertRefused(send(Purpose.RECONFIGURE, Map.of("vm", PLAIN)), "koi package remove vm");
@@ -140,11 +143,13 @@ class DeclarationPlannerTest {
     TreeMap<GroupName, Definition> definitions = new TreeMap<>();
     groups.forEach((name, spec) -> definitions.put(new GroupName(name), new Definition(spec)));
     return apply(
-        new Declarations(purpose, definitions, new TreeSet<>(Stream.of(dropped).map(GroupName::new).toList())));
+        new Declarations(
+            purpose, definitions, new TreeSet<>(Stream.of(dropped).map(GroupName::new).toList())));
   }
 
   private DeclarationPlan apply(Declarations request) {
-    DeclarationPlan plan = DeclarationPlanner.plan(agreed, new KnownNodes(nodes), A, request, store);
+    DeclarationPlan plan =
+        DeclarationPlanner.plan(agreed, new KnownNodes(nodes), A, request, store);
     agreed = agreed.replay(plan.changes());
     return plan;
   }
@@ -158,11 +163,19 @@ class DeclarationPlannerTest {
   }
 
   private static GroupSpec on(NodeName runner) {
-    return spec(Type.SCRIPT, Origin.FILE, List.of(runner));
+    return spec(GroupSpec.Type.SCRIPT, Origin.FILE, List.of(runner));
   }
 
-  private static GroupSpec spec(Type type, Origin origin, List<NodeName> runners, String... resources) {
+  private static GroupSpec spec(
+      GroupSpec.Type type, Origin origin, List<NodeName> runners, String... resources) {
     return new GroupSpec(
-        type, origin, Profile.NORMAL.lease(), runners, List.of(), null, new TreeSet<>(List.of(resources)), false);
+        type,
+        origin,
+        Profile.NORMAL.lease(),
+        runners,
+        List.of(),
+        null,
+        new TreeSet<>(List.of(resources)),
+        false);
   }
 }

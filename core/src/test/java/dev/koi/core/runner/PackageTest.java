@@ -52,7 +52,9 @@ class PackageTest {
             "b_priority", "0",
             "c_priority", "-1",
             "db-1_priority", "-1_priority");
-    assertThat(PackageParameters.parse(printed).prefer()).map(NodeName::text).containsExactly("d", "b", "a");
+    assertThat(PackageParameters.parse(printed).prefer())
+        .map(NodeName::text)
+        .containsExactly("d", "b", "a");
   }
 
   @Test
@@ -120,12 +122,15 @@ class PackageTest {
 
   private void standBy() {
     Map<Action, Script> scripts = new EnumMap<>(Action.class);
-    PackageAdapter.ACTIONS.forEach(action -> scripts.put(action, new Script("/p/web", 1, 1, "hash")));
+    PackageAdapter.ACTIONS.forEach(
+        action -> scripts.put(action, new Script("/p/web", 1, 1, "hash")));
     var adapter = new PackageAdapter("koi-guard", PARAMETERS);
     stage.goal = new Goal.Up();
     stage.step(
         new RunnerInput.Found(
-            List.of(new ServiceSpec(new ServiceName("web"), null, true, "/p", scripts, false, adapter))));
+            List.of(
+                new ServiceSpec(
+                    new ServiceName("web"), null, true, "/p", scripts, false, adapter))));
     assertThat(end(91)).isEqualTo("standby");
   }
 
@@ -143,7 +148,8 @@ class PackageTest {
     }
     assertThat(stage.running).hasSize(1);
     RunnerAction.Launch launch = stage.running.values().iterator().next();
-    stage.step(new RunnerInput.Ended(launch.id(), new Ending.Report(new Ending.Exited(code), List.of())));
+    stage.step(
+        new RunnerInput.Ended(launch.id(), new Ending.Report(new Ending.Exited(code), List.of())));
     return launch.command().get(2);
   }
 }

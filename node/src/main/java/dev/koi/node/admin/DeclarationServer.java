@@ -109,7 +109,9 @@ public final class DeclarationServer {
       answered.put(current.key(), new Answered(answer, now));
       post.to(current.key().from(), answer, now);
       work = null;
-    } else if (!cluster.leads() || election.term() != current.term() || !now.isBefore(current.deadline())) {
+    } else if (!cluster.leads()
+        || election.term() != current.term()
+        || !now.isBefore(current.deadline())) {
       work = null; // the node asks again, and is answered by what is agreed then
     }
   }

@@ -107,7 +107,7 @@ public final class GroupDeclarer {
     }
     if (!cluster.hearsLeader(now)) {
       return "no leader is heard, so the cluster's groups are unchanged: run `koi reconfigure`"
-                 + " again later";
+          + " again later";
     }
     return next.groups().named().isEmpty()
         ? null

@@ -202,12 +202,13 @@ public final class PackageOrders implements RequestHandler {
   }
 
   private boolean isAgreed(Change change) {
-    return switch (change) {
-      case Change.GroupWished c ->
-          cluster.agreed().spec().wish(c.group(), c.node()).stopped() == c.wish().stopped();
-      case Change.GroupDeclared c -> cluster.agreed().spec().group(c.group()) == null;
-      default -> throw new IllegalStateException("no change of a package: " + change);
-    };
+    if (change instanceof Change.GroupWished c) {
+      return cluster.agreed().spec().wish(c.group(), c.node()).stopped() == c.wish().stopped();
+    }
+    if (change instanceof Change.GroupDeclared c) {
+      return cluster.agreed().spec().group(c.group()) == null;
+    }
+    throw new IllegalStateException("no change of a package: " + change);
   }
 
   private @Nullable Response outcome(Pending order) {

@@ -22,8 +22,7 @@ public final class StatusHandler implements RequestHandler {
 
   @Override
   public Set<Command> commands() {
-    return Set.of(
-        Command.STATUS, Command.FAILURES, Command.GROUP_LIST, Command.GROUP_SHOW);
+    return Set.of(Command.STATUS, Command.FAILURES, Command.GROUP_LIST, Command.GROUP_SHOW);
   }
 
   @Override

@@ -88,11 +88,12 @@ final class Mail {
       if (!election.identities().admits(from, message)) {
         return false;
       }
-      return switch (message) {
-        case Message.Letter letter -> store.received(from, letter, now);
-        case StateSync sync -> election.stateSync(from, sync, now);
-        default -> take(from, message, now);
-      };
+      if (message instanceof StateSync sync) {
+        return election.stateSync(from, sync, now);
+      }
+      return message instanceof Message.Letter letter
+          ? store.received(from, letter, now)
+          : take(from, message, now);
     } catch (MalformedMessage e) {
       reporting.malformed(from, e);
       return false;

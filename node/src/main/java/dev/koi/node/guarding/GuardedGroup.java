@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param removalTimeout how long the removal of one leftover may take
  * @param lease what koi.conf here asks for; null if it does not say
  */
-public record GuardedGroup(List<Leftover> leftovers, Duration removalTimeout, @Nullable Timing lease) {
+public record GuardedGroup(
+    List<Leftover> leftovers, Duration removalTimeout, @Nullable Timing lease) {
 
   public GuardedGroup {
     leftovers = List.copyOf(leftovers);

@@ -15,8 +15,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shares one inotify instance and one thread among all watched folders. Linux allows a user 128 instances
- * by default, fewer than a node may have groups.
+ * Shares one inotify instance and one thread among all watched folders. Linux allows a user 128
+ * instances by default, fewer than a node may have groups.
  */
 final class DirectoryWatcher implements AutoCloseable {
 
@@ -51,7 +51,9 @@ final class DirectoryWatcher implements AutoCloseable {
         key.pollEvents();
         key.reset();
         synchronized (this) {
-          subscribers.getOrDefault(key, Set.of()).forEach(subscription -> subscription.changes.release());
+          subscribers
+              .getOrDefault(key, Set.of())
+              .forEach(subscription -> subscription.changes.release());
         }
       }
     } catch (ClosedWatchServiceException | InterruptedException _) {

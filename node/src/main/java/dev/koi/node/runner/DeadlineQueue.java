@@ -7,7 +7,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** At most one deadline for each item, earliest first; equal ones in the order in which they were set. */
+/**
+ * At most one deadline for each item, earliest first; equal ones in the order in which they were
+ * set.
+ */
 final class DeadlineQueue<T> {
 
   private record Entry<T>(Moment at, long order, T item) {}

@@ -581,9 +581,13 @@ final class GroupWorker {
   /** Whether Lsoft has passed. After a suspend that is so before the deadline comes. */
   boolean hasLapsed(Moment now) {
     RunnerLease lease = holder.lease();
-    return lease != null
-        && !lease.isDisarmed()
-        && lease.stage(now).compareTo(RunnerLease.Stage.LIVE) > 0;
+    if (lease == null || lease.isDisarmed()) {
+      return false;
+    }
+    return switch (lease.stage(now)) {
+      case ASKING, LIVE -> false;
+      case LAPSED, OVER -> true;
+    };
   }
 
   void renew(long nonce, @Nullable NodeId leader, List<Peer> electors, Moment now) {

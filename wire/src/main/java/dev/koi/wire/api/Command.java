@@ -102,7 +102,11 @@ public enum Command {
   DRAIN("drain", "NODE", "move all groups off a node and give it none", AnsweredBy.LEADER, Access.ORDER),
   UNDRAIN("undrain", "NODE", "let a drained node take groups again", AnsweredBy.LEADER, Access.ORDER),
   UPGRADE_STATUS(
-      "upgrade status", "", "the feature level of the cluster and its nodes", AnsweredBy.ANY_NODE, Access.READ),
+      "upgrade status",
+      "",
+      "the feature level of the cluster and its nodes",
+      AnsweredBy.ANY_NODE,
+      Access.READ),
   UPGRADE_FINALIZE(
       "upgrade finalize", "", "enable the new formats; cannot be undone", AnsweredBy.LEADER, Access.ORDER),
   PACKAGE_INIT("package init", "NAME", "declare a package as a group", AnsweredBy.NODE, Access.ORDER),
@@ -191,7 +195,12 @@ public enum Command {
 
   /** Whether daemons of feature level 1 know it. */
   public boolean existsAtLevel1() {
-    return compareTo(MEMBER_TRANSFER) <= 0;
+    return switch (this) {
+      case GROUP_LIST, GROUP_SHOW, MOVE, DRAIN, UNDRAIN, UPGRADE_STATUS, UPGRADE_FINALIZE, PACKAGE_INIT,
+          PACKAGE_RUN, PACKAGE_STOP, PACKAGE_STATUS, PACKAGE_CHECK, PACKAGE_REMOVE ->
+          false;
+      default -> true;
+    };
   }
 
   /** Whether it is about the store, and says what in a {@link KvRequest}. */

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One question or order.
  *
- * @param version of this format: {@value #VERSION}. An order that is limited to a named group, and maintenance
- *     of one group or node, is written with {@value #SCOPED_VERSION} and read with either: a daemon of feature
- *     level 1 would ignore the limit and act on everything, and it refuses that version
+ * @param version of this format: {@value #VERSION}. An order that is limited to a named group, and
+ *     maintenance of one group or node, is written with {@value #SCOPED_VERSION} and read with either: a
+ *     daemon of feature level 1 would ignore the limit and act on everything, and it refuses that version
  * @param node a name or a UUID, for the commands that take one
  * @param group null: {@code default} for the orders about one group, all groups for the other commands
  * @param reason why, for the log; at most {@value #LONGEST_REASON} characters
@@ -127,7 +127,9 @@ public record Request(
       @Nullable KvRequest kv,
       @Nullable EventsRequest events,
       @Nullable String by) {
-    this(version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, 0, false, null);
+    this(
+        version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, 0, false,
+        null);
   }
 
   private static boolean isScoped(Command command, @Nullable String node, @Nullable String group) {
