@@ -19,6 +19,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +34,7 @@ class GroupTrafficTest {
   private final List<GroupName> names = new ArrayList<>();
 
   @Test
+  @Tag("slow")
   void messagesStayBoundedThroughAFailoverAndTheReturnOfARunner() {
     Distance far = cluster();
     awaitMasters(far, far.nodes);
