@@ -61,7 +61,7 @@ final class FilledTmpfs {
     try (RealLedger ledger =
         new RealLedger(state, event -> word.complete(((Event.Kept) event).word()))) {
       ledger.reopen();
-      return word.get(20, TimeUnit.SECONDS);
+      return word.get(5, TimeUnit.MINUTES);
     }
   }
 

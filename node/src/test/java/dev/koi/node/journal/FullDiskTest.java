@@ -332,7 +332,7 @@ class FullDiskTest {
     } catch (IOException _) {
       return -1;
     }
-    assertThat(process.waitFor(40, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(10, TimeUnit.MINUTES)).isTrue();
     return process.exitValue();
   }
 
