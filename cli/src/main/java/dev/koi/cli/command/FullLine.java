@@ -4,7 +4,13 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.Program;
 import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
@@ -18,43 +24,80 @@ public final class FullLine {
   public static int run(String[] arguments, World world) {
     // picocli reads further arguments from @FILE. A key, a value or a command's argument is text.
     boolean takesValues = Stream.of(arguments).anyMatch(Set.of("kv", "set", "exec")::contains);
-    return commandLine(world).setExpandAtFiles(!takesValues).execute(arguments);
+    IntSupplier withAllCommands = () -> commandLine(world).setExpandAtFiles(!takesValues).execute(arguments);
+    // The model of all commands takes longer to build than most commands to run. Errors and help need it.
+    List<String> words = List.of(arguments);
+    if (words.contains("help")) {
+      return withAllCommands.getAsInt();
+    }
+    return commandLine(world, words::contains)
+        .setExpandAtFiles(!takesValues)
+        .setParameterExceptionHandler(
+            (e, _) ->
+                e.getCommandLine().getParent() == null ? withAllCommands.getAsInt() : Complaint.print(e))
+        .setExecutionStrategy(
+            parsed ->
+                parsed.hasSubcommand() && !parsed.isUsageHelpRequested()
+                    ? new CommandLine.RunLast().execute(parsed)
+                    : withAllCommands.getAsInt())
+        .execute(arguments);
   }
 
   static CommandLine commandLine(World world) {
-    Options options = new Options();
-    CommandLine koi = new CommandLine(new Verbs.Root(world));
-    CommandLine kv = new CommandLine(new Verbs.Parent());
-    CommandLine member = new CommandLine(new Verbs.Parent());
+    return commandLine(world, _ -> true);
+  }
+
+  /** The top-level commands by name, in the order of the help. Each is built only when it is needed. */
+  private static Map<String, Supplier<Object>> commands(Options options, World world) {
+    Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
     for (Command command : Command.values()) {
-      if (!command.existsAtLevel1()) {
-        continue; // it has a class of its own
+      if (command.existsAtLevel1() && !command.word().contains(" ")) { // later ones have classes
+        commands.put(command.word(), () -> asking(command, false, options, world));
       }
-      String word = command.word();
-      CommandLine parent = word.startsWith("kv ") ? kv : command.isAboutMembers() ? member : koi;
-      String name = word.substring(word.indexOf(' ') + 1);
-      parent.addSubcommand(name, asking(command, false, options, world));
     }
-    koi.addSubcommand("kv", kv);
-    koi.addSubcommand("member", member);
-    koi.addSubcommand("tree", asking(Command.STATUS, true, options, world));
-    koi.addSubcommand("group", GroupCommands.groups(options, world));
-    koi.addSubcommand(new GroupCommands.Move(options, world));
-    koi.addSubcommand(new GroupCommands.Drain(options, world));
-    koi.addSubcommand(new GroupCommands.Undrain(options, world));
-    koi.addSubcommand(new CommandLine(new ExecCommand(options, world)).setStopAtPositional(true));
-    koi.addSubcommand("upgrade", UpgradeCommands.upgrade(options, world));
-    koi.addSubcommand("package", PackageCommands.packages(options, world));
-    koi.addSubcommand("config", new CommandLine(new Verbs.Parent())
+    commands.put("kv", () -> family("kv ", options, world));
+    commands.put("member", () -> family("member ", options, world));
+    commands.put("tree", () -> asking(Command.STATUS, true, options, world));
+    commands.put("group", () -> GroupCommands.groups(options, world));
+    commands.put("move", () -> new GroupCommands.Move(options, world));
+    commands.put("drain", () -> new GroupCommands.Drain(options, world));
+    commands.put("undrain", () -> new GroupCommands.Undrain(options, world));
+    commands.put("exec", () -> new CommandLine(new ExecCommand(options, world)).setStopAtPositional(true));
+    commands.put("upgrade", () -> UpgradeCommands.upgrade(options, world));
+    commands.put("package", () -> PackageCommands.packages(options, world));
+    commands.put("config", () -> new CommandLine(new Verbs.Parent())
         .addSubcommand("check", new ConfigCheck(options, world))
         .addSubcommand("list", new ConfigKeys.ListAll(options, world))
         .addSubcommand("get", new ConfigKeys.Get(options, world))
         .addSubcommand("set", new ConfigKeys.Change(options, world)));
-    koi.addSubcommand("key", new CommandLine(new Verbs.Parent())
+    commands.put("key", () -> new CommandLine(new Verbs.Parent())
         .addSubcommand("new", new KeyNew(options, world)));
-    koi.addSubcommand("init", new Init(options, world));
-    koi.addSubcommand("version", new Verbs.Version(options, world));
-    koi.addSubcommand("help", new CommandLine.HelpCommand());
+    commands.put("init", () -> new Init(options, world));
+    commands.put("version", () -> new Verbs.Version(options, world));
+    commands.put("help", CommandLine.HelpCommand::new);
+    return commands;
+  }
+
+  /** The commands of level 1 whose names begin with this word, under one parent. */
+  private static CommandLine family(String prefix, Options options, World world) {
+    CommandLine parent = new CommandLine(new Verbs.Parent());
+    for (Command command : Command.values()) {
+      if (command.existsAtLevel1() && command.word().startsWith(prefix)) {
+        String name = command.word().substring(prefix.length());
+        parent.addSubcommand(name, asking(command, false, options, world));
+      }
+    }
+    return parent;
+  }
+
+  private static CommandLine commandLine(World world, Predicate<String> wanted) {
+    Options options = new Options();
+    CommandLine koi = new CommandLine(new Verbs.Root(world));
+    commands(options, world).forEach((name, command) -> {
+      if (wanted.test(name)) {
+        koi.addSubcommand(name, command.get());
+      }
+    });
     koi.setOut(new PrintWriter(world.out(), true, world.out().charset()));
     koi.setErr(new PrintWriter(world.err(), true, world.err().charset()));
     Ansi ansi = world.likesColour() ? Ansi.ON : Ansi.OFF;
