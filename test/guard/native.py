@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-SOURCE = ROOT / "guard/koi-guard.c"
+UNITS = sorted((ROOT / "guard").rglob("*.c"))
 OPTIONS = ["-std=c11", "-Wall", "-Wextra", "-Werror", "-DKOI_TEST"]
 SANITIZERS = ["-g", "-O1", "-fsanitize=address,undefined", "-fno-sanitize-recover=all"]
 
@@ -19,13 +19,13 @@ def compiler():
 def compiled(sanitized):
     target = ROOT / "build" / ("koi-guard-sanitized" if sanitized else "koi-guard-tested")
     target.parent.mkdir(exist_ok=True)
-    sources = [Path(__file__), *SOURCE.parent.glob("*.[ch]")]
+    sources = [Path(__file__), *(ROOT / "guard").rglob("*.[ch]")]
     with open(target.parent / f"{target.name}.lock", "w", encoding="ascii") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # modules that run side by side compile it once
         if not target.exists() or target.stat().st_mtime < max(source.stat().st_mtime for source in sources):
             fresh = target.with_suffix(f".{os.getpid()}")
             subprocess.run([compiler(), *OPTIONS, *(SANITIZERS if sanitized else ["-O2"]), "-o", fresh,
-                            SOURCE], check=True)
+                            *UNITS], check=True)
             fresh.rename(target)
     return target
 
@@ -33,7 +33,7 @@ def compiled(sanitized):
 def usual():
     """As it is delivered, where rebooting reboots: whoever begins it leaves that word out."""
     target = ROOT / "build/koi-guard-usual"
-    subprocess.run([compiler(), *OPTIONS[:-1], "-O2", "-o", target, SOURCE], check=True)
+    subprocess.run([compiler(), *OPTIONS[:-1], "-O2", "-o", target, *UNITS], check=True)
     return target
 
 

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Runs the control script of a package as a service, through {@code koi-guard package}
- * (guard/package.h).
+ * (guard/service/package.c).
  *
  * @param program the command of koi-guard
  */

@@ -40,7 +40,7 @@ record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName g
     environment.put("KOI_MASTER", master == null ? "" : master.text());
     environment.put("KOI_LEASE_MS", Long.toString(tenure.millisLeft(now)));
     if (fence && l.action() == Action.PROMOTE) {
-      environment.put("KOI_PACKAGE_FENCE", "1"); // read by guard/package.h
+      environment.put("KOI_PACKAGE_FENCE", "1"); // read by guard/service/package.c
     }
     Scripts.Place place = place(l.action(), tenure);
     boolean takesDown = confirms || l.action() == Action.DEMOTE || l.action() == Action.STOP;

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * koi-guard, compiled once for the tests: in this build the last resort writes a file instead of rebooting
@@ -18,13 +19,13 @@ public final class GuardBinary {
   private GuardBinary() {}
 
   private static Path compile() {
-    Path source = Path.of("..", "guard", "koi-guard.c").toAbsolutePath().normalize();
+    Path source = Path.of("..", "guard").toAbsolutePath().normalize();
     Path target = Path.of("target", "koi-guard").toAbsolutePath();
     String options = "cc -std=c11 -O2 -Wall -Wextra -Werror -DKOI_TEST -o";
     List<String> command = new ArrayList<>(List.of(options.split(" ", -1)));
     command.add(target.toString());
-    command.add(source.toString());
-    try {
+    try (Stream<Path> files = Files.walk(source)) {
+      files.map(Path::toString).filter(name -> name.endsWith(".c")).sorted().forEach(command::add);
       Files.createDirectories(target.getParent());
       Process cc = new ProcessBuilder(command).redirectErrorStream(true).start();
       String said = new String(cc.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

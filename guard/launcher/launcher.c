@@ -1,8 +1,21 @@
-/*
- * The launcher: begins the services' scripts, each in a session of its own, carries their output, and tells
- * how they end. Reading order: live (the loop), serve_launcher (requests), launch, pump, end_launch and tell
- * (a script's life), look (who is left of a session). Only tables can be full, and say so.
- */
+#define _GNU_SOURCE
+#include "launcher.h"
+
+#include <endian.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "../common/census.h"
+#include "../common/frames.h"
+#include "../common/scripts.h"
+#include "../common/trees.h"
 
 enum {
   LAUNCHES = 4096,         /* known at once: running, or with something of their session or output left */
@@ -337,7 +350,7 @@ static bool serve_launcher(char kind, uint64_t id, unsigned char *body, size_t l
   }
 }
 
-static int live(const char *folder) {
+int live(const char *folder) {
   static struct pollfd polls[3 + LAUNCHES];
   int signals = begin(folder);
   must(let_daemon_pass(), "let the daemon pass");

@@ -1,6 +1,24 @@
-/*
- * The guard: the watchdog device (SAFETY G5).
- */
+#define _GNU_SOURCE
+#include "device.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/watchdog.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "../common/trees.h"
+#include "armed.h"
+#include "holder.h"
+
+const char *device_path;
+static int device = -1;
 
 #ifdef KOI_TEST /* any file is a device, and the machine is not touched */
 static const char *unfit(void) { return NULL; }
@@ -35,8 +53,7 @@ static bool is_slow(void) {
 static int open_device(void) { return open(device_path, O_WRONLY | O_NONBLOCK | O_CLOEXEC); }
 #endif
 
-/* Once for each reason. */
-static void complain(const char *trouble) {
+void complain(const char *trouble) {
   static char last[256];
   char text[288];
   if (strncmp(last, trouble, sizeof last - 1) == 0) return;
@@ -102,7 +119,7 @@ static bool acquire_device(void) {
   return false;
 }
 
-static void feed(void) {
+void feed(void) {
   static uint64_t again;
   if (device_path == NULL || board->feed == 0) return;
   if (at.boot < again) {
@@ -124,15 +141,12 @@ static void feed(void) {
   }
 }
 
-/* Whether this guard stays after a clean stop, to feed the device. The daemon may stop right after it has
-   confirmed a demotion, before the device could be taken back. */
-static bool stays_for_device(void) {
+bool stays_for_device(void) {
   bool wanted = board->end == 1 && device_path != NULL && board->feed != 0;
   while (wanted && may_acquire() && acquire_device()) nanosleep(&(struct timespec){0, 5 * MILLI}, NULL);
   return device >= 0;
 }
 
-/* Before the guard exits. While a demotion is unconfirmed the holder stays, and the reset comes in time. */
-static void leave_device(void) {
+void leave_device(void) {
   if (device >= 0 && is_safe()) close_device();
 }

@@ -1,12 +1,12 @@
-/*
- * Executes a script, for the launcher and the guards: one without `#!` runs under sh, and a file that cannot
- * run is refused with its cause.
- */
+#define _GNU_SOURCE
+#include "exec.h"
 
-enum {
-  WORDS = 1024,     /* arguments and variables of one launch */
-  FIRST_LINE = 256, /* bytes of a `#!` line that the kernel reads */
-};
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base.h"
 
 struct first_line {
   char text[FIRST_LINE + 1]; /* without the line feed; empty if the file cannot be read */
@@ -22,7 +22,7 @@ static void read_first_line(const char *path, struct first_line *line) {
   if (end != NULL) length = (size_t) (end - line->text);
   line->text[length] = 0;
   line->readable = count >= 0;
-  line->binary = strlen(line->text) < length || strncmp(line->text, "\177ELF", 4) == 0;
+  line->binary = strlen(line->text) < length || (length >= 4 && memcmp(line->text, "\177ELF", 4) == 0);
   line->crlf = !line->binary && end != NULL && length > 0 && line->text[length - 1] == '\r';
 }
 
@@ -48,8 +48,7 @@ static void exec_under_sh(char **arguments) {
   execv(words[0], words);
 }
 
-/* Returns only on failure: the words that follow "cannot", with the cause in errno. */
-static const char *exec_script(char **arguments) {
+const char *exec_script(char **arguments) {
   static const char crlf[] = "execute it, because it has CRLF line endings (convert it with dos2unix)";
   struct first_line line;
   read_first_line(arguments[0], &line);

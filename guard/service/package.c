@@ -1,7 +1,16 @@
-/*
- * koi-guard package VERB SCRIPT ...: runs the control script of a package, and turns its verbs and exit codes
- * into those of a service. The daemon and the guards both run it, so both mean the same by "stopped".
- */
+#define _GNU_SOURCE
+#include "package.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "../common/scripts.h"
 
 enum {
   PACKAGE_UP = 0, /* what a control script's status says */
@@ -141,8 +150,7 @@ static int echo_parameters(char **names) {
   return 0;
 }
 
-/* VERB SCRIPT, then for echo the names, else timeout, start_timeout, stop_timeout and pace in ms. */
-static int adapt_package(int count, char **words) {
+int adapt_package(int count, char **words) {
   const char *verb = words[0];
   package.script = words[1];
   if (strcmp(verb, "nothing") == 0) return 0;

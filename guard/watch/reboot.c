@@ -1,9 +1,16 @@
-/*
- * The last resort: restarts the machine when a demotion cannot be confirmed (SAFETY G5).
- *
- * reboot(2) first runs the reboot notifiers, which can stop the watchdog, and then shuts devices down, which
- * can hang. SysRq `b` does neither, and writing it to /proc/sysrq-trigger does not depend on kernel.sysrq.
- */
+#define _GNU_SOURCE
+#include "reboot.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/reboot.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "armed.h"
 
 #ifdef KOI_TEST /* files in the run folder stand for the machine, which is not touched */
 static const char *in_run_dir(const char *name) {
@@ -34,7 +41,7 @@ static void report_no_reboot(const char *what) {
   fprintf(stderr, "koi-guard: %s\n", text); /* the daemon may be gone */
 }
 
-static void reboot_now(void) {
+void reboot_now(void) {
   /* In a container SysRq would restart the host; reboot(2) ends only the container. */
   if (!is_in_container()) {
     if (reboot_by_sysrq()) return;

@@ -1,25 +1,32 @@
-/*
- * The talk with the daemon, of launcher and guards: frames on standard input and output (README).
- */
+#define _GNU_SOURCE
+#include "frames.h"
 
-enum {
-  HEADER = 16,        /* of a frame: kind, three zero bytes, length (32 bits), id (64), big endian */
-  ANSWER = 16 * 1024, /* no request is read while there is less room than its answer may need */
-  KILL_LOOKS = 100,   /* of a kill, 2 ms apart; what is left then hangs in the kernel */
-  DYING = 10,         /* of these, what a process takes to die */
-};
+#include <endian.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "trees.h"
 
 static unsigned char in[BUFFER], out[BUFFER]; /* BUFFER is also the largest request */
-static size_t in_length, out_length;
-static bool in_closed; /* the daemon is gone, or closed its end */
+static size_t in_length;
+size_t out_length;
+bool in_closed;
 static bool deaf;      /* nobody reads what we say */
-static bool waiting;   /* a request is held back */
-static int kill_looks; /* the launcher's, left; 0: no kill is under way */
-static int null_device;
+bool waiting;
+int kill_looks;
+int null_device;
 
-static size_t room(void) { return deaf ? BUFFER : BUFFER - out_length; }
+size_t room(void) { return deaf ? BUFFER : BUFFER - out_length; }
 
-static void put(char kind, uint64_t id, const void *body, size_t length) {
+void put(char kind, uint64_t id, const void *body, size_t length) {
   if (deaf) return;
   errno = ENOBUFS; /* a broken invariant: every caller has asked for room() */
   if (room() < HEADER + length) die("send a frame");
@@ -32,7 +39,7 @@ static void put(char kind, uint64_t id, const void *body, size_t length) {
   out_length += HEADER + length;
 }
 
-static void flush(void) {
+void flush(void) {
   ssize_t n = out_length == 0 ? 0 : write(STDOUT_FILENO, out, out_length);
   if (n < 0 && errno == EAGAIN) return;
   deaf |= n < 0; /* EPIPE, or worse: either way nobody listens any more, and the services go on */
@@ -40,12 +47,9 @@ static void flush(void) {
   memmove(out, out + n * !deaf, out_length);
 }
 
-/* Requests wait while the daemon does not read, and after a kill for what a process takes to die: a survey
-   would find it alive. One that hangs in the kernel must not hold up the rest. */
-static bool may_serve(void) { return room() >= ANSWER && kill_looks <= KILL_LOOKS - DYING; }
+bool may_serve(void) { return room() >= ANSWER && kill_looks <= KILL_LOOKS - DYING; }
 
-/* After one that makes no sense the daemon counts as gone; our silence tells it so. */
-static void serve(bool (*serve_one)(char, uint64_t, unsigned char *, size_t)) {
+void serve(bool (*serve_one)(char, uint64_t, unsigned char *, size_t)) {
   size_t done = 0;
   while (may_serve() && in_length - done >= HEADER) {
     unsigned char *frame = in + done;
@@ -64,26 +68,25 @@ static void serve(bool (*serve_one)(char, uint64_t, unsigned char *, size_t)) {
   memmove(in, in + done, in_length);
 }
 
-static void hear(const struct pollfd *polled) {
+void hear(const struct pollfd *polled) {
   if (polled->revents == 0) return;
   ssize_t n = read(STDIN_FILENO, in + in_length, BUFFER - in_length);
   in_closed = n <= 0;
   in_length += n > 0 ? (size_t) n : 0;
 }
 
-static void drain(const struct pollfd *polled) {
+void drain(const struct pollfd *polled) {
   struct signalfd_siginfo info;
   if (polled->revents != 0) must((int) read(polled->fd, &info, sizeof info), "read signals");
 }
 
-/* The first three of what is polled. */
-static void await_all(struct pollfd *polls, int signals) {
+void await_all(struct pollfd *polls, int signals) {
   polls[0] = (struct pollfd){in_closed || in_length == BUFFER ? -1 : STDIN_FILENO, POLLIN, 0};
   polls[1] = (struct pollfd){out_length == 0 ? -1 : STDOUT_FILENO, POLLOUT, 0};
   polls[2] = (struct pollfd){signals, POLLIN, 0};
 }
 
-static int begin(const char *folder) {
+int begin(const char *folder) {
   run_argument = folder;
   if (realpath(folder, run_dir) == NULL) die("find the run folder");
   /* The terminal's Ctrl-C is for the daemon. EPERM: leads a group, so it is in one of its own. */

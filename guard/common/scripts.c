@@ -1,14 +1,22 @@
-/*
- * How a child of launcher or guard becomes its script.
- */
+#define _GNU_SOURCE
+#include "scripts.h"
 
-/* Where a child that could not become its script says why. Shared memory rather than a close-on-exec pipe for
-   each: it needs no descriptor, and the answer is there before the child can be reaped. */
-struct failure { const char *step; int error; };
+#include <errno.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
 
-struct order { char *folder, **arguments, **variables, *words[WORDS + 3]; /* two NULLs */ };
+#include "census.h"
+#include "frames.h"
+#include "trees.h"
 
-static bool parse(char *body, size_t length, struct order *order) {
+bool parse(char *body, size_t length, struct order *order) {
   if (length < 5 || body[length - 1] != 0) return false;
   uint32_t arguments = number(body);
   order->folder = body + 4;
@@ -26,15 +34,11 @@ static bool parse(char *body, size_t length, struct order *order) {
   return true;
 }
 
-/* Ahead of every process that is not real-time itself: a machine that is busy, be it with the services, must
-   not make its daemon late, since a lease that is not renewed in time is lost. */
-static int go_ahead(int priority, int flags) {
+int go_ahead(int priority, int flags) {
   return sched_setscheduler(0, SCHED_RR | flags, &(struct sched_param){priority});
 }
 
-/* But behind the daemon, if we are as far ahead: five hundred children that are to become scripts would each
-   take a millisecond from it. */
-static int let_daemon_pass(void) {
+int let_daemon_pass(void) {
   struct sched_param p;
   int policy = sched_getscheduler(0);
   if (policy < 0 || sched_getparam(0, &p) != 0) return -1;
@@ -42,24 +46,22 @@ static int let_daemon_pass(void) {
   return sched_setscheduler(0, policy, &p);
 }
 
-/* We are ahead; the services are not, since they may compute for hours. */
-static int fall_back(void) {
+int fall_back(void) {
   int policy = sched_getscheduler(0);
   bool ahead = policy == SCHED_RR || policy == SCHED_FIFO;
   return ahead ? sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){0}) : policy;
 }
 
-static void step(int result, const char *what, struct failure *failure) {
+void step(int result, const char *what, struct failure *failure) {
   if (result >= 0) return;
   *failure = (struct failure){what, errno};
   _exit(127);
 }
 
-/* Its name says from its birth on where it belongs; nothing else does before exec. */
-static pid_t fork_into(const struct seat *s) {
+pid_t fork_into(const struct seat *s) {
   char own[16] = "", name[16];
   if (s->cell == NULL) return fork();
-  census.forked[s->cell - board->cells] = true;
+  note_fork(s->cell);
   beat(); /* hundreds of groups may fork in one turn */
   snprintf(name, sizeof name, "koi-enter-%u.%u", (unsigned) (s->cell - board->cells) % CELLS, s->tree % 4u);
   if (prctl(PR_GET_NAME, own) != 0 || prctl(PR_SET_NAME, name) != 0) return -1;
@@ -70,8 +72,7 @@ static pid_t fork_into(const struct seat *s) {
   return pid;
 }
 
-/* Takes its place in its tree, and only then asks whether it may begin. */
-static void sit(const struct seat *s, struct failure *failure) {
+void sit(const struct seat *s, struct failure *failure) {
   static char mark[256];
   bool joined = board->mode == 2;
   for (int tries = 0; !joined && tries < 10; tries++) { /* who tidies may remove it under us */
@@ -89,7 +90,7 @@ static void sit(const struct seat *s, struct failure *failure) {
   step(errno == 0 ? 0 : -1, held, failure);
 }
 
-static _Noreturn void become(const struct order *order, int output, const struct seat *seat,
+_Noreturn void become(const struct order *order, int output, const struct seat *seat,
     struct failure *failure) {
   step(setsid(), "make its own session", failure);
   step(fall_back(), "take normal priority", failure);
@@ -110,8 +111,7 @@ static _Noreturn void become(const struct order *order, int output, const struct
   abort();
 }
 
-/* False: no child is left. */
-static bool reap(void (*ended)(pid_t, int)) {
+bool reap(void (*ended)(pid_t, int)) {
   for (;;) {
     int status;
     pid_t pid = waitpid(-1, &status, WNOHANG);

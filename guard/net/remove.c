@@ -1,7 +1,20 @@
-/*
- * Removes what outlives the processes of a service: an address, a mount, a unit of systemd. Neither `ip` nor
- * `umount` is asked: in a cut a few tenths of a second are all that there is.
- */
+#define _GNU_SOURCE
+#include "remove.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/rtnetlink.h>
+#include <mntent.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <time.h>
+
+#include "../common/base.h"
 
 enum { UNMOUNT_TRIES = 20 }; /* 5 ms apart: its last user may just be dying */
 
@@ -111,8 +124,7 @@ static int stop_unit(const char *unit) {
   return WEXITSTATUS(status) == 5 ? 0 : WEXITSTATUS(status);
 }
 
-/* 0: it is gone. */
-static int remove_leftover(const char *what) {
+int remove_leftover(const char *what) {
   unsigned char address[16];
   bool four = inet_pton(AF_INET, what, address) == 1;
   if (!four && what[0] != '/' && inet_pton(AF_INET6, what, address) != 1) return stop_unit(what);

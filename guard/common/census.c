@@ -1,9 +1,10 @@
-/*
- * Shares one scan of /proc among the groups that end at the same time. A scan takes milliseconds, and one for
- * each of 255 groups would take longer than their leases allow.
- *
- * A round is one turn of the caller's loop. Its first questions get a scan of their own, as with one group.
- */
+#define _GNU_SOURCE
+#include "census.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "trees.h"
 
 enum {
   OWN_SCANS = 3,      /* of a round: as many as one group needs */
@@ -22,7 +23,7 @@ static struct {
   struct { pid_t pid; int cell; } entries[CENSUS_SIZE];
 } census;
 
-static void begin_round(void) {
+void begin_round(void) {
   census.questions = 0;
   census.taken = census.asked[0] = census.asked[1] = false;
 }
@@ -102,9 +103,7 @@ static bool escaped_in_round(bool cut) {
   return census.escaped[cut];
 }
 
-/* As `inhabited`. `closed`: since before this round, nobody else can begin a process there. Otherwise a
-   shared scan may be too old, and the answer is "inhabited" until the next round. */
-static bool inhabited_in_round(const struct seat *s, bool cut, bool closed) {
+bool inhabited_in_round(const struct seat *s, bool cut, bool closed) {
   if (board->mode == 1 && s->tree != ALL) return inhabited(s, cut);
   if (census.questions++ < OWN_SCANS) return inhabited(s, cut);
   if (board->mode == 1) {
@@ -115,3 +114,5 @@ static bool inhabited_in_round(const struct seat *s, bool cut, bool closed) {
   if (!census.whole) return inhabited(s, cut);
   return inhabited_by_census(s, cut) || !closed || census.forked[s->cell - board->cells];
 }
+
+void note_fork(const struct cell *c) { census.forked[c - board->cells] = true; }

@@ -1,15 +1,22 @@
-/*
- * `koi-guard exec RUN_DIR GROUP EPOCH COMMAND...`, started by `koi exec`: joins the tree of a promoted epoch,
- * then becomes the command. It has only the caller's own privileges.
- *
- * The order is what makes it safe (SAFETY G2, R5). Whoever ends an epoch first stops saying that it is
- * promoted, then empties its tree. This first joins the tree, then asks. The cell alone would not do: it
- * stays armed during an orderly demotion, also after the daemon has found the tree empty.
- */
+#define _GNU_SOURCE
+#include "leased.h"
 
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/limits.h>
 #include <linux/magic.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/fsuid.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
 #include <sys/vfs.h>
+#include <unistd.h>
+
+#include "../common/trees.h"
 
 enum { EXEC_REFUSED = 1, EXEC_NOT_MASTER = 75, EXEC_CANNOT_RUN = 126, EXEC_NOT_FOUND = 127 };
 enum { EXEC_ANSWER_SECONDS = 30 };
@@ -98,7 +105,7 @@ static bool join_tree(const struct seat *s) {
   return false;
 }
 
-static int exec_under_lease(const char *folder, const char *group, const char *epoch, char **command) {
+int exec_under_lease(const char *folder, const char *group, const char *epoch, char **command) {
   static const char users[] = "run it as root, and change the user with 'runuser -u USER --' in the command";
   snprintf(run_dir, sizeof run_dir, "%s", folder);
   const char *trouble = map_board();

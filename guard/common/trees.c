@@ -1,10 +1,19 @@
-/*
- * The trees that programs run in: cgroups, or what the environment says. Who is left of one, and the killing.
- */
+#define _GNU_SOURCE
+#include "trees.h"
 
-/* Not opendir, which takes memory. */
-struct folder { int file; long filled, at; _Alignas(8) char entries[8192]; };
-static struct folder proc;
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/limits.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+struct folder proc;
 
 static const char *next_entry(struct folder *f) {
   if (f->at >= f->filled) {
@@ -17,24 +26,16 @@ static const char *next_entry(struct folder *f) {
   return entry + 19;
 }
 
-static void rewind_proc(void) { proc.filled = proc.at = lseek(proc.file, 0, SEEK_SET); }
+void rewind_proc(void) { proc.filled = proc.at = lseek(proc.file, 0, SEEK_SET); }
 
-static pid_t next_pid(void) {
+pid_t next_pid(void) {
   for (const char *name; (name = next_entry(&proc)) != NULL;) {
     if (*name >= '1' && *name <= '9') return (pid_t) strtol(name, NULL, 10);
   }
   return 0;
 }
 
-struct process {
-  pid_t parent, session;
-  bool lives, headless; /* its first thread ended, others work: it shows as a zombie */
-  uint64_t begun;       /* ticks since boot */
-  char name[16];
-};
-
-/* 1: read, 0: gone, -1: cannot know. */
-static int read_process(pid_t pid, struct process *p) {
+int read_process(pid_t pid, struct process *p) {
   char path[32], line[1024], state;
   long threads;
   unsigned long long begun;
@@ -57,10 +58,9 @@ static int read_process(pid_t pid, struct process *p) {
   return 1;
 }
 
-static int handle_of(pid_t pid) { return (int) syscall(SYS_pidfd_open, pid, 0); }
+int handle_of(pid_t pid) { return (int) syscall(SYS_pidfd_open, pid, 0); }
 
-/* Each cause is said once: who may not kill tries again for as long as that process lives. */
-static void kill_through(int handle) {
+void kill_through(int handle) {
   static int said;
   if (syscall(SYS_pidfd_send_signal, handle, SIGKILL, NULL, 0) == 0) return;
   if (errno == ESRCH || errno == said) return;
@@ -68,21 +68,20 @@ static void kill_through(int handle) {
   perror("koi-guard: kill");
 }
 
-static const char *tree_name(const struct seat *s) {
+const char *tree_name(const struct seat *s) {
   static char name[24];
   if (s->tree != PROMOTED) return s->tree == BASE ? "base" : "emergency";
   snprintf(name, sizeof name, "e%llu", (unsigned long long) s->n);
   return name;
 }
 
-static const char *tree_path(const struct cell *c, const char *tree, const char *file) {
+const char *tree_path(const struct cell *c, const char *tree, const char *file) {
   static char path[1400];
   snprintf(path, sizeof path, "%.1023s/%.127s/%.80s/%s", board->trees, c->group, tree, file);
   return path;
 }
 
-/* All of it: the launcher of a dead daemon takes away what is empty, while the guards still demote. */
-static void make_tree(const struct seat *s) {
+void make_tree(const struct seat *s) {
   mkdir(board->trees, 0755);
   mkdir(tree_path(s->cell, "", ""), 0755); /* whether it worked shows when it is joined */
   mkdir(tree_path(s->cell, tree_name(s), ""), 0755);
@@ -90,8 +89,7 @@ static void make_tree(const struct seat *s) {
 
 static bool is_promoted(const char *tree) { return tree[0] == 'e' && tree[1] >= '0' && tree[1] <= '9'; }
 
-/* Removes the trees that are empty: those of epochs, or all, and the group's folder. */
-static void tidy(const struct cell *c, bool all) {
+void tidy(const struct cell *c, bool all) {
   struct folder f = {.file = open(tree_path(c, "", ""), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   for (const char *name; (name = next_entry(&f)) != NULL;) {
     if (name[0] != '.' && (all || is_promoted(name))) rmdir(tree_path(c, name, ""));
@@ -100,7 +98,7 @@ static void tidy(const struct cell *c, bool all) {
   if (all) rmdir(tree_path(c, "", ""));
 }
 
-static void tidy_all(void) {
+void tidy_all(void) {
   if (board == NULL || board->mode != 1) return;
   for (int i = 1; i < CELLS; i++) {
     if (is_name(board->cells[i].group, sizeof board->cells[i].group)) tidy(&board->cells[i], true);
@@ -108,8 +106,7 @@ static void tidy_all(void) {
   rmdir(board->trees);
 }
 
-/* A launcher that died leaves its number to a stranger, whose children are none of ours. */
-static bool is_ours(pid_t pid) {
+bool is_ours(pid_t pid) {
   uint64_t own = (uint64_t) pid;
   bool known = own == board->launcher || own == board->former;
   if (!known && own != board->guards[0].pid && own != board->guards[1].pid) return false;
@@ -120,8 +117,7 @@ static bool is_ours(pid_t pid) {
   return folder < line + n && strcmp(folder, run_argument) == 0;
 }
 
-/* The value of a process's KOI_TREE, until the next call; NULL: it has none. */
-static const char *read_mark(pid_t pid) {
+const char *read_mark(pid_t pid) {
   static char environment[BUFFER];
   char path[32];
   snprintf(path, sizeof path, "/proc/%d/environ", pid);
@@ -219,9 +215,7 @@ static void read_cgroup(pid_t pid, char *line, size_t size) {
   line[strcspn(line, "\n")] = 0;
 }
 
-/* systemd gives whom `su` or `sudo` begins a session, and with it a cgroup elsewhere. He descends from the
-   launcher all the same; of which group he is nobody can tell any more, so he dies with each that is cut. */
-static bool escaped(bool cut) {
+bool escaped(bool cut) {
   static char own[4096], line[4096], trees[80];
   pid_t launcher = (pid_t) board->launcher, former = (pid_t) board->former;
   bool found = false;
@@ -250,8 +244,7 @@ static bool escaped(bool cut) {
   return found;
 }
 
-/* The base tree and every epoch's, not only the present one's. */
-static bool inhabited_cgroups(const struct cell *c, bool cut) {
+bool inhabited_cgroups(const struct cell *c, bool cut) {
   bool found = false;
   struct folder f = {.file = open(tree_path(c, "", ""), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (f.file < 0) return errno != ENOENT;
@@ -262,8 +255,7 @@ static bool inhabited_cgroups(const struct cell *c, bool cut) {
   return found || f.filled < 0;
 }
 
-/* Without cgroups: whether the process may be in the tree. `cut`: kills it if it is. */
-static bool visit(pid_t pid, const struct seat *s, bool cut) {
+bool visit(pid_t pid, const struct seat *s, bool cut) {
   beat(); /* as in escaped */
   int handle = cut ? handle_of(pid) : -1;
   int member = belongs(pid, s);
@@ -275,8 +267,7 @@ static bool visit(pid_t pid, const struct seat *s, bool cut) {
   return found;
 }
 
-/* Is anyone left of it? `cut`: kills them, which takes effect soon; look again. */
-static bool inhabited(const struct seat *s, bool cut) {
+bool inhabited(const struct seat *s, bool cut) {
   if (board->mode == 1 && s->tree != ALL) return inhabited_cgroup(s->cell, tree_name(s), cut);
   if (board->mode == 1 && access(tree_path(s->cell, "", ""), F_OK) != 0) return errno != ENOENT;
   bool found = board->mode == 1 && inhabited_cgroups(s->cell, cut);
@@ -289,17 +280,14 @@ static bool inhabited(const struct seat *s, bool cut) {
   return found;
 }
 
-/* How long ago the lease was asked for. Who rests between the two reads, as one of 500 scripts that begin at
-   once does, would take one that was renewed meanwhile for lapsed: he reads again. */
-static uint64_t lease_age(const struct cell *c) {
+uint64_t lease_age(const struct cell *c) {
   for (;;) {
     struct moment t0 = {c->t0_boot, c->t0_raw}, t = now();
     if (t0.boot == c->t0_boot && t0.raw == c->t0_raw) return since(t0, t);
   }
 }
 
-/* Read after the tree was joined: who latches first and kills then misses nobody. 0: it may begin. */
-static int refusal(const struct seat *s) {
+int refusal(const struct seat *s) {
   const struct cell *c = s->cell;
   if (s->tree != EMERGENCY && s->n <= c->latch) return ECANCELED;
   if (s->tree != PROMOTED) return 0;
@@ -313,8 +301,7 @@ static int refusal(const struct seat *s) {
   return 0;
 }
 
-/* Sets the folder for the trees; or says why there is none. */
-static const char *find_trees(void) {
+const char *find_trees(void) {
   static char line[4096], root[1024], mount[1024], own[1024];
   const char *setting = getenv("KOI_CGROUP");
   if (setting != NULL && strcmp(setting, "off") == 0) return "KOI_CGROUP is off";
@@ -343,14 +330,13 @@ static const char *find_trees(void) {
   return "it has no cgroup.kill, which takes Linux 5.14";
 }
 
-static const char *guards_cgroup(const char *file) {
+const char *guards_cgroup(const char *file) {
   static char path[1200];
   snprintf(path, sizeof path, "%s-guard/%s", board->trees, file);
   return path;
 }
 
-/* So that it can be removed. */
-static void leave_cgroup(void) {
+void leave_cgroup(void) {
   static char above[1200];
   if (board->mode != 1) return;
   int length = (int) (strrchr(board->trees, '/') - board->trees);

@@ -1,16 +1,22 @@
-/*
- * The holder: `koi-guard hold RUN_DIR`, a process that only keeps the watchdog device open.
- *
- * The kernel feeds a nowayout device when its last descriptor is closed. A guard that exits or is killed
- * while a demotion is unconfirmed would thus delay the reset by a whole timeout, past the end of the lease.
- * The holder shares the guard's open file and outlives it. Only a guard that may feed the device ends it.
- */
+#define _GNU_SOURCE
+#include "holder.h"
+
+#include <linux/limits.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "../common/frames.h"
+#include "../common/trees.h"
 
 static const char holder_name[] = "koi-guard-hold";
-static pid_t holder; /* our own; 0: none */
+pid_t holder;
 
-/* The device is standard input. Signals are still blocked, as in the guard. */
-static int hold(void) {
+int hold(void) {
   prctl(PR_SET_NAME, holder_name);
   for (;;) pause();
   return 0;
@@ -26,8 +32,7 @@ static _Noreturn void become_holder(int file) {
   _exit(1);
 }
 
-/* Starts the holder if there is none. False: it could not be started. */
-static bool ensure_holder(int file) {
+bool ensure_holder(int file) {
   if (holder != 0) return true;
   pid_t pid = fork();
   if (pid == 0) become_holder(file);
@@ -35,7 +40,7 @@ static bool ensure_holder(int file) {
   return pid > 0;
 }
 
-static void stop_holder(void) {
+void stop_holder(void) {
   if (holder != 0) kill(holder, SIGKILL); /* not reaped yet, so the pid is its own */
   holder = 0;
 }
@@ -50,9 +55,7 @@ static bool is_orphaned_holder(pid_t pid) {
   return length > start && strcmp(line + start, run_dir) == 0;
 }
 
-/* Kills this run folder's holders whose guard is gone. They are found by their command line, because the run
-   folder may have been emptied since. */
-static void kill_orphaned_holders(void) {
+void kill_orphaned_holders(void) {
   rewind_proc();
   for (pid_t pid; (pid = next_pid()) != 0;) {
     board->guards[me].beat = read_clock(CLOCK_BOOTTIME); /* thousands of processes take their time */

@@ -1,9 +1,7 @@
-/*
- * The guard: a demotion without the daemon, step by step. Reading order: advance (a cell's stages), run (one
- * stage), next (one service).
- */
+#define _GNU_SOURCE
+#include "takedown.h"
 
-enum { KILLED = -1, NOT_STARTED = -2 }; /* in place of an exit code */
+#include "emergency.h"
 
 /* 126 and 127 are how `env` and shells report a program that they could not execute. */
 static bool could_not_run(int code) { return code == NOT_STARTED || code == 126 || code == 127; }
@@ -43,20 +41,6 @@ static enum kind next(struct job *j, enum stage stage, bool first, int code) {
   return GOOD;
 }
 
-/* Runs the file that is at the path now, also if it was replaced since the promotion (SAFETY R5). */
-static _Noreturn void become_command(const struct seat *seat, struct job *j, enum kind kind) {
-  static struct order order;
-  unsigned char *body = j->command[kind];
-  struct failure *failure = &j->failure;
-  uint32_t user = number(body + 8), group = number(body + 12);
-  step(parse((char *) body + COMMAND, j->size[kind] - COMMAND, &order) ? 0 : -1, "read its command", failure);
-  write_text("/proc/self/oom_score_adj", "0");
-  sit(seat, failure);
-  if (group != UINT32_MAX) step(setgroups(0, NULL) | setgid(group), "change its group", failure);
-  if (user != UINT32_MAX) step(setuid(user), "change its user", failure);
-  become(&order, null_device, &(struct seat){0}, failure);
-}
-
 static void follow(struct watch *w, struct job *j, enum kind kind) {
   if (kind >= GOOD) {
     j->verdict = kind;
@@ -66,44 +50,20 @@ static void follow(struct watch *w, struct job *j, enum kind kind) {
   j->until = w->elapsed + number(j->command[kind] + 4) * MILLI;
   j->failure = (struct failure){NULL, 0};
   if (kind == DEMOTE) j->skipped = false;
-  struct seat seat = seat_of(w, w->stage < KILL_ALL ? BASE : EMERGENCY);
-  pid_t pid = fork_into(&seat); /* not at once into the job, whose memory the child shares */
-  if (pid == 0) become_command(&seat, j, kind);
+  pid_t pid = start_job(w, j, w->stage < KILL_ALL ? BASE : EMERGENCY);
   j->pid = pid > 0 ? pid : 0;
   if (pid < 0) follow(w, j, next(j, w->stage, false, NOT_STARTED));
 }
 
-static void report_job(const struct watch *w, const struct job *j, int status) {
-  static const char *const names[] = {"removal of leftover", "demote", "stop", "status"};
-  char text[512];
-  int index = (int) (j - w->jobs);
-  if (j->failure.step != NULL) {
-    const char *folder = (const char *) j->command[j->kind] + COMMAND + 4, *path = strchr(folder, 0) + 1;
-    snprintf(text, sizeof text, "%s %d: %.256s did not run: cannot %s: %s", names[j->kind], index, path,
-        j->failure.step, strerror(j->failure.error));
-  } else if (WIFEXITED(status)) {
-    snprintf(text, sizeof text, "%s %d: exit code %d", names[j->kind], index, WEXITSTATUS(status));
-  } else {
-    snprintf(text, sizeof text, "%s %d: killed by signal %d", names[j->kind], index, WTERMSIG(status));
-  }
-  say('M', w, text, strlen(text));
+void job_ended(struct watch *w, struct job *j, int code) {
+  j->pid = 0;
+  w->rests = 0;
+  follow(w, j, next(j, w->stage, false, code));
 }
 
-static void end_job(pid_t pid, int status) {
-  for (struct watch *w = watches; w < watches + CELLS; w++) {
-    EACH_JOB(j, w) {
-      if (j->pid != pid) continue;
-      int code = j->failure.step != NULL ? NOT_STARTED : WIFEXITED(status) ? WEXITSTATUS(status) : KILLED;
-      report_job(w, j, status);
-      j->pid = 0;
-      w->rests = 0;
-      follow(w, j, next(j, w->stage, false, code));
-      return;
-    }
-  }
-}
+void stop_jobs(struct watch *w) { EACH_JOB(j, w) kill_job(j), j->pid = 0; }
 
-static bool is_busy(const struct watch *w) {
+bool is_busy(const struct watch *w) {
   EACH_JOB(j, w) if (j->verdict == 0) return true;
   return false;
 }
@@ -129,7 +89,7 @@ static enum kind run(struct watch *w, uint64_t end, bool hasty) {
   return 0;
 }
 
-static void enter(struct watch *w, enum stage stage) {
+void enter(struct watch *w, enum stage stage) {
   stop_jobs(w);
   w->stage = stage;
   EACH_JOB(j, w) j->verdict = next(j, stage, true, 0) == GOOD ? GOOD : 0;
@@ -137,7 +97,7 @@ static void enter(struct watch *w, enum stage stage) {
 
 /* Past Lcut only a confirmation frees the group: so scripts get more time with each attempt. */
 static void begin_cut(struct watch *w) {
-  if (cell_of(w)->phase == UNCONFIRMED && w->tries < 10) w->tries++;
+  if (phase_of(w) == UNCONFIRMED && w->tries < 10) w->tries++;
   w->begun = w->elapsed;
   w->end = w->elapsed + ((w->cut - w->hard) << w->tries);
   if (w->end < w->cut) w->end = w->cut;
@@ -145,24 +105,19 @@ static void begin_cut(struct watch *w) {
   enter(w, KILL_ALL);
 }
 
-static void latch(const struct watch *w) {
-  uint64_t old = cell_of(w)->latch;
-  while (old < w->epoch && !atomic_compare_exchange_weak(&cell_of(w)->latch, &old, w->epoch)) ;
-}
-
 static void conclude(struct watch *w, bool good) {
   bool empty = !left_in(w, ALL) & !left_in(w, EMERGENCY);
-  uint64_t phase = cell_of(w)->phase;
+  uint64_t phase = phase_of(w);
   if (good && !w->failed && empty && phase >= CUTTING) move(w, phase, CONFIRMED);
   else if (empty || w->elapsed >= w->end) enter(w, REST);
 }
 
 /* One step. */
 static void proceed(struct watch *w) {
-  uint64_t phase = cell_of(w)->phase, half = w->begun + (w->end - w->begun) / 2;
+  uint64_t phase = phase_of(w), half = w->begun + (w->end - w->begun) / 2;
   enum kind r = 0;
   if (phase == ORDERLY && w->stage == NONE) {
-    w->twice = (uint16_t) board->promotes[w - watches] != 0;
+    w->twice = has_running_promote(w);
     enter(w, DEMOTE_ALL);
   }
   if (phase >= CUTTING && w->stage < KILL_ALL) begin_cut(w);
@@ -216,8 +171,7 @@ static void proceed(struct watch *w) {
   if (r == BAD && w->stage < KILL_ALL) move(w, ORDERLY, CUTTING);
 }
 
-/* In good order all that can be done now, for another node waits; the next look is two milliseconds away. */
-static void advance(struct watch *w) {
+void advance(struct watch *w) {
   enum stage before;
   do {
     before = w->stage;

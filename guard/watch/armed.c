@@ -1,75 +1,36 @@
-/*
- * The guard: what is handed over for an epoch (README, RUN_DIR/arm.N), and the daemon's requests.
- */
+#define _GNU_SOURCE
+#include "armed.h"
 
-enum {
-  ARM_BYTES = 4 * 1024 * 1024,
-  SERVICES = 4096,
-  COMMAND = 32, /* bytes before what is as in a launch */
-  TARGET = 24,  /* bytes before a datagram */
-};
+#include <endian.h>
+#include <fcntl.h>
+#include <linux/limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
-enum kind { LEFTOVER, DEMOTE, STOP, STATUS, KINDS, GOOD, BAD };
+#include "../common/frames.h"
+#include "../common/trees.h"
+
 static const char letters[] = "LDST"; /* of the kinds, in arm.N */
-/* A service, or a leftover: its commands (NULL: none), and how far it is in the present stage. */
-struct job {
-  unsigned char *command[KINDS];
-  uint32_t size[KINDS], rank;
-  pid_t pid;
-  enum kind kind, verdict; /* what runs or ran last; GOOD, BAD, or 0: not done */
-  bool stopped;            /* its stop ran, instead of its demote or after it */
-  bool demoted;            /* in this cut: its demote ended with 0, or it has none */
-  bool skipped;            /* the same: it has a demote, which did not start or could not be executed */
-  bool cleared;            /* the same: its leftover is gone, or it is none */
-  uint64_t until;
-  struct failure failure; /* why the last command did not start; written by the child */
-};
-enum stage {
-  NONE, DEMOTE_ALL, KILL_PROMOTED, DEMOTE_AGAIN, ASK_ALL, CLEAR,
-  KILL_ALL, CUT_CLEAR, CUT_DEMOTE, CLEAR_AGAIN, CUT_STOP, CLEAR_LAST, REST
-};
-static struct watch {
-  uint64_t epoch; /* 0: not armed. The rest is as handed over, fixed for it */
-  uint64_t soft, hard, cut, w, class, retry;
-  uint64_t refused; /* an epoch that the guard before us had armed, and we could not */
-  struct moment t0;
-  unsigned char *data;
-  size_t size;
-  struct job *jobs;
-  uint32_t count;
-  enum stage stage;
-  uint64_t elapsed, begun, end; /* since t0: now, and of this cut */
-  uint32_t tries;               /* of a cut that could not be confirmed in time */
-  bool failed, emptied, forced, twice;
-  bool ending, latched; /* as the cell said before this round: no promote can begin; nothing can */
-  char sending;
-  uint64_t since, again, rests; /* CLOCK_BOOTTIME */
-} watches[CELLS];
-#define EACH_JOB(j, w) for (struct job *j = (w)->jobs; j < (w)->jobs + (w)->count; j++)
 
-static struct moment at;        /* the loop's clock */
-static uint64_t wake;           /* sleep no longer */
-static uint64_t gone_since;     /* CLOCK_BOOTTIME; 0: the daemon is there */
-static bool peer_lost, last_resort;
-static const char *device_path;
-static int device = -1, datagrams[2]; /* IPv4, IPv6 */
+struct watch watches[CELLS];
 
-static struct cell *cell_of(const struct watch *w) { return &board->cells[w - watches]; }
-static struct seat seat_of(const struct watch *w, enum tree t) {
+struct moment at;
+uint64_t wake;
+bool peer_lost;
+
+struct cell *cell_of(const struct watch *w) { return &board->cells[w - watches]; }
+struct seat seat_of(const struct watch *w, enum tree t) {
   return (struct seat){cell_of(w), t, w->epoch};
 }
 
-/* Kills who is left, and says whether anyone was. */
-static bool left_in(const struct watch *w, enum tree t) {
-  struct seat seat = seat_of(w, t);
-  return inhabited_in_round(&seat, true, t == PROMOTED ? w->ending : w->latched);
-}
-
-static void want(uint64_t nanos) {
+void want(uint64_t nanos) {
   if (nanos < wake) wake = nanos;
 }
 
-static void say(char kind, const struct watch *w, const void *body, size_t length) {
+void say(char kind, const struct watch *w, const void *body, size_t length) {
   if (room() >= ANSWER + HEADER + length) put(kind, (uint64_t) (w - watches), body, length);
 }
 
@@ -80,14 +41,7 @@ static void say_epoch(char kind, const struct watch *w, uint64_t epoch, const ch
   say(kind, w, &body, 8 + strlen(text));
 }
 
-static bool move(const struct watch *w, uint64_t from, uint64_t to) {
-  if (!atomic_compare_exchange_strong(&cell_of(w)->phase, &from, to)) return false;
-  say('P', w, &(uint64_t[]){htobe64(w->epoch), htobe64(to)}, 16);
-  return true;
-}
-
-/* The record at *p, a frame; moves behind it. NULL: the end. */
-static unsigned char *record(const struct watch *w, size_t *p, uint32_t *length) {
+unsigned char *record(const struct watch *w, size_t *p, uint32_t *length) {
   if (*p + HEADER > w->size) return NULL;
   unsigned char *r = w->data + *p;
   *length = number(r + 4);
@@ -117,13 +71,7 @@ static bool read_records(struct watch *w) {
   return p == w->size;
 }
 
-static void kill_job(const struct job *j) {
-  if (j->pid != 0 && kill(-j->pid, SIGKILL) != 0) kill(j->pid, SIGKILL); /* may not have its session yet */
-}
-
-static void stop_jobs(struct watch *w) { EACH_JOB(j, w) kill_job(j), j->pid = 0; }
-
-static void forget(struct watch *w) {
+void forget(struct watch *w) {
   stop_jobs(w);
   if (w->jobs != NULL) munmap(w->jobs, w->count * sizeof *w->jobs);
   if (w->data != NULL) munmap(w->data, w->size);
@@ -175,18 +123,18 @@ static const char *arm(struct watch *w, uint64_t epoch, bool again) {
   return NULL;
 }
 
-static void arm_and_say(struct watch *w, uint64_t epoch, bool again) {
+void arm_and_say(struct watch *w, uint64_t epoch, bool again) {
   const char *trouble = arm(w, epoch, again);
   say_epoch(trouble == NULL ? 'A' : 'N', w, epoch, trouble == NULL ? "" : trouble);
 }
 
-static void disarm(struct watch *w) {
+void disarm(struct watch *w) {
   forget(w);
   cell_of(w)->armed[me] = 0;
   if (w != watches && board->mode == 1) tidy(cell_of(w), false);
 }
 
-static bool serve_guard(char kind, uint64_t id, unsigned char *body, size_t length) {
+bool serve_guard(char kind, uint64_t id, unsigned char *body, size_t length) {
   if (id >= CELLS || length != 8) return false;
   beat(); /* hundreds of requests may come at once */
   struct watch *w = &watches[id];

@@ -1,0 +1,11 @@
+/*
+ * Removes what outlives the processes of a service: an address, a mount, a unit of systemd. Neither `ip` nor
+ * `umount` is asked: in a cut a few tenths of a second are all that there is.
+ */
+#ifndef KOI_NET_REMOVE_H
+#define KOI_NET_REMOVE_H
+
+/* 0: it is gone. */
+int remove_leftover(const char *what);
+
+#endif

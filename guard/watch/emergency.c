@@ -1,0 +1,89 @@
+#define _GNU_SOURCE
+#include "emergency.h"
+
+#include <endian.h>
+#include <grp.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+
+#include "../common/census.h"
+#include "../common/frames.h"
+#include "armed.h"
+
+uint64_t phase_of(const struct watch *w) { return cell_of(w)->phase; }
+
+bool has_running_promote(const struct watch *w) {
+  return (uint16_t) board->promotes[w - watches] != 0;
+}
+
+bool left_in(const struct watch *w, enum tree t) {
+  struct seat seat = seat_of(w, t);
+  return inhabited_in_round(&seat, true, t == PROMOTED ? w->ending : w->latched);
+}
+
+bool move(const struct watch *w, uint64_t from, uint64_t to) {
+  if (!atomic_compare_exchange_strong(&cell_of(w)->phase, &from, to)) return false;
+  say('P', w, &(uint64_t[]){htobe64(w->epoch), htobe64(to)}, 16);
+  return true;
+}
+
+void kill_job(const struct job *j) {
+  if (j->pid != 0 && kill(-j->pid, SIGKILL) != 0) kill(j->pid, SIGKILL); /* may not have its session yet */
+}
+
+/* Runs the file that is at the path now, also if it was replaced since the promotion (SAFETY R5). */
+static _Noreturn void become_command(const struct seat *seat, struct job *j, enum kind kind) {
+  static struct order order;
+  unsigned char *body = j->command[kind];
+  struct failure *failure = &j->failure;
+  uint32_t user = number(body + 8), group = number(body + 12);
+  step(parse((char *) body + COMMAND, j->size[kind] - COMMAND, &order) ? 0 : -1, "read its command", failure);
+  write_text("/proc/self/oom_score_adj", "0");
+  sit(seat, failure);
+  if (group != UINT32_MAX) step(setgroups(0, NULL) | setgid(group), "change its group", failure);
+  if (user != UINT32_MAX) step(setuid(user), "change its user", failure);
+  become(&order, null_device, &(struct seat){0}, failure);
+}
+
+pid_t start_job(const struct watch *w, struct job *j, enum tree tree) {
+  struct seat seat = seat_of(w, tree);
+  pid_t pid = fork_into(&seat); /* not at once into the job, whose memory the child shares */
+  if (pid == 0) become_command(&seat, j, j->kind);
+  return pid;
+}
+
+static void report_job(const struct watch *w, const struct job *j, int status) {
+  static const char *const names[] = {"removal of leftover", "demote", "stop", "status"};
+  char text[512];
+  int index = (int) (j - w->jobs);
+  if (j->failure.step != NULL) {
+    const char *folder = (const char *) j->command[j->kind] + COMMAND + 4, *path = strchr(folder, 0) + 1;
+    snprintf(text, sizeof text, "%s %d: %.256s did not run: cannot %s: %s", names[j->kind], index, path,
+        j->failure.step, strerror(j->failure.error));
+  } else if (WIFEXITED(status)) {
+    snprintf(text, sizeof text, "%s %d: exit code %d", names[j->kind], index, WEXITSTATUS(status));
+  } else {
+    snprintf(text, sizeof text, "%s %d: killed by signal %d", names[j->kind], index, WTERMSIG(status));
+  }
+  say('M', w, text, strlen(text));
+}
+
+void end_job(pid_t pid, int status) {
+  for (struct watch *w = watches; w < watches + CELLS; w++) {
+    EACH_JOB(j, w) {
+      if (j->pid != pid) continue;
+      int code = j->failure.step != NULL ? NOT_STARTED : WIFEXITED(status) ? WEXITSTATUS(status) : KILLED;
+      report_job(w, j, status);
+      job_ended(w, j, code);
+      return;
+    }
+  }
+}
+
+void latch(const struct watch *w) {
+  uint64_t old = cell_of(w)->latch;
+  while (old < w->epoch && !atomic_compare_exchange_weak(&cell_of(w)->latch, &old, w->epoch)) ;
+}
