@@ -2,6 +2,7 @@ package dev.koi.core.runner;
 
 import dev.koi.core.message.Action;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.service.ServiceOptions;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param scripts those that are there, see {@link Script#executable}; an absent one succeeds at once
  * @param disabled a file named {@code disabled} is there: it is stopped and its node counts as failed
  * @param adapter of a package: it runs the control script
+ * @param options from its service.conf
  */
 public record ServiceSpec(
     ServiceName name,
@@ -25,7 +27,20 @@ public record ServiceSpec(
     String folder,
     Map<Action, Script> scripts,
     boolean disabled,
-    @Nullable PackageAdapter adapter) {
+    @Nullable PackageAdapter adapter,
+    ServiceOptions options) {
+
+  /** A service without a service.conf. */
+  public ServiceSpec(
+      ServiceName name,
+      @Nullable Integer priority,
+      boolean single,
+      String folder,
+      Map<Action, Script> scripts,
+      boolean disabled,
+      @Nullable PackageAdapter adapter) {
+    this(name, priority, single, folder, scripts, disabled, adapter, ServiceOptions.DEFAULT);
+  }
 
   /** A service that is no package. */
   public ServiceSpec(
@@ -42,6 +57,11 @@ public record ServiceSpec(
     EnumMap<Action, Script> sorted = new EnumMap<>(Action.class);
     sorted.putAll(scripts);
     scripts = Collections.unmodifiableMap(sorted);
+  }
+
+  /** The same with the settings of a service.conf. */
+  public ServiceSpec with(ServiceOptions other) {
+    return new ServiceSpec(name, priority, single, folder, scripts, disabled, adapter, other);
   }
 
   List<String> command(Script script, Action action, PackageAdapter.Role role) {

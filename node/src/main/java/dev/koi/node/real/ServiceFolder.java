@@ -81,7 +81,14 @@ public final class ServiceFolder {
     }
     Path runsIn = service.single() ? workingDir : service.path();
     return new ServiceSpec(
-        service.name(), service.priority(), service.single(), runsIn.toString(), scripts, service.disabled());
+        service.name(),
+        service.priority(),
+        service.single(),
+        runsIn.toString(),
+        scripts,
+        service.disabled(),
+        null,
+        service.conf().options());
   }
 
   static Script script(ScriptFile file) throws IOException {

@@ -4,6 +4,7 @@ import dev.koi.core.message.Action;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceProblem.Impact;
 import dev.koi.core.name.ServiceName;
+import dev.koi.wire.info.Mistake;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -42,6 +43,7 @@ public final class FolderScan {
    * @param single one executable for all actions, instead of a folder
    * @param scripts the executable ones, and a {@code demote} or {@code stop} that a demotion
    *     depends on
+   * @param conf its service.conf
    */
   public record Service(
       ServiceName name,
@@ -49,7 +51,8 @@ public final class FolderScan {
       Path path,
       boolean single,
       Map<Action, ScriptFile> scripts,
-      boolean disabled) {}
+      boolean disabled,
+      ServiceConf conf) {}
 
   private final List<Service> services = new ArrayList<>();
   private final List<ServiceProblem> problems = new ArrayList<>();
@@ -120,8 +123,13 @@ public final class FolderScan {
     Map<Action, ScriptFile> scripts = single ? singleScript(entry, fileName) : scriptsIn(entry);
     if (!single || !scripts.isEmpty()) {
       boolean disabled = !single && attributes(entry.resolve("disabled")) != null;
+      ServiceConf conf = single ? ServiceConf.NONE : ServiceConf.read(entry);
+      conf.warnings().forEach(warning -> notes.add(warning.toString()));
+      for (Mistake error : conf.errors()) {
+        problems.add(new ServiceProblem(Impact.DEGRADED, error.toString(), "correct the file"));
+      }
       taken.put(name, entry);
-      services.add(new Service(name, priority, entry, single, scripts, disabled));
+      services.add(new Service(name, priority, entry, single, scripts, disabled, conf));
     }
   }
 

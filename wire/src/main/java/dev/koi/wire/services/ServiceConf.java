@@ -1,0 +1,131 @@
+package dev.koi.wire.services;
+
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.wire.info.Entry;
+import dev.koi.wire.info.InfoText;
+import dev.koi.wire.info.Mistake;
+import dev.koi.wire.info.Parsed;
+import dev.koi.wire.info.Position;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One reading of a service's {@code service.conf}.
+ *
+ * @param options complete only if there are no errors
+ * @param applies false if there is no such file, or if it is another program's
+ * @param positions where each key is written
+ */
+public record ServiceConf(
+    ServiceOptions options,
+    boolean applies,
+    List<Mistake> errors,
+    List<Mistake> warnings,
+    Map<String, Position> positions) {
+
+  /** The name of the file in a service's folder. */
+  public static final String FILE_NAME = "service.conf";
+
+  /** Of a service that has no such file. */
+  public static final ServiceConf NONE = ignored(List.of());
+
+  public ServiceConf {
+    errors = List.copyOf(errors);
+    warnings = List.copyOf(warnings);
+    positions = Map.copyOf(positions);
+  }
+
+  /**
+   * Reads the file in a service's folder. A file of this name that is written for another program
+   * is ignored with a warning, because earlier releases left the name to the user. It blocks.
+   *
+   * @throws IOException if it cannot be determined whether the file exists
+   */
+  public static ServiceConf read(Path folder) throws IOException {
+    Path file = folder.resolve(FILE_NAME);
+    Position start = new Position(file.toString(), 1, 1);
+    BasicFileAttributes attributes;
+    try {
+      attributes = Files.readAttributes(file, BasicFileAttributes.class);
+    } catch (NoSuchFileException _) {
+      return Files.isSymbolicLink(file)
+          ? unreadable(start, "it is a dangling symbolic link")
+          : NONE;
+    }
+    if (!attributes.isRegularFile() || attributes.size() > InfoText.MAX_FILE_BYTES) {
+      return ignored(
+          List.of(new Mistake(start, "ignored: it is not a text file of at most 1 MiB")));
+    }
+    if (!Files.isReadable(file)) {
+      return unreadable(start, "cannot read it: permission denied");
+    }
+    Parsed parsed = InfoText.read(file);
+    if (parsed.entries().isEmpty() && parsed.mistakes().isEmpty()) {
+      return NONE;
+    }
+    return isForKoi(parsed.entries())
+        ? new ServiceConfParser(parsed).result()
+        : ignored(List.of(new Mistake(start, whyIgnored(parsed.entries()))));
+  }
+
+  /**
+   * Reads a text that is meant for koi.
+   *
+   * @param file what errors call it
+   */
+  public static ServiceConf parse(String file, String text) {
+    return new ServiceConfParser(InfoText.parse(file, text)).result();
+  }
+
+  /**
+   * Another program may share a key, such as nginx's {@code user}, but most of its keys are its
+   * own.
+   */
+  private static boolean isForKoi(List<Entry> entries) {
+    int known = 0;
+    int foreign = 0;
+    for (Entry entry : entries) {
+      String value = String.valueOf(entry.value());
+      if (ServiceConfParser.KEYS.contains(entry.key()) && !value.startsWith("=")) {
+        known++;
+        if (entry.key().equals("replicated")
+            || (entry.key().equals("type") && ServiceConfParser.TYPES.contains(value))) {
+          return true;
+        }
+      } else if (ServiceConfParser.closestKey(entry.key()).isEmpty()) {
+        foreign++;
+      }
+    }
+    return known > 0 && known >= foreign;
+  }
+
+  private static String whyIgnored(List<Entry> entries) {
+    String text = "ignored: it does not look like koi's service.conf";
+    for (Entry entry : entries) {
+      String key = entry.key().split("[=:]", 2)[0];
+      boolean assigned = !key.equals(entry.key()) || String.valueOf(entry.value()).startsWith("=");
+      if (ServiceConfParser.KEYS.contains(key) && assigned) {
+        return text + "; if it is, write '" + key + " VALUE', with a space only";
+      }
+      String meant = ServiceConfParser.closestKey(key).orElse(key);
+      if (!meant.equals(key)) {
+        return text + "; if it is, did you mean '" + meant + "' for '" + key + "'?";
+      }
+    }
+    return text + "; if it is, add a 'type' line";
+  }
+
+  private static ServiceConf ignored(List<Mistake> warnings) {
+    return new ServiceConf(ServiceOptions.DEFAULT, false, List.of(), warnings, Map.of());
+  }
+
+  private static ServiceConf unreadable(Position at, String why) {
+    return new ServiceConf(
+        ServiceOptions.DEFAULT, true, List.of(new Mistake(at, why)), List.of(), Map.of());
+  }
+}

@@ -1,0 +1,336 @@
+package dev.koi.wire.services;
+
+import dev.koi.core.guard.Leftover;
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.ServiceRole;
+import dev.koi.core.service.ServiceType;
+import dev.koi.wire.config.Closest;
+import dev.koi.wire.info.Entry;
+import dev.koi.wire.info.Mistake;
+import dev.koi.wire.info.Parsed;
+import dev.koi.wire.info.Position;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the entries of a service.conf into options, and collects every error. */
+final class ServiceConfParser {
+
+  static final List<String> TYPES = List.of("script", "vip", "run", "systemd", "ocf");
+
+  private static final List<String> TIMED_ACTIONS =
+      List.of(
+          "start", "stop", "promote", "demote", "status", "failed", "position", "follow", "sync");
+
+  /** The keys that only one type has, with that type. */
+  private static final Map<String, String> TYPE_OF_KEY =
+      Map.of(
+          "address",
+          "vip",
+          "interface",
+          "vip",
+          "command",
+          "run",
+          "unit",
+          "systemd",
+          "agent",
+          "ocf",
+          "params",
+          "ocf");
+
+  private static final List<String> REPLICATION_KEYS =
+      List.of(
+          "sync_replicas",
+          "without_standbys",
+          "position_timeout",
+          "follow_timeout",
+          "sync_timeout");
+
+  static final List<String> KEYS =
+      Stream.of(
+              Stream.of("type", "user", "environment", "role", "status_interval", "fall", "rise"),
+              Stream.of("replicated", "sync_replicas", "without_standbys", "leftover"),
+              TIMED_ACTIONS.stream().map(action -> action + "_timeout"),
+              TYPE_OF_KEY.keySet().stream().sorted())
+          .flatMap(keys -> keys)
+          .toList();
+
+  private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
+  private static final Pattern PARAMETER = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]*");
+
+  /** A launch request holds 1,024 arguments and variables in 256 KiB, the daemon's own included. */
+  private static final int MAX_SECTION_ENTRIES = 200;
+
+  private static final int MAX_SECTION_CHARS = 16 * 1024;
+
+  private final Parsed parsed;
+  private final Map<String, Entry> entries = new LinkedHashMap<>();
+  private final List<Mistake> errors;
+
+  ServiceConfParser(Parsed parsed) {
+    this.parsed = parsed;
+    errors = new ArrayList<>(parsed.mistakes());
+  }
+
+  static Optional<String> closestKey(String key) {
+    return Closest.to(key, KEYS.stream());
+  }
+
+  ServiceConf result() {
+    collectKeys();
+    ServiceType type = type();
+    Map<String, Duration> timeouts = new HashMap<>();
+    for (String action : TIMED_ACTIONS) {
+      value(action + "_timeout", ServiceValues::duration)
+          .ifPresent(time -> timeouts.put(action, time));
+    }
+    ServiceOptions options =
+        new ServiceOptions(
+            type,
+            value("user", ServiceValues::user).orElse(null),
+            environment(),
+            choice("role", List.of("master", "standby", "any"))
+                .map(word -> ServiceRole.valueOf(word.toUpperCase(Locale.ROOT)))
+                .orElse(null),
+            timeouts,
+            value("status_interval", ServiceValues::duration).orElse(null),
+            value("fall", ServiceValues::count).orElse(1),
+            value("rise", ServiceValues::count).orElse(1),
+            replication(),
+            leftovers());
+    checkCombinations(options);
+    Map<String, Position> positions = new HashMap<>();
+    entries.forEach((key, entry) -> positions.put(key, entry.at()));
+    errors.sort(Comparator.comparingInt(error -> error.at().line()));
+    return new ServiceConf(options, true, errors, parsed.warnings(), positions);
+  }
+
+  private void collectKeys() {
+    Entry previous = null;
+    for (Entry entry : parsed.entries()) {
+      if (!KEYS.contains(entry.key())) {
+        if (previous == null || !sameLine(previous, entry)) {
+          error(entry.at(), "unknown key '" + entry.key() + "'" + keyHint(entry.key()));
+        } else if (KEYS.contains(previous.key())) {
+          error(entry.at(), previous.key() + ": " + extraWord(previous, entry));
+        }
+      } else if (entries.containsKey(entry.key()) && !entry.key().equals("leftover")) {
+        int first = entries.get(entry.key()).at().line();
+        error(entry.at(), entry.key() + " is set twice, first on line " + first);
+      } else {
+        entries.put(entry.key(), entry);
+      }
+      previous = entry;
+    }
+  }
+
+  private static boolean sameLine(Entry first, Entry second) {
+    return first.at().line() == second.at().line() && first.at().file().equals(second.at().file());
+  }
+
+  private static String extraWord(Entry previous, Entry extra) {
+    return "=".equals(previous.value())
+        ? "write the key and its value with a space only, without '='"
+        : "unexpected word '" + extra.key() + "'; put a value with spaces in double quotes";
+  }
+
+  private static String keyHint(String key) {
+    if (key.contains("=") || key.endsWith(":")) {
+      return "; write the key and its value with a space only";
+    }
+    return closestKey(key).map(meant -> "; did you mean '" + meant + "'?").orElse("");
+  }
+
+  private ServiceType type() {
+    Optional<String> chosen = choice("type", TYPES);
+    if (chosen.isEmpty() && entries.containsKey("type")) {
+      return new ServiceType.Scripts();
+    }
+    String word = chosen.orElse("script");
+    entries.forEach(
+        (key, entry) -> {
+          String owner = TYPE_OF_KEY.getOrDefault(key, word);
+          if (!owner.equals(word)) {
+            error(entry.at(), key + " needs 'type " + owner + "', but the type is " + word);
+          }
+        });
+    Optional<? extends ServiceType> type =
+        switch (word) {
+          case "vip" -> {
+            String device = value("interface", ServiceValues::device).orElse(null);
+            yield required("address", text -> ServiceValues.vip(text, device));
+          }
+          case "run" -> required("command", ServiceValues::run);
+          case "systemd" -> required("unit", ServiceValues::systemd);
+          case "ocf" -> {
+            Map<String, String> params = section("params", PARAMETER);
+            yield required("agent", text -> ServiceValues.ocf(text, params));
+          }
+          default -> Optional.empty();
+        };
+    return type.isPresent() ? type.get() : new ServiceType.Scripts();
+  }
+
+  private Map<String, String> environment() {
+    Entry section = entries.get("environment");
+    for (Entry entry : section == null ? List.<Entry>of() : section.children()) {
+      if (entry.key().startsWith("KOI_")) {
+        error(
+            entry.at(),
+            "environment: " + entry.key() + ": names that start with KOI_ are reserved");
+      }
+    }
+    return section("environment", VARIABLE);
+  }
+
+  private ServiceOptions.@Nullable Replicated replication() {
+    boolean replicated =
+        choice("replicated", List.of("true", "false")).orElse("false").equals("true");
+    int syncReplicas = value("sync_replicas", ServiceValues::count).orElse(1);
+    boolean block =
+        choice("without_standbys", List.of("continue", "block")).orElse("").equals("block");
+    if (!entries.containsKey("replicated")) {
+      REPLICATION_KEYS.forEach(key -> refuse(key, "it needs 'replicated true'"));
+    }
+    return replicated ? new ServiceOptions.Replicated(syncReplicas, block) : null;
+  }
+
+  private List<Leftover> leftovers() {
+    return parsed.entries().stream()
+        .filter(entry -> entry.key().equals("leftover"))
+        .flatMap(entry -> value(entry, ServiceValues::leftover).stream())
+        .distinct()
+        .toList();
+  }
+
+  private void checkCombinations(ServiceOptions options) {
+    ServiceType type = options.type();
+    if (options.replication() != null && !(type instanceof ServiceType.Scripts)) {
+      refuse("replicated", "type " + type.word() + " has no position and follow; use type script");
+    } else if (options.replication() != null
+        && options.role() != null
+        && options.role() != ServiceRole.ANY) {
+      refuse("role", "a replicated service runs on every node; remove this line");
+    }
+    if (type instanceof ServiceType.Vip) {
+      refuse("user", "only root can add an address; remove this line");
+      if (options.role() != null && options.role() != ServiceRole.MASTER) {
+        refuse("role", "an address can be on one node only, so its role is master");
+      }
+    }
+    if (type instanceof ServiceType.Systemd) {
+      refuse("user", "systemd starts the unit; set User= in the unit");
+      refuse("environment", "systemd starts the unit; set Environment= in the unit");
+    }
+  }
+
+  private void refuse(String key, String why) {
+    Entry entry = entries.get(key);
+    if (entry != null) {
+      error(entry.at(), key + ": " + why);
+    }
+  }
+
+  private Optional<String> choice(String key, List<String> words) {
+    return value(
+        key,
+        text -> {
+          if (words.contains(text)) {
+            return text;
+          }
+          String hint =
+              Closest.to(text, words.stream()).map(w -> "; did you mean '" + w + "'?").orElse("");
+          throw new IllegalArgumentException(
+              "expected one of " + String.join(", ", words) + ", found '" + text + "'" + hint);
+        });
+  }
+
+  private <T> Optional<T> required(String key, Function<String, T> reader) {
+    Entry type = entries.get("type");
+    if (type != null && !entries.containsKey(key)) {
+      error(type.at(), "type " + type.value() + " needs the key '" + key + "'");
+    }
+    return value(key, reader);
+  }
+
+  /**
+   * Empty if the key is absent or wrong. The reader throws IllegalArgumentException with the cause.
+   */
+  private <T> Optional<T> value(String key, Function<String, T> reader) {
+    Entry entry = entries.get(key);
+    return entry == null ? Optional.empty() : value(entry, reader);
+  }
+
+  private <T> Optional<T> value(Entry entry, Function<String, T> reader) {
+    String key = entry.key();
+    String text = plainValue(key, entry);
+    if (text == null) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(reader.apply(text));
+    } catch (IllegalArgumentException e) {
+      error(entry.valueAt(), key + ": " + e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private @Nullable String plainValue(String name, Entry entry) {
+    String text = entry.value();
+    if (entry.section()) {
+      error(entry.at(), name + " takes a value, not a section in braces");
+    } else if (entry.valueAt().equals(entry.at())) {
+      error(entry.at(), name + " has no value");
+    } else if (text != null && text.indexOf('\0') >= 0) {
+      error(entry.valueAt(), name + ": a value cannot hold a NUL character");
+    } else {
+      return text;
+    }
+    return null;
+  }
+
+  private Map<String, String> section(String key, Pattern names) {
+    Entry section = entries.get(key);
+    if (section == null) {
+      return Map.of();
+    }
+    if (!section.section() || !"".equals(section.value())) {
+      error(section.at(), key + " is a section: write " + key + " { NAME value }");
+      return Map.of();
+    }
+    Map<String, String> values = new HashMap<>();
+    int size = 0;
+    for (Entry entry : section.children()) {
+      String name = entry.key();
+      if (!names.matcher(name).matches()) {
+        error(entry.at(), key + ": expected a name, a space and a value, found '" + name + "'");
+        continue;
+      }
+      String text = plainValue(key + ": " + name, entry);
+      if (text != null && values.put(name, text) != null) {
+        error(entry.at(), key + ": " + name + " is set twice");
+      }
+      size += name.length() + (text == null ? 0 : text.length());
+    }
+    if (values.size() > MAX_SECTION_ENTRIES || size > MAX_SECTION_CHARS) {
+      refuse(
+          key,
+          "at most " + MAX_SECTION_ENTRIES + " entries and " + MAX_SECTION_CHARS + " characters");
+    }
+    return values;
+  }
+
+  private void error(Position at, String text) {
+    errors.add(new Mistake(at, text));
+  }
+}
