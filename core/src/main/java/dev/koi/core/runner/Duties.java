@@ -109,6 +109,9 @@ final class Duties {
     // What only a daemon knows, when it launches a script: there all the same, for those with set -u.
     environment.put("KOI_MASTER", "");
     environment.put("KOI_LEASE_MS", "0");
+    if (action == Action.DEMOTE) {
+      environment.put("KOI_REASON", DemoteReason.EMERGENCY.word()); // the guard adds KOI_DEADLINE_MS
+    }
     return new Duty(
         spec.name(),
         action,

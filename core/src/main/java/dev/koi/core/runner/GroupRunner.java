@@ -1,8 +1,10 @@
 package dev.koi.core.runner;
 
 import dev.koi.core.name.Epoch;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.time.Moment;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Moves the services of one group on one node towards a goal, script by script. */
 public final class GroupRunner {
@@ -24,7 +26,16 @@ public final class GroupRunner {
    * @param goal where the group shall be; may change at any step
    */
   public RunnerStep step(RunnerState state, RunnerInput input, Goal goal, Moment now) {
-    return new Turn(settings(state), state, goal, now).run(input);
+    return step(state, input, goal, null, now);
+  }
+
+  /**
+   * The same with a service that is held, because its replication needs it left as it is: it is not started,
+   * checked, promoted or stopped. While it is promoted, it is checked and demoted as usual.
+   */
+  public RunnerStep step(
+      RunnerState state, RunnerInput input, Goal goal, @Nullable ServiceName held, Moment now) {
+    return new Turn(settings(state), state, goal, held, now).run(input);
   }
 
   /**

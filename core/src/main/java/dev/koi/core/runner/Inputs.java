@@ -25,6 +25,14 @@ final class Inputs {
       case RunnerInput.TakenDown down ->
           turn.services.replaceAll((_, service) -> Demotion.takenDown(turn, service, down.confirmed()));
       case RunnerInput.Recover _ -> Faults.recoverAsked(turn);
+      case RunnerInput.Recheck recheck -> recheck(turn, recheck.service());
+    }
+  }
+
+  private static void recheck(Turn turn, ServiceName name) {
+    ServiceRun service = turn.services.get(name);
+    if (service != null && service.promotion() == null && !service.isStray()) {
+      turn.services.put(name, service.with(ServiceRun.Health.UNKNOWN));
     }
   }
 

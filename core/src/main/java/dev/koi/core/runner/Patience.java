@@ -66,7 +66,7 @@ final class Patience {
 
   private static @Nullable Moment wake(Turn turn, ServiceRun service) {
     Running running = service.running();
-    if (running != null || isIdle(turn.goal)) {
+    if (running != null || isIdle(turn.goal) || turn.isHeld(service)) {
       return running == null ? null : running.next();
     }
     return switch (service.phase()) {

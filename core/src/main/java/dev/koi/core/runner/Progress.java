@@ -49,6 +49,9 @@ final class Progress {
     if (running != null) {
       return interrupted(turn, service, running);
     }
+    if (turn.isHeld(service)) {
+      return service;
+    }
     return switch (service.phase()) {
       case Phase.Stopped _ -> stopped(turn, service);
       case Phase.Asked asked -> ask(turn, service, asked);

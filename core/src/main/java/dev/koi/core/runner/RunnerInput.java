@@ -1,5 +1,6 @@
 package dev.koi.core.runner;
 
+import dev.koi.core.name.ServiceName;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -51,4 +52,7 @@ public sealed interface RunnerInput {
 
   /** Someone says: forget the failures, try again. */
   record Recover() implements RunnerInput {}
+
+  /** What the status of a standby said last is out of date: it is not ready until it was asked again. */
+  record Recheck(ServiceName service) implements RunnerInput {}
 }

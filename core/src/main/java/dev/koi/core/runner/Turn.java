@@ -2,6 +2,7 @@ package dev.koi.core.runner;
 
 import dev.koi.core.message.Action;
 import dev.koi.core.name.Epoch;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.RunnerReason;
 import dev.koi.core.reason.RunnerReason.Why;
 import dev.koi.core.time.Moment;
@@ -35,6 +36,7 @@ final class Turn {
 
   private final List<RunnerAction> actions = new ArrayList<>();
   private final List<RunnerReason> reasons = new ArrayList<>();
+  private final @Nullable ServiceName held;
   private final boolean wasCut;
   private final boolean rested;
   private final boolean wasHandedOff;
@@ -42,7 +44,8 @@ final class Turn {
   private @Nullable Epoch reached;
   private long nextId;
 
-  Turn(RunnerSettings settings, RunnerState state, Goal goal, Moment now) {
+  Turn(RunnerSettings settings, RunnerState state, Goal goal, @Nullable ServiceName held, Moment now) {
+    this.held = held;
     this.settings = settings;
     this.goal = goal;
     this.now = now;
@@ -176,6 +179,15 @@ final class Turn {
     return !other && !master.epoch().equals(surrendered);
   }
 
+  /** Whether its next script must wait; see {@link GroupRunner#step}. A demotion never waits. */
+  boolean isHeld(ServiceRun service) {
+    if (!service.name().equals(held) || service.running() != null) {
+      return false;
+    }
+    boolean unpromoted = service.phase() instanceof Phase.Stopped || service.phase() instanceof Phase.Started;
+    return service.promotion() == null || (unpromoted && !mustDemote(service));
+  }
+
   boolean mustDemote(ServiceRun service) {
     return service.promotion() != null && !wantsPromoted(service);
   }
@@ -239,6 +251,12 @@ final class Turn {
     }
     long id = nextId++;
     List<String> command = service.spec().command(script, action, role(service));
+    Duration timeout = timeout(service.phase(), action);
+    Map<String, String> environment = environment(service, action);
+    if (action == Action.DEMOTE) {
+      environment.put("KOI_REASON", DemoteReason.of(why, goal, urgentUntil != null).word());
+      environment.put("KOI_DEADLINE_MS", Long.toString(timeout.toMillis()));
+    }
     emit(
         new RunnerAction.Launch(
             id,
@@ -246,9 +264,9 @@ final class Turn {
             action,
             command,
             service.spec().folder(),
-            environment(service, action),
+            environment,
             new RunnerReason.Runs(service.name(), action, why)));
-    Running running = Running.begun(id, action, script, now, timeout(service.phase(), action));
+    Running running = Running.begun(id, action, script, now, timeout);
     Set<Long> sessions = new TreeSet<>(service.sessions());
     sessions.add(id);
     return prune(service.withRunning(running).withSessions(sessions, service.pruning()));
