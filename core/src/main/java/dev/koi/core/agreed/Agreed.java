@@ -4,6 +4,7 @@ import dev.koi.core.collect.PersistentMap;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.replication.ReplicaSet;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -189,7 +190,15 @@ public record Agreed(
           case Change.Granted g -> {
             check(before.holder() == null, "granted while held", change);
             check(g.epoch().isAfter(before.epoch()), "epochs only grow", change);
-            yield before.granted(g.epoch(), g.holder());
+            ReplicaSet set = g.replicas();
+            check(set == null || set.isOf(g.epoch()), "granted with the replicas of another epoch", change);
+            yield before.granted(g.epoch(), g.holder()).withReplication(set, false);
+          }
+          case Change.ReplicasChanged c -> {
+            check(c.epoch().equals(before.epoch()), "replicas changed by another epoch", change);
+            check(before.holder() != null, "replicas changed though nobody holds it", change);
+            check(follows(c.replicas(), before.replicas()), "replicas changed from another set", change);
+            yield before.withReplication(c.replicas(), before.acceptsLoss());
           }
           case Change.Adopted a -> {
             check(a.epoch().isAfter(before.epoch()), "adopted an epoch of the past", change);
@@ -231,7 +240,8 @@ public record Agreed(
             check(before.holder() != null, "recalled from nobody", change);
             yield before.recalled(r.why());
           }
-          case Change.Steered s -> before.steered(s.manual(), s.target());
+          case Change.Steered s ->
+              before.steered(s.manual(), s.target()).withReplication(before.replicas(), s.acceptsLoss());
           case Change.Armed a -> {
             check(a.epoch().equals(before.epoch()), "armed another epoch", change);
             check(before.holder() != null, "armed though nobody holds it", change);
@@ -253,6 +263,11 @@ public record Agreed(
       state = state.replay(change);
     }
     return state;
+  }
+
+  private static boolean follows(@Nullable ReplicaSet next, @Nullable ReplicaSet before) {
+    return before != null
+        && (next == null || (next.isOf(before.epoch()) && next.version() == before.version() + 1));
   }
 
   private static void check(boolean holds, String rule, Change change) {

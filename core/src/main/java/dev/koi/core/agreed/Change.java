@@ -5,6 +5,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.replication.ReplicaSet;
 import org.jspecify.annotations.Nullable;
 
 /** A change to what is agreed: proposed by a decision, committed by consensus, then replayed. */
@@ -16,8 +17,24 @@ public sealed interface Change {
     GroupName group();
   }
 
-  /** The holder and its epoch change in one step (SAFETY E8). */
-  record Granted(GroupName group, Epoch epoch, Holder holder) implements OfGroup {}
+  /**
+   * The holder and its epoch change in one step (SAFETY E8).
+   *
+   * @param replicas the replica set of the new epoch; null unless the group is replicated. Needs level 2
+   */
+  record Granted(GroupName group, Epoch epoch, Holder holder, @Nullable ReplicaSet replicas)
+      implements OfGroup {
+    public Granted(GroupName group, Epoch epoch, Holder holder) {
+      this(group, epoch, holder, null);
+    }
+  }
+
+  /**
+   * The replica set changes within the epoch that is held. Needs level 2.
+   *
+   * @param replicas null: the group is no longer replicated
+   */
+  record ReplicasChanged(GroupName group, Epoch epoch, @Nullable ReplicaSet replicas) implements OfGroup {}
 
   /** A new leader found a runner that holds a lease of the leader before: it keeps its epoch. */
   record Adopted(GroupName group, Epoch epoch, Holder holder) implements OfGroup {}
@@ -64,8 +81,17 @@ public sealed interface Change {
   /** The holder shall demote and release; it renews until it has. */
   record Recalled(GroupName group, Epoch epoch, Recall why) implements OfGroup {}
 
-  /** What a person wants: manual mode or not, and who is to be master next. */
-  record Steered(GroupName group, boolean manual, @Nullable NodeId target) implements OfGroup {}
+  /**
+   * What a person wants: manual mode or not, and who is to be master next.
+   *
+   * @param acceptsLoss see {@link GroupState#acceptsLoss}. Needs level 2
+   */
+  record Steered(GroupName group, boolean manual, @Nullable NodeId target, boolean acceptsLoss)
+      implements OfGroup {
+    public Steered(GroupName group, boolean manual, @Nullable NodeId target) {
+      this(group, manual, target, false);
+    }
+  }
 
   /**
    * Time does not end the epoch any more, or does again (SAFETY M2, M3): what the holder was answered with

@@ -29,7 +29,7 @@ public final class Excerpt {
     GroupName name = GroupName.DEFAULT;
     SortedMap<GroupName, GroupState> groups = new TreeMap<>();
     if (state.groups().containsKey(name)) {
-      groups.put(name, state.group(name));
+      groups.put(name, state.group(name).withReplication(null, false));
     }
     SortedSet<NodeId> wished = new TreeSet<>(state.wishes().keySet());
     wished.addAll(state.spec().wishes().getOrDefault(name, new TreeMap<>()).keySet());

@@ -4,6 +4,7 @@ import dev.koi.core.lease.Arming;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.replication.ReplicaSet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * @param fencing whether the holder is being fenced: its epoch is answered no more (SAFETY E7)
  * @param lostOwners of a package: the nodes that lost it without confirming their stop. They stay listed
  *     until a later holder has started it, so that a failed {@code fence} lets no other node skip its own
+ * @param replicas null unless the group was last granted with a replicated service
+ * @param acceptsLoss the next grant may lose acknowledged writes ({@code --accept-data-loss}). With a
+ *     {@code target}, only a grant to that node may
  */
 public record GroupState(
     Epoch epoch,
@@ -39,7 +43,9 @@ public record GroupState(
     boolean unconfirmed,
     List<Freed> freed,
     boolean fencing,
-    SortedSet<NodeId> lostOwners) {
+    SortedSet<NodeId> lostOwners,
+    @Nullable ReplicaSet replicas,
+    boolean acceptsLoss) {
 
   /** Each heartbeat that carries what is agreed carries these too. */
   private static final int MOST_FREED = 3;
@@ -53,6 +59,21 @@ public record GroupState(
         lostOwners.isEmpty()
             ? Collections.emptySortedSet()
             : Collections.unmodifiableSortedSet(new TreeSet<>(lostOwners));
+  }
+
+  /** The state of a group that is not replicated. */
+  public GroupState(
+      Epoch epoch,
+      @Nullable Holder holder,
+      @Nullable Recall recall,
+      boolean manual,
+      @Nullable NodeId target,
+      Arming hold,
+      boolean unconfirmed,
+      List<Freed> freed,
+      boolean fencing,
+      SortedSet<NodeId> lostOwners) {
+    this(epoch, holder, recall, manual, target, hold, unconfirmed, freed, fencing, lostOwners, null, false);
   }
 
   /** A state without lost owners. */
@@ -83,8 +104,16 @@ public record GroupState(
     return holder != null && holder.incarnation().equals(incarnation) && epoch.equals(which);
   }
 
+  GroupState withReplication(@Nullable ReplicaSet set, boolean lossAccepted) {
+    return new GroupState(
+        epoch, holder, recall, manual, target, hold, unconfirmed, freed, fencing, lostOwners, set,
+        lossAccepted);
+  }
+
   GroupState granted(Epoch next, Holder to) {
-    return new GroupState(next, to, null, manual, target, Arming.ARMED, false, freed, false, lostOwners);
+    return new GroupState(
+        next, to, null, manual, target, Arming.ARMED, false, freed, false, lostOwners,
+        replicas, acceptsLoss);
   }
 
   /** A grant that names no resources (of level 1, or adopted) is taken to cover those of this spec. */
@@ -96,11 +125,14 @@ public record GroupState(
         new Holder(
             holder.incarnation(), holder.timing(), holder.machine(), holder.name(), GrantScope.of(spec));
     return new GroupState(
-        epoch, named, recall, manual, target, hold, unconfirmed, freed, fencing, lostOwners);
+        epoch, named, recall, manual, target, hold, unconfirmed, freed, fencing, lostOwners,
+        replicas, acceptsLoss);
   }
 
   GroupState vacated() {
-    return new GroupState(epoch, null, null, manual, target, Arming.ARMED, false, freed, false, lostOwners);
+    return new GroupState(
+        epoch, null, null, manual, target, Arming.ARMED, false, freed, false, lostOwners,
+        replicas, acceptsLoss);
   }
 
   /** What a holder that is still there did in good order is no news. */
@@ -112,29 +144,39 @@ public record GroupState(
     latest.add(new Freed(by.epoch(), by.incarnation(), by.proof(), by.atMillis()));
     int from = Math.max(0, latest.size() - MOST_FREED);
     List<Freed> kept = latest.subList(from, latest.size());
-    return new GroupState(epoch, null, null, manual, target, Arming.ARMED, false, kept, false, lostOwners);
+    return new GroupState(
+        epoch, null, null, manual, target, Arming.ARMED, false, kept, false, lostOwners,
+        replicas, acceptsLoss);
   }
 
   GroupState recalled(Recall why) {
-    return new GroupState(epoch, holder, why, manual, target, hold, unconfirmed, freed, fencing, lostOwners);
+    return new GroupState(
+        epoch, holder, why, manual, target, hold, unconfirmed, freed, fencing, lostOwners,
+        replicas, acceptsLoss);
   }
 
   GroupState steered(boolean nowManual, @Nullable NodeId nowTarget) {
     return new GroupState(
-        epoch, holder, recall, nowManual, nowTarget, hold, unconfirmed, freed, fencing, lostOwners);
+        epoch, holder, recall, nowManual, nowTarget, hold, unconfirmed, freed, fencing, lostOwners,
+        replicas, acceptsLoss);
   }
 
   GroupState armed(Arming next) {
     return new GroupState(
-        epoch, holder, recall, manual, target, next, unconfirmed, freed, fencing, lostOwners);
+        epoch, holder, recall, manual, target, next, unconfirmed, freed, fencing, lostOwners,
+        replicas, acceptsLoss);
   }
 
   GroupState doubted() {
-    return new GroupState(epoch, holder, recall, manual, target, hold, true, freed, fencing, lostOwners);
+    return new GroupState(
+        epoch, holder, recall, manual, target, hold, true, freed, fencing, lostOwners,
+        replicas, acceptsLoss);
   }
 
   GroupState fenced() {
-    return new GroupState(epoch, holder, recall, manual, target, hold, unconfirmed, freed, true, lostOwners);
+    return new GroupState(
+        epoch, holder, recall, manual, target, hold, unconfirmed, freed, true, lostOwners,
+        replicas, acceptsLoss);
   }
 
   /** Adds the holder to the lost owners. */
@@ -143,10 +185,14 @@ public record GroupState(
     if (holder != null) {
       lost.add(holder.node());
     }
-    return new GroupState(epoch, holder, recall, manual, target, hold, unconfirmed, freed, fencing, lost);
+    return new GroupState(
+        epoch, holder, recall, manual, target, hold, unconfirmed, freed, fencing, lost,
+        replicas, acceptsLoss);
   }
 
   GroupState withoutLostOwners() {
-    return new GroupState(epoch, holder, recall, manual, target, hold, unconfirmed, freed, fencing);
+    return new GroupState(
+        epoch, holder, recall, manual, target, hold, unconfirmed, freed, fencing, new TreeSet<>(),
+        replicas, acceptsLoss);
   }
 }

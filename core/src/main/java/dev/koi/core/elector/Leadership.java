@@ -83,7 +83,7 @@ public record Leadership(
       }
       case Change.Unconfirmed _, Change.Fencing _, Change.Recalled _, Change.Steered _, Change.Armed _ ->
           this;
-      case Change.LostOwnersCleared _ -> this;
+      case Change.LostOwnersCleared _, Change.ReplicasChanged _ -> this;
       case Change.Maintained _, Change.Spared _, Change.Wished _, Change.OfSpec _ -> this;
     };
   }

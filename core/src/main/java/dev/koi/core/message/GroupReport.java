@@ -2,6 +2,7 @@ package dev.koi.core.message;
 
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.replication.ReplicaReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param failures the last ones of this start of the daemon, recovered from or not, oldest first
  * @param problems what an administrator should fix; empty from a node of an earlier version
  * @param digests of its own settings and scripts for the group
+ * @param replica null unless the group has a replicated service on this node
  */
 public record GroupReport(
     GroupName group,
@@ -37,12 +39,34 @@ public record GroupReport(
     List<ServiceReport> services,
     List<FailureNote> failures,
     List<ServiceProblem> problems,
-    GroupDigests digests) {
+    GroupDigests digests,
+    @Nullable ReplicaReport replica) {
 
   public GroupReport {
     services = List.copyOf(services);
     failures = List.copyOf(failures);
     problems = List.copyOf(problems);
+  }
+
+  /** A report without a replicated service. */
+  public GroupReport(
+      GroupName group,
+      NodeState state,
+      Epoch highest,
+      Epoch dead,
+      @Nullable Held held,
+      boolean ready,
+      boolean resting,
+      boolean stray,
+      boolean cleaning,
+      @Nullable Duration sinceFailure,
+      List<ServiceReport> services,
+      List<FailureNote> failures,
+      List<ServiceProblem> problems,
+      GroupDigests digests) {
+    this(
+        group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
+        problems, digests, null);
   }
 
   /** A report without digests. */
@@ -107,7 +131,12 @@ public record GroupReport(
         && (sinceFailure == null) == (before.sinceFailure == null)
         && failures.equals(before.failures)
         && problems.equals(before.problems)
+        && Objects.equals(decisiveReplica(), before.decisiveReplica())
         && areServicesLike(before.services);
+  }
+
+  private @Nullable ReplicaReport decisiveReplica() {
+    return replica == null ? null : replica.withoutPosition();
   }
 
   private boolean areServicesLike(List<ServiceReport> before) {
@@ -127,19 +156,25 @@ public record GroupReport(
   public GroupReport since(@Nullable Duration failure) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, failure, services, failures,
-        problems, digests);
+        problems, digests, replica);
   }
 
-  /** The same without what only people read: the services and the digests. */
+  /** The same without what only people read: the services, the digests and the monitored position. */
   public GroupReport withoutDetails() {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, List.of(), failures,
-        problems, GroupDigests.NONE);
+        problems, GroupDigests.NONE, decisiveReplica());
   }
 
   public GroupReport with(GroupDigests next) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, next);
+        problems, next, replica);
+  }
+
+  public GroupReport with(@Nullable ReplicaReport next) {
+    return new GroupReport(
+        group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
+        problems, digests, next);
   }
 }

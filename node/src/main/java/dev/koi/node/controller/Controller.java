@@ -173,7 +173,7 @@ public final class Controller {
       case Change.Lapsed c -> leases.drop(c.group());
       case Change.Fencing c -> leases.drop(c.group());
       case Change.Unconfirmed _, Change.Recalled _, Change.Steered _, Change.Armed _ -> {}
-      case Change.LostOwnersCleared _ -> {}
+      case Change.LostOwnersCleared _, Change.ReplicasChanged _ -> {}
       case Change.Maintained _, Change.Spared _, Change.Wished _, Change.OfSpec _ -> {}
     }
   }

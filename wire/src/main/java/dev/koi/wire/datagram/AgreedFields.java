@@ -137,7 +137,10 @@ public final class AgreedFields {
     b.setUnconfirmed(state.unconfirmed()).setFencing(state.fencing());
     state.freed().forEach(freed -> b.addFreed(ProofFields.freed(freed)));
     state.lostOwners().forEach(node -> b.addLostOwners(Fields.node(node)));
-    return b.build();
+    if (state.replicas() != null) {
+      b.setReplicas(ReplicationFields.set(state.replicas()));
+    }
+    return b.setAcceptsLoss(state.acceptsLoss()).build();
   }
 
   private static GroupState groupState(Proto.GroupState p) {
@@ -151,6 +154,8 @@ public final class AgreedFields {
         p.getUnconfirmed(),
         p.getFreedList().stream().map(ProofFields::freed).toList(),
         p.getFencing(),
-        new TreeSet<>(p.getLostOwnersList().stream().map(Fields::node).toList()));
+        new TreeSet<>(p.getLostOwnersList().stream().map(Fields::node).toList()),
+        p.hasReplicas() ? ReplicationFields.set(p.getReplicas()) : null,
+        p.getAcceptsLoss());
   }
 }

@@ -256,7 +256,8 @@ final class Reader {
         p.getServicesList().stream().map(Reader::service).toList(),
         p.getFailuresList().stream().map(Reader::note).toList(),
         p.getProblemsList().stream().map(Reader::problem).toList(),
-        new GroupDigests(p.getSettingsDigest(), p.getScriptsDigest()));
+        new GroupDigests(p.getSettingsDigest(), p.getScriptsDigest()),
+        p.hasReplica() ? ReplicationFields.report(p.getReplica()) : null);
   }
 
   private static ServiceProblem problem(Proto.ServiceProblem p) {

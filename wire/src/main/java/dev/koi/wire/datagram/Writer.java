@@ -310,6 +310,9 @@ final class Writer {
       b.addServices(service(service));
     }
     group.problems().forEach(problem -> b.addProblems(problem(problem)));
+    if (group.replica() != null) {
+      b.setReplica(ReplicationFields.report(group.replica()));
+    }
     return b.build();
   }
 

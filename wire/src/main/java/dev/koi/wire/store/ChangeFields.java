@@ -11,6 +11,7 @@ import dev.koi.core.name.Incarnation;
 import dev.koi.wire.datagram.AgreedFields;
 import dev.koi.wire.datagram.Fields;
 import dev.koi.wire.datagram.ProofFields;
+import dev.koi.wire.datagram.ReplicationFields;
 import dev.koi.wire.datagram.SpecFields;
 import dev.koi.wire.proto.Proto;
 import dev.koi.wire.proto.SpecProto;
@@ -24,7 +25,8 @@ final class ChangeFields {
   static StoreProto.Change change(Change change) {
     StoreProto.Change.Builder b = StoreProto.Change.newBuilder();
     switch (change) {
-      case Change.Granted c -> b.setGranted(grant(c.group(), c.epoch(), c.holder()));
+      case Change.Granted c -> b.setGranted(grant(c));
+      case Change.ReplicasChanged c -> b.setReplicasChanged(replicas(c));
       case Change.Adopted c -> b.setAdopted(grant(c.group(), c.epoch(), c.holder()));
       case Change.Released c -> b.setReleased(release(c));
       case Change.Unconfirmed c ->
@@ -67,6 +69,7 @@ final class ChangeFields {
   static Change change(StoreProto.Change p) throws UnknownProposal {
     return switch (p.getKindCase()) {
       case GRANTED -> granted(p.getGranted());
+      case REPLICAS_CHANGED -> replicasChanged(p.getReplicasChanged());
       case ADOPTED -> adopted(p.getAdopted());
       case RELEASED -> released(p.getReleased());
       case UNCONFIRMED -> unconfirmed(p.getUnconfirmed());
@@ -119,9 +122,32 @@ final class ChangeFields {
         .build();
   }
 
+  private static StoreProto.Change.Grant grant(Change.Granted c) {
+    StoreProto.Change.Grant grant = grant(c.group(), c.epoch(), c.holder());
+    return c.replicas() == null
+        ? grant
+        : grant.toBuilder().setReplicas(ReplicationFields.set(c.replicas())).build();
+  }
+
   private static Change granted(StoreProto.Change.Grant p) {
     return new Change.Granted(
-        new GroupName(p.getGroup()), new Epoch(p.getEpoch()), AgreedFields.holder(p.getHolder()));
+        new GroupName(p.getGroup()),
+        new Epoch(p.getEpoch()),
+        AgreedFields.holder(p.getHolder()),
+        p.hasReplicas() ? ReplicationFields.set(p.getReplicas()) : null);
+  }
+
+  private static StoreProto.Change.Replicas replicas(Change.ReplicasChanged c) {
+    StoreProto.Change.Replicas.Builder b =
+        StoreProto.Change.Replicas.newBuilder().setGroup(c.group().text()).setEpoch(c.epoch().number());
+    return c.replicas() == null ? b.build() : b.setReplicas(ReplicationFields.set(c.replicas())).build();
+  }
+
+  private static Change replicasChanged(StoreProto.Change.Replicas p) {
+    return new Change.ReplicasChanged(
+        new GroupName(p.getGroup()),
+        new Epoch(p.getEpoch()),
+        p.hasReplicas() ? ReplicationFields.set(p.getReplicas()) : null);
   }
 
   private static Change adopted(StoreProto.Change.Grant p) {
@@ -183,13 +209,14 @@ final class ChangeFields {
     if (c.target() != null) {
       b.setTarget(Fields.node(c.target()));
     }
-    return b.build();
+    return b.setAcceptsLoss(c.acceptsLoss()).build();
   }
 
   private static Change steered(StoreProto.Change.Steering p) {
     return new Change.Steered(
         new GroupName(p.getGroup()),
         p.getManual(),
-        p.hasTarget() ? Fields.node(p.getTarget()) : null);
+        p.hasTarget() ? Fields.node(p.getTarget()) : null,
+        p.getAcceptsLoss());
   }
 }

@@ -1,0 +1,70 @@
+package dev.koi.core.replication;
+
+import dev.koi.core.name.Epoch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a runner reports about the replicated service of a group.
+ *
+ * @param lineage the last epoch in which it was promoted or finished {@code follow}; {@link
+ *     Epoch#NONE} if there is none
+ * @param position from the last monitoring call; null if that failed, or none began since the state
+ *     changed
+ * @param wiped whether it has lost data: its position is below its own high-water mark
+ * @param applied on the master, the latest sync assignment in force; otherwise null
+ * @param answer the final position for the latest vacancy; null while the first call is running
+ */
+public record ReplicaReport(
+    ReplicationPolicy policy,
+    State state,
+    Epoch lineage,
+    @Nullable Position position,
+    boolean wiped,
+    @Nullable Applied applied,
+    @Nullable FinalAnswer answer) {
+
+  /** What the replica does. */
+  public enum State {
+    /** It follows nobody: there is no master, or the service is not started. */
+    IDLE,
+    /** {@code follow} is running. */
+    JOINING,
+    /** {@code follow} failed and will be tried again. */
+    FOLLOW_FAILED,
+    /** It replicates from the master of its lineage. */
+    FOLLOWING,
+    /** It is promoted in the epoch of its lineage. */
+    MASTER,
+  }
+
+  /**
+   * A sync assignment is in force.
+   *
+   * @param position read afterwards, so it covers all writes acknowledged under earlier assignments
+   */
+  public record Applied(long number, Position position) {}
+
+  /**
+   * The result of a final {@code position} call.
+   *
+   * @param vacancy the epoch whose end the runner had seen committed before the call began
+   * @param position null if the call failed
+   */
+  public record FinalAnswer(Epoch vacancy, @Nullable Position position) {}
+
+  public boolean follows(Epoch epoch) {
+    return state == State.FOLLOWING && lineage.equals(epoch);
+  }
+
+  public boolean isMasterOf(Epoch epoch) {
+    return state == State.MASTER && lineage.equals(epoch);
+  }
+
+  /**
+   * Without the monitored position, which changes all the time and matters only while the set
+   * changes.
+   */
+  public ReplicaReport withoutPosition() {
+    return new ReplicaReport(policy, state, lineage, null, wiped, applied, answer);
+  }
+}

@@ -1,0 +1,94 @@
+package dev.koi.core.replication;
+
+import dev.koi.core.name.Epoch;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The agreed state of a group's replication. Its invariant: every acknowledged write is on the
+ * master and on at least {@code required} other members. The constructor checks what keeps that
+ * true for new writes.
+ *
+ * @param version grows by one with each change
+ * @param epoch of the latest grant
+ * @param master who got that grant; it stays here after the epoch has ended
+ * @param start the master's position at that grant
+ * @param promoted whether the master has promoted the service, so that standbys can follow it
+ * @param members the master, the standbys of {@code sync}, and former ones that are still needed
+ * @param required at most the count of {@code sync}, and less while a higher count is being
+ *     introduced
+ * @param history where the data of the latest epochs begins, oldest first; see {@link #limit}
+ */
+public record ReplicaSet(
+    long version,
+    Epoch epoch,
+    Replica master,
+    Position start,
+    boolean promoted,
+    SortedSet<Replica> members,
+    int required,
+    SyncAssignment sync,
+    List<Branch> history) {
+
+  /** Data from before {@code epoch} belongs to its history only up to {@code position}. */
+  public record Branch(Epoch epoch, Position position) {}
+
+  public ReplicaSet {
+    members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
+    history = List.copyOf(history);
+    if (!members.contains(master)
+        || !members.containsAll(sync.standbys())
+        || sync.standbys().contains(master)) {
+      throw new IllegalArgumentException(
+          "the master and its standbys are distinct members of the set");
+    }
+    if (required < 0 || required > sync.count() || required >= members.size()) {
+      throw new IllegalArgumentException("a replica set cannot count on " + required + " standbys");
+    }
+  }
+
+  /**
+   * Whether the set was made for this grant. If not, the replicated service must not be promoted.
+   */
+  public boolean isOf(Epoch granted) {
+    return epoch.equals(granted);
+  }
+
+  /**
+   * Whether a node may run {@code follow} for the epoch that is held. Without a {@code sync} script
+   * any follower may acknowledge writes, so it must be a member first.
+   */
+  public boolean mayFollow(Epoch held, Replica node, boolean hasSyncScript) {
+    return isOf(held)
+        && promoted
+        && !node.id().equals(master.id())
+        && (hasSyncScript || sync.standbys().contains(node));
+  }
+
+  /**
+   * The highest position up to which data of this lineage is part of the current history; null if
+   * all of it is. A replica above it has diverged.
+   */
+  public @Nullable Position limit(Epoch lineage) {
+    return history.stream()
+        .filter(branch -> branch.epoch().isAfter(lineage))
+        .map(Branch::position)
+        .min(Comparator.naturalOrder())
+        .orElse(null);
+  }
+
+  /** How many members must answer so that one of them holds every acknowledged write. */
+  public int quorum() {
+    return members.size() - required;
+  }
+
+  /** Whether the next change of the set may be waiting for the standbys' positions. */
+  public boolean isChanging() {
+    return members.size() > sync.standbys().size() + 1
+        || required < Math.min(Math.max(1, sync.count()), sync.standbys().size());
+  }
+}
