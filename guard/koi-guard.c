@@ -7,6 +7,7 @@
  *   package   runs a package's control script as a service (service/package.c)
  *   exec      becomes the command of `koi exec`, in the tree of a promoted epoch (service/leased.c)
  *   remove    takes away what outlives the services' processes (net/remove.c)
+ *   vip       adds, removes and watches a virtual IP (net/vip.c)
  *
  * Each of these folders uses common/ and none of the others.
  */
@@ -21,6 +22,7 @@
 #include "common/scripts.h"
 #include "launcher/launcher.h"
 #include "net/remove.h"
+#include "net/vip.h"
 #include "service/leased.h"
 #include "service/package.h"
 #include "watch/device.h"
@@ -47,6 +49,9 @@ int main(int count, char **arguments) {
   if (count == 3 && strcmp(use, "launcher") == 0) return live(arguments[2]);
   if (count == 3 && strcmp(use, "hold") == 0) return hold();
   if (count == 3 && strcmp(use, "remove") == 0) return remove_leftover(arguments[2]);
+  if ((count == 4 || count == 5) && strcmp(use, "vip") == 0) {
+    return run_vip(arguments[2], arguments[3], arguments[4]);
+  }
   if (count > 3 && strcmp(use, "package") == 0) return adapt_package(count - 2, arguments + 2);
   if (count > 5 && strcmp(use, "exec") == 0) {
     return exec_under_lease(arguments[2], arguments[3], arguments[4], arguments + 5);
@@ -65,6 +70,7 @@ int main(int count, char **arguments) {
                   "       koi-guard daemon COMMAND... (begun by bin/koinode, which it becomes)\n"
                   "       koi-guard package VERB SCRIPT ... (runs a control script for koinode)\n"
                   "       koi-guard exec RUN_DIR GROUP EPOCH COMMAND... (started by koi exec)\n"
+                  "       koi-guard vip promote|demote|stop|status|watch|check ADDRESS[/PREFIX] [INTERFACE]\n"
                   "       koi-guard remove ADDRESS|MOUNT|UNIT (ends with 0 when it is gone)\n");
   return 2;
 }

@@ -1,0 +1,183 @@
+#define _GNU_SOURCE
+#include "address.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/socket.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "../common/base.h"
+#include "link.h"
+#include "netlink.h"
+
+/* Marks a virtual IP: "koi" in ASCII. Unlike a label it works for IPv6, and unlike IFA_PROTO before Linux
+   5.18. The mark lives and dies with the address, so no file can be out of step with it. */
+enum { VIP_METRIC = 0x6b6f69 };
+enum { DUMP_TRIES = 100, LOCK_WAIT_MS = 100, ROUTE_WAIT_MS = 200 };
+
+static void sleep_a_millisecond(void) { nanosleep(&(struct timespec){0, MILLI}, NULL); }
+
+struct dump { struct addresses *list; int family; size_t capacity; };
+
+static void receive_address(const struct nlmsghdr *reply, void *to) {
+  struct dump *dump = to;
+  const struct ifaddrmsg *info = NLMSG_DATA(reply);
+  if (info->ifa_family != dump->family) return; /* a kernel without this family dumps all others */
+  struct attribute all = attributes_of(reply, sizeof *info);
+  struct address address = {.peer.family = dump->family, .prefix = info->ifa_prefixlen,
+      .link = (int) info->ifa_index, .secondary = (info->ifa_flags & IFA_F_SECONDARY) != 0};
+  read_attribute(find_attribute(all, IFA_ADDRESS), 0, address.peer.bytes, ip_size(&address.peer));
+  address.ip = address.peer; /* IPv6 has IFA_LOCAL only with a peer */
+  read_attribute(find_attribute(all, IFA_LOCAL), 0, address.ip.bytes, ip_size(&address.ip));
+  uint32_t metric = 0;
+  read_attribute(find_attribute(all, IFA_RT_PRIORITY), 0, &metric, sizeof metric);
+  address.is_vip = metric == VIP_METRIC;
+  struct addresses *list = dump->list;
+  if (list->count == dump->capacity) {
+    dump->capacity = 2 * dump->capacity + 16;
+    struct address *larger = realloc(list->items, dump->capacity * sizeof address);
+    if (larger == NULL) die("list the addresses");
+    list->items = larger;
+  }
+  list->items[list->count++] = address;
+}
+
+bool list_addresses(int family, struct addresses *list) {
+  struct request request;
+  struct ifaddrmsg all = {.ifa_family = (__u8) family};
+  start_request(&request, RTM_GETADDR, NLM_F_DUMP, &all, sizeof all);
+  for (int i = 0; i < DUMP_TRIES; i++) {
+    list->count = 0;
+    if (send_request(&request, receive_address, &(struct dump){list, family, 0})) return true;
+    if (errno != EAGAIN) break;
+  }
+  return false;
+}
+
+const struct address *find_address(const struct addresses *list, const struct ip *ip, bool is_vip) {
+  for (size_t i = 0; i < list->count; i++) {
+    if (list->items[i].is_vip == is_vip && same_ip(&list->items[i].ip, ip)) return &list->items[i];
+  }
+  return NULL;
+}
+
+/* Orders koi's changes of addresses in this network namespace: one of them can make another address primary,
+   or reset promote_secondaries. Returns -1 after a short wait, because a removal must not be held up. */
+static int lock_addresses(void) {
+  int file = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
+  if (file < 0) return -1;
+  for (int i = 0; i < LOCK_WAIT_MS; i++) {
+    if (flock(file, LOCK_EX | LOCK_NB) == 0) return file;
+    if (errno != EWOULDBLOCK) break;
+    sleep_a_millisecond();
+  }
+  close(file);
+  return -1;
+}
+
+static void unlock_addresses(int lock) {
+  int error = errno;
+  if (lock >= 0) close(lock);
+  errno = error;
+}
+
+static void start_change(struct request *request, int type, int flags, const struct address *address) {
+  struct ifaddrmsg info = {.ifa_family = (__u8) address->ip.family, .ifa_prefixlen = (__u8) address->prefix,
+      .ifa_index = (__u32) address->link};
+  start_request(request, type, flags, &info, sizeof info);
+  add_attribute(request, IFA_LOCAL, address->ip.bytes, ip_size(&address->ip));
+  add_attribute(request, IFA_ADDRESS, address->peer.bytes, ip_size(&address->ip));
+}
+
+static void receive_route(const struct nlmsghdr *reply, void *local) {
+  *(bool *) local = ((const struct rtmsg *) NLMSG_DATA(reply))->rtm_type == RTN_LOCAL;
+}
+
+/* The kernel adds the local route of an IPv6 address from a work queue, and drops its packets until then. */
+static void await_local_route(const struct ip *ip, int link) {
+  struct request request;
+  struct rtmsg route = {.rtm_family = AF_INET6, .rtm_dst_len = 128};
+  start_request(&request, RTM_GETROUTE, 0, &route, sizeof route);
+  add_attribute(&request, RTA_DST, ip->bytes, ip_size(ip));
+  add_attribute(&request, RTA_OIF, &link, sizeof link);
+  for (int i = 0; i < ROUTE_WAIT_MS; i++) {
+    bool local = false;
+    if (send_request(&request, receive_route, &local) && local) return;
+    sleep_a_millisecond();
+  }
+}
+
+bool add_vip(const struct ip *ip, int prefix, int link, bool with_route) {
+  struct request request;
+  struct address address = {.ip = *ip, .peer = *ip, .prefix = prefix, .link = link};
+  start_change(&request, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, &address);
+  uint32_t flags = with_route ? 0 : IFA_F_NOPREFIXROUTE;
+  if (ip->family == AF_INET6) {
+    flags |= IFA_F_NODAD; /* the caller has probed; the kernel's probe would take a second */
+    struct ifa_cacheinfo deprecated = {.ifa_prefered = 0, .ifa_valid = UINT32_MAX}; /* not a source address */
+    add_attribute(&request, IFA_CACHEINFO, &deprecated, sizeof deprecated);
+  }
+  add_attribute(&request, IFA_FLAGS, &flags, sizeof flags);
+  add_attribute(&request, IFA_RT_PRIORITY, &(uint32_t){VIP_METRIC}, sizeof(uint32_t));
+  int lock = lock_addresses();
+  bool added = send_request(&request, NULL, NULL);
+  unlock_addresses(lock);
+  if (added && ip->family == AF_INET6) await_local_route(ip, link);
+  return added;
+}
+
+static bool has_secondaries(const struct addresses *list, const struct address *primary) {
+  if (primary->ip.family != AF_INET || primary->secondary) return false;
+  for (size_t i = 0; i < list->count; i++) {
+    const struct address *other = &list->items[i];
+    if (other->secondary && other->link == primary->link && other->prefix == primary->prefix
+        && same_subnet(&other->peer, &primary->peer, primary->prefix)) {
+      return true;
+    }
+  }
+  return false;
+}
+
+/* Turns promote_secondaries on for the deletion. Without the lock it stays on: another may rely on it. */
+static bool delete_alone(const struct addresses *list, const struct address *address, bool locked) {
+  bool switched = false;
+  if (has_secondaries(list, address)) {
+    struct link link;
+    if (!read_link(address->link, &link)) return false;
+    switched = !link.promotes_secondaries;
+    if (switched && !set_promote_secondaries(address->link, true)) return false;
+  }
+  struct request request;
+  start_change(&request, RTM_DELADDR, 0, address);
+  bool deleted = send_request(&request, NULL, NULL);
+  int error = errno;
+  if (switched && locked) set_promote_secondaries(address->link, false); /* if it stays on, nothing is lost */
+  errno = error;
+  return deleted;
+}
+
+static bool delete_all(struct addresses *list, const struct ip *ip, bool only_vip, bool locked) {
+  for (int misses = 0; misses < DUMP_TRIES && list_addresses(ip->family, list);) {
+    const struct address *address = find_address(list, ip, true);
+    if (address == NULL && !only_vip) address = find_address(list, ip, false);
+    if (address == NULL) return true;
+    if (delete_alone(list, address, locked)) continue;
+    if (errno != EADDRNOTAVAIL && errno != ENODEV && errno != ENXIO) return false;
+    misses++; /* the address or its interface went meanwhile */
+  }
+  return false;
+}
+
+bool remove_address(const struct ip *ip, bool only_vip) {
+  struct addresses list = {0};
+  int lock = ip->family == AF_INET ? lock_addresses() : -1;
+  bool gone = delete_all(&list, ip, only_vip, lock >= 0);
+  int error = errno;
+  free(list.items);
+  unlock_addresses(lock);
+  errno = error;
+  return gone;
+}

@@ -1,0 +1,27 @@
+/*
+ * Network interfaces. Every function that returns false leaves the cause in errno.
+ */
+#ifndef KOI_NET_LINK_H
+#define KOI_NET_LINK_H
+
+#include <stdbool.h>
+
+enum { LINK_NAME_SIZE = 16, MAC_SIZE = 6 };
+
+struct link {
+  int index;
+  char name[LINK_NAME_SIZE];
+  unsigned char mac[MAC_SIZE];
+  bool up;             /* enabled, and with a carrier */
+  bool has_neighbours; /* Ethernet with ARP and neighbour discovery */
+  bool forwards_ipv6, promotes_secondaries;
+};
+
+/* ENODEV: there is no such interface. */
+bool read_link(int index, struct link *link);
+bool find_link(const char *name, struct link *link);
+
+/* net.ipv4.conf.NAME.promote_secondaries; by netlink, because /proc/sys is often mounted read-only. */
+bool set_promote_secondaries(int index, bool on);
+
+#endif

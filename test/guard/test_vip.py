@@ -1,0 +1,260 @@
+"""`koi-guard vip` on two nodes and a client, each a network namespace on one switch."""
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+import native
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "cluster"))
+
+from network import Network  # noqa: E402
+
+V4, V6 = "10.9.0.100", "fd00::100"
+NOBODY = ["setpriv", "--reuid", "65534", "--clear-groups"]
+PATIENCE = 60
+
+# Says that it listens, then prints the sender of each ARP or neighbour advertisement for the address.
+LISTENER = """
+import socket, sys
+six = ":" in sys.argv[1]
+wanted = socket.inet_pton(socket.AF_INET6 if six else socket.AF_INET, sys.argv[1])
+link = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM)
+link.bind(("lan", 0x86DD if six else 0x0806))
+link.settimeout(60)
+print("listening", flush=True)
+while True:
+    packet, sender = link.recvfrom(200)
+    if (packet[40] == 136 and packet[48:64] == wanted) if six else packet[14:18] == wanted:
+        print(sender[4].hex(":"), flush=True)
+"""
+
+
+class VipCase(unittest.TestCase):
+    hosts = ("a",)
+
+    @classmethod
+    def setUpClass(cls):
+        if native.compiler() is None:
+            raise unittest.SkipTest("no C compiler")
+        if os.geteuid() != 0 or not all(map(shutil.which, ("ip", "ping", "setpriv"))):
+            raise unittest.SkipTest("not root, or no ip, ping or setpriv")
+        cls.binary = native.compiled(sanitized=False)
+
+    def setUp(self):
+        self.network = Network()
+        self.addCleanup(self.network.remove)
+        for number, host in enumerate(self.hosts, 1):
+            self.network.connect(host, "lan", f"10.9.0.{number}/24")
+            self.ip(host, f"address add fd00::{number}/64 dev lan nodad")
+
+    def command(self, host, *words):
+        return ["nsenter", f"--net=/run/netns/{self.network.machine(host)}", *map(str, words)]
+
+    def on(self, host, *words):
+        done = subprocess.run(
+            self.command(host, *words),
+            text=True,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            timeout=PATIENCE,
+            check=False,
+        )
+        return done.returncode, done.stdout.strip()
+
+    def background(self, host, *words):
+        process = subprocess.Popen(
+            self.command(host, *words), text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
+        )
+        self.enterContext(process)
+        self.addCleanup(process.kill)
+        return process
+
+    def ip(self, host, line):
+        code, said = self.on(host, "ip", "-json", *line.split())
+        self.assertEqual(0, code, said)
+        return json.loads(said or "[]")
+
+    def vip(self, host, *words):
+        return self.on(host, self.binary, "vip", *words)
+
+    def succeed(self, host, *words):
+        self.assertEqual((0, ""), self.vip(host, *words))
+
+    def assert_says(self, result, code, words):
+        self.assertEqual(code, result[0], result[1])
+        self.assertIn(words, result[1])
+
+    def addresses(self, host):
+        """Without those that setUp and the kernel add."""
+        found = {
+            f"{address['local']}/{address['prefixlen']}"
+            for link in self.ip(host, "address")
+            for address in link["addr_info"]
+            if address["scope"] == "global"
+        }
+        number = self.hosts.index(host) + 1
+        return sorted(found ^ {f"10.9.0.{number}/24", f"fd00::{number}/64"})
+
+    def mac(self, host):
+        return self.ip(host, "link show lan")[0]["address"]
+
+
+class OneNodeTest(VipCase):
+    def test_it_is_added_with_the_prefix_of_its_subnet_and_removed_without_a_trace(self):
+        for address, prefix in ((V4, 24), (V6, 64)):
+            routes = self.ip("a", "-4 route") + self.ip("a", "-6 route show root fd00::/8")
+            self.assertEqual((91, ""), self.vip("a", "status", address))
+            for _ in range(2):
+                self.succeed("a", "promote", address)
+            self.assertEqual([f"{address}/{prefix}"], self.addresses("a"))
+            self.assertEqual((90, ""), self.vip("a", "status", address))
+            self.succeed("a", "check", address)
+            self.succeed("a", "demote", address)
+            self.succeed("a", "stop", address)
+            self.assertEqual([], self.addresses("a"))
+            self.assertEqual(routes, self.ip("a", "-4 route") + self.ip("a", "-6 route show root fd00::/8"))
+
+    def test_it_is_no_source_address(self):
+        for address, peer, own in (
+            (V4, "10.9.0.101", "10.9.0.1"),
+            ("10.9.0.98/28", "10.9.0.101", "10.9.0.1"),
+            (V6, "fd00::101", "fd00::1"),
+        ):
+            self.succeed("a", "promote", address)
+            self.assertEqual(own, self.ip("a", f"route get {peer}")[0]["prefsrc"])
+
+    def test_in_another_subnet_it_brings_its_route(self):
+        for address, peer in (("10.8.0.5/24", "10.8.0.6"), ("fd08::5/64", "fd08::6")):
+            self.succeed("a", "promote", address, "lan")
+            self.assertEqual("lan", self.ip("a", f"route get {peer}")[0]["dev"])
+            self.succeed("a", "demote", address, "lan")
+            self.assert_says(self.on("a", "ip", "route", "get", peer), 2, "unreachable")
+
+    def test_a_changed_prefix_replaces_the_old_one(self):
+        self.succeed("a", "promote", V4)
+        self.succeed("a", "promote", f"{V4}/32")
+        self.assertEqual([f"{V4}/32"], self.addresses("a"))
+
+    def test_an_address_of_the_node_is_neither_taken_nor_removed(self):
+        self.ip("a", "address add 10.9.0.7/24 dev lan")
+        for own in ("10.9.0.1", "10.9.0.7", "fd00::1"):
+            for verb, code in (("check", 1), ("promote", 1), ("status", 93)):
+                self.assert_says(self.vip("a", verb, own), code, "the node's own address on lan")
+            self.succeed("a", "demote", own)
+            self.assertEqual((0, ""), self.on("a", self.binary, "remove", f"vip:{own}"))
+        self.assertEqual(["10.9.0.7/24"], self.addresses("a"))
+
+    def test_removal_leaves_the_other_addresses_of_the_subnet(self):
+        setting = "/proc/sys/net/ipv4/conf/{}/promote_secondaries"
+        self.on("a", "sh", "-c", f"echo 0 | tee {setting.format('all')} {setting.format('lan')}")
+        for removal in (["vip", "demote", "10.8.0.5"], ["remove", "10.8.0.5"], ["remove", "vip:10.8.0.5/24"]):
+            self.succeed("a", "promote", "10.8.0.5/24", "lan")
+            self.ip("a", "address add 10.8.0.6/24 dev lan")
+            self.assertEqual((0, ""), self.on("a", self.binary, *removal))
+            self.assertEqual(["10.8.0.6/24"], self.addresses("a"))
+            self.assertEqual((0, "0"), self.on("a", "cat", setting.format("lan")))
+            self.ip("a", "address del 10.8.0.6/24 dev lan")
+
+    def test_removals_at_the_same_time_leave_them_too(self):
+        each = f"for i in $(seq 11 26); do {self.binary} vip {{}} 10.8.0.$i/24 lan & done; wait"
+        self.on("a", "sh", "-c", "echo 0 | tee /proc/sys/net/ipv4/conf/*/promote_secondaries")
+        self.assertEqual((0, ""), self.on("a", "sh", "-c", each.format("promote")))
+        self.ip("a", "address add 10.8.0.6/24 dev lan")
+        self.assertEqual(17, len(self.addresses("a")))
+        self.assertEqual((0, ""), self.on("a", "sh", "-c", each.format("demote")))
+        self.assertEqual(["10.8.0.6/24"], self.addresses("a"))
+
+    def test_without_a_link_a_master_has_failed_and_a_standby_is_not_ready(self):
+        self.succeed("a", "promote", V4)
+        self.network.unplug("a", "lan")
+        self.assert_says(self.vip("a", "status", V4), 1, "the link of lan is down")
+        self.succeed("a", "demote", V4)
+        self.assert_says(self.vip("a", "status", V4), 93, "the link of lan is down")
+        self.assert_says(self.vip("a", "promote", V4), 1, "the link of lan is down")
+        self.succeed("a", "check", V4)
+        self.network.disable("a", "lan")
+        self.assert_says(self.vip("a", "status", V6, "lan"), 93, "the link of lan is down")
+        self.network.disconnect("a", "lan")
+        self.assert_says(self.vip("a", "status", V4, "lan"), 93, "no interface 'lan'")
+        self.succeed("a", "stop", V4, "lan")
+
+    def test_bad_input_is_explained_and_changes_nothing(self):
+        self.network.connect("a", "one", "10.7.0.1/24")
+        self.network.connect("a", "two", "10.7.0.2/24")
+        for words, code, reason in (
+            (["10.9.0"], 2, "not an IPv4 or IPv6 address"),
+            (["1" * 300], 2, "not an IPv4 or IPv6 address"),
+            ([f"{V4}/33"], 2, "must be 1 to 32"),
+            ([f"{V4}/"], 2, "must be 1 to 32"),
+            ([f"{V6}/6x"], 2, "must be 1 to 128"),
+            (["127.0.0.2"], 2, "loopback"),
+            (["ff02::1"], 2, "multicast"),
+            (["fe80::5", "lan"], 2, "link-local"),
+            (["10.9.0.255"], 1, "broadcast address of its /24"),
+            ([V4, "eth7"], 1, "no interface 'eth7'"),
+            ([V4, "x" * 300], 1, "no interface 'xxx"),
+            (["10.8.0.5"], 1, "no interface is in its subnet"),
+            (["10.8.0.5", "lan"], 1, "give a prefix length"),
+            (["10.7.0.5"], 1, "both one and two"),
+        ):
+            for verb in ("check", "promote"):
+                self.assert_says(self.vip("a", verb, *words), code, reason)
+        self.assert_says(self.vip("a", "start", V4), 2, "unknown action 'start'")
+        self.assertEqual(["10.7.0.1/24", "10.7.0.2/24"], self.addresses("a"))
+
+    def test_only_changes_need_privileges(self):
+        without_admin = ["setpriv", "--bounding-set", "-net_admin"]
+        self.assertEqual((0, ""), self.on("a", *NOBODY, self.binary, "vip", "check", V4))
+        self.assertEqual((91, ""), self.on("a", *NOBODY, self.binary, "vip", "status", V4))
+        self.assert_says(self.on("a", *NOBODY, self.binary, "vip", "promote", V4), 1, "CAP_NET_RAW")
+        self.assert_says(self.on("a", *without_admin, self.binary, "vip", "promote", V4), 1, "CAP_NET_ADMIN")
+        self.succeed("a", "promote", V4)
+        self.assert_says(self.on("a", *NOBODY, self.binary, "vip", "demote", V4), 1, "CAP_NET_ADMIN")
+
+
+class NeighboursTest(VipCase):
+    hosts = ("a", "b", "client")
+
+    def test_a_client_learns_of_a_move_without_asking(self):
+        for address in (V4, V6):
+            self.succeed("a", "promote", address)
+            self.assertTrue(self.network.reaches("client", address))
+            self.succeed("a", "demote", address)
+            self.succeed("b", "promote", address)
+            self.assertEqual(self.mac("b"), self.ip("client", f"neighbour show {address}")[0]["lladdr"])
+            self.assertTrue(self.network.reaches("client", address))
+
+    def test_a_duplicate_is_refused_and_named(self):
+        for address in (V4, V6):
+            self.succeed("a", "promote", address)
+            self.assertTrue(self.network.reaches("client", address))
+            self.assert_says(self.vip("b", "promote", address), 1, f"MAC address {self.mac('a')}")
+            self.assertEqual([], self.addresses("b"))
+            self.assertEqual(self.mac("a"), self.ip("client", f"neighbour show {address}")[0]["lladdr"])
+
+    def test_watch_repeats_the_announcement_until_address_or_link_go(self):
+        for address, fault, reason in (
+            (V4, lambda: self.ip("a", f"address del {V4}/24 dev lan"), "the address was removed from lan"),
+            (V6, lambda: self.ip("a", f"address del {V6}/64 dev lan"), "the address was removed from lan"),
+            (V4, lambda: self.network.unplug("a", "lan"), "the link of lan is down"),
+        ):
+            self.succeed("a", "promote", address)
+            listener = self.background("client", sys.executable, "-S", "-c", LISTENER, address)
+            self.assertEqual("listening\n", listener.stdout.readline())
+            watch = self.background("a", self.binary, "vip", "watch", address)
+            for _ in range(2):
+                self.assertEqual(self.mac("a"), listener.stdout.readline().strip())
+            self.assertIsNone(watch.poll())
+            fault()
+            self.assertEqual(1, watch.wait(PATIENCE))
+            self.assertEqual(f"{address}: {reason}\n", watch.stdout.read())
+        self.assert_says(self.vip("b", "watch", V4), 1, "the address is not on this node")
+
+
+if __name__ == "__main__":
+    unittest.main()
