@@ -11,7 +11,7 @@
    each: it needs no descriptor, and the answer is there before the child can be reaped. */
 struct failure { const char *step; int error; };
 
-struct order { char *folder, **arguments, **variables, *words[WORDS + 3]; /* two NULLs */ };
+struct order { char *folder, **arguments, **variables, *words[WORDS + 4]; /* two NULLs, a spare */ };
 
 bool parse(char *body, size_t length, struct order *order);
 

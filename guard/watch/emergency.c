@@ -34,9 +34,22 @@ void kill_job(const struct job *j) {
   if (j->pid != 0 && kill(-j->pid, SIGKILL) != 0) kill(j->pid, SIGKILL); /* may not have its session yet */
 }
 
+/* Appends KOI_DEADLINE_MS, so that it replaces a value that was handed over. */
+static void add_deadline(struct order *order, const struct watch *w, const struct job *j) {
+  static char variable[48];
+  uint64_t end = j->until < w->stage_end ? j->until : w->stage_end, elapsed = since(w->t0, now());
+  unsigned long long millis = end > elapsed ? (end - elapsed) / MILLI : 0;
+  snprintf(variable, sizeof variable, "KOI_DEADLINE_MS=%llu", millis);
+  char **last = order->variables;
+  while (*last != NULL) last++;
+  last[0] = variable;
+  last[1] = NULL;
+}
+
 /* Runs the file that is at the path now, also if it was replaced since the promotion (SAFETY R5). */
-static _Noreturn void become_command(const struct seat *seat, struct job *j, enum kind kind) {
+static _Noreturn void become_command(const struct watch *w, const struct seat *seat, struct job *j) {
   static struct order order;
+  enum kind kind = j->kind;
   unsigned char *body = j->command[kind];
   struct failure *failure = &j->failure;
   uint32_t user = number(body + 8), group = number(body + 12);
@@ -45,13 +58,14 @@ static _Noreturn void become_command(const struct seat *seat, struct job *j, enu
   sit(seat, failure);
   if (group != UINT32_MAX) step(setgroups(0, NULL) | setgid(group), "change its group", failure);
   if (user != UINT32_MAX) step(setuid(user), "change its user", failure);
+  if (kind == DEMOTE) add_deadline(&order, w, j);
   become(&order, null_device, &(struct seat){0}, failure);
 }
 
 pid_t start_job(const struct watch *w, struct job *j, enum tree tree) {
   struct seat seat = seat_of(w, tree);
   pid_t pid = fork_into(&seat); /* not at once into the job, whose memory the child shares */
-  if (pid == 0) become_command(&seat, j, j->kind);
+  if (pid == 0) become_command(w, &seat, j);
   return pid;
 }
 

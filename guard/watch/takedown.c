@@ -72,6 +72,7 @@ bool is_busy(const struct watch *w) {
 static enum kind run(struct watch *w, uint64_t end, bool hasty) {
   uint32_t rank = UINT32_MAX;
   bool bad = false, done = true;
+  w->stage_end = end;
   EACH_JOB(j, w) {
     bad |= j->verdict == BAD;
     done &= j->verdict != 0;

@@ -36,6 +36,7 @@ struct watch {
   uint32_t count;
   enum stage stage;
   uint64_t elapsed, begun, end; /* since t0: now, and of this cut */
+  uint64_t stage_end;           /* since t0: when the scripts of this stage are killed */
   uint32_t tries;               /* of a cut that could not be confirmed in time */
   bool failed, emptied, forced, twice;
   bool ending, latched; /* as the cell said before this round: no promote can begin; nothing can */
