@@ -14,10 +14,12 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.replication.Condition;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -34,6 +36,8 @@ public final class Candidates {
 
   /** Collected once for each group: asking every runner for each candidate is quadratic. */
   private final Map<GroupName, SortedSet<ServiceName>> servicesAnywhere = new TreeMap<>();
+
+  private final Map<GroupName, Optional<GroupReplicas>> replicas = new TreeMap<>();
 
   public Candidates(Situation situation) {
     this.situation = situation;
@@ -62,6 +66,7 @@ public final class Candidates {
           Fitness.NotListed _,
           Fitness.Stopped _,
           Fitness.Drained _,
+          Fitness.DataUnfit _,
           Fitness.InMaintenance _ ->
           false;
     };
@@ -85,11 +90,27 @@ public final class Candidates {
     return held != null
         && held.epoch().equals(epoch)
         && held.phase() == Held.Phase.GRANTED
-        && (anyIs(group, Fitness.Fit.class) || anyIs(group, Fitness.Lacks.class));
+        && situation.heard().peers().values().stream()
+            .map(other -> fitnessApartFromData(other, group)) // no standby follows before the promotion
+            .anyMatch(fitness -> fitness instanceof Fitness.Fit || fitness instanceof Fitness.Lacks);
   }
 
   /** Whether this node may be master of the group now, and if not, why not. */
   public Fitness fitness(@Nullable Peer peer, GroupName name) {
+    Fitness fitness = fitnessApartFromData(peer, name);
+    if (peer == null || !mayServe(fitness)) {
+      return fitness;
+    }
+    Condition objection =
+        replicas
+            .computeIfAbsent(name, _ -> Optional.ofNullable(GroupReplicas.of(name, situation)))
+            .map(group -> group.objection(peer))
+            .orElse(null);
+    return objection == null ? fitness : new Fitness.DataUnfit(objection);
+  }
+
+  /** The same without regard to the data of a replicated service. */
+  public Fitness fitnessApartFromData(@Nullable Peer peer, GroupName name) {
     if (peer == null || !peer.isFresh(situation.now(), situation.settings().patience())) {
       return new Fitness.NotHeard();
     }
@@ -106,6 +127,9 @@ public final class Candidates {
     }
     if (group == null) {
       return new Fitness.NoReport();
+    }
+    if (group.replica() != null && !GroupReplicas.isSupported(situation)) {
+      return new Fitness.DataUnfit(new Condition.Unsupported());
     }
     if (group.state() != NodeState.SLAVE || !group.ready()) {
       return new Fitness.NotReady(group.state().word());

@@ -15,20 +15,23 @@ import java.util.SortedMap;
  * @param changes to propose, at most one for each group; once committed it decides again
  * @param reasons one for each change, and one for each group that waits
  * @param fitSince new values of {@link Leadership#fitSince(GroupName)}
+ * @param replicaTimers the timers of replicated groups that have changed
  */
 public record Decision(
     List<Change> changes,
     List<ElectorReason> reasons,
-    SortedMap<GroupName, SortedMap<NodeId, Moment>> fitSince) {
+    SortedMap<GroupName, SortedMap<NodeId, Moment>> fitSince,
+    SortedMap<GroupName, ReplicaTimers> replicaTimers) {
 
   /** One that starts and stops no timer. */
   public Decision(List<Change> changes, List<ElectorReason> reasons) {
-    this(changes, reasons, PersistentMap.empty());
+    this(changes, reasons, PersistentMap.empty(), PersistentMap.empty());
   }
 
   public Decision {
     changes = List.copyOf(changes);
     reasons = List.copyOf(reasons);
     fitSince = PersistentMap.from(fitSince);
+    replicaTimers = PersistentMap.from(replicaTimers);
   }
 }

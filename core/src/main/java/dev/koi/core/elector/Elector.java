@@ -23,10 +23,14 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.ElectorReason.Relocation;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.replication.SetChanges;
+import dev.koi.core.replication.Succession;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -49,6 +53,9 @@ import org.jspecify.annotations.Nullable;
  *       the next epoch.
  * </ol>
  *
+ * <p>For a group with a replicated service, {@link ReplicaRules} chooses the candidate and changes the
+ * replica set.
+ *
  * <p>A rule that depends on time must say when to look again ({@link #recheckAt}): {@link GroupScheduler}
  * evaluates a group only then, and when something about it has changed.
  */
@@ -68,6 +75,7 @@ public final class Elector {
   private final List<Change> changes = new ArrayList<>();
   private final List<ElectorReason> reasons = new ArrayList<>();
   private final SortedMap<GroupName, SortedMap<NodeId, Moment>> fitSince = new TreeMap<>();
+  private final SortedMap<GroupName, ReplicaTimers> replicaTimers = new TreeMap<>();
   private final Placement placement;
   private final ResourceLocks locks;
 
@@ -104,7 +112,7 @@ public final class Elector {
   }
 
   Decision decision() {
-    return new Decision(changes, reasons, fitSince);
+    return new Decision(changes, reasons, fitSince, replicaTimers);
   }
 
   /** Why a group has no holder; null if it has one, or is about to be granted. */
@@ -306,8 +314,46 @@ public final class Elector {
     } else if (!group.lostOwners().isEmpty() && isPromoted(name, group, node)) {
       changes.add(new Change.LostOwnersCleared(name, group.epoch()));
     } else if (group.recall() == null) {
+      int before = changes.size();
       serveOrder(name, group, desk, holder);
+      if (changes.size() == before) {
+        keepReplicas(name, group, node);
+      }
     }
+  }
+
+  /** Changes the replica set of a held group, and starts or ends its replication. */
+  private void keepReplicas(GroupName name, GroupState group, NodeId holder) {
+    GroupReplicas replicas = GroupReplicas.of(name, at);
+    if (replicas == null) {
+      return;
+    }
+    ReplicaSet set = replicas.current();
+    if (set == null) {
+      // Another node may have better data, and only final positions can tell.
+      if (replicas.heard().reports().keySet().stream().anyMatch(node -> node.id().equals(holder))) {
+        relocate(name, group, holder, new Relocation.Replicated());
+      }
+    } else if (replicas.isTurnedOff()) {
+      changes.add(new Change.ReplicasChanged(name, group.epoch(), null));
+      reasons.add(new ElectorReason.ReplicationEnded(name));
+    } else {
+      ReplicaRules rules = new ReplicaRules(at, name, replicas);
+      ReplicaSet next = rules.nextSet(set);
+      noteTimers(name, rules);
+      if (next != null) {
+        changes.add(new Change.ReplicasChanged(name, group.epoch(), next));
+        reasons.add(new ElectorReason.ReplicasChanged(name, set, next));
+      }
+    }
+  }
+
+  private void noteTimers(GroupName name, ReplicaRules rules) {
+    if (!rules.timers().equals(at.leadership().replicaTimers(name))) {
+      replicaTimers.put(name, rules.timers());
+    }
+    recheckAt(rules.recheck());
+    again |= rules.awaitsPositions();
   }
 
   private boolean isPromoted(GroupName name, GroupState group, NodeId holder) {
@@ -361,7 +407,11 @@ public final class Elector {
         steer(name, new ElectorReason.TargetReached(name, node));
       }
     } else if (group.target() != null) {
-      ElectorReason.Fitness fitness = candidates().fitness(at.heard().peer(group.target()), name);
+      Peer target = at.heard().peer(group.target());
+      ElectorReason.Fitness fitness =
+          group.acceptsLoss()
+              ? candidates().fitnessApartFromData(target, name)
+              : candidates().fitness(target, name);
       if (Candidates.mayServe(fitness)) {
         recall(name, group, node, Recall.MOVE);
       } else {
@@ -556,6 +606,11 @@ public final class Elector {
   }
 
   private void grant(GroupName name, GroupState group) {
+    GroupReplicas replicas = GroupReplicas.of(name, at);
+    if (replicas != null && !replicas.isTurnedOff()) {
+      grantReplica(name, group, replicas);
+      return;
+    }
     Placement.Choice choice = placement.choose(name, group.target());
     if (choice == null) {
       waitFor(name, new Obstacle.NoCandidate());
@@ -567,8 +622,43 @@ public final class Elector {
       again = true; // a grant of another group may change the choice
       return;
     }
-    Peer runner = choice.runner();
     Epoch epoch = ground.next(group, highest(name, group));
+    grantTo(name, epoch, choice.runner(), null);
+    reasons.add(new ElectorReason.Granted(name, epoch, choice.runner().id(), choice.because()));
+  }
+
+  private void grantReplica(GroupName name, GroupState group, GroupReplicas replicas) {
+    ReplicaRules rules = new ReplicaRules(at, name, replicas);
+    Succession.Outcome outcome = rules.succession(group, placement);
+    noteTimers(name, rules);
+    switch (outcome) {
+      case Succession.Wait wait -> waitFor(name, Obstacle.of(wait.blocker()));
+      case Succession.Undo undo -> {
+        NodeId target = Objects.requireNonNull(group.target());
+        NodeId back = undo.back() == null ? null : undo.back().id();
+        ElectorReason.Fitness why = candidates().fitnessApartFromData(at.heard().peer(target), name);
+        why = Candidates.mayServe(why) ? new ElectorReason.Fitness.DataUnfit(undo.why()) : why;
+        changes.add(new Change.Steered(name, false, back));
+        reasons.add(
+            back == null
+                ? new ElectorReason.TargetUnfit(name, target, why)
+                : new ElectorReason.MoveUndone(name, target, why, back));
+      }
+      case Succession.Grant grant -> {
+        Epoch epoch = ground.next(group, highest(name, group));
+        NodeId to = grant.to().id();
+        ReplicaSet set = SetChanges.granted(group.replicas(), epoch, grant, replicas.heard());
+        grantTo(name, epoch, Objects.requireNonNull(at.heard().peer(to)), set);
+        if (grant.mayLose()) {
+          reasons.add(new ElectorReason.LossAccepted(name, epoch, to, replicas.survey().entries()));
+        }
+        reasons.add(
+            new ElectorReason.ReplicaGranted(name, set, group.target() != null, replicas.survey().entries()));
+      }
+    }
+  }
+
+  private void grantTo(GroupName name, Epoch epoch, Peer runner, @Nullable ReplicaSet replicas) {
     Holder holder =
         new Holder(
             runner.card().incarnation(),
@@ -578,8 +668,7 @@ public final class Elector {
             GrantScope.next(at.agreed().spec(), name));
     placement.granted(runner.id());
     locks.lock(name, holder);
-    changes.add(new Change.Granted(name, epoch, holder));
-    reasons.add(new ElectorReason.Granted(name, epoch, runner.id(), choice.because()));
+    changes.add(new Change.Granted(name, epoch, holder, replicas));
   }
 
   /**

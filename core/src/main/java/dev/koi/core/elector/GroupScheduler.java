@@ -167,7 +167,10 @@ public final class GroupScheduler {
         if (!lastDue.contains(name)) {
           Elector elector = new Elector(last);
           elector.evaluate(name);
-          if (!elector.decision().changes().isEmpty() || !elector.decision().fitSince().isEmpty()) {
+          Decision full = elector.decision();
+          if (!full.changes().isEmpty()
+              || !full.fitSince().isEmpty()
+              || !full.replicaTimers().isEmpty()) {
             missed.add(name);
           }
         }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param untaken for each group, nodes that did not take what they were granted last, or did not begin to
  *     promote, and when that ended: whatever they say of themselves, the next grant is better for others
  * @param fitSince see {@link #fitSince(GroupName)}
+ * @param timers of the replicated groups
  */
 public record Leadership(
     Moment began,
@@ -33,7 +34,8 @@ public record Leadership(
     PersistentMap<GroupName, Change.Released> freed,
     PersistentMap<Long, Moment> pulses,
     PersistentMap<GroupName, PersistentMap<NodeId, Moment>> untaken,
-    PersistentMap<GroupName, SortedMap<NodeId, Moment>> fitSince) {
+    PersistentMap<GroupName, SortedMap<NodeId, Moment>> fitSince,
+    PersistentMap<GroupName, ReplicaTimers> timers) {
 
   /**
    * Takes over what is agreed.
@@ -58,6 +60,7 @@ public record Leadership(
         PersistentMap.empty(),
         PersistentMap.empty(),
         PersistentMap.empty(),
+        PersistentMap.empty(),
         PersistentMap.empty());
   }
 
@@ -70,7 +73,7 @@ public record Leadership(
           closed(a.group(), false, now).with(a.group(), Desk.inherited(a.epoch(), a.holder().node(), now));
       case Change.Released r -> {
         Desk over = desks.get(r.group());
-        yield new Leadership(began, since, desks, freed.with(r.group(), r), pulses, untaken, fitSince)
+        yield new Leadership(began, since, desks, freed.with(r.group(), r), pulses, untaken, fitSince, timers)
             .closed(r.group(), over != null && over.idle(), now);
       }
       case Change.Recalled r when r.why() == Recall.IDLE -> {
@@ -93,7 +96,9 @@ public record Leadership(
     Desk over = desks.get(group);
     var next =
         missed && over != null ? untaken.with(group, untaken(group).with(over.holder(), now)) : untaken;
-    return new Leadership(began, since, desks.without(group), freed, pulses, next, fitSince.without(group));
+    return new Leadership(
+        began, since, desks.without(group), freed, pulses, next, fitSince.without(group),
+        timers.without(group));
   }
 
   /** The nodes that did not take their last grant of the group, and when it was withdrawn. */
@@ -109,18 +114,26 @@ public record Leadership(
     return fitSince.getOrDefault(group, PersistentMap.empty());
   }
 
+  ReplicaTimers replicaTimers(GroupName group) {
+    return timers.getOrDefault(group, ReplicaTimers.NONE);
+  }
+
   /** Keeps the timers that a decision started or stopped. Call it before its changes are replayed. */
   public Leadership decided(Decision decision) {
     var next = fitSince;
     for (var entry : decision.fitSince().entrySet()) {
       next = next.with(entry.getKey(), entry.getValue());
     }
-    return new Leadership(began, since, desks, freed, pulses, untaken, next);
+    var nextTimers = timers;
+    for (var entry : decision.replicaTimers().entrySet()) {
+      nextTimers = nextTimers.with(entry.getKey(), entry.getValue());
+    }
+    return new Leadership(began, since, desks, freed, pulses, untaken, next, nextTimers);
   }
 
   /** Too few follow now. */
   Leadership countedFrom(Moment now) {
-    return new Leadership(began, now, desks, freed, pulses, untaken, fitSince);
+    return new Leadership(began, now, desks, freed, pulses, untaken, fitSince, timers);
   }
 
   /** A RENEW of exactly the granted epoch and holder arrived. */
@@ -133,7 +146,7 @@ public record Leadership(
     var others =
         missed.containsKey(desk.holder()) ? untaken.with(group, missed.without(desk.holder())) : untaken;
     return new Leadership(
-        began, since, desks.with(group, desk.heardRenew(now)), freed, pulses, others, fitSince);
+        began, since, desks.with(group, desk.heardRenew(now)), freed, pulses, others, fitSince, timers);
   }
 
   /**
@@ -156,7 +169,7 @@ public record Leadership(
       }
       next = next.without(sent.getKey());
     }
-    return new Leadership(began, since, desks, freed, next.with(pulse, now), untaken, fitSince);
+    return new Leadership(began, since, desks, freed, next.with(pulse, now), untaken, fitSince, timers);
   }
 
   /** Whether this promise ends as soon as its elector is asked: the ask names the release. */
@@ -182,6 +195,6 @@ public record Leadership(
   }
 
   private Leadership with(GroupName group, Desk desk) {
-    return new Leadership(began, since, desks.with(group, desk), freed, pulses, untaken, fitSince);
+    return new Leadership(began, since, desks.with(group, desk), freed, pulses, untaken, fitSince, timers);
   }
 }

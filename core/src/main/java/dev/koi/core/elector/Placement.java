@@ -62,10 +62,15 @@ final class Placement {
     return ranked.isEmpty() ? null : new Choice(ranked.getFirst().peer(), because(ranked));
   }
 
+  /** The nodes that could hold the group apart from their replicated data, best first. */
+  List<Peer> rankApartFromData(GroupName group) {
+    return rank(group).stream().map(Ranked::peer).toList();
+  }
+
   private List<Ranked> rank(GroupName group) {
     List<Ranked> ranked = new ArrayList<>();
     for (Peer peer : at.heard().peers().values()) {
-      int health = health(candidates.fitness(peer, group));
+      int health = health(candidates.fitnessApartFromData(peer, group));
       if (health < HEALTH.size()) {
         boolean failed = candidates.failedLately(peer, group) != null;
         ranked.add(new Ranked(peer, health, failed, preference(group, peer), masters(peer.id())));

@@ -104,6 +104,13 @@ public final class Noteworthy {
       case ElectorReason.OrdersDropped r -> held(What.ORDER, r, null, null);
       case ElectorReason.TargetReached r -> held(What.ORDER, r, null, r.target());
       case ElectorReason.TargetUnfit r -> held(What.ORDER, r, null, r.target());
+      case ElectorReason.ReplicaGranted r -> held(What.GRANTED, r, r.set().epoch(), r.set().master().id());
+      case ElectorReason.LossAccepted r -> held(What.DATA_LOSS_ACCEPTED, r, r.epoch(), r.to());
+      case ElectorReason.MoveUndone r -> held(What.MOVE_UNDONE, r, null, r.target());
+      case ElectorReason.ReplicasChanged r -> held(What.REPLICAS, r, r.after().epoch(), null);
+      case ElectorReason.ReplicationEnded r -> held(What.REPLICAS, r, null, null);
+      case ElectorReason.Waiting r when r.obstacle() instanceof ElectorReason.Obstacle.CollectingPositions ->
+          null;
       case ElectorReason.Waiting r -> held(What.NO_MASTER, r, null, null);
     };
   }

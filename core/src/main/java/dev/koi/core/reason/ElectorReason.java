@@ -7,7 +7,12 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.replication.Blocker;
+import dev.koi.core.replication.Condition;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.replication.Survey;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +69,28 @@ public sealed interface ElectorReason extends Reason {
   /** The node that a person named cannot be master now. */
   record TargetUnfit(GroupName group, NodeId target, Fitness why) implements ElectorReason {}
 
+  /**
+   * A replicated group was granted.
+   *
+   * @param named whether an administrator named the node; otherwise it is the highest candidate
+   * @param answers the final positions on which the choice rests
+   */
+  record ReplicaGranted(GroupName group, ReplicaSet set, boolean named, List<Survey.Entry> answers)
+      implements ElectorReason {}
+
+  /** The grant that follows needed {@code --accept-data-loss}. */
+  record LossAccepted(GroupName group, Epoch epoch, NodeId to, List<Survey.Entry> answers)
+      implements ElectorReason {}
+
+  /** The target of a move cannot take over after the demotion, so the old master is granted again. */
+  record MoveUndone(GroupName group, NodeId target, Fitness why, NodeId back) implements ElectorReason {}
+
+  /** The replica set changes. */
+  record ReplicasChanged(GroupName group, ReplicaSet before, ReplicaSet after) implements ElectorReason {}
+
+  /** No node has a replicated service in the group any more, so its replica set is dropped. */
+  record ReplicationEnded(GroupName group) implements ElectorReason {}
+
   /** Nobody is granted the group for now. */
   record Waiting(GroupName group, Obstacle obstacle) implements ElectorReason {}
 
@@ -74,6 +101,9 @@ public sealed interface ElectorReason extends Reason {
 
     /** Its type or resources are no longer those of the grant. */
     record ScopeChanged() implements Relocation {}
+
+    /** It has got a replicated service since it was granted. */
+    record Replicated() implements Relocation {}
 
     /** The holder is no longer among its runners. */
     record NotARunner() implements Relocation {}
@@ -163,6 +193,9 @@ public sealed interface ElectorReason extends Reason {
     /** The group was stopped there; of a package: it was not run there. */
     record Stopped(boolean isPackage) implements Fitness {}
 
+    /** The data of its replicated service does not allow it. */
+    record DataUnfit(Condition condition) implements Fitness {}
+
     /** The node is drained. */
     record Drained() implements Fitness {}
 
@@ -201,6 +234,18 @@ public sealed interface ElectorReason extends Reason {
 
     /** An elector is heard that belongs to another store. */
     record OtherStore(NodeId node, UUID store) implements Obstacle {}
+
+    /** The replicas' final positions are being collected, as before each grant. */
+    record CollectingPositions(Blocker.Collecting blocker) implements Obstacle {}
+
+    /** No node that is ready is known to hold every acknowledged write. */
+    record DataAtRisk(Blocker blocker) implements Obstacle {}
+
+    static Obstacle of(Blocker blocker) {
+      return blocker instanceof Blocker.Collecting collecting
+          ? new CollectingPositions(collecting)
+          : new DataAtRisk(blocker);
+    }
 
     /** No runner is fit. */
     record NoCandidate() implements Obstacle {}

@@ -65,6 +65,7 @@ public final class English {
           s.isPackage()
               ? "the package does not run there (koi package run starts it)"
               : "the group is stopped there (koi start --group starts it)";
+      case Fitness.DataUnfit d -> "it " + ReplicationWords.of(d.condition());
       case Fitness.Drained _ -> "drained (koi undrain ends it)";
       case Fitness.InMaintenance _ -> "in maintenance (koi maintenance off --node ends it)";
     };
@@ -123,6 +124,8 @@ public final class English {
               + " cluster.electors too, and restart it";
       case Obstacle.OtherStore o ->
           "elector " + name(o.node()) + " belongs to another store, " + o.store();
+      case Obstacle.CollectingPositions c -> ReplicationWords.of(c.blocker());
+      case Obstacle.DataAtRisk d -> ReplicationWords.of(d.blocker());
       case Obstacle.NoCandidate _ -> "no runner is ready";
       case Obstacle.NotDeclared _ -> "the group is not declared (add it to koi.conf and run koi reconfigure)";
       case Obstacle.GroupMaintenance m ->
@@ -196,6 +199,15 @@ public final class English {
       case ElectorReason.TargetReached t -> name(t.target()) + " holds it, as ordered";
       case ElectorReason.TargetUnfit t ->
           "order forgotten: " + name(t.target()) + " cannot be master: " + of(t.why());
+      case ElectorReason.ReplicaGranted g -> ReplicationWords.granted(g);
+      case ElectorReason.LossAccepted l ->
+          "data loss accepted: " + name(l.to()) + " may lack acknowledged writes; "
+              + ReplicationWords.of(l.answers());
+      case ElectorReason.MoveUndone m ->
+          "move undone, " + name(m.back()) + " stays master: " + name(m.target()) + " cannot be master: "
+              + of(m.why());
+      case ElectorReason.ReplicasChanged c -> ReplicationWords.changed(c.before(), c.after());
+      case ElectorReason.ReplicationEnded _ -> "replica set dropped: the service is no longer replicated";
       case ElectorReason.Waiting w -> "no master: " + obstacle(w.obstacle());
     };
   }
@@ -215,6 +227,7 @@ public final class English {
     return switch (why) {
       case Relocation.Removed _ -> "the group was removed";
       case Relocation.ScopeChanged _ -> "the group's type or resources changed";
+      case Relocation.Replicated _ -> "the group has a replicated service now, so positions are compared";
       case Relocation.NotARunner _ -> "the node is no longer listed in the group's runners";
       case Relocation.Drained _ -> "the node is drained";
       case Relocation.Failback f ->

@@ -60,11 +60,9 @@ public record ReplicaReport(
     return state == State.MASTER && lineage.equals(epoch);
   }
 
-  /**
-   * Without the monitored position, which changes all the time and matters only while the set
-   * changes.
-   */
+  /** Says only whether there is a monitored position: its value changes all the time. */
   public ReplicaReport withoutPosition() {
-    return new ReplicaReport(policy, state, lineage, null, wiped, applied, answer);
+    Position known = position == null ? null : Position.ZERO;
+    return new ReplicaReport(policy, state, lineage, known, wiped, applied, answer);
   }
 }

@@ -89,6 +89,10 @@ final class LogLevels {
           Level.WARN;
       case ElectorReason.NeverTaken _, ElectorReason.NeverConfirmed _ -> Level.WARN;
       case ElectorReason.TargetUnfit _ -> Level.WARN;
+      case ElectorReason.LossAccepted _, ElectorReason.MoveUndone _ -> Level.WARN;
+      case ElectorReason.ReplicasChanged c ->
+          c.after().required() < c.before().required() ? Level.WARN : Level.INFO;
+      case ElectorReason.ReplicaGranted _, ElectorReason.ReplicationEnded _ -> Level.INFO;
       case ElectorReason.Granted _,
           ElectorReason.Adopted _,
           ElectorReason.Recalled _,
@@ -107,6 +111,7 @@ final class LogLevels {
         || obstacle instanceof Obstacle.GroupMaintenance
         || obstacle instanceof Obstacle.NotRun
         || obstacle instanceof Obstacle.Settling
+        || obstacle instanceof Obstacle.CollectingPositions
         || obstacle instanceof Obstacle.LeaseBefore;
   }
 

@@ -95,7 +95,7 @@ final class ProblemList {
   private Problem cause(GroupName group, Obstacle obstacle, Moment now) {
     GroupSpec spec = cluster.agreed().spec().group(group);
     if (!(obstacle instanceof Obstacle.NoCandidate) || spec == null) {
-      return problem(English.of(obstacle, id -> cluster.nameOf(id).text()), null, next(obstacle));
+      return problem(English.of(obstacle, id -> cluster.nameOf(id).text()), null, next(group, obstacle));
     }
     boolean reported =
         cluster.heard().fresh(now, cluster.self().patience()).stream()
@@ -113,7 +113,7 @@ final class ProblemList {
   }
 
   /** Null: the obstacle itself says it, or it is over by itself. */
-  private static @Nullable String next(Obstacle obstacle) {
+  private static @Nullable String next(GroupName group, Obstacle obstacle) {
     return switch (obstacle) {
       case Obstacle.NoCandidate _ ->
           "see the list of candidates; 'koi start NODE' if it was stopped, 'koi recover NODE' if it failed";
@@ -123,6 +123,8 @@ final class ProblemList {
       case Obstacle.PromotedElsewhere _, Obstacle.HeldBefore _ -> null;
       case Obstacle.NotDeclared _, Obstacle.GroupMaintenance _, Obstacle.NotRun _ -> null;
       case Obstacle.ResourceInUse r -> "see why with 'koi group show " + r.by() + "'";
+      case Obstacle.CollectingPositions c -> ReplicaProblems.advice(group, c.blocker());
+      case Obstacle.DataAtRisk d -> ReplicaProblems.advice(group, d.blocker());
       case Obstacle.OtherMode _, Obstacle.OtherStore _ -> null;
     };
   }

@@ -1,0 +1,195 @@
+package dev.koi.core.elector;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.heard.Heard;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.NodeState;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.replication.Condition;
+import dev.koi.core.replication.HeardReplicas;
+import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaReport;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.replication.Risk;
+import dev.koi.core.replication.Survey;
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replication of one group as it is agreed and heard at one moment: the input of the decisions.
+ */
+public final class GroupReplicas {
+
+  /** A node that has just started may not have read its services yet. */
+  static final Duration READS_SERVICES_WITHIN = Duration.ofSeconds(3);
+
+  private final GroupName name;
+  private final GroupState state;
+  private final @Nullable GroupSpec spec;
+  private final Collection<Peer> peers;
+  private final HeardReplicas heard;
+  private final Moment now;
+  private @Nullable Survey survey;
+
+  private GroupReplicas(GroupName name, Agreed agreed, Heard all, HeardReplicas heard, Moment now) {
+    this.name = name;
+    this.state = agreed.group(name);
+    this.spec = agreed.spec().group(name);
+    this.peers = all.peers().values();
+    this.heard = heard;
+    this.now = now;
+  }
+
+  /** Null if the group has no replica set and no heard runner has a replicated service in it. */
+  public static @Nullable GroupReplicas of(
+      GroupName name, Agreed agreed, Heard all, Duration patience, Moment now) {
+    ReplicaSet set = agreed.group(name).replicas();
+    if (set == null && !isReported(name, all)) {
+      return null;
+    }
+    GroupSpec spec = agreed.spec().group(name);
+    SortedMap<Replica, ReplicaReport> reports = new TreeMap<>();
+    SortedSet<Replica> others = new TreeSet<>();
+    for (Peer peer : all.fresh(now, patience)) {
+      Replica node = replica(peer);
+      ReplicaReport report = report(peer, name);
+      // A member that is no longer listed in the runners may still hold acknowledged writes.
+      boolean counts =
+          spec == null || spec.allows(node.name()) || (set != null && set.members().contains(node));
+      if (report != null && counts) {
+        reports.put(node, report);
+      } else {
+        others.add(node);
+      }
+    }
+    return set == null && reports.isEmpty()
+        ? null
+        : new GroupReplicas(name, agreed, all, new HeardReplicas(reports, others), now);
+  }
+
+  /** The same for a leader; also null if its cluster cannot agree on replica sets. */
+  public static @Nullable GroupReplicas of(GroupName name, Situation at) {
+    return isSupported(at)
+        ? of(name, at.agreed(), at.heard(), at.settings().patience(), at.now())
+        : null;
+  }
+
+  static boolean isSupported(Situation at) {
+    return at.agreed().level() >= FeatureLevel.GROUPS
+        && at.settings().backing() instanceof Backing.Store;
+  }
+
+  private static boolean isReported(GroupName name, Heard all) {
+    for (Peer peer : all.peers().values()) {
+      if (report(peer, name) != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  public static Replica replica(Peer peer) {
+    return new Replica(peer.id(), peer.card().name());
+  }
+
+  static @Nullable ReplicaReport report(Peer peer, GroupName name) {
+    GroupReport group = peer.card().runner() ? peer.group(name) : null;
+    return group == null ? null : group.replica();
+  }
+
+  public HeardReplicas heard() {
+    return heard;
+  }
+
+  /** The set of the epoch that is held; null if none is held, or it was granted without one. */
+  public @Nullable ReplicaSet current() {
+    ReplicaSet set = state.replicas();
+    return state.holder() != null && set != null && set.isOf(state.epoch()) ? set : null;
+  }
+
+  /**
+   * Whether {@code replicated} was turned off: every member works without it, and nobody else has
+   * it.
+   */
+  boolean isTurnedOff() {
+    ReplicaSet set = state.replicas();
+    if (set == null || !heard.reports().isEmpty()) {
+      return false;
+    }
+    SortedSet<Replica> working = new TreeSet<>();
+    for (Peer peer : peers) {
+      GroupReport report = peer.group(name);
+      if (report != null
+          && heard.isHeard(replica(peer))
+          && (report.state() == NodeState.MASTER
+              || (report.state() == NodeState.SLAVE && report.ready()))) {
+        working.add(replica(peer));
+      }
+    }
+    return working.containsAll(set.members());
+  }
+
+  /** The final positions. Meaningful only while the group has no holder. */
+  public Survey survey() {
+    if (survey == null) {
+      survey = Survey.of(state.replicas(), state.epoch(), heard, expected());
+    }
+    return survey;
+  }
+
+  /**
+   * The nodes without a report that may have data: the listed runners, or else the silent and new
+   * ones.
+   */
+  private SortedMap<NodeName, Condition> expected() {
+    SortedMap<NodeName, Condition> expected = new TreeMap<>();
+    List<NodeName> listed = spec == null ? List.of() : spec.runners();
+    listed.forEach(node -> expected.put(node, new Condition.NotHeard()));
+    for (Peer peer : peers) {
+      Replica node = replica(peer);
+      if (listed.isEmpty() ? !peer.card().runner() : !listed.contains(node.name())) {
+        continue;
+      }
+      if (!heard.isHeard(node)) {
+        expected.putIfAbsent(node.name(), new Condition.NotHeard());
+      } else if (peer.report() == null || peer.uptime(now).compareTo(READS_SERVICES_WITHIN) < 0) {
+        expected.put(node.name(), new Condition.Pending());
+      } else if (!listed.isEmpty()) {
+        expected.put(node.name(), new Condition.NotReplicated());
+      }
+    }
+    heard.reports().keySet().forEach(node -> expected.remove(node.name()));
+    return expected;
+  }
+
+  /** What the node's data holds against making it master now; null if nothing does. */
+  public @Nullable Condition objection(Peer peer) {
+    ReplicaSet set = current();
+    if (isTurnedOff() || (state.holder() != null && set == null)) {
+      return null;
+    }
+    Condition condition =
+        set == null
+            ? survey().asCandidate(replica(peer))
+            : heard.standby(replica(peer), set.epoch());
+    return condition instanceof Condition.Usable ? null : condition;
+  }
+
+  /** What is wrong while the group has a promoted master; empty otherwise. */
+  public List<Risk> risks() {
+    ReplicaSet set = current();
+    return set == null || !set.promoted() ? List.of() : Risk.of(set, heard);
+  }
+}

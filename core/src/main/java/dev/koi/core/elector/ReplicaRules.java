@@ -1,0 +1,122 @@
+package dev.koi.core.elector;
+
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.collect.PersistentMap;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.replication.Condition;
+import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.replication.SetChanges;
+import dev.koi.core.replication.Succession;
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the decisions of {@link dev.koi.core.replication} to one group, for {@link Elector}. */
+final class ReplicaRules {
+
+  /** A first grant waits for nodes that have just started, which ends without an event. */
+  private static final Duration FIRST_GRANT_POLL = Duration.ofMillis(250);
+
+  private final Situation at;
+  private final GroupName name;
+  private final GroupReplicas replicas;
+
+  private ReplicaTimers timers;
+  private @Nullable Moment recheck;
+  private boolean awaitsPositions;
+
+  ReplicaRules(Situation at, GroupName name, GroupReplicas replicas) {
+    this.at = at;
+    this.name = name;
+    this.replicas = replicas;
+    this.timers = at.leadership().replicaTimers(name);
+  }
+
+  /** The timers after the last decision. */
+  ReplicaTimers timers() {
+    return timers;
+  }
+
+  /** When time alone may change the last decision; null if it cannot. */
+  @Nullable Moment recheck() {
+    return recheck;
+  }
+
+  /** Whether a monitored position may change it. Those are no events for the scheduler. */
+  boolean awaitsPositions() {
+    return awaitsPositions;
+  }
+
+  /** The next step of a group without a holder. */
+  Succession.Outcome succession(GroupState group, Placement placement) {
+    Candidates fitness = new Candidates(at);
+    List<Replica> candidates = new ArrayList<>();
+    Set<Replica> lastResort = new TreeSet<>();
+    for (Peer peer : placement.rankApartFromData(name)) {
+      Replica node = GroupReplicas.replica(peer);
+      if (replicas.heard().report(node) != null) {
+        candidates.add(node);
+      }
+      if (fitness.fitnessApartFromData(peer, name) instanceof Fitness.NotTaken) {
+        lastResort.add(node);
+      }
+    }
+    Replica target = null;
+    if (group.target() != null) {
+      Peer named = at.heard().peer(group.target());
+      if (named == null) {
+        return new Succession.Undo(new Condition.NotHeard(), null);
+      }
+      target = GroupReplicas.replica(named);
+    }
+    Succession succession =
+        new Succession(
+            replicas.survey(),
+            replicas.heard(),
+            candidates,
+            lastResort,
+            target,
+            group.acceptsLoss());
+    Moment since = timers.decidable() == null ? at.now() : timers.decidable();
+    timers = new ReplicaTimers(succession.isDecidable() ? since : null, PersistentMap.empty());
+    Succession.Outcome outcome = succession.decide(at.now().since(since));
+    if (outcome instanceof Succession.Wait wait && wait.limit() != null) {
+      recheck = since.plus(wait.limit());
+    } else if (replicas.survey().absent().containsValue(new Condition.Pending())) {
+      recheck = at.now().plus(FIRST_GRANT_POLL);
+    }
+    return outcome;
+  }
+
+  /** The set that follows the one of the held epoch; null if it stays. */
+  @Nullable ReplicaSet nextSet(ReplicaSet set) {
+    SortedMap<Replica, Moment> unusable = new TreeMap<>();
+    Set<Replica> overdue = new TreeSet<>();
+    for (Replica node : set.sync().standbys()) {
+      Duration grace = SetChanges.grace(replicas.heard().standby(node, set.epoch()));
+      if (grace != null && set.promoted()) {
+        Moment since = timers.unusable().getOrDefault(node, at.now());
+        unusable.put(node, since);
+        Moment due = since.plus(grace);
+        if (at.now().isBefore(due)) {
+          recheck = recheck == null ? due : recheck.min(due);
+        } else {
+          overdue.add(node);
+        }
+      }
+    }
+    timers = new ReplicaTimers(null, unusable);
+    SetChanges.Step step = SetChanges.next(set, replicas.heard(), overdue);
+    awaitsPositions = step.awaitsPositions();
+    return step.next();
+  }
+}

@@ -1,0 +1,24 @@
+package dev.koi.core.elector;
+
+import dev.koi.core.collect.PersistentMap;
+import dev.koi.core.replication.Replica;
+import dev.koi.core.time.Moment;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's timers for one replicated group. They begin again with each grant and each leader.
+ *
+ * @param decidable while it has no holder: since when {@link Succession#isDecidable}
+ * @param unusable while it has one: since when each of these standbys has not been following
+ */
+public record ReplicaTimers(@Nullable Moment decidable, SortedMap<Replica, Moment> unusable) {
+
+  static final ReplicaTimers NONE = new ReplicaTimers(null, PersistentMap.empty());
+
+  public ReplicaTimers {
+    unusable = Collections.unmodifiableSortedMap(new TreeMap<>(unusable));
+  }
+}

@@ -1,0 +1,108 @@
+package dev.koi.core.reason;
+
+import dev.koi.core.replication.Blocker;
+import dev.koi.core.replication.Condition;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.replication.Survey;
+import dev.koi.core.replication.SyncAssignment;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The reasons of {@link dev.koi.core.replication} as text. */
+public final class ReplicationWords {
+
+  private ReplicationWords() {}
+
+  /** What follows the name of a node. */
+  public static String of(Condition condition) {
+    return switch (condition) {
+      case Condition.Usable c -> "is at position " + c.position();
+      case Condition.NotHeard _ -> "is not heard";
+      case Condition.NotReplicated _ -> "has no replicated service in this group";
+      case Condition.Unsupported _ ->
+          "has a replicated service, which needs cluster.electors and feature level 2";
+      case Condition.Pending _ -> "has not reported its position";
+      case Condition.PositionFailed _ -> "has a position script that fails";
+      case Condition.Wiped c ->
+          c.position().isZero() ? "has no data" : "has lost data (position " + c.position() + ")";
+      case Condition.Diverged c ->
+          "has diverged (position " + c.position() + ", common history up to " + c.limit() + ")";
+      case Condition.Behind c ->
+          "is behind (position " + c.position() + ", needs " + c.needed() + ")";
+      case Condition.Unverified c -> "may lack acknowledged writes (position " + c.position() + ")";
+      case Condition.NotFollowing c ->
+          switch (c.state()) {
+            case JOINING -> "is still running follow";
+            case FOLLOW_FAILED -> "is not following the master: follow failed";
+            case IDLE, FOLLOWING, MASTER -> "is not following the master";
+          };
+    };
+  }
+
+  public static String of(Blocker blocker) {
+    return switch (blocker) {
+      case Blocker.Collecting b -> "waiting for " + list(b.nodes()) + " to report a final position";
+      case Blocker.TooFewAnswers b ->
+          "a failover could lose acknowledged writes: "
+              + b.answers()
+              + " of the "
+              + b.needed()
+              + " replicas needed have answered; "
+              + of(b.missing());
+      case Blocker.FirstGrant b ->
+          "the first master is chosen when every node has reported its position; "
+              + of(b.missing());
+      case Blocker.Outdated b ->
+          "the replica set is outdated, as after a restore, so the most recent replica is not known"
+              + (b.replicas().isEmpty() ? "" : "; " + of(b.replicas()));
+      case Blocker.NoneReady b ->
+          "no replica that holds every acknowledged write is ready: waiting for " + list(b.nodes());
+    };
+  }
+
+  public static String of(List<Survey.Entry> entries) {
+    return entries.stream()
+        .map(entry -> entry.node() + " " + of(entry.condition()))
+        .collect(Collectors.joining(", "));
+  }
+
+  static String granted(ElectorReason.ReplicaGranted reason) {
+    return "epoch "
+        + reason.set().epoch()
+        + " granted to "
+        + reason.set().master()
+        + ": "
+        + (reason.named() ? "it was named" : "ready, with the highest position")
+        + "; "
+        + of(reason.answers());
+  }
+
+  static String changed(ReplicaSet before, ReplicaSet after) {
+    if (!before.promoted()) {
+      return after.master() + " is promoted, standbys follow it; " + sync(after.sync());
+    }
+    if (!before.sync().equals(after.sync())) {
+      return sync(after.sync());
+    }
+    return "the replica set is "
+        + list(after.members())
+        + "; "
+        + (after.required() == 0
+            ? "only the master is known to hold every acknowledged write"
+            : "each acknowledged write is on " + (after.required() + 1) + " of them");
+  }
+
+  private static String sync(SyncAssignment sync) {
+    if (sync.standbys().isEmpty()) {
+      return sync.count() == 0 ? "writes need no standby" : "writes wait until there is a standby";
+    }
+    return sync.count() == 0
+        ? "writes need no standby until one of " + list(sync.names()) + " has caught up"
+        : "writes need " + sync.count() + " of the standbys " + list(sync.names());
+  }
+
+  public static String list(Collection<?> names) {
+    return names.stream().map(Object::toString).collect(Collectors.joining(", "));
+  }
+}

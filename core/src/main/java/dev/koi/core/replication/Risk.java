@@ -1,0 +1,61 @@
+package dev.koi.core.replication;
+
+import dev.koi.core.name.NodeName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** What is wrong with the replication of a group that has a master. */
+public sealed interface Risk {
+
+  /** A node that has the service, or is a member, is no working standby. */
+  record StandbyUnusable(NodeName node, Condition condition) implements Risk {}
+
+  /** The master waits for more standbys than are following. */
+  record WritesBlocked(int following, int needed) implements Risk {}
+
+  /** Writes are known to be on fewer standbys than {@code sync_replicas} asks for. */
+  record Unprotected(int required, int wanted) implements Risk {}
+
+  /**
+   * If the master were lost now, too few members would answer.
+   *
+   * @param missing the members that would not
+   */
+  record NoFailover(int following, int needed, List<NodeName> missing) implements Risk {}
+
+  /** All risks of a set whose master is promoted. */
+  static List<Risk> of(ReplicaSet set, HeardReplicas heard) {
+    List<Risk> risks = new ArrayList<>();
+    SortedSet<Replica> nodes = new TreeSet<>(set.members());
+    nodes.addAll(heard.reports().keySet());
+    nodes.remove(set.master());
+    List<NodeName> missing = new ArrayList<>();
+    int acknowledging = 0;
+    for (Replica node : nodes) {
+      Condition condition = heard.standby(node, set.epoch());
+      if (condition instanceof Condition.Usable) {
+        acknowledging += set.sync().standbys().contains(node) ? 1 : 0;
+      } else {
+        risks.add(new StandbyUnusable(node.name(), condition));
+        if (set.members().contains(node)) {
+          missing.add(node.name());
+        }
+      }
+    }
+    ReplicaReport master = heard.report(set.master());
+    int wanted = master == null ? Math.max(1, set.sync().count()) : master.policy().syncReplicas();
+    if (acknowledging < set.sync().count()) {
+      risks.add(new WritesBlocked(acknowledging, set.sync().count()));
+    }
+    if (set.required() < wanted) {
+      risks.add(new Unprotected(set.required(), wanted));
+    }
+    int following = set.members().size() - 1 - missing.size();
+    if (set.required() > 0 && following < set.quorum()) {
+      risks.add(new NoFailover(following, set.quorum(), missing));
+    }
+    return risks;
+  }
+}

@@ -1,0 +1,196 @@
+package dev.koi.core.replication;
+
+import dev.koi.core.name.NodeName;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the next master of a replicated group from a {@link Survey}.
+ *
+ * @param candidates the replicas that could be master apart from their data, in the order of
+ *     placement
+ * @param lastResort those of them that did not take their last grant; they would be chosen for ever
+ * @param target whom an administrator named, if that node is a heard replica
+ * @param acceptsLoss whether {@code --accept-data-loss} was given
+ */
+public record Succession(
+    Survey survey,
+    HeardReplicas heard,
+    List<Replica> candidates,
+    Set<Replica> lastResort,
+    @Nullable Replica target,
+    boolean acceptsLoss) {
+
+  /**
+   * Once the answers suffice, the remaining ones are awaited this long: one of them may be higher.
+   */
+  public static final Duration WAIT_FOR_REST = Duration.ofMillis(500);
+
+  /**
+   * A move waits this long for the answers of both nodes, and for the old master to be ready again.
+   */
+  public static final Duration WAIT_FOR_MOVE = Duration.ofSeconds(5);
+
+  /** What to do. */
+  public sealed interface Outcome {}
+
+  /**
+   * Grants the group.
+   *
+   * @param start the node's position
+   * @param mayLose whether the node may lack acknowledged writes
+   */
+  public record Grant(Replica to, Position start, boolean mayLose) implements Outcome {}
+
+  /**
+   * Waits.
+   *
+   * @param limit at which value of {@code waited} the wait ends; null if time does not end it
+   */
+  public record Wait(Blocker blocker, @Nullable Duration limit) implements Outcome {}
+
+  /**
+   * Gives up the administrator's order.
+   *
+   * @param why the condition of the target; {@link Condition.Usable} if its data is not the cause
+   * @param back the last master, if the group returns to it; null if the highest replica gets it
+   */
+  public record Undo(Condition why, @Nullable Replica back) implements Outcome {}
+
+  /** Whether the time that {@link #decide} takes as {@code waited} is running. */
+  public boolean isDecidable() {
+    return survey.threshold() != null || acceptsLoss;
+  }
+
+  /** The next step, {@code waited} after {@link #isDecidable} became true. */
+  public Outcome decide(Duration waited) {
+    if (!isDecidable()) {
+      return new Wait(blocker(), null);
+    }
+    List<NodeName> pending = survey.pending();
+    // With a quorum and the last master's answer, a further answer changes nothing for a named
+    // target.
+    boolean complete =
+        survey.hasQuorum()
+            && (pending.isEmpty()
+                || (target != null && survey.ofLastMaster() instanceof Condition.Usable));
+    if (!complete && waited.compareTo(WAIT_FOR_REST) < 0) {
+      List<NodeName> missing = survey.missing().stream().map(Survey.Entry::node).toList();
+      List<NodeName> awaited = pending.isEmpty() ? missing : pending;
+      if (!awaited.isEmpty()) {
+        return new Wait(new Blocker.Collecting(awaited), WAIT_FOR_REST);
+      }
+    }
+    return target == null ? highest() : named(target, waited.compareTo(WAIT_FOR_MOVE) < 0);
+  }
+
+  private Outcome highest() {
+    Replica best = best(node -> survey.asCandidate(node) instanceof Condition.Usable, byPosition());
+    if (best != null) {
+      return new Grant(best, Objects.requireNonNull(answer(best)), false);
+    }
+    best = acceptsLoss ? best(node -> answer(node) != null, byLeastLoss()) : null;
+    return best == null
+        ? new Wait(blocker(), null)
+        : new Grant(best, Objects.requireNonNull(answer(best)), true);
+  }
+
+  private Outcome named(Replica node, boolean patient) {
+    Condition condition = acceptsLoss ? survey.asCandidate(node) : survey.asTarget(node);
+    if (condition instanceof Condition.Pending && patient) {
+      return awaits(node);
+    }
+    ReplicaSet set = survey.set();
+    Replica last = set == null || set.master().equals(node) || acceptsLoss ? null : set.master();
+    if (last != null && survey.ofLastMaster() instanceof Condition.Pending && patient) {
+      return awaits(last);
+    }
+    Position position = answer(node);
+    boolean usable = condition instanceof Condition.Usable;
+    if (position != null && candidates.contains(node) && (usable || acceptsLoss)) {
+      return new Grant(node, position, !usable);
+    }
+    if (last == null || !(survey.ofLastMaster() instanceof Condition.Usable)) {
+      return new Undo(condition, null);
+    }
+    if (candidates.contains(last)) {
+      return new Undo(condition, last);
+    }
+    return patient ? awaits(last) : new Undo(condition, null);
+  }
+
+  private static Outcome awaits(Replica node) {
+    return new Wait(new Blocker.Collecting(List.of(node.name())), WAIT_FOR_MOVE);
+  }
+
+  /** The highest candidate that passes the test; of equal ones, the first. */
+  private @Nullable Replica best(Predicate<Replica> test, Comparator<Replica> order) {
+    Comparator<Replica> full =
+        Comparator.comparing((Replica node) -> !lastResort.contains(node)).thenComparing(order);
+    Replica best = null;
+    for (Replica node : candidates) {
+      if (test.test(node) && (best == null || full.compare(node, best) > 0)) {
+        best = node;
+      }
+    }
+    return best;
+  }
+
+  private Comparator<Replica> byPosition() {
+    return Comparator.comparing(node -> Objects.requireNonNull(answer(node)));
+  }
+
+  private Comparator<Replica> byLeastLoss() {
+    if (survey.outdated()) {
+      return Comparator.comparing((Replica node) -> !Objects.requireNonNull(answer(node)).isZero())
+          .thenComparing(node -> Objects.requireNonNull(heard.report(node)).lineage())
+          .thenComparing(byPosition());
+    }
+    // A diverged replica shares the history only up to its limit.
+    return Comparator.comparing(
+            (Replica node) ->
+                survey.conditions().get(node) instanceof Condition.Diverged diverged
+                    ? diverged.limit()
+                    : Objects.requireNonNull(answer(node)))
+        .thenComparing(byPosition());
+  }
+
+  /** The final position that the node gave, usable or not; null if it gave none. */
+  private @Nullable Position answer(Replica node) {
+    ReplicaReport report = heard.report(node);
+    ReplicaReport.FinalAnswer answer = report == null ? null : report.answer();
+    return answer == null || survey.conditions().get(node) instanceof Condition.Pending
+        ? null
+        : answer.position();
+  }
+
+  private Blocker blocker() {
+    if (survey.threshold() != null) {
+      return new Blocker.NoneReady(
+          survey.conditions().keySet().stream()
+              .filter(node -> survey.asCandidate(node) instanceof Condition.Usable)
+              .map(Replica::name)
+              .toList());
+    }
+    if (survey.outdated()) {
+      return new Blocker.Outdated(survey.entries());
+    }
+    List<Survey.Entry> missing = survey.missing();
+    long pending = missing.stream().filter(e -> e.condition() instanceof Condition.Pending).count();
+    ReplicaSet set = survey.set();
+    if (set == null) {
+      return pending == missing.size()
+          ? new Blocker.Collecting(survey.pending())
+          : new Blocker.FirstGrant(missing);
+    }
+    int answers = set.members().size() - missing.size();
+    return answers + pending >= set.quorum() || survey.ofLastMaster() instanceof Condition.Pending
+        ? new Blocker.Collecting(survey.pending())
+        : new Blocker.TooFewAnswers(answers, set.quorum(), missing);
+  }
+}
