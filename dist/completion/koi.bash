@@ -107,9 +107,9 @@ _koi_options() {
     'koi') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout -v --version --yes' ;;
     'koi local') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi status') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi promote') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi promote') echo '--accept-data-loss -c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi demote') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi elect') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi elect') echo '--accept-data-loss -c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi start') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi stop') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi recover') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
@@ -139,7 +139,7 @@ _koi_options() {
     'koi group') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi group list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi group show') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi move') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi move') echo '--accept-data-loss -c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi drain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi undrain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi exec') echo '-c --color -d --debug -f --file -h --help --if-master -C --no-color -o --output -q --quiet' ;;

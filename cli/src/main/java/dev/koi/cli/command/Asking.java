@@ -130,7 +130,8 @@ public final class Asking {
               null,
               options.duration == null ? 0 : options.duration.toMillis(),
               needsOnlySummary(),
-              null));
+              null,
+              options.acceptDataLoss));
     } catch (IllegalArgumentException e) {
       return Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage()));
     }

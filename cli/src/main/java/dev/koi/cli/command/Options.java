@@ -36,6 +36,7 @@ final class Options {
   @Nullable String reason;
   boolean yes;
   boolean force;
+  boolean acceptDataLoss;
   boolean watch;
   boolean stale;
   boolean unset;
@@ -70,6 +71,7 @@ final class Options {
       case "--yes" -> yes = true;
       case "--force" -> force = true;
       case "-w", "--watch" -> watch = true;
+      case "--accept-data-loss" -> acceptDataLoss = true;
       case "--stale" -> stale = true;
       case "--unset" -> unset = true;
       case "--follow" -> follow = true;

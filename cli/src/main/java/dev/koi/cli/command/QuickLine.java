@@ -93,6 +93,9 @@ public record QuickLine(Command command, List<String> words, boolean tree, Optio
     if (options.unset && command != Command.KV_CAS) {
       return "takes no --unset";
     }
+    if (options.acceptDataLoss && !command.choosesMaster()) {
+      return "takes no --accept-data-loss";
+    }
     if (options.noWait && !Manual.isDoneLater(command)) {
       return "takes no --no-wait";
     }

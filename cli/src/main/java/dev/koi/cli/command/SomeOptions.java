@@ -54,6 +54,12 @@ final class SomeOptions {
               + " standard error.",
           "--stale");
     }
+    if (command != null && command.choosesMaster()) {
+      some.flag(
+          "For a replicated service: promote even if acknowledged writes may be lost. Counts for this one"
+              + " change of master.",
+          "--accept-data-loss");
+    }
     if (command == Command.KV_CAS) {
       some.flag("Remove the key, instead of NEW.", "--unset");
     }

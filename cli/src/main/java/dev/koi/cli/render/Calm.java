@@ -107,7 +107,8 @@ public final class Calm {
         group.candidates(),
         group.maintenance(),
         group.failures(),
-        group.standbys());
+        group.standbys(),
+        group.replication() == null ? null : group.replication().withoutPositions());
   }
 
   private static List<StatusView.Service> idle(List<StatusView.Service> services) {

@@ -63,6 +63,7 @@ public final class GroupsText {
       out.append(out.isEmpty() ? "" : "\n");
       facts(entry, out, look);
       nodes(entry, out, look);
+      ReplicasText.table(List.of(entry.status())).appendAsSection(out, look);
       services(entry, out, look);
       ProblemsText.appendTo(out, entry.problems(), look);
     }
@@ -92,6 +93,9 @@ public final class GroupsText {
     facts.put("prefer", names(settings.prefer(), "-"));
     facts.put("failback", failback(settings));
     facts.put("resources", names(settings.resources(), "-"));
+    if (group.replication() != null) {
+      facts.put("replicas", ReplicasText.summary(group.replication()));
+    }
     facts.forEach(
         (key, value) ->
             out.append(key)

@@ -43,6 +43,7 @@ public final class StatusText {
     StatusText text = new StatusText(view, look);
     text.verdict();
     text.groups();
+    text.shortened(ReplicasText.table(view.groups()));
     text.candidates();
     text.nodes();
     text.paths();

@@ -1,7 +1,6 @@
 package dev.koi.core.replication;
 
 import dev.koi.core.name.Epoch;
-import dev.koi.core.name.NodeName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -144,9 +143,10 @@ public final class SetChanges {
   }
 
   /** The first step of {@code koi replica forget}: the members leave as any others do. */
-  public static ReplicaSet forget(ReplicaSet set, NodeName name, ReplicationPolicy policy) {
+  public static ReplicaSet forget(
+      ReplicaSet set, Collection<Replica> lost, ReplicationPolicy policy) {
     SortedSet<Replica> standbys = new TreeSet<>(set.sync().standbys());
-    standbys.removeIf(node -> node.name().equals(name));
+    standbys.removeAll(lost);
     return assigned(set, standbys, Math.min(set.sync().count(), wantedCount(policy, standbys)));
   }
 

@@ -3,6 +3,7 @@ package dev.koi.core.status;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.elector.Candidates;
+import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.Timing;
@@ -12,6 +13,7 @@ import dev.koi.core.message.NodeState;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.replication.Risk;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +62,9 @@ public record Assessment(Level level, List<Cause> causes) {
 
     /** It has a problem that endangers a failover. */
     record NodeFault(NodeId node) implements Cause {}
+
+    /** The replication of a group does not protect its writes, or would not allow a failover. */
+    record ReplicationRisk(GroupName group, Risk risk) implements Cause {}
 
     /** The group has standbys, and none of them could take it over. */
     record NoStandby(GroupName group, SortedMap<NodeId, Fitness> standbys) implements Cause {}
@@ -160,9 +165,28 @@ public record Assessment(Level level, List<Cause> causes) {
         if (!standbys.isEmpty() && standbys.values().stream().noneMatch(Candidates::mayServe)) {
           causes.add(new Cause.NoStandby(group, standbys));
         }
+        risks(group, facts).forEach(risk -> causes.add(new Cause.ReplicationRisk(group, risk)));
       }
     }
     return causes;
+  }
+
+  /** A standby that was stopped or put into maintenance is not expected to follow. */
+  private static List<Risk> risks(GroupName group, Facts facts) {
+    Agreed agreed = facts.agreed();
+    GroupReplicas replicas =
+        GroupReplicas.of(group, agreed, facts.heard(), facts.patience(), facts.now());
+    if (replicas == null) {
+      return List.of();
+    }
+    List<Risk> risks = new ArrayList<>(replicas.risks());
+    for (Peer peer : facts.heard().peers().values()) {
+      if (agreed.wish(group, peer.id()).stopped() || agreed.maintenance(group, peer.id())) {
+        risks.removeIf(
+            risk -> risk instanceof Risk.StandbyUnusable s && s.node().equals(peer.card().name()));
+      }
+    }
+    return risks;
   }
 
   private static boolean isAvailable(Peer peer, Facts facts) {

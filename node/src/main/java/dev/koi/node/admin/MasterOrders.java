@@ -5,6 +5,7 @@ import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Candidates;
+import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
@@ -15,6 +16,7 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.English;
 import dev.koi.core.status.Groups;
+import dev.koi.core.time.Moment;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.GroupNames;
 import dev.koi.wire.api.Refusal;
@@ -51,8 +53,14 @@ final class MasterOrders {
           Refusal.UNKNOWN_GROUP, "Group " + group + " was removed and is being demoted.");
     }
     return switch (request.command()) {
-      case DEMOTE -> steer(group, true, null, _ -> demoted(group));
-      case ELECT -> steer(group, false, null, _ -> elected(group));
+      case DEMOTE -> steer(group, true, null, false, _ -> demoted(group));
+      case ELECT -> {
+        // With a master there is no election, and the acceptance must not wait for a later one.
+        boolean vacant = at.agreed().group(group).holder() == null;
+        boolean acceptsLoss =
+            request.acceptDataLoss() && vacant && GroupReplicas.of(group, at) != null;
+        yield steer(group, false, null, acceptsLoss, now -> elected(group, now));
+      }
       default -> move(request, group, at);
     };
   }
@@ -62,11 +70,22 @@ final class MasterOrders {
     if (peer == null) {
       return Plans.unknown(request);
     }
-    Fitness fitness = new Candidates(at).fitness(peer, group);
-    if (at.agreed().group(group).isHeldBy(peer.id()) || Candidates.mayServe(fitness)) {
-      return steer(group, false, peer.id(), _ -> moved(group, peer.id()));
+    if (at.agreed().group(group).isHeldBy(peer.id())) {
+      return steer(group, false, peer.id(), false, now -> moved(group, peer.id(), now));
     }
+    Fitness fitness = new Candidates(at).fitnessApartFromData(peer, group);
     String of = group.equals(GroupName.DEFAULT) ? "" : " of " + group;
+    if (Candidates.mayServe(fitness)) {
+      GroupReplicas replicas = GroupReplicas.of(group, at);
+      boolean acceptsLoss = request.acceptDataLoss() && replicas != null;
+      String objection =
+          replicas == null ? null : ReplicaOrders.objection(replicas, peer, group, at, acceptsLoss);
+      return objection == null
+          ? steer(group, false, peer.id(), acceptsLoss, now -> moved(group, peer.id(), now))
+          : Plan.refused(
+              Refusal.NOT_ELIGIBLE,
+              peer.card().name() + " cannot be master" + of + " now: " + objection);
+    }
     boolean lacks =
         fitness instanceof Fitness.NoReport && !Groups.isStarting(at.agreed(), peer, at.now());
     String why = lacks ? "it does not have that group" : English.of(fitness);
@@ -75,9 +94,16 @@ final class MasterOrders {
   }
 
   private static Plan steer(
-      GroupName group, boolean manual, @Nullable NodeId target, Plan.Completion completion) {
+      GroupName group,
+      boolean manual,
+      @Nullable NodeId target,
+      boolean acceptsLoss,
+      Plan.Completion completion) {
     return new Plan.Accepted(
-        group, Set.of(), List.of(new Change.Steered(group, manual, target)), completion);
+        group,
+        Set.of(),
+        List.of(new Change.Steered(group, manual, target, acceptsLoss)),
+        completion);
   }
 
   private @Nullable Response demoted(GroupName group) {
@@ -90,17 +116,33 @@ final class MasterOrders {
         : null;
   }
 
-  private @Nullable Response elected(GroupName group) {
+  private @Nullable Response elected(GroupName group, Moment now) {
     NodeId master = promoted(cluster, group);
-    return master == null ? null : Response.done(masterIs(cluster, group, master));
+    return master == null ? blocked(group, now) : Response.done(masterIs(cluster, group, master));
   }
 
-  private @Nullable Response moved(GroupName group, NodeId target) {
+  /** The order stays in force, but its answer does not wait for a node that may never return. */
+  private @Nullable Response blocked(GroupName group, Moment now) {
+    Situation at = cluster.agreed().group(group).holder() == null ? cluster.situation(now) : null;
+    boolean forced = cluster.agreed().group(group).acceptsLoss();
+    String why = at == null || forced ? null : ReplicaOrders.blocked(group, at);
+    return why == null ? null : Response.refused(Refusal.FAILED, group + " has no master: " + why);
+  }
+
+  private @Nullable Response moved(GroupName group, NodeId target, Moment now) {
     if (target.equals(promoted(cluster, group))) {
       return Response.done(
           masterIs(cluster, group, target) + failback(group, cluster.nameOf(target)));
     }
     GroupState state = cluster.agreed().group(group);
+    NodeId back = state.target();
+    if (back != null && !back.equals(target) && state.replicas() != null) {
+      return Response.refused(
+          Refusal.FAILED,
+          "%sThe move was undone and %s stays master: %s had not caught up, or was not ready."
+                  .formatted(GroupNames.prefix(group), cluster.nameOf(back), cluster.nameOf(target))
+              + "\nnext: `koi events` shows the positions");
+    }
     if (state.target() == null && !state.isHeldBy(target)) {
       return Response.refused(
           Refusal.FAILED,
@@ -108,7 +150,7 @@ final class MasterOrders {
               + cluster.nameOf(target)
               + " did not become master; koi status says what failed there");
     }
-    return null;
+    return blocked(group, now);
   }
 
   /** A move leaves no rule behind, so the group's own settings may undo it. */

@@ -49,7 +49,8 @@ public final class Orders implements RequestHandler {
   public Set<Command> commands() {
     return Set.of(
         Command.PROMOTE, Command.DEMOTE, Command.ELECT, Command.START, Command.STOP, Command.RECOVER,
-        Command.CONFIRM_DEAD, Command.MAINTENANCE, Command.MOVE, Command.DRAIN, Command.UNDRAIN);
+        Command.CONFIRM_DEAD, Command.MAINTENANCE, Command.MOVE, Command.DRAIN, Command.UNDRAIN,
+        Command.REPLICA_FORGET);
   }
 
   @Override
@@ -140,6 +141,10 @@ public final class Orders implements RequestHandler {
   }
 
   private static String words(Request request) {
+    return wordsWithoutFlags(request) + (request.acceptDataLoss() ? " --accept-data-loss" : "");
+  }
+
+  private static String wordsWithoutFlags(Request request) {
     String node = request.node() == null ? "" : " " + request.node();
     String on = request.on() == null ? "" : request.on() ? " on" : " off";
     String group = request.group() == null ? "" : " " + request.group();

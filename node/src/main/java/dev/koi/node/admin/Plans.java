@@ -13,6 +13,7 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What an order is to change in what is agreed, or why it is refused. */
@@ -53,6 +54,7 @@ final class Plans {
       case PROMOTE, MOVE, DEMOTE, ELECT -> new MasterOrders(cluster).plan(request, group, at);
       case START, STOP, RECOVER -> new ServiceOrders(cluster).plan(request, group, at.now());
       case DRAIN, UNDRAIN -> new DrainOrders(cluster).plan(request);
+      case REPLICA_FORGET -> new ReplicaOrders(cluster).forget(request, Objects.requireNonNull(group), at);
       case CONFIRM_DEAD -> new Deaths(cluster).plan(request, group, at);
       default -> throw new IllegalStateException("no order: " + command.word());
     };

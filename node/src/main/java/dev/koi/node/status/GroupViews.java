@@ -91,7 +91,8 @@ final class GroupViews {
         listed,
         maintenance(until),
         failures,
-        standbys);
+        standbys,
+        ReplicaViews.of(cluster, name, now));
   }
 
   /** Null for null: no maintenance. */

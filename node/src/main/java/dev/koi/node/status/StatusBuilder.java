@@ -226,7 +226,9 @@ public final class StatusBuilder {
   }
 
   private List<StatusView.Problem> withoutStandby(Assessment assessment) {
-    return HealthProblems.ofStandbys(assessment.causes(), cluster);
+    List<StatusView.Problem> found = new ArrayList<>(HealthProblems.ofStandbys(assessment.causes(), cluster));
+    found.addAll(ReplicaProblems.of(assessment.causes()));
+    return found;
   }
 
   private NodeHealth healthOf(Peer peer, Moment now) {

@@ -101,6 +101,12 @@ public enum Command {
   MOVE("move", "GROUP NODE", "move a group's master to a node, once", AnsweredBy.LEADER, Access.ORDER),
   DRAIN("drain", "NODE", "move all groups off a node and give it none", AnsweredBy.LEADER, Access.ORDER),
   UNDRAIN("undrain", "NODE", "let a drained node take groups again", AnsweredBy.LEADER, Access.ORDER),
+  REPLICA_FORGET(
+      "replica forget",
+      "GROUP NODE",
+      "remove a lost node from a group's replica set",
+      AnsweredBy.LEADER,
+      Access.ORDER),
   UPGRADE_STATUS(
       "upgrade status",
       "",
@@ -181,6 +187,7 @@ public enum Command {
   boolean needsNode() {
     return switch (this) {
       case PROMOTE, CONFIRM_DEAD, MEMBER_ADD, MEMBER_REMOVE, MEMBER_PROMOTE, MOVE, DRAIN, UNDRAIN -> true;
+      case REPLICA_FORGET -> true;
       default -> false;
     };
   }
@@ -188,7 +195,7 @@ public enum Command {
   /** Whether it must name a group; a package is the group of its name. */
   public boolean needsGroup() {
     return switch (this) {
-      case GROUP_SHOW, MOVE, PACKAGE_INIT, PACKAGE_RUN, PACKAGE_STOP, PACKAGE_REMOVE -> true;
+      case GROUP_SHOW, MOVE, REPLICA_FORGET, PACKAGE_INIT, PACKAGE_RUN, PACKAGE_STOP, PACKAGE_REMOVE -> true;
       default -> false;
     };
   }
@@ -196,11 +203,17 @@ public enum Command {
   /** Whether daemons of feature level 1 know it. */
   public boolean existsAtLevel1() {
     return switch (this) {
+      case REPLICA_FORGET -> false;
       case GROUP_LIST, GROUP_SHOW, MOVE, DRAIN, UNDRAIN, UPGRADE_STATUS, UPGRADE_FINALIZE, PACKAGE_INIT,
           PACKAGE_RUN, PACKAGE_STOP, PACKAGE_STATUS, PACKAGE_CHECK, PACKAGE_REMOVE ->
           false;
       default -> true;
     };
+  }
+
+  /** Whether it leads to a new master, and so takes {@code --accept-data-loss}. */
+  public boolean choosesMaster() {
+    return this == PROMOTE || this == MOVE || this == ELECT;
   }
 
   /** Whether it is about the store, and says what in a {@link KvRequest}. */

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param forMillis for maintenance of a group or node: when it ends by itself; 0: it does not
  * @param summary for a status of many groups: omit the candidates, and the services that are well and idle
  * @param page the {@link PageView#next} of an answer to the same request; null: the answer from its start
+ * @param acceptDataLoss for promote, move and elect: the next master may lack acknowledged writes
  */
 @Json
 public record Request(
@@ -43,7 +44,8 @@ public record Request(
     @Nullable String by,
     long forMillis,
     boolean summary,
-    @Nullable String page) {
+    @Nullable String page,
+    boolean acceptDataLoss) {
 
   public static final int VERSION = 1;
   public static final int SCOPED_VERSION = 2;
@@ -97,6 +99,9 @@ public record Request(
     if (kv != null) {
       KvFields.check(command, kv);
     }
+    if (acceptDataLoss && !command.choosesMaster()) {
+      throw new IllegalArgumentException(command.word() + " takes no acceptDataLoss");
+    }
     if (events != null && command != Command.EVENTS) {
       throw new IllegalArgumentException(command.word() + " takes no events");
     }
@@ -111,6 +116,35 @@ public record Request(
           "reason must have at most " + LONGEST_REASON + " characters");
     }
     Checks.range(timeoutMillis, 0, LONGEST_TIMEOUT_MILLIS, "timeoutMillis");
+  }
+
+  /** A request that accepts no loss of data. */
+  public Request(
+      int version,
+      Command command,
+      @Nullable String node,
+      @Nullable String group,
+      @Nullable String reason,
+      boolean force,
+      boolean noWait,
+      long timeoutMillis,
+      @Nullable Boolean on,
+      @Nullable KvRequest kv,
+      @Nullable EventsRequest events,
+      @Nullable String by,
+      long forMillis,
+      boolean summary,
+      @Nullable String page) {
+    this(
+        version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
+        summary, page, false);
+  }
+
+  /** The same with {@code --accept-data-loss}. */
+  public Request acceptingDataLoss() {
+    return new Request(
+        version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
+        summary, page, true);
   }
 
   /** A request without a duration, for the whole answer. */
@@ -162,14 +196,14 @@ public record Request(
   public Request summarized() {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        true, page);
+        true, page, acceptDataLoss);
   }
 
   /** The same, asking for a further page of its answer. */
   public Request atPage(String next) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, next);
+        summary, next, acceptDataLoss);
   }
 
   /** The command about nothing in particular, waiting as long as the daemon thinks right. */
@@ -187,7 +221,7 @@ public record Request(
   public Request aboutNode(String named) {
     return new Request(
         version, command, named, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, page);
+        summary, page, acceptDataLoss);
   }
 
   /** Maintenance on or off. */
@@ -210,14 +244,14 @@ public record Request(
   public Request with(KvRequest words) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, words, events, by, forMillis,
-        summary, page);
+        summary, page, acceptDataLoss);
   }
 
   /** The same, asked by this one; null: nobody knows by whom. */
   public Request by(@Nullable String who) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, who, forMillis,
-        summary, page);
+        summary, page, acceptDataLoss);
   }
 
   /** Whether it does no harm to ask it again, of whomever, when no answer came. */

@@ -125,6 +125,7 @@ public record StatusView(
    * @param maintenance its own or that of its master's node; null if it has neither
    * @param failures of its services on all nodes, since their daemons started
    * @param standbys how many other nodes could take it over
+   * @param replication null unless it has a replicated service
    */
   @Json
   public record Group(
@@ -138,12 +139,31 @@ public record StatusView(
       List<Candidate> candidates,
       @Nullable Maintenance maintenance,
       long failures,
-      int standbys) {
+      int standbys,
+      @Nullable ReplicationView replication) {
 
     public Group {
       Checks.present(name, "groups.name");
       Checks.present(phase, "groups.phase");
       candidates = Checks.list(candidates, "groups.candidates");
+    }
+
+    /** One that is not replicated. */
+    public Group(
+        String name,
+        @Nullable String master,
+        @Nullable Long epoch,
+        Phase phase,
+        @Nullable Long untilMillis,
+        boolean manual,
+        @Nullable Instant since,
+        List<Candidate> candidates,
+        @Nullable Maintenance maintenance,
+        long failures,
+        int standbys) {
+      this(
+          name, master, epoch, phase, untilMillis, manual, since, candidates, maintenance, failures, standbys,
+          null);
     }
 
     /** One without maintenance or failures. */

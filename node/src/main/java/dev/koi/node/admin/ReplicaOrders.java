@@ -1,0 +1,130 @@
+package dev.koi.node.admin;
+
+import dev.koi.core.agreed.Change;
+import dev.koi.core.elector.Elector;
+import dev.koi.core.elector.GroupReplicas;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.reason.ElectorReason.Obstacle;
+import dev.koi.core.reason.ReplicationWords;
+import dev.koi.core.replication.Blocker;
+import dev.koi.core.replication.Condition;
+import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaReport;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.replication.SetChanges;
+import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.GroupNames;
+import dev.koi.node.status.ReplicaProblems;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** {@code koi replica forget}, and what a replicated service adds to the orders about a master. */
+final class ReplicaOrders {
+
+  private final ClusterView cluster;
+
+  ReplicaOrders(ClusterView cluster) {
+    this.cluster = cluster;
+  }
+
+  Plan forget(Request request, GroupName group, Situation at) {
+    GroupReplicas replicas = GroupReplicas.of(group, at);
+    ReplicaSet set = at.agreed().group(group).replicas();
+    if (replicas == null || set == null) {
+      return Plan.refused(Refusal.NOT_ELIGIBLE, "Group " + group + " has no replica set.");
+    }
+    String name = request.node();
+    List<Replica> named =
+        set.members().stream()
+            .filter(node -> node.name().text().equals(name) || node.id().toString().equals(name))
+            .toList();
+    if (named.isEmpty()) {
+      return Plan.refused(
+          Refusal.UNKNOWN_NODE,
+          "%s is not in the replica set of %s (%s)."
+              .formatted(name, group, GroupNames.list(set.members())));
+    }
+    ReplicaReport master =
+        replicas.current() == null ? null : replicas.heard().report(set.master());
+    if (master == null || !set.promoted()) {
+      return Plan.refused(
+          Refusal.NOT_ELIGIBLE,
+          "Group %s has no master, so %s may hold the only copy of a write. See `koi group show %s`."
+              .formatted(group, name, group));
+    }
+    List<Replica> lost =
+        named.stream().filter(node -> replicas.heard().report(node) == null).toList();
+    if (lost.isEmpty()) {
+      return Plan.refused(
+          Refusal.NOT_ELIGIBLE,
+          "%s still has the replicated service of %s. Remove the service there, or shut the node down, first."
+              .formatted(name, group));
+    }
+    Change change =
+        new Change.ReplicasChanged(
+            group, set.epoch(), SetChanges.forget(set, lost, master.policy()));
+    return new Plan.Accepted(group, Set.of(), List.of(change), _ -> forgotten(group, lost));
+  }
+
+  private @Nullable Response forgotten(GroupName group, List<Replica> lost) {
+    ReplicaSet set = cluster.agreed().group(group).replicas();
+    if (set == null || Collections.disjoint(set.members(), lost)) {
+      return Response.done(group + ": " + lost.getFirst() + " is no longer in the replica set");
+    }
+    return Collections.disjoint(set.sync().standbys(), lost)
+        ? null
+        : Response.refused(
+            Refusal.FAILED,
+            "The replica set of %s changed meanwhile and still has %s. Run the command again."
+                .formatted(group, lost.getFirst()));
+  }
+
+  /**
+   * Why a node that is otherwise ready cannot be named as master; null if it can, or if its answer
+   * is still to come.
+   */
+  static @Nullable String objection(
+      GroupReplicas replicas, Peer peer, GroupName group, Situation at, boolean acceptsLoss) {
+    Replica node = GroupReplicas.replica(peer);
+    Condition condition = replicas.objection(peer);
+    boolean vacant = at.agreed().group(group).holder() == null;
+    if (condition == null && vacant && replicas.heard().report(node) != null) {
+      condition = replicas.survey().asTarget(node);
+    }
+    if (condition == null || condition instanceof Condition.Usable) {
+      return null;
+    }
+    String why = "it " + ReplicationWords.of(condition);
+    if (condition instanceof Condition.NotReplicated
+        || condition instanceof Condition.PositionFailed) {
+      return why;
+    }
+    if (acceptsLoss || (vacant && condition instanceof Condition.Pending)) {
+      return null;
+    }
+    if (!vacant) {
+      return why + "\nnext: wait until `koi group show " + group + "` lists it as following";
+    }
+    if (condition instanceof Condition.Unverified) {
+      return replicas.survey().pending().isEmpty() ? blocked(group, at) : null;
+    }
+    return why + "\nnext: choose another node, or add --accept-data-loss";
+  }
+
+  /**
+   * Why the group's data allows no grant, and what helps; null if that is not what it waits for.
+   */
+  static @Nullable String blocked(GroupName group, Situation at) {
+    return Elector.obstacle(at, group) instanceof Obstacle.DataAtRisk(Blocker blocker)
+            && !(blocker instanceof Blocker.NoneReady)
+        ? ReplicationWords.of(blocker) + "\nnext: " + ReplicaProblems.advice(group, blocker)
+        : null;
+  }
+}

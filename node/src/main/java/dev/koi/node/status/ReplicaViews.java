@@ -1,0 +1,113 @@
+package dev.koi.node.status;
+
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.elector.GroupReplicas;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.replication.Condition;
+import dev.koi.core.replication.Position;
+import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaReport;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.time.Moment;
+import dev.koi.wire.api.ReplicationView;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Describes the replicas of a group for status. */
+final class ReplicaViews {
+
+  private final GroupReplicas replicas;
+  private final GroupState state;
+  private final @Nullable ReplicaSet set;
+
+  private ReplicaViews(GroupReplicas replicas, GroupState state) {
+    this.replicas = replicas;
+    this.state = state;
+    this.set = state.replicas();
+  }
+
+  /** Null if the group is not replicated. */
+  static @Nullable ReplicationView of(ClusterView cluster, GroupName name, Moment now) {
+    GroupReplicas replicas =
+        GroupReplicas.of(name, cluster.agreed(), cluster.heard(), cluster.self().patience(), now);
+    return replicas == null
+        ? null
+        : new ReplicaViews(replicas, cluster.agreed().group(name)).view();
+  }
+
+  private ReplicationView view() {
+    SortedSet<Replica> nodes = new TreeSet<>(replicas.heard().reports().keySet());
+    if (set == null) {
+      return new ReplicationView(null, 0, 0, 0, nodes.stream().map(this::node).toList());
+    }
+    nodes.addAll(set.members());
+    ReplicaReport master = replicas.heard().report(set.master());
+    return new ReplicationView(
+        master == null ? null : (Integer) master.policy().syncReplicas(),
+        set.sync().count(),
+        set.required(),
+        set.quorum(),
+        nodes.stream().map(this::node).toList());
+  }
+
+  private ReplicationView.Node node(Replica node) {
+    ReplicaReport report = replicas.heard().report(node);
+    Position position = report == null ? null : report.position();
+    Long lag = null;
+    String word;
+    if (state.holder() == null) {
+      Condition condition =
+          replicas.survey().conditions().getOrDefault(node, new Condition.NotHeard());
+      position = position(condition);
+      word = word(condition, "answered");
+    } else if (report != null && state.isHeldBy(node.id())) {
+      word = report.isMasterOf(state.epoch()) ? "master" : "promoting";
+    } else {
+      Condition condition = replicas.heard().standby(node, state.epoch());
+      word = word(condition, "following");
+      ReplicaReport master = set == null ? null : replicas.heard().report(set.master());
+      if (condition instanceof Condition.Usable usable
+          && master != null
+          && master.position() != null) {
+        lag = usable.position().lagBehind(master.position());
+      }
+    }
+    return new ReplicationView.Node(
+        node.name().text(),
+        word,
+        set != null && set.members().contains(node),
+        set != null && set.sync().count() > 0 && set.sync().standbys().contains(node),
+        position == null ? null : position.toString(),
+        lag);
+  }
+
+  private static @Nullable Position position(Condition condition) {
+    return switch (condition) {
+      case Condition.Usable c -> c.position();
+      case Condition.Behind c -> c.position();
+      case Condition.Unverified c -> c.position();
+      case Condition.Wiped c -> c.position();
+      case Condition.Diverged c -> c.position();
+      case Condition.NotHeard _, Condition.NotReplicated _, Condition.Unsupported _ -> null;
+      case Condition.Pending _, Condition.PositionFailed _, Condition.NotFollowing _ -> null;
+    };
+  }
+
+  private static String word(Condition condition, String ifUsable) {
+    return switch (condition) {
+      case Condition.Usable _, Condition.Behind _, Condition.Unverified _ -> ifUsable;
+      case Condition.NotHeard _ -> "not-heard";
+      case Condition.NotReplicated _, Condition.Unsupported _ -> "no-service";
+      case Condition.Pending _, Condition.PositionFailed _ -> "no-position";
+      case Condition.Wiped _ -> "wiped";
+      case Condition.Diverged _ -> "diverged";
+      case Condition.NotFollowing c ->
+          switch (c.state()) {
+            case JOINING -> "joining";
+            case FOLLOW_FAILED -> "follow-failed";
+            case IDLE, FOLLOWING, MASTER -> "not-following";
+          };
+    };
+  }
+}

@@ -1,0 +1,64 @@
+package dev.koi.wire.api;
+
+import io.avaje.jsonb.Json;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replication of one group.
+ *
+ * @param syncReplicas the {@code sync_replicas} of the master; null if it is not heard
+ * @param syncCount how many standbys the master is told to wait for
+ * @param required on how many members beside the master every acknowledged write is known to be
+ * @param quorum how many members must report their position for a failover; 0 before the first
+ *     grant
+ * @param replicas the members and the other nodes that have the service, by name
+ */
+@Json
+public record ReplicationView(
+    @Nullable Integer syncReplicas, int syncCount, int required, int quorum, List<Node> replicas) {
+
+  public ReplicationView {
+    replicas = Checks.list(replicas, "replication.replicas");
+  }
+
+  /**
+   * One replica.
+   *
+   * @param state {@code master}, {@code promoting}, {@code following}, {@code joining}, {@code
+   *     follow-failed}, {@code not-following}, {@code answered}, {@code no-position}, {@code
+   *     wiped}, {@code diverged}, {@code no-service} or {@code not-heard}
+   * @param member whether it is in the replica set
+   * @param synchronous whether its acknowledgements count
+   * @param position the last monitored one, or the final one while there is no master; null if none
+   *     is known
+   * @param lag behind the master, in the unit of the position's last number; null if that is not
+   *     known
+   */
+  @Json
+  public record Node(
+      String node,
+      String state,
+      boolean member,
+      boolean synchronous,
+      @Nullable String position,
+      @Nullable Long lag) {
+
+    public Node {
+      Checks.present(node, "replicas.node");
+      Checks.present(state, "replicas.state");
+    }
+  }
+
+  /** The same without what changes with every write. */
+  public ReplicationView withoutPositions() {
+    return new ReplicationView(
+        syncReplicas,
+        syncCount,
+        required,
+        quorum,
+        replicas.stream()
+            .map(r -> new Node(r.node, r.state, r.member, r.synchronous, null, null))
+            .toList());
+  }
+}
