@@ -1,0 +1,139 @@
+# shellcheck shell=sh disable=SC2034
+# Parameters, paths and small functions that every script of the template needs. Sourcing changes nothing.
+# Most functions return their result in a variable, because a subshell or a program lengthens a failover.
+
+set -eu
+umask 077
+export LC_ALL=C # the tools' output is parsed
+
+REPLICATION_ROLE=koi_replication
+NEWLINE='
+'
+
+fail() {
+  printf '%s\n' "$*" >&2
+  exit 1
+}
+
+BIN=${POSTGRES%/*}
+if [ -z "${PGDATA:-}" ]; then
+  case $BIN in
+    /usr/lib/postgresql/*/bin)
+      PGDATA=/var/lib/${BIN#/usr/lib/}
+      PGDATA=${PGDATA%/bin}/main
+      ;;
+    *) fail "$POSTGRES is not from Debian, so there is no default data directory. Give data=FOLDER." ;;
+  esac
+fi
+PGDATA=${PGDATA%/}
+DEBIAN_CONFIG=/etc/postgresql/${PGDATA#/var/lib/postgresql/}
+if [ -z "${CONFIG_DIR:-}" ] && [ -f "$DEBIAN_CONFIG/postgresql.conf" ]; then
+  CONFIG_DIR=$DEBIAN_CONFIG
+fi
+if [ -L "$PGDATA" ]; then
+  PGDATA=$(readlink -m "$PGDATA") # it is the directory that gets renamed, not the link
+fi
+: "${CONFIG_DIR:=$PGDATA}"
+
+# What belongs to this node stays outside the data directory, which a clone or a rewind replaces.
+STATE=$PGDATA.koi
+if [ -d /var/log/postgresql ] && [ -w /var/log/postgresql ] && [ "$CONFIG_DIR" = "$DEBIAN_CONFIG" ]; then
+  LOG=${DEBIAN_CONFIG%/*}
+  LOG=/var/log/postgresql/postgresql-${LOG##*/}-${DEBIAN_CONFIG##*/}.log
+else
+  LOG=$STATE/server.log
+fi
+
+# The checks do not depend on what is set for the role or the database.
+export PGOPTIONS='-c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0'
+PGOPTIONS="$PGOPTIONS -c default_transaction_read_only=off -c client_min_messages=warning"
+
+# Sets `now` to the milliseconds since boot.
+read_clock() {
+  read -r now _ </proc/uptime
+  now=$((${now%.*} * 1000 + (1${now#*.} - 100) * 10))
+}
+
+# seconds MILLISECONDS: prints them as `timeout` wants them.
+seconds() {
+  printf '%d.%03d' $(($1 / 1000)) $(($1 % 1000))
+}
+
+# quote TEXT: sets `quoted` to a string literal of postgresql.conf or of a connection string.
+quote() {
+  quoted=
+  unquoted=$1
+  while plain=${unquoted%%[\\\']*} && [ "$plain" != "$unquoted" ]; do
+    unquoted=${unquoted#"$plain"}
+    quoted=$quoted$plain\\${unquoted%"${unquoted#?}"}
+    unquoted=${unquoted#?}
+  done
+  quoted="'$quoted$unquoted'"
+}
+
+# standby_name NODE: sets `name` to the node's slot name and application_name, which has only [a-z0-9_].
+standby_name() {
+  case $1 in
+    *[!a-z0-9-]* | -* | ??????????????????????????????????????????????????*)
+      name=$(printf %s "$1" | sha256sum)
+      name=$(printf 'koi__%.24s' "$name")
+      ;;
+    *)
+      name=koi_$1
+      while [ "${name#*-}" != "$name" ]; do name=${name%%-*}_${name#*-}; done
+      ;;
+  esac
+}
+
+has_database() {
+  [ -f "$PGDATA/PG_VERSION" ] && [ -f "$PGDATA/global/pg_control" ]
+}
+
+# From the start of a clone or a rewind until the server has reached a consistent state with the result.
+is_incomplete() {
+  [ -e "$STATE/incomplete" ]
+}
+
+# Whether the database was a primary outside koi, and koi has not promoted it. It then has a history of its
+# own even if it shares the system identifier with others, as on machines that were made from one image.
+is_independent() {
+  [ ! -e "$PGDATA/koi_promoted" ] &&
+    { [ -e "$PGDATA/koi_independent" ] || [ ! -e "$PGDATA/standby.signal" ]; }
+}
+
+is_empty() {
+  for entry in "$1"/* "$1"/.[!.]*; do
+    if [ -e "$entry" ]; then return 1; fi
+  done
+}
+
+# Sets `control_state`, `system_id`, `checkpoint`, `checkpoint_timeline`, `segment_size` and `control_limits`.
+read_control() {
+  control=$("$BIN/pg_controldata" -D "$PGDATA") || fail "Cannot read the control file in $PGDATA"
+  control_limits=
+  while IFS=: read -r label value; do
+    value=${value#"${value%%[! ]*}"}
+    case $label in
+      WARNING) fail "The control file in $PGDATA is damaged, or of another PostgreSQL version: $value" ;;
+      'Database cluster state') control_state=$value ;;
+      'Database system identifier') system_id=$value ;;
+      'Latest checkpoint location') checkpoint=$value ;;
+      "Latest checkpoint's TimeLineID") checkpoint_timeline=$value ;;
+      'Bytes per WAL segment') segment_size=$value ;;
+      'max_prepared_xacts setting') control_limits="$control_limits max_prepared_transactions=$value" ;;
+      'max_locks_per_xact setting') control_limits="$control_limits max_locks_per_transaction=$value" ;;
+      max_*' setting') control_limits="$control_limits ${label% setting}=$value" ;;
+    esac
+  done <<EOF
+$control
+EOF
+}
+
+# run_psql SECONDS CONNINFO [OPTION...]: runs standard input, prints rows as fields separated by spaces.
+# A replication connection also runs SQL, and does not count against max_connections. 0 seconds: no limit.
+run_psql() {
+  psql_seconds=$1 psql_target=$2
+  shift 2
+  timeout --foreground "$psql_seconds" "$BIN/psql" -XqAtw -F ' ' -v ON_ERROR_STOP=1 "$@" \
+    -d "$psql_target dbname=postgres replication=database application_name='koi check'"
+}
