@@ -5,6 +5,8 @@
  *   guard     two of them: what the lease demands when the daemon does not (SAFETY, Guard; watch/)
  *   hold      keeps the watchdog device open when its guard ends (watch/holder.c)
  *   package   runs a package's control script as a service (service/package.c)
+ *   service   carries out an action of a service that has a type or a role (service/types.c)
+ *   as        becomes a service's script, as the service's user (service/user.c)
  *   exec      becomes the command of `koi exec`, in the tree of a promoted epoch (service/leased.c)
  *   remove    takes away what outlives the services' processes (net/remove.c)
  *   vip       adds, removes and watches a virtual IP (net/vip.c)
@@ -25,6 +27,8 @@
 #include "net/vip.h"
 #include "service/leased.h"
 #include "service/package.h"
+#include "service/types.h"
+#include "service/user.h"
 #include "watch/device.h"
 #include "watch/holder.h"
 #include "watch/loop.h"
@@ -53,6 +57,8 @@ int main(int count, char **arguments) {
     return run_vip(arguments[2], arguments[3], arguments[4]);
   }
   if (count > 3 && strcmp(use, "package") == 0) return adapt_package(count - 2, arguments + 2);
+  if (count > 3 && strcmp(use, "service") == 0) return adapt_service(count - 2, arguments + 2);
+  if (count > 3 && strcmp(use, "as") == 0) exec_as(arguments[2], arguments + 3);
   if (count > 5 && strcmp(use, "exec") == 0) {
     return exec_under_lease(arguments[2], arguments[3], arguments[4], arguments + 5);
   }
@@ -69,6 +75,8 @@ int main(int count, char **arguments) {
                   "       koi-guard hold RUN_DIR (started by a guard, keeps the watchdog device open)\n"
                   "       koi-guard daemon COMMAND... (begun by bin/koinode, which it becomes)\n"
                   "       koi-guard package VERB SCRIPT ... (runs a control script for koinode)\n"
+                  "       koi-guard service VERB ... (carries out an action of a service for koinode)\n"
+                  "       koi-guard as USER COMMAND... (runs a script as a user for koinode)\n"
                   "       koi-guard exec RUN_DIR GROUP EPOCH COMMAND... (started by koi exec)\n"
                   "       koi-guard vip promote|demote|stop|status|watch|check ADDRESS[/PREFIX] [INTERFACE]\n"
                   "       koi-guard remove ADDRESS|MOUNT|UNIT (ends with 0 when it is gone)\n");

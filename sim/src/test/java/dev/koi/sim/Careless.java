@@ -43,7 +43,8 @@ final class Careless implements Program {
   public void start() {
     ports.journal().say(Journal.Level.INFO, "careless " + ports.entropy().draw());
     String folder = settings.configuration().service().folder();
-    ports.folders().watch(GroupName.DEFAULT, new Folders.Source(GroupSpec.Type.SCRIPT, folder, folder));
+    var source = new Folders.Source(GroupSpec.Type.SCRIPT, folder, folder, "/run/koi");
+    ports.folders().watch(GroupName.DEFAULT, source);
   }
 
   @Override

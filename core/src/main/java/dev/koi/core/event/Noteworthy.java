@@ -185,6 +185,8 @@ public final class Noteworthy {
       case RunnerReason.SlaveThoughPromoted r -> of(What.SERVICE, group, r.service());
       case RunnerReason.StoppedByItself r -> of(What.SERVICE, group, r.service());
       case RunnerReason.NotPromotable r -> of(What.SERVICE, group, r.service());
+      case RunnerReason.CheckFailed r -> of(What.SERVICE, group, r.service());
+      case RunnerReason.SettingsChanged r -> of(What.SERVICE, group, r.service());
       case RunnerReason.Promotable r -> of(What.SERVICE, group, r.service());
       case RunnerReason.Vanished r -> of(What.SERVICE, group, r.service());
       case RunnerReason.Disabled r -> of(What.SERVICE, group, r.service());

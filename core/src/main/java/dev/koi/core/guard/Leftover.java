@@ -19,12 +19,20 @@ public record Leftover(Kind kind, String name) {
     MOUNT
   }
 
+  /** Before an address that only goes if koi has added it: that of a service of type vip. */
+  private static final String VIP = "vip:";
+
+  /** The address of a service of type vip. */
+  public static Leftover vip(String address) {
+    return new Leftover(Kind.ADDRESS, VIP + address);
+  }
+
   /** The one of this name, which a configuration has accepted. */
   public static Leftover named(String name) {
     if (name.startsWith("/")) {
       return new Leftover(Kind.MOUNT, name);
     }
-    return new Leftover(name.matches("[0-9A-Fa-f.:]+") ? Kind.ADDRESS : Kind.UNIT, name);
+    return new Leftover(name.matches("(vip:)?[0-9A-Fa-f.:]+") ? Kind.ADDRESS : Kind.UNIT, name);
   }
 
   /**
@@ -41,6 +49,9 @@ public record Leftover(Kind kind, String name) {
 
   /** The same text for all spellings of one address, to compare by. */
   public String key() {
+    if (kind == Kind.ADDRESS && name.startsWith(VIP)) {
+      return named(name.substring(VIP.length())).key();
+    }
     if (kind != Kind.ADDRESS || name.indexOf(':') < 0) {
       return name;
     }

@@ -48,6 +48,14 @@ public sealed interface RunnerReason extends Reason {
   /** The status says that a service runs but cannot be promoted now. */
   record NotPromotable(ServiceName service) implements RunnerReason {}
 
+  /** A status failed, but not yet {@code fall} times in a row. */
+  record CheckFailed(
+      ServiceName service, ScriptOutcome outcome, @Nullable String lastLine, int failures, int fall)
+      implements RunnerReason {}
+
+  /** It is stopped and started again, because its service.conf has changed. */
+  record SettingsChanged(ServiceName service) implements RunnerReason {}
+
   /** The status says that a service that was not promotable is so now. */
   record Promotable(ServiceName service) implements RunnerReason {}
 

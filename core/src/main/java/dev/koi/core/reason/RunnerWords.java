@@ -35,6 +35,10 @@ public final class RunnerWords {
       case RunnerReason.StoppedByItself r -> r.service() + " says that it is stopped (status 92)";
       case RunnerReason.NotPromotable r ->
           r.service() + " runs, but says that it cannot be promoted now (status 93)";
+      case RunnerReason.CheckFailed r ->
+          "%s/status failed (%s in a row; the service fails at %s): %s"
+              .formatted(r.service(), r.failures(), r.fall(), withLine(say(r.outcome()), r.lastLine()));
+      case RunnerReason.SettingsChanged r -> "Restarting " + r.service() + ": its service.conf has changed";
       case RunnerReason.Promotable r -> r.service() + " can be promoted";
       case RunnerReason.GivesUp r -> "epoch " + r.epoch() + " is given up because of " + r.service();
       case RunnerReason.Confirmed r ->

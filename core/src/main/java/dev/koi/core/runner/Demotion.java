@@ -194,7 +194,7 @@ final class Demotion {
     if (answer == Phase.Answer.STOPPED) {
       return free.with(ServiceRun.Health.UNKNOWN).with(new Phase.Stopped());
     }
-    var due = turn.now.plus(turn.settings.statusInterval());
+    var due = StatusRule.nextCheck(turn, service);
     return free.with(new ServiceRun.Health(answer, due)).with(new Phase.Started());
   }
 

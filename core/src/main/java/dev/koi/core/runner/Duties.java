@@ -3,11 +3,11 @@ package dev.koi.core.runner;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.name.Epoch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -98,8 +98,9 @@ final class Duties {
   }
 
   private Duty duty(ServiceSpec spec, Action action, Script script) {
-    List<String> command = spec.command(script, action, PackageAdapter.Role.SUSPECT);
-    Map<String, String> environment = new TreeMap<>(settings.environment());
+    Duration timeout = spec.timeout(action, settings);
+    List<String> command = spec.command(script, action, PackageAdapter.Role.SUSPECT, false, timeout);
+    Map<String, String> environment = spec.environment(settings);
     environment.put("KOI_IS_PROMOTED", "0");
     environment.put("KOI_STATE", NodeState.LIVE.word());
     environment.put("KOI_GROUP", settings.group().text());
@@ -118,9 +119,9 @@ final class Duties {
         rank(spec.priority()),
         script,
         command,
-        spec.folder(),
+        spec.workingDir(action),
         environment,
-        settings.timeout(action));
+        timeout);
   }
 
   /** A service without a priority waits for nobody. */

@@ -25,6 +25,7 @@ final class Inputs {
       case RunnerInput.TakenDown down ->
           turn.services.replaceAll((_, service) -> Demotion.takenDown(turn, service, down.confirmed()));
       case RunnerInput.Recover _ -> Faults.recoverAsked(turn);
+      case RunnerInput.WatcherEnded ended -> checkNow(turn, ended.service());
       case RunnerInput.Recheck recheck -> recheck(turn, recheck.service());
     }
   }
@@ -33,6 +34,15 @@ final class Inputs {
     ServiceRun service = turn.services.get(name);
     if (service != null && service.promotion() == null && !service.isStray()) {
       turn.services.put(name, service.with(ServiceRun.Health.UNKNOWN));
+    }
+  }
+
+  private static void checkNow(Turn turn, ServiceName name) {
+    ServiceRun service = turn.services.get(name);
+    if (service != null) {
+      ServiceRun.Health health = service.health();
+      var due = new ServiceRun.Health(health.answer(), null, health.failures(), health.passes());
+      turn.services.put(name, service.with(due));
     }
   }
 
@@ -64,7 +74,7 @@ final class Inputs {
       turn.say(new RunnerReason.Disabled(name, spec.disabled()));
     }
     if (known != null) {
-      return known.with(spec, false);
+      return known.with(SettingsChange.merge(known, spec), false);
     }
     ServiceRun service = ServiceRun.found(spec);
     return turn.cleaning ? Demotion.cleanUp(turn, service) : service;

@@ -10,21 +10,25 @@ import java.util.Collection;
  * @param disabled one that is there is disabled
  * @param ready all that are there are up, and said so
  * @param down none is up or on its way
+ * @param fit the settings of all that are there can be used
  */
-record Overview(boolean broken, boolean disabled, boolean ready, boolean down) {
+record Overview(boolean broken, boolean disabled, boolean ready, boolean down, boolean fit) {
 
   static Overview of(Collection<ServiceRun> services) {
     boolean broken = false;
     boolean disabled = false;
     boolean ready = true;
     boolean down = true;
+    boolean fit = true;
     for (ServiceRun service : services) {
       broken |= service.failure() != null;
       disabled |= !service.gone() && service.spec().disabled();
-      ready &= service.gone() || service.isReady();
+      ServiceSetup setup = service.spec().setup();
+      ready &= service.gone() || !setup.isRunnable() || service.isReady();
+      fit &= service.gone() || setup.fitness() == ServiceSetup.Fitness.FIT;
       down &= service.phase().isDown();
     }
-    return new Overview(broken, disabled, ready, down);
+    return new Overview(broken, disabled, ready, down, fit);
   }
 
   /** Whether a failure, or a disabled service, keeps the group down. */
@@ -44,7 +48,7 @@ record Overview(boolean broken, boolean disabled, boolean ready, boolean down) {
     if (master) {
       return NodeState.MASTER;
     }
-    if (found && promotable(goal)) {
+    if (found && fit && promotable(goal)) {
       return NodeState.SLAVE;
     }
     boolean toRun = goal.isUp() && !(goal instanceof Goal.Rest);

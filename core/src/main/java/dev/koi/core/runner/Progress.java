@@ -8,7 +8,6 @@ import dev.koi.core.reason.RunnerReason.Why;
 import dev.koi.core.reason.ScriptOutcome;
 import dev.koi.core.time.Moment;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Moves each service as far as it can go without waiting for the world. */
 final class Progress {
@@ -62,7 +61,7 @@ final class Progress {
       case Phase.Rescuing rescuing -> Rescue.advance(turn, service, rescuing);
       case Phase.Failing failing -> failing(turn, service, failing);
       case Phase.Stopping _ -> stop(turn, service);
-      case Phase.Failed _ -> service;
+      case Phase.Failed _ -> SettingsChange.applied(service);
     };
   }
 
@@ -91,6 +90,9 @@ final class Progress {
   private static ServiceRun stopped(Turn turn, ServiceRun service) {
     if (turn.mustDemote(service)) {
       return demote(turn, service);
+    }
+    if (SettingsChange.needsRestart(service)) {
+      return SettingsChange.applied(service);
     }
     if (!turn.wantsRunning(service)) {
       return service.with(StartBackoff.NONE);
@@ -125,6 +127,10 @@ final class Progress {
       ServiceRun suspected = service.suspected();
       boolean stops = suspected.promotion() == null && Order.mayStop(turn, service);
       return stops ? service.with(new Phase.Stopping()) : suspected;
+    }
+    if (SettingsChange.needsRestart(service)) {
+      turn.say(new RunnerReason.SettingsChanged(service.name()));
+      return service.with(new Phase.Stopping());
     }
     Epoch epoch = turn.promotableUnder(service);
     if (service.phase() instanceof Phase.Started
@@ -205,7 +211,7 @@ final class Progress {
       turn.say(absent(service, Action.STOP));
       return Endings.down(service);
     }
-    boolean again = turn.wantsRunning(service);
+    boolean again = turn.wantsRunning(service) && !SettingsChange.needsRestart(service);
     Why why = again ? Why.TO_RECOVER : turn.whyDown(service, Why.TO_STOP);
     return turn.launch(service, script, Action.STOP, cleanUp ? Why.CLEAN_UP : why);
   }

@@ -50,6 +50,9 @@ public sealed interface RunnerInput {
    */
   record TakenDown(boolean confirmed) implements RunnerInput {}
 
+  /** The service's watcher has ended, so its status is due now. See {@link ServiceWatches}. */
+  record WatcherEnded(ServiceName service) implements RunnerInput {}
+
   /** Someone says: forget the failures, try again. */
   record Recover() implements RunnerInput {}
 

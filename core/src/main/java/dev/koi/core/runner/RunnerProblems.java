@@ -48,6 +48,9 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
       if (service.backoff().isLooping() && service.failure() == null) {
         problems.add(looping(service));
       }
+      if (service.spec().setup().pending() != null && service.promotion() != null) {
+        problems.add(outdated(service));
+      }
     }
     return new RunnerProblems(problems, validUntil);
   }
@@ -59,6 +62,14 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
             .formatted(service.name(), limit.toSeconds()),
         "see what %s waits for; after service.status_timeout (%s s) the service counts as failed"
             .formatted(check.script().path(), check.given().toSeconds()));
+  }
+
+  private static ServiceProblem outdated(ServiceRun service) {
+    return new ServiceProblem(
+        Impact.DEGRADED,
+        service.name()
+            + " runs with its earlier settings: its service.conf changed while it is promoted",
+        "move the group to another node with `koi move`; the change applies after the demotion");
   }
 
   private static ServiceProblem looping(ServiceRun service) {

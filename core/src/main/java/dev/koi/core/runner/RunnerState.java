@@ -1,5 +1,7 @@
 package dev.koi.core.runner;
 
+import dev.koi.core.guard.Leftover;
+import dev.koi.core.message.Action;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.Epoch;
@@ -146,7 +148,24 @@ public record RunnerState(
 
   /** Whether the group could be promoted: every service is up, and said so. */
   public boolean ready() {
-    return found && overview().promotable(goal);
+    Overview overview = overview();
+    return found && overview.fit() && overview.promotable(goal);
+  }
+
+  /** What the promotes of its services leave on the machine. */
+  public List<Leftover> leftovers() {
+    return services.values().stream().flatMap(s -> s.spec().leftovers().stream()).distinct().toList();
+  }
+
+  /** The longest time that one of its services may take to demote and stop. */
+  public Duration longestTakeDown(RunnerSettings group) {
+    Duration longest = group.timeout(Action.DEMOTE).plus(group.timeout(Action.STOP));
+    for (ServiceRun service : services.values()) {
+      ServiceSpec spec = service.spec();
+      Duration own = spec.timeout(Action.DEMOTE, group).plus(spec.timeout(Action.STOP, group));
+      longest = own.compareTo(longest) > 0 ? own : longest;
+    }
+    return longest;
   }
 
   /** Whether a failure, or a disabled service, keeps the group down. */

@@ -49,8 +49,14 @@ record ServiceRun(
    * What its status said last.
    *
    * @param due when it is asked again; null: at once
+   * @param failures checks in a row that failed, fewer than {@code fall}
+   * @param passes checks in a row that passed while it was not ready, fewer than {@code rise}
    */
-  record Health(Phase.Answer answer, @Nullable Moment due) {
+  record Health(Phase.Answer answer, @Nullable Moment due, int failures, int passes) {
+
+    Health(Phase.Answer answer, @Nullable Moment due) {
+      this(answer, due, 0, 0);
+    }
 
     static final Health UNKNOWN = new Health(Phase.Answer.UNKNOWN, null);
     static final Health RESTED = new Health(Phase.Answer.RESTED, null);

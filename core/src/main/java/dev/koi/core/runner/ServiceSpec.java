@@ -1,12 +1,21 @@
 package dev.koi.core.runner;
 
+import dev.koi.core.guard.Leftover;
 import dev.koi.core.message.Action;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.runner.ServiceSetup.Fitness;
 import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.ServiceRole;
+import dev.koi.core.service.ServiceType;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param disabled a file named {@code disabled} is there: it is stopped and its node counts as failed
  * @param adapter of a package: it runs the control script
  * @param options from its service.conf
+ * @param setup what follows from them on this node
  */
 public record ServiceSpec(
     ServiceName name,
@@ -28,7 +38,12 @@ public record ServiceSpec(
     Map<Action, Script> scripts,
     boolean disabled,
     @Nullable PackageAdapter adapter,
-    ServiceOptions options) {
+    ServiceOptions options,
+    ServiceSetup setup) {
+
+  /** Stands for every action of a service whose settings are not known. 127: it did not run. */
+  private static final List<String> REFUSAL =
+      List.of("/bin/sh", "-c", "echo 'not run: its service.conf cannot be used' >&2; exit 127");
 
   /** A service without a service.conf. */
   public ServiceSpec(
@@ -39,7 +54,9 @@ public record ServiceSpec(
       Map<Action, Script> scripts,
       boolean disabled,
       @Nullable PackageAdapter adapter) {
-    this(name, priority, single, folder, scripts, disabled, adapter, ServiceOptions.DEFAULT);
+    this(
+        name, priority, single, folder, scripts, disabled, adapter, ServiceOptions.DEFAULT,
+        ServiceSetup.PLAIN);
   }
 
   /** A service that is no package. */
@@ -61,13 +78,112 @@ public record ServiceSpec(
 
   /** The same with the settings of a service.conf. */
   public ServiceSpec with(ServiceOptions other) {
-    return new ServiceSpec(name, priority, single, folder, scripts, disabled, adapter, other);
+    return new ServiceSpec(name, priority, single, folder, scripts, disabled, adapter, other, setup);
   }
 
-  List<String> command(Script script, Action action, PackageAdapter.Role role) {
+  /** The same with other scripts. */
+  public ServiceSpec withScripts(Map<Action, Script> other) {
+    return new ServiceSpec(name, priority, single, folder, other, disabled, adapter, options, setup);
+  }
+
+  /**
+   * A service as its folder was read, with the actions that its type and role give it.
+   *
+   * @param promotableAgent whether its OCF agent offers promote and demote
+   * @param target see {@link TypeAdapter}
+   */
+  public ServiceSpec adapted(boolean promotableAgent, String target) {
+    TypeAdapter types = TypeAdapter.of(options, scripts, promotableAgent, target);
+    return types == null
+        ? this
+        : with(types.scripts(options.type(), folder), new ServiceSetup(types, Fitness.FIT, null));
+  }
+
+  /** The same with settings that cannot be used on this node. */
+  public ServiceSpec unusable() {
+    return with(Map.of(), new ServiceSetup(null, Fitness.UNUSABLE, null));
+  }
+
+  private ServiceSpec with(Map<Action, Script> actions, ServiceSetup next) {
+    return new ServiceSpec(name, priority, single, folder, actions, disabled, adapter, options, next);
+  }
+
+  /** Whether its actions need koi-guard. */
+  public boolean needsGuard() {
+    return setup.adapter() != null || options.user() != null;
+  }
+
+  /** What its promote leaves on the machine: what its service.conf names, and its address or unit. */
+  public List<Leftover> leftovers() {
+    List<Leftover> all = new ArrayList<>(setup.isRunnable() ? options.leftovers() : List.of());
+    TypeAdapter types = setup.adapter();
+    if (types != null && options.type() instanceof ServiceType.Vip vip) {
+      all.add(Leftover.vip(vip.address()));
+    } else if (types != null
+        && types.role() == ServiceRole.MASTER
+        && options.type() instanceof ServiceType.Systemd systemd) {
+      all.add(Leftover.named(systemd.unit()));
+    }
+    return all;
+  }
+
+  /** A script's command, run as the service's user. */
+  public List<String> asUser(List<String> command) {
+    String user = options.user();
+    return user == null
+        ? command
+        : Stream.concat(Stream.of(TypeAdapter.GUARD, "as", user), command.stream()).toList();
+  }
+
+  /**
+   * The variables of its service.conf, for a command of {@link #asUser}. With a user they travel under other
+   * names, which koi-guard changes back once it is no longer root.
+   */
+  public Map<String, String> environment() {
+    String prefix = options.user() == null ? "" : "KOI_ENV_";
+    Map<String, String> variables = new TreeMap<>();
+    options.environment().forEach((variable, value) -> variables.put(prefix + variable, value));
+    return variables;
+  }
+
+  /** The variables of its group, its type and its service.conf. */
+  Map<String, String> environment(RunnerSettings group) {
+    Map<String, String> variables = new TreeMap<>(group.environment());
+    variables.putAll(environment());
+    TypeAdapter types = setup.adapter();
+    if (types != null) {
+      variables.putAll(types.environment(this, group));
+    }
+    return variables;
+  }
+
+  Duration timeout(Action action, RunnerSettings group) {
+    TypeAdapter types = setup.adapter();
+    Duration usual = types == null ? group.timeout(action) : types.timeout(options, action, group);
+    return options.timeout(action.word(), usual);
+  }
+
+  Duration statusInterval(RunnerSettings group) {
+    return Objects.requireNonNullElse(options.statusInterval(), group.statusInterval());
+  }
+
+  /** A built-in type does not need its folder, so it is still taken down after that was removed. */
+  String workingDir(Action action) {
+    return options.type() instanceof ServiceType.Scripts || action == Action.FAILED ? folder : "/";
+  }
+
+  List<String> command(
+      Script script, Action action, PackageAdapter.Role role, boolean resumed, Duration timeout) {
+    TypeAdapter types = setup.adapter();
+    if (!setup.isRunnable()) {
+      return REFUSAL;
+    }
+    if (types != null && action != Action.FAILED) {
+      return types.command(this, action, role, resumed, timeout);
+    }
     if (adapter != null) {
       return adapter.command(script, action, role);
     }
-    return single ? List.of(script.path(), action.word()) : List.of(script.path());
+    return asUser(single ? List.of(script.path(), action.word()) : List.of(script.path()));
   }
 }

@@ -1,6 +1,7 @@
 package dev.koi.core.runner;
 
 import dev.koi.core.reason.RunnerReason;
+import dev.koi.core.time.Moment;
 
 /** What the exit code of a status means: 90 to 93 are the truth, whatever was recorded. */
 final class StatusRule {
@@ -15,7 +16,7 @@ final class StatusRule {
   /** Of a service that is started or promoted. */
   static ServiceRun answered(Turn turn, ServiceRun service, Endings.End end) {
     return switch (end.code()) {
-      case 0 -> healthy(turn, service, Phase.Answer.READY);
+      case 0 -> passed(turn, service);
       case MASTER -> master(turn, service);
       case SLAVE -> slave(turn, service);
       case STOPPED -> {
@@ -23,8 +24,34 @@ final class StatusRule {
         yield service.with(ServiceRun.Health.UNKNOWN).with(new Phase.Stopped());
       }
       case LIVE -> live(turn, service);
-      default -> Endings.takeDown(Endings.fail(turn, service.suspected(), end));
+      default -> failed(turn, service, end);
     };
+  }
+
+  private static ServiceRun failed(Turn turn, ServiceRun service, Endings.End end) {
+    ServiceRun.Health health = service.health();
+    int failures = health.failures() + 1;
+    int fall = service.spec().options().fall();
+    if (failures >= fall) {
+      return Endings.takeDown(Endings.fail(turn, service.suspected(), end));
+    }
+    turn.say(new RunnerReason.CheckFailed(service.name(), end.outcome(), end.lastLine(), failures, fall));
+    return service.with(new ServiceRun.Health(health.answer(), nextCheck(turn, service), failures, 0));
+  }
+
+  /** Its status says that it could be promoted. After a start or a 93 it must say so {@code rise} times. */
+  private static ServiceRun passed(Turn turn, ServiceRun service) {
+    ServiceRun.Health health = service.health();
+    boolean rising = health.answer() == Phase.Answer.UNKNOWN || health.answer() == Phase.Answer.LIVE;
+    int passes = health.passes() + 1;
+    if (rising && service.promotion() == null && passes < service.spec().options().rise()) {
+      return service.with(new ServiceRun.Health(health.answer(), nextCheck(turn, service), 0, passes));
+    }
+    return healthy(turn, service, Phase.Answer.READY);
+  }
+
+  static Moment nextCheck(Turn turn, ServiceRun service) {
+    return turn.now.plus(service.spec().statusInterval(turn.settings));
   }
 
   /** Of a service that is down: only one that is promoted all the same is of interest. */
@@ -39,7 +66,7 @@ final class StatusRule {
       turn.say(new RunnerReason.Promotable(service.name()));
     }
     ServiceRun settled = answer == Phase.Answer.MASTER ? service : service.with(StartBackoff.NONE);
-    return settled.with(new ServiceRun.Health(answer, turn.now.plus(turn.settings.statusInterval())));
+    return settled.with(new ServiceRun.Health(answer, nextCheck(turn, service)));
   }
 
   private static ServiceRun master(Turn turn, ServiceRun service) {
@@ -53,7 +80,7 @@ final class StatusRule {
 
   /** It stays marked as promoted: that promote's traces are gone is what only a demotion proves. */
   private static ServiceRun slave(Turn turn, ServiceRun service) {
-    ServiceRun ready = healthy(turn, service, Phase.Answer.READY);
+    ServiceRun ready = passed(turn, service);
     if (service.phase() instanceof Phase.Promoted) {
       turn.say(new RunnerReason.SlaveThoughPromoted(service.name()));
       return ready.with(new Phase.Started());

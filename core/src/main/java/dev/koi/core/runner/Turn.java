@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -167,7 +166,7 @@ final class Turn {
 
   boolean wantsRunning(ServiceRun service) {
     boolean toRun = goal instanceof Goal.Up || goal instanceof Goal.Master;
-    return toRun && !service.gone() && !failing();
+    return toRun && !service.gone() && !failing() && service.spec().setup().isRunnable();
   }
 
   boolean wantsPromoted(ServiceRun service) {
@@ -250,8 +249,10 @@ final class Turn {
       throw new IllegalStateException(action + " while one runs: " + service);
     }
     long id = nextId++;
-    List<String> command = service.spec().command(script, action, role(service));
-    Duration timeout = timeout(service.phase(), action);
+    Duration timeout = timeout(service, action);
+    boolean resumed =
+        service.phase() instanceof Phase.Asked || service.health().answer() == Phase.Answer.RESTED;
+    List<String> command = service.spec().command(script, action, role(service), resumed, timeout);
     Map<String, String> environment = environment(service, action);
     if (action == Action.DEMOTE) {
       environment.put("KOI_REASON", DemoteReason.of(why, goal, urgentUntil != null).word());
@@ -263,7 +264,7 @@ final class Turn {
             service.name(),
             action,
             command,
-            service.spec().folder(),
+            service.spec().workingDir(action),
             environment,
             new RunnerReason.Runs(service.name(), action, why)));
     Running running = Running.begun(id, action, script, now, timeout);
@@ -279,7 +280,8 @@ final class Turn {
     return service.isStray() ? PackageAdapter.Role.SUSPECT : PackageAdapter.Role.STANDBY;
   }
 
-  private Duration timeout(Phase phase, Action action) {
+  private Duration timeout(ServiceRun service, Action action) {
+    Phase phase = service.phase();
     if (action == Action.DEMOTE) {
       boolean afterCut = phase instanceof Phase.EmergencyDemote demote && demote.why() == Why.CUT;
       if (afterCut && goal instanceof Goal.Cut cut) {
@@ -289,13 +291,13 @@ final class Turn {
         return urgentUntil.since(now);
       }
     }
-    return settings.timeout(action);
+    return service.spec().timeout(action, settings);
   }
 
   private Map<String, String> environment(ServiceRun service, Action action) {
     Promotion promotion = service.promotion();
     boolean promoted = promotion != null && wantsPromoted(service);
-    Map<String, String> environment = new TreeMap<>(settings.environment());
+    Map<String, String> environment = service.spec().environment(settings);
     environment.put("KOI_IS_PROMOTED", promoted ? "1" : "0");
     environment.put("KOI_STATE", services.overview().state(found, reached != null, goal).word());
     environment.put("KOI_GROUP", settings.group().text());

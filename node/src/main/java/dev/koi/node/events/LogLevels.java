@@ -50,6 +50,8 @@ final class LogLevels {
           Level.WARN;
       case RunnerReason.CutNow _, RunnerReason.HandsOff _, RunnerReason.CleansUp _ -> Level.WARN;
       case RunnerReason.RecoversLater _, RunnerReason.Vanished _ -> Level.WARN;
+      case RunnerReason.CheckFailed _ -> Level.WARN;
+      case RunnerReason.SettingsChanged _ -> Level.INFO;
       case RunnerReason.Runs _,
           RunnerReason.Interrupted _,
           RunnerReason.NotPromotable _,

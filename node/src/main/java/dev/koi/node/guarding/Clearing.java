@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ final class Clearing {
   private final Diary diary;
   private final GroupName group;
   private GuardedGroup settings;
+  private List<Leftover> ofServices = List.of();
   private Removal removal;
   private boolean inherited;
   private long launch = FIRST;
@@ -62,8 +64,23 @@ final class Clearing {
     settings = next;
   }
 
+  /**
+   * Takes those of the group's services. An address or unit that they name no more has gone with its
+   * service, and may be another group's by the end of the epoch.
+   */
+  void services(List<Leftover> next) {
+    List<Leftover> dropped = new ArrayList<>(ofServices);
+    ofServices = next;
+    dropped.removeIf(each -> each.kind() == Leftover.Kind.MOUNT || leftovers().contains(each));
+    if (!dropped.isEmpty() && !inherited && !isBusy()) {
+      removal = Removal.of(removal.left().stream().filter(each -> !dropped.contains(each)).toList());
+    }
+  }
+
   private List<Leftover> leftovers() {
-    return settings.leftovers();
+    return ofServices.isEmpty()
+        ? settings.leftovers()
+        : Stream.concat(settings.leftovers().stream(), ofServices.stream()).distinct().toList();
   }
 
   /** Something may be promoted from now on. */

@@ -52,6 +52,9 @@ public final class GuardSide {
   private final Terms terms;
   private @Nullable Handed handed;
 
+  /** The services at the last step. */
+  private @Nullable RunnerState known;
+
   /** The epoch of which no process is left. */
   private Epoch emptied = Epoch.NONE;
 
@@ -321,6 +324,10 @@ public final class GuardSide {
 
   /** Everything that follows from the lease and from how the services are. */
   public void step(Tenure tenure, RunnerState services, GroupRunner runner, Moment now) {
+    if (known == null || !services.needsTheSameDuties(known)) {
+      clearing.services(services.leftovers());
+    }
+    known = services;
     if (guards == null) {
       clear(new Wish.Free(), null, services, now); // what a run before left that had guards
       return;

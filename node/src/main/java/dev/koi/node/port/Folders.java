@@ -13,8 +13,9 @@ public interface Folders {
    *
    * @param folder the services folder; of a package, the folder of its control script
    * @param workingDir where services that are single executables run
+   * @param runDir the daemon's, where services of type run have their lock files
    */
-  record Source(GroupSpec.Type type, String folder, String workingDir) {}
+  record Source(GroupSpec.Type type, String folder, String workingDir, String runDir) {}
 
   /**
    * Reads the source now and whenever it changes; each result arrives as an {@link Event.Look} of

@@ -50,8 +50,9 @@ public final class RealFolders implements Folders, AutoCloseable {
           group, ServiceWatch.begin(watcher, script.folder(), script::scan, this::rescan, inbox));
       return;
     }
+    RealScripts.Home home = guard == null ? null : new RealScripts.Home(guard, Path.of(source.runDir()));
     ServiceFolder folder =
-        new ServiceFolder(group, Path.of(source.folder()), Path.of(source.workingDir()));
+        new ServiceFolder(group, Path.of(source.folder()), Path.of(source.workingDir()), home);
     watches.put(
         group, ServiceWatch.begin(watcher, folder.path(), folder::scan, this::rescan, inbox));
   }

@@ -1,6 +1,7 @@
 package dev.koi.node.real;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the services folder (the original's rules: contract, section 3). */
 public final class ServiceFolder {
@@ -36,6 +38,7 @@ public final class ServiceFolder {
   private final GroupName group;
   private final Path folder;
   private final Path workingDir;
+  private final ServiceConfigurer configurer;
 
   /**
    * A folder to read.
@@ -44,6 +47,12 @@ public final class ServiceFolder {
    * @param workingDir service.workingdir: where single executables run
    */
   public ServiceFolder(GroupName group, Path folder, Path workingDir) {
+    this(group, folder, workingDir, null);
+  }
+
+  /** The same with koi-guard, which users, roles and types need; null if it is not installed. */
+  public ServiceFolder(GroupName group, Path folder, Path workingDir, RealScripts.@Nullable Home guard) {
+    this.configurer = new ServiceConfigurer(group, guard);
     this.group = group;
     this.folder = folder.toAbsolutePath();
     this.workingDir = workingDir.toAbsolutePath();
@@ -58,12 +67,13 @@ public final class ServiceFolder {
     try {
       FolderScan scan = FolderScan.of(folder);
       List<ServiceSpec> services = new ArrayList<>();
+      List<ServiceProblem> problems = new ArrayList<>(scan.problems());
       for (FolderScan.Service service : scan.services()) {
-        services.add(spec(service));
+        services.add(configurer.configure(spec(service), service, problems));
       }
       List<String> complaints = new ArrayList<>(scan.notes());
-      scan.problems().forEach(problem -> complaints.add(problem.text() + "; " + problem.advice()));
-      return new Event.Found(group, services, complaints, scan.problems());
+      problems.forEach(problem -> complaints.add(problem.text() + "; " + problem.advice()));
+      return new Event.Found(group, services, complaints, problems);
     } catch (IOException e) {
       String why = "the services folder " + folder + " cannot be read: " + e;
       return new Event.Unread(group, why, Files.notExists(folder, LinkOption.NOFOLLOW_LINKS));
@@ -81,14 +91,7 @@ public final class ServiceFolder {
     }
     Path runsIn = service.single() ? workingDir : service.path();
     return new ServiceSpec(
-        service.name(),
-        service.priority(),
-        service.single(),
-        runsIn.toString(),
-        scripts,
-        service.disabled(),
-        null,
-        service.conf().options());
+        service.name(), service.priority(), service.single(), runsIn.toString(), scripts, service.disabled());
   }
 
   static Script script(ScriptFile file) throws IOException {

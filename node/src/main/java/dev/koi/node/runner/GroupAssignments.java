@@ -48,7 +48,8 @@ record GroupAssignments(NodeName node, Configuration configuration, ClusterSpec 
         section != null
             ? ofSection(GroupName.DEFAULT, section)
             : new GroupAssignment(
-                new Source(GroupSpec.Type.SCRIPT, service.folder(), service.workingDir()),
+                new Source(
+                    GroupSpec.Type.SCRIPT, service.folder(), service.workingDir(), runDir()),
                 settings(GroupName.DEFAULT, configuration.time().statusInterval()),
                 guarded(configuration.node().guards().leftovers(), configuration.time().lease()),
                 false,
@@ -182,7 +183,11 @@ record GroupAssignments(NodeName node, Configuration configuration, ClusterSpec 
     Configuration.Service service = configuration.service();
     boolean elsewhere =
         type == GroupSpec.Type.SCRIPT && !service.workingDir().equals(service.folder());
-    return new Source(type, folder, elsewhere ? service.workingDir() : folder);
+    return new Source(type, folder, elsewhere ? service.workingDir() : folder, runDir());
+  }
+
+  private String runDir() {
+    return configuration.node().runDir();
   }
 
   private GuardedGroup guarded(List<Leftover> leftovers, @Nullable Timing lease) {

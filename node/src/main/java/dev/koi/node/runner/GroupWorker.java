@@ -8,19 +8,19 @@ import dev.koi.core.agreed.Wish;
 import dev.koi.core.guard.Remains;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.RunnerLease;
-import dev.koi.core.message.Action;
 import dev.koi.core.message.GroupDigests;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Lease;
 import dev.koi.core.message.Message.Revoked;
+import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.HolderReason;
 import dev.koi.core.runner.Goal;
 import dev.koi.core.runner.GroupRunner;
 import dev.koi.core.runner.RunnerInput;
-import dev.koi.core.runner.RunnerSettings;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.RunnerStep;
 import dev.koi.core.runner.ServiceSpec;
@@ -71,6 +71,8 @@ final class GroupWorker {
   private final Diary diary;
   private final GuardSide guards;
   private final Launching launching;
+  private final ServiceWatchers watchers;
+  private final boolean hasGuards;
   private final Inheritance earlier;
   private final Shelf shelf;
   private final SelfReport selfReport;
@@ -137,6 +139,8 @@ final class GroupWorker {
     this.guards =
         new GuardSide(group, assignment.guarded(), watchmen, scripts, diary, before, remains);
     this.launching = new Launching(scripts, ports.guards() != null, guards, group);
+    this.hasGuards = ports.guards() != null;
+    this.watchers = new ServiceWatchers(scripts);
     this.earlier = new Inheritance(before, now);
     this.shelf = new Shelf(diary);
     this.selfReport = new SelfReport(self, group, ports.clock(), diary);
@@ -336,10 +340,18 @@ final class GroupWorker {
     if (!all.equals(folder)) {
       feed(new RunnerInput.Found(folder), now);
     }
+    if (holder.lease() != null && !services.leftovers().isEmpty()) {
+      writeTraces(); // a service that joins now may add an address
+    }
   }
 
   /** A script has ended, or a program that removes a leftover. */
   void ended(Event.Ended end, Moment now) {
+    ServiceName watched = watchers.ended(end.launch());
+    if (watched != null) {
+      feed(new RunnerInput.WatcherEnded(watched), now);
+      return;
+    }
     if (!guards.removed(end, now)) {
       feed(new RunnerInput.Ended(end.launch(), end.report()), now);
     }
@@ -507,10 +519,18 @@ final class GroupWorker {
   private void feed(RunnerInput input, Moment now) {
     RunnerStep step = runner.step(services, input, holder.goal(conditions(now), now), now);
     services = step.state();
+    watchers.update(services, this::watcherPlace, now);
     step.reasons().forEach(reason -> diary.note(reason, group));
     NodeName master = orders == null ? null : orders.master();
     boolean fence = orders != null && orders.state().needsFenceBy(self.id());
     step.actions().forEach(action -> launching.act(action, holder.tenure(), master, fence, now));
+  }
+
+  /** Watchers run in the base tree, as status does. */
+  private Scripts.@Nullable Place watcherPlace() {
+    RunnerLease lease = holder.lease();
+    Epoch held = lease == null ? holder.tenure().marks().dead().next() : lease.epoch();
+    return hasGuards ? new Scripts.Place(group, Scripts.Tree.BASE, held.max(guards.ended().next())) : null;
   }
 
   @SuppressWarnings("ReferenceEquality")
@@ -550,6 +570,7 @@ final class GroupWorker {
     if (source != null) {
       Set<String> leftovers = new TreeSet<>();
       assignment.guarded().leftovers().forEach(left -> leftovers.add(left.name()));
+      services.leftovers().forEach(left -> leftovers.add(left.name()));
       memory.markThisRun(
           group, new Traces(leftovers, services.promotable(), source.folder(), source.type()));
       recorded = true;
@@ -674,9 +695,7 @@ final class GroupWorker {
 
   /** How long its scripts may take to demote and stop, with a margin for each rank of services. */
   Duration longestStop(Duration margin) {
-    RunnerSettings settings = runner.settings();
-    Duration each =
-        settings.timeout(Action.DEMOTE).plus(settings.timeout(Action.STOP)).plus(margin);
+    Duration each = services.longestTakeDown(runner.settings()).plus(margin);
     return each.multipliedBy(services.ranks());
   }
 }

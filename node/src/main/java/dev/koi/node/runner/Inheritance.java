@@ -84,7 +84,9 @@ final class Inheritance {
     Map<Action, Script> scripts = new EnumMap<>(Action.class);
     scripts.putAll(spec.scripts());
     scripts.put(Action.DEMOTE, Script.whatever(spec.folder() + "/demote"));
-    return new ServiceSpec(spec.name(), spec.priority(), false, spec.folder(), scripts, spec.disabled());
+    return spec.single()
+        ? new ServiceSpec(spec.name(), spec.priority(), false, spec.folder(), scripts, spec.disabled())
+        : spec.withScripts(scripts);
   }
 
   private static ServiceSpec missing(ServiceName name, String folder) {

@@ -74,6 +74,6 @@ class RealFoldersTest {
   }
 
   private static Source source(Path folder) {
-    return new Source(GroupSpec.Type.SCRIPT, folder.toString(), folder.toString());
+    return new Source(GroupSpec.Type.SCRIPT, folder.toString(), folder.toString(), "/run/koi");
   }
 }

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * One reading of a service's {@code service.conf}.
@@ -80,6 +82,17 @@ public record ServiceConf(
    */
   public static ServiceConf parse(String file, String text) {
     return new ServiceConfParser(InfoText.parse(file, text)).result();
+  }
+
+  /** A mistake at the line of a key that the file has. */
+  public Mistake mistake(String key, String text) {
+    return new Mistake(Objects.requireNonNull(positions.get(key), key), key + ": " + text);
+  }
+
+  /** The same with further errors. */
+  public ServiceConf withErrors(List<Mistake> more) {
+    List<Mistake> all = Stream.concat(errors.stream(), more.stream()).toList();
+    return new ServiceConf(options, applies, all, warnings, positions);
   }
 
   /**

@@ -1,0 +1,36 @@
+package dev.koi.core.runner;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What follows on this node from a service's service.conf.
+ *
+ * @param adapter null: its scripts are run as they are
+ * @param pending the service with changed settings, which apply once it has stopped; null if there
+ *     are none
+ */
+public record ServiceSetup(
+    @Nullable TypeAdapter adapter, Fitness fitness, @Nullable ServiceSpec pending) {
+
+  /** Of a service without a service.conf. */
+  public static final ServiceSetup PLAIN = new ServiceSetup(null, Fitness.FIT, null);
+
+  /**
+   * Whether the settings can be used here. With any value but the first, the node is no candidate.
+   */
+  public enum Fitness {
+    /** They can. */
+    FIT,
+    /** The present ones cannot, so the service runs on with earlier ones. */
+    LAST_GOOD,
+    /**
+     * There are no earlier ones. No action runs, since one with wrong settings could confirm a
+     * demotion.
+     */
+    UNUSABLE,
+  }
+
+  boolean isRunnable() {
+    return fitness != Fitness.UNUSABLE;
+  }
+}

@@ -1,0 +1,72 @@
+package dev.koi.node.real;
+
+import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.runner.ServiceSpec;
+import dev.koi.core.service.ServiceType;
+import dev.koi.wire.services.FolderScan;
+import dev.koi.wire.services.ServiceChecks;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies a service's service.conf, if this machine has what it needs. For one thread; it blocks.
+ */
+final class ServiceConfigurer {
+
+  private final GroupName group;
+  private final RealScripts.@Nullable Home guard;
+  private final ServiceChecks checks;
+
+  ServiceConfigurer(GroupName group, RealScripts.@Nullable Home guard) {
+    this.group = group;
+    this.guard = guard;
+    this.checks = new ServiceChecks(guard == null ? null : guard.guardBinary());
+  }
+
+  /**
+   * The service with its settings.
+   *
+   * @param scripts the service as its scripts alone describe it
+   * @param problems gets the reasons if the settings cannot be used
+   */
+  ServiceSpec configure(
+      ServiceSpec scripts, FolderScan.Service found, List<ServiceProblem> problems) {
+    if (!found.conf().applies()) {
+      return scripts;
+    }
+    ServiceChecks.Installed installed = checks.installed(found.conf(), found.path());
+    List<String> errors = new ArrayList<>();
+    installed.errors().forEach(error -> errors.add(error.toString()));
+    ServiceSpec configured = scripts.with(found.conf().options());
+    ServiceSpec adapted = configured.adapted(installed.promotable(), target(configured, installed));
+    if (guard == null && adapted.needsGuard()) {
+      errors.add(found.path() + " needs the program koi-guard, which is not installed");
+    }
+    for (String error : errors) {
+      String text = "Not a candidate for " + group + ": " + error;
+      String advice =
+          "correct that, and see `koi config check` there; a running service keeps its settings";
+      problems.add(new ServiceProblem(ServiceProblem.Impact.DEGRADED, text, advice));
+    }
+    return errors.isEmpty() ? adapted : configured.unusable();
+  }
+
+  private String target(ServiceSpec service, ServiceChecks.Installed installed) {
+    if (guard != null && service.options().type() instanceof ServiceType.Run) {
+      // Hashed, because the two names together may be too long for a file.
+      byte[] name = (group + "/" + service.name()).getBytes(StandardCharsets.UTF_8);
+      return guard
+          .runDir()
+          .toAbsolutePath()
+          .resolve("programs/" + UUID.nameUUIDFromBytes(name))
+          .toString();
+    }
+    Path agent = installed.agent();
+    return agent == null ? "" : agent.toString();
+  }
+}

@@ -1,0 +1,128 @@
+package dev.koi.wire.services;
+
+import dev.koi.wire.config.Closest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamConstants;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an installed OCF resource agent says about itself.
+ *
+ * @param promotable whether it offers promote and demote
+ */
+record OcfAgent(Map<String, Parameter> parameters, boolean promotable) {
+
+  /** Pacemaker's commands, and the function of ocf-shellfuncs that only calls them. */
+  private static final Pattern PACEMAKER_TOOL =
+      Pattern.compile(
+          "\\b(crm_(master|attribute|resource|mon|node|failcount|standby|simulate|ticket)"
+              + "|attrd_updater|cibadmin|stonith_admin|ocf_promotion_score)\\b");
+
+  private static final int SEARCHED_BYTES = 1 << 20;
+
+  /** A parameter of the meta-data. It is not required if it has a default. */
+  record Parameter(boolean required) {}
+
+  /** The tools of Pacemaker that the agent's text names outside its comments. */
+  static SortedSet<String> pacemakerTools(Path agent) throws IOException {
+    SortedSet<String> tools = new TreeSet<>();
+    try (InputStream in = Files.newInputStream(agent)) {
+      new String(in.readNBytes(SEARCHED_BYTES), StandardCharsets.ISO_8859_1)
+          .lines()
+          .filter(line -> !line.stripLeading().startsWith("#"))
+          .forEach(
+              line -> PACEMAKER_TOOL.matcher(line).results().forEach(m -> tools.add(m.group())));
+    }
+    return tools;
+  }
+
+  /**
+   * Runs its action {@code meta-data}.
+   *
+   * @param guard koi-guard, which takes the daemon's real-time priority from it; null: run it
+   *     directly
+   */
+  static OcfAgent read(Path agent, Path root, @Nullable Path guard) throws IOException {
+    List<String> command =
+        new ArrayList<>(guard == null ? List.of() : List.of(guard.toString(), "as", "-"));
+    command.addAll(List.of(agent.toString(), "meta-data"));
+    CommandOutput output = CommandOutput.of(command, Map.of("OCF_ROOT", root.toString()));
+    if (output.exitCode() != 0) {
+      throw new IOException(output.cause());
+    }
+    try {
+      return parse(output.out());
+    } catch (XMLStreamException e) {
+      throw new IOException(
+          "its output is not XML: " + String.valueOf(e.getMessage()).replace('\n', ' '), e);
+    }
+  }
+
+  private static OcfAgent parse(String text) throws XMLStreamException {
+    XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+    factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+    XMLStreamReader xml = factory.createXMLStreamReader(new StringReader(text.strip()));
+    Map<String, Parameter> parameters = new TreeMap<>();
+    Set<String> actions = new TreeSet<>();
+    String parameter = "";
+    while (xml.hasNext()) {
+      String element = xml.next() == XMLStreamConstants.START_ELEMENT ? xml.getLocalName() : "";
+      if (element.equals("parameter")) {
+        parameter = attribute(xml, "name");
+        parameters.put(parameter, new Parameter(attribute(xml, "required").equals("1")));
+      } else if (element.equals("content") && !attribute(xml, "default").isEmpty()) {
+        parameters.replace(parameter, new Parameter(false));
+      } else if (element.equals("action")) {
+        actions.add(attribute(xml, "name"));
+      }
+    }
+    return new OcfAgent(parameters, actions.contains("promote") && actions.contains("demote"));
+  }
+
+  private static String attribute(XMLStreamReader xml, String name) {
+    return Objects.requireNonNullElse(xml.getAttributeValue(null, name), "");
+  }
+
+  /**
+   * What is wrong with these parameters. {@code trace_ra} and {@code trace_file} are
+   * ocf-shellfuncs' own.
+   */
+  List<String> check(Map<String, String> given) {
+    List<String> errors = new ArrayList<>();
+    for (String name : given.keySet()) {
+      if (!parameters.containsKey(name)
+          && Stream.of("trace_", "CRM_meta_").noneMatch(name::startsWith)) {
+        String hint =
+            Closest.to(name, parameters.keySet().stream())
+                .map(meant -> "did you mean '" + meant + "'?")
+                .orElse("it has: " + String.join(", ", parameters.keySet()));
+        errors.add("has no parameter '" + name + "'; " + hint);
+      }
+    }
+    parameters.forEach(
+        (name, parameter) -> {
+          if (parameter.required() && given.getOrDefault(name, "").isEmpty()) {
+            errors.add("needs the parameter '" + name + "': write params { " + name + " VALUE }");
+          }
+        });
+    return errors;
+  }
+}
