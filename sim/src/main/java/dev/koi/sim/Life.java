@@ -264,6 +264,7 @@ final class Life implements SimProcess.Parent, Daemon {
           Event.Asked _,
           Event.Reload _,
           Event.PackageRead _,
+          Event.FileSaved _,
           Event.Stop _ ->
           scene.trace().say(node.name(), () -> "<- " + event);
       case Event.Reread r ->
@@ -293,6 +294,7 @@ final class Life implements SimProcess.Parent, Daemon {
       case Event.Reload r -> r.why().hashCode();
       case Event.Reread r -> r.ticket();
       case Event.PackageRead r -> r.ticket();
+      case Event.FileSaved f -> f.ticket();
       case Event.Stop s -> s.why().hashCode();
     };
   }

@@ -5,6 +5,7 @@ import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Reread;
 import dev.koi.wire.config.Changed;
+import dev.koi.wire.config.PeersFile;
 import dev.koi.wire.config.Stated;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -53,6 +54,12 @@ final class SimFiles implements ConfigFiles {
   @Override
   public void taken(Reread.Fresh fresh) {
     node.installation().reloaded(readings.get(fresh));
+  }
+
+  /** The next start does not read it: a simulated koi.conf lists every node. */
+  @Override
+  public void savePeers(PeersFile peers, long ticket) {
+    scene.timeline().after(READING_NANOS, () -> life.deliver(new Event.FileSaved(ticket, null)));
   }
 
   private static Stated stated(@Nullable GroupLayout layout) {

@@ -25,6 +25,7 @@ import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.GroupConfig;
 import dev.koi.wire.config.GroupsConfig;
 import dev.koi.wire.config.OnReload;
+import dev.koi.wire.config.PeersFile;
 import dev.koi.wire.config.Stated;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -372,6 +373,11 @@ class GroupWorkersTest {
     @Override
     public void taken(Reread.Fresh fresh) {
       // There is no log to move.
+    }
+
+    @Override
+    public void savePeers(PeersFile peers, long ticket) {
+      throw new AssertionError("no node joins here");
     }
   }
 }

@@ -20,6 +20,7 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.config.Changed;
 import dev.koi.wire.config.OnReload;
+import dev.koi.wire.config.PeersFile;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -71,6 +72,11 @@ class StoreDiskTest {
 
   private static ConfigFiles changed(Ports ports) {
     return new ConfigFiles() {
+      @Override
+      public void savePeers(PeersFile peers, long ticket) {
+        throw new AssertionError("no node joins here");
+      }
+
       @Override
       public void read(long ticket) {
         ports.files().read(ticket);

@@ -4,6 +4,7 @@ import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.config.Loaded;
 import dev.koi.wire.config.Loader;
+import dev.koi.wire.config.PeersFile;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.config.Severity;
 import dev.koi.wire.keys.ClusterKey;
@@ -71,7 +72,7 @@ record Afar(
    * @throws IOException if the configuration cannot be used; the message is for a person
    */
   static Afar others(List<Path> files) throws IOException {
-    Configuration conf = load(files);
+    Configuration conf = PeersFile.applied(load(files), files);
     Configuration.Cluster cluster = conf.cluster();
     return new Afar(
         cluster.id(),

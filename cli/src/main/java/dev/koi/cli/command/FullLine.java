@@ -73,6 +73,8 @@ public final class FullLine {
     commands.put("key", () -> new CommandLine(new Verbs.Parent())
         .addSubcommand("new", new KeyNew(options, world)));
     commands.put("init", () -> new Init(options, world));
+    commands.put("join", () -> new JoinCommand(options, world));
+    commands.put("join-token", () -> new JoinTokenCommand(options, world));
     commands.put("version", () -> new Verbs.Version(options, world));
     commands.put("help", CommandLine.HelpCommand::new);
     return commands;

@@ -1,13 +1,17 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.setup.ConfigPlace;
 import dev.koi.cli.setup.NewCluster;
 import dev.koi.cli.setup.NodeList;
+import dev.koi.cli.setup.OwnAddress;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.name.NodeName;
 import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.config.HostName;
 import dev.koi.wire.config.InitOptions;
 import dev.koi.wire.config.InitOptions.Folders;
+import dev.koi.wire.keys.KeyFile;
+import dev.koi.wire.seal.KeyRing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,8 +43,9 @@ final class Init implements Callable<Integer> {
       paramLabel = "LIST",
       description = "All nodes, this one too: NAME=ADDRESS, separated by commas, with :PORT behind it if the"
           + " port differs. Host names alone are the nodes' names too; addresses alone leave them unknown:"
-          + " then there is no store (default: 127.0.0.1).")
-  private String address = "127.0.0.1";
+          + " then there is no store (default: this node alone, at the address of its default route; the"
+          + " others use 'koi join').")
+  private @Nullable String address;
 
   @Option(names = "--port", paramLabel = "PORT", description = "UDP port of this node (default: 42012).")
   private int port = 42012;
@@ -112,10 +117,11 @@ final class Init implements Callable<Integer> {
     List<String> said = new ArrayList<>();
     try {
       NewCluster cluster = new NewCluster(said::add, force);
-      List<Path> written = loopback == null ? one(cluster, said) : onLoopback(cluster, loopback);
-      said.add("next: " + world.typed("koi") + " config check -f " + written.getFirst());
-      written.forEach(file -> said.add("      " + world.typed("koinode") + " -f " + file));
-      said.add("      " + world.typed("koi") + " status -f " + written.getFirst());
+      if (loopback == null) {
+        one(cluster, said);
+      } else {
+        said.addAll(NextSteps.start(onLoopback(cluster, loopback), world));
+      }
       return reply.done(String.join("\n", said));
     } catch (NodeList.Mistyped e) {
       throw usage(e.text());
@@ -125,13 +131,13 @@ final class Init implements Callable<Integer> {
     }
   }
 
-  private List<Path> one(NewCluster cluster, List<String> said) throws IOException, NodeList.Mistyped {
+  private void one(NewCluster cluster, List<String> said) throws IOException, NodeList.Mistyped {
     if (options.files.size() > 1) {
       throw usage("writes one file: -f once");
     }
-    Path base = folder == null ? Path.of("") : folder;
-    Path file = options.files.isEmpty() ? base.resolve("koi.conf") : options.files.getFirst();
-    NodeList nodes = NodeList.parse(address, port);
+    Path file = options.files.isEmpty() ? ConfigPlace.of(folder) : options.files.getFirst();
+    List<String> found = address == null ? OwnAddress.candidates() : List.of(address);
+    NodeList nodes = NodeList.parse(found.size() == 1 ? found.getFirst() : "127.0.0.1", port);
     NodeName self = name == null ? ofHost() : called(name);
     InitOptions.Voters voters = voters(nodes, self);
     Folders folders = folder == null ? Folders.standard() : NewCluster.below(folder);
@@ -142,7 +148,31 @@ final class Init implements Callable<Integer> {
       said.add(
           "no store: nobody said what the nodes are called (--address NAME=ADDRESS,NAME=ADDRESS)");
     }
-    return List.of(file);
+    boolean alone = voters.equals(new InitOptions.Named(List.of(self))) && nodes.names().size() <= 1;
+    Endpoint first = nodes.endpoints().getFirst();
+    if (alone && address == null) {
+      said.add("this node is " + self + " at " + first.text() + " (--name and --address say otherwise)");
+    }
+    said.addAll(NextSteps.start(List.of(file), world));
+    if (alone && found.size() != 1) {
+      String why = found.isEmpty() ? "no network address" : "several addresses, " + String.join(", ", found);
+      said.add("This machine has " + why + ". To add a node: koi join-token --address HOST");
+    } else if (alone) {
+      said.addAll(tokens(secret, nodes));
+    }
+  }
+
+  private List<String> tokens(InitOptions.Secret secret, NodeList nodes) {
+    try {
+      KeyRing ring =
+          switch (secret) {
+            case InitOptions.Password(String text) -> KeyRing.ofPassword(text, clusterId);
+            case InitOptions.KeyFilePath(String path) -> KeyFile.read(Path.of(path)).ring();
+          };
+      return NextSteps.join(ring, nodes.endpoints());
+    } catch (IOException e) {
+      return List.of("No join token was made: " + Problems.of(e));
+    }
   }
 
   private List<Path> onLoopback(NewCluster cluster, int count) throws IOException, NodeList.Mistyped {

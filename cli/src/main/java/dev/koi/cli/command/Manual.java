@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -179,8 +180,11 @@ final class Manual {
 
   private static void files() {
     page("koi init", Purpose.FILES,
-        "Writes a koi.conf and a key. With --loopback those of a whole cluster on this machine. Of the nodes"
-            + " that it knows by name all keep the store (cluster.electors), unless --electors names fewer.",
+        "Writes a koi.conf and a key. Without --address it begins a cluster of this node, and prints tokens"
+            + " for 'koi join' on the others. With --loopback it writes a whole cluster on this machine. Of"
+            + " the nodes that it knows by name all keep the store (cluster.electors), unless --electors"
+            + " names fewer.",
+        "koi init  # the first node",
         "koi init --name a --address a=10.0.0.1,b=10.0.0.2,c=10.0.0.3",
         "koi init --address db-1,db-2,db-3  # nodes that are called like their hosts",
         "koi init --name w --no-runner --address a=10.0.0.1,b=10.0.0.2,w=10.0.0.3  # w only votes",
@@ -275,7 +279,7 @@ final class Manual {
   /** How a command ends, as {@code code:meaning}. */
   static List<String> exitCodes(String path) {
     List<String> codes = new ArrayList<>(List.of("0:done", "1:refused or failed", "2:wrong arguments"));
-    if (asksADaemon(path) || path.equals("koi exec")) {
+    if (asksADaemon(path) || Set.of("koi exec", "koi join").contains(path)) {
       codes.add("3:nobody reachable, or no quorum in time");
     }
     if (path.equals("koi") || path.equals("koi status")) {

@@ -17,11 +17,16 @@ record Reply(String command, Options options, World world) {
 
   /** Prints what went wrong and returns the exit code. */
   int failed(String text) {
+    return refused(Refusal.FAILED, text);
+  }
+
+  /** The same with the exit code of this refusal. */
+  int refused(Refusal refusal, String text) {
     if (options.format == Options.Format.JSON) {
-      world.out().println(ApiJson.write(Response.refused(Refusal.FAILED, text)));
+      world.out().println(ApiJson.write(Response.refused(refusal, text)));
     } else {
       world.err().println(command + ": " + text);
     }
-    return ExitCode.FAILED;
+    return refusal.code();
   }
 }

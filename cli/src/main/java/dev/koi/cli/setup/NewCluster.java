@@ -5,6 +5,7 @@ import dev.koi.wire.config.InitOptions;
 import dev.koi.wire.config.InitOptions.Folders;
 import dev.koi.wire.config.Loaded;
 import dev.koi.wire.config.Loader;
+import dev.koi.wire.config.PeersFile;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.keys.Key;
 import dev.koi.wire.keys.KeyFile;
@@ -70,6 +71,7 @@ public final class NewCluster {
               + loaded.problems().stream().map(Problem::toString).collect(Collectors.joining("\n")));
     }
     replace(file, text, options.secret() instanceof InitOptions.Password);
+    Files.deleteIfExists(PeersFile.of(file)); // it would override what the new file says
     told.accept("wrote " + file);
     Path services = Path.of(options.folders().services());
     boolean ours = options.runner() && !options.folders().equals(Folders.standard());

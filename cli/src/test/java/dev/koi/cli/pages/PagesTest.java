@@ -30,7 +30,7 @@ class PagesTest {
       assertThat(page).containsOnlyOnce("| `" + option + "` |");
     }
     assertThat(page)
-        .contains("All but `koi exec`, `koi config`, `koi key`, `koi init`, `koi version` take them.");
+        .contains("All but `koi exec`, `koi config`, `koi key`, `koi init`, `koi join`,");
   }
 
   @Test

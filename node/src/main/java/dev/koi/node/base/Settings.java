@@ -44,6 +44,11 @@ public record Settings(
     return new Settings(configuration, name, keys, transport, boot, machine, version, level);
   }
 
+  /** The same run after a change that the cluster made itself: other electors, or a rotated key. */
+  public Settings with(Configuration next, KeyRing ring) {
+    return new Settings(next, name, ring, transport, boot, machine, version, supportedLevel);
+  }
+
   /** The same run by what was read later. */
   public Settings with(Reread.Fresh fresh) {
     return new Settings(

@@ -16,6 +16,7 @@ import dev.koi.node.admin.DeclarationServer;
 import dev.koi.node.admin.EventsHandler;
 import dev.koi.node.admin.FromAfar;
 import dev.koi.node.admin.GroupDeclarer;
+import dev.koi.node.admin.JoinService;
 import dev.koi.node.admin.LocalHandler;
 import dev.koi.node.admin.Orders;
 import dev.koi.node.admin.Owed;
@@ -70,6 +71,7 @@ import dev.koi.node.status.StatusBuilder;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.datagram.MalformedMessage;
+import dev.koi.wire.join.JoinExchange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -105,6 +107,7 @@ public final class Daemon implements Handler {
   private final GroupDeclarer declarer;
   private final DeclarationServer declarations;
   private final FromAfar fromAfar;
+  private final JoinService joins;
   private final HealthMonitor health;
   private final RequestRouter counter;
   private final Mail mail;
@@ -181,6 +184,7 @@ public final class Daemon implements Handler {
     this.health = new HealthMonitor(cluster, faults, store::member, diary, reporting::health);
     this.declarer = new GroupDeclarer(cluster, post, ports.folders(), ports.entropy(), diary);
     this.declarations = new DeclarationServer(cluster, election, post, diary);
+    this.joins = new JoinService(cluster, store::member, ports, diary);
     this.reloading = new Reloading(self, ports.files(), diary, declarer, store::lost);
     this.counter =
         new RequestRouter(cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store::member);
@@ -213,7 +217,10 @@ public final class Daemon implements Handler {
     watchmen.invalidate();
     runner.noteGap(now); // before anything is drawn from the event (SAFETY R4)
     beginAnyway(now);
-    Inbound inbound = event instanceof Event.Arrived a ? links.receive(a.from(), a.datagram(), now) : null;
+    Inbound inbound = null;
+    if (event instanceof Event.Arrived a && !JoinExchange.isRequest(a.datagram())) {
+      inbound = links.receive(a.from(), a.datagram(), now);
+    }
     if (inbound != null && inbound.isNothing() && !owing) {
       return; // garbage; of fifty thousand a second each costs what it takes to see that
     }
@@ -329,7 +336,8 @@ public final class Daemon implements Handler {
     boolean news = true;
     switch (event) {
       case Event.Tick _ -> {}
-      case Event.Arrived _ -> throw new IllegalStateException("what came in it has been received");
+      case Event.Arrived join -> news = begun && !departure.hasLeft() && joins.receive(join, now);
+      case Event.FileSaved f -> joins.saved(f, now);
       case Event.Saved s -> {
         memory.saved(s.ticket());
         runner.saved(now);
@@ -475,6 +483,7 @@ public final class Daemon implements Handler {
     telling.step(electors(now), now);
     watchmen.step();
     counter.step(now);
+    joins.step(now);
     reloading.step(now);
   }
 

@@ -1,6 +1,7 @@
 package dev.koi.node.port;
 
 import dev.koi.wire.config.Changed;
+import dev.koi.wire.config.PeersFile;
 import java.util.List;
 
 /** The configuration's files, and what follows them that is not the daemon's own. */
@@ -14,4 +15,7 @@ public interface ConfigFiles {
 
   /** What was read counts from now on, in place: the log follows. */
   void taken(Reread.Fresh fresh);
+
+  /** Replaces the peers file, durably; exactly one {@link Event.FileSaved} of this ticket follows. */
+  void savePeers(PeersFile peers, long ticket);
 }

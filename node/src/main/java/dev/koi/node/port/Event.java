@@ -150,6 +150,9 @@ public sealed interface Event {
   /** The configuration was read again. */
   record Reread(long ticket, dev.koi.node.port.Reread what) implements Event {}
 
+  /** A file beside the configuration is on disk, or else {@code failure} says why not. */
+  record FileSaved(long ticket, @Nullable String failure) implements Event {}
+
   /** Stop in good order: demote, stop, say farewell. */
   record Stop(String why) implements Event {}
 }

@@ -7,6 +7,7 @@ import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.HostName;
 import dev.koi.wire.config.Loaded;
 import dev.koi.wire.config.Loader;
+import dev.koi.wire.config.PeersFile;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.config.Severity;
 import dev.koi.wire.config.Stated;
@@ -69,6 +70,11 @@ final class Reader {
     NodeName name = options.name() == null && written != null ? written : otherwise;
     if (name == null) {
       return new Reread.Mistakes(append(lines, nameless));
+    }
+    try {
+      configuration = PeersFile.applied(configuration, files);
+    } catch (IOException e) {
+      return new Reread.Mistakes(append(lines, Words.of(e)));
     }
     try {
       KeyRing keys = ClusterKey.ring(configuration.cluster());

@@ -1,12 +1,16 @@
 package dev.koi.node.start;
 
+import dev.koi.node.log.Words;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Reread;
 import dev.koi.wire.config.Changed;
 import dev.koi.wire.config.OnReload;
+import dev.koi.wire.config.PeersFile;
+import dev.koi.wire.text.AtomicFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +71,23 @@ final class Rereading implements ConfigFiles, AutoCloseable {
   @Override
   public void taken(Reread.Fresh fresh) {
     goBy(fresh);
+  }
+
+  @Override
+  public void savePeers(PeersFile peers, long ticket) {
+    Path file = PeersFile.of(reader.files().getLast());
+    thread.execute(
+        () -> {
+          String failure = null;
+          try {
+            if (!Files.exists(file) || !Files.readString(file).equals(peers.text())) {
+              AtomicFile.write(file, peers.text(), AtomicFile.PUBLIC);
+            }
+          } catch (IOException e) {
+            failure = "Cannot write " + file + ": " + Words.of(e);
+          }
+          inbox.accept(new Event.FileSaved(ticket, failure));
+        });
   }
 
   /** By what the node goes now. */

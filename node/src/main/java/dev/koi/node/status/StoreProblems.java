@@ -34,15 +34,18 @@ final class StoreProblems {
   private static final Duration SILENT = Duration.ofSeconds(3);
 
   private final ClusterView cluster;
-  private final List<NodeName> listed;
 
   StoreProblems(ClusterView cluster) {
     this.cluster = cluster;
-    this.listed = cluster.self().configuration().cluster().electors();
+  }
+
+  /** Read each time: it changes when a node joins. */
+  private List<NodeName> listed() {
+    return cluster.self().configuration().cluster().electors();
   }
 
   List<Problem> list(Moment now) {
-    if (listed.isEmpty()) {
+    if (listed().isEmpty()) {
       return List.of();
     }
     List<Problem> problems = new ArrayList<>();
@@ -81,10 +84,11 @@ final class StoreProblems {
   private void differs(Members members, List<Problem> problems) {
     SortedSet<NodeName> voters = new TreeSet<>();
     members.voters().forEach(voter -> voters.add(voter.name()));
-    if (!voters.equals(new TreeSet<>(listed))) {
+    if (!voters.equals(new TreeSet<>(listed()))) {
       problems.add(
           new Problem(
-              "cluster.electors lists " + words(listed) + ", and the members that vote are " + words(voters),
+              "cluster.electors lists " + words(listed()) + ", and the members that vote are "
+                  + words(voters),
               cluster.self().settings().name().text(),
               null,
               "koi member list shows who counts; write the same into koi.conf"));

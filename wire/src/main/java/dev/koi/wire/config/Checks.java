@@ -5,6 +5,8 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.wire.config.Setting.Effect;
 import dev.koi.wire.info.Position;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -123,7 +125,7 @@ final class Checks {
         problems.error(at, "cluster.electors names " + elector + " twice");
       }
     }
-    if (electors.size() == 2) {
+    if (electors.size() == 2 && !Files.exists(PeersFile.of(Path.of(origin.file())))) { // else outdated
       problems.warning(
           at,
           "of two electors both are needed: the loss of either stops failover; a third node with"

@@ -17,12 +17,23 @@ public final class ClusterKey {
    */
   public static KeyRing ring(Configuration.Cluster cluster) throws IOException {
     if (cluster.keyfile() != null) {
-      KeyFile file = KeyFile.read(Path.of(cluster.keyfile()));
-      return KeyRing.of(file.keys().stream().map(Key::secret).toList());
+      return KeyFile.read(Path.of(cluster.keyfile())).ring();
     }
     if (cluster.password() == null) {
       throw new BadKeyFile("neither cluster.keyfile nor cluster.password is set");
     }
     return KeyRing.ofPassword(cluster.password(), cluster.id());
+  }
+
+  /**
+   * 32 bytes from which the passwords of services are derived: the same on every node, also on one that
+   * joins after {@code koi key rotate}.
+   *
+   * @throws IOException if the key file cannot be used
+   */
+  public static byte[] serviceSecret(Configuration.Cluster cluster) throws IOException {
+    return cluster.keyfile() == null
+        ? ring(cluster).derive(KeyFile.SERVICE_SECRET_PURPOSE)
+        : KeyFile.read(Path.of(cluster.keyfile())).serviceSecret().secret();
   }
 }

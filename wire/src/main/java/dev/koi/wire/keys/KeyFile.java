@@ -1,5 +1,6 @@
 package dev.koi.wire.keys;
 
+import dev.koi.wire.seal.KeyRing;
 import dev.koi.wire.text.BoundedFile;
 import dev.koi.wire.text.Encodings;
 import dev.koi.wire.text.LookAlikes;
@@ -20,15 +21,26 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of a cluster: text, one {@code id base64} a line. The first seals, all open; so a new
  * key is first appended on every node, then moved to the top on every node, and the old one removed
  * last.
  *
+ * <p>Two directives are written as comments, so that older versions skip them.
+ *
  * @param keys at least one, no name twice
+ * @param pinnedSecret the {@link #serviceSecret} from before the first rotation; null until then
+ * @param rotatingTo the name of the key to which a rotation is under way; null if none is
  */
-public record KeyFile(List<Key> keys) {
+public record KeyFile(List<Key> keys, @Nullable Key pinnedSecret, @Nullable String rotatingTo) {
+
+  static final String SERVICE_SECRET_PURPOSE = "koi service secret";
+
+  private static final String DIRECTIVE = ";! ";
+  private static final String SERVICE_SECRET = "service-secret";
+  private static final String ROTATING_TO = "rotating-to";
 
   private static final int LARGEST_BYTES = 64 * 1024;
 
@@ -43,6 +55,22 @@ public record KeyFile(List<Key> keys) {
     if (keys.isEmpty()) {
       throw new IllegalArgumentException("a key file has at least one key");
     }
+  }
+
+  /** One that was never rotated. */
+  public KeyFile(List<Key> keys) {
+    this(keys, null, null);
+  }
+
+  public KeyRing ring() {
+    return KeyRing.of(keys.stream().map(Key::secret).toList(), text());
+  }
+
+  /** What the passwords of services are derived from. It stays the same when the key is rotated. */
+  public Key serviceSecret() {
+    return pinnedSecret == null
+        ? new Key(SERVICE_SECRET, ring().derive(SERVICE_SECRET_PURPOSE))
+        : pinnedSecret;
   }
 
   /** The key that seals. */
@@ -68,6 +96,13 @@ public record KeyFile(List<Key> keys) {
           .append(Base64.getEncoder().encodeToString(key.secret()))
           .append('\n');
     }
+    if (pinnedSecret != null) {
+      String encoded = Base64.getEncoder().encodeToString(pinnedSecret.secret());
+      out.append(DIRECTIVE + SERVICE_SECRET + " ").append(encoded).append('\n');
+    }
+    if (rotatingTo != null) {
+      out.append(DIRECTIVE + ROTATING_TO + " ").append(rotatingTo).append('\n');
+    }
     return out.toString();
   }
 
@@ -75,10 +110,17 @@ public record KeyFile(List<Key> keys) {
   public static KeyFile parse(String text) throws BadKeyFile {
     List<Key> keys = new ArrayList<>();
     Set<String> ids = new HashSet<>();
+    Key pinnedSecret = null;
+    String rotatingTo = null;
     int number = 0;
     for (String raw : text.split("\r\n|\n|\r", -1)) {
       number++;
       String line = withPlainSpaces(raw).strip();
+      if (line.startsWith(DIRECTIVE + SERVICE_SECRET + " ")) {
+        pinnedSecret = parseLine(line.substring(DIRECTIVE.length()), number);
+      } else if (line.startsWith(DIRECTIVE + ROTATING_TO + " ")) {
+        rotatingTo = line.substring((DIRECTIVE + ROTATING_TO).length()).strip();
+      }
       if (line.isEmpty() || line.startsWith(";") || line.startsWith("#")) {
         continue;
       }
@@ -92,7 +134,7 @@ public record KeyFile(List<Key> keys) {
       throw new BadKeyFile(
           "no key in it: expected lines of a name and " + Key.LENGTH + " bytes in base64");
     }
-    return new KeyFile(keys);
+    return new KeyFile(keys, pinnedSecret, ids.contains(rotatingTo) ? rotatingTo : null);
   }
 
   /** Names and keys are ASCII, so a non-breaking or invisible space from a paste can only be a separator. */

@@ -46,7 +46,10 @@ public final class KeyRing {
   /** By hint, the first one first: pseudo-random keys that HKDF extracted from the secrets. */
   private final Map<Integer, SecretKey> keys = new LinkedHashMap<>();
 
-  private KeyRing(List<byte[]> secrets) {
+  private final @Nullable String keyFile;
+
+  private KeyRing(List<byte[]> secrets, @Nullable String keyFile) {
+    this.keyFile = keyFile;
     if (secrets.isEmpty()) {
       throw new IllegalArgumentException("a key ring needs a key");
     }
@@ -73,7 +76,26 @@ public final class KeyRing {
    * @throws IllegalArgumentException if there is none, or one is not 32 bytes long
    */
   public static KeyRing of(List<byte[]> secrets) {
-    return new KeyRing(secrets);
+    return new KeyRing(secrets, null);
+  }
+
+  /** The same, with the text of the key file that holds these secrets. */
+  public static KeyRing of(List<byte[]> secrets, String keyFile) {
+    return new KeyRing(secrets, keyFile);
+  }
+
+  /** The text of its key file, for a node that joins and for a rotation; null if it has none. */
+  public @Nullable String keyFile() {
+    return keyFile;
+  }
+
+  /** A secret of 32 bytes for another purpose than datagrams, derived from the key that seals. */
+  public byte[] derive(String purpose) {
+    try {
+      return expand(Objects.requireNonNull(keys.get(first)), text(purpose), SECRET_BYTES);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("HKDF-SHA256 refused to expand", e);
+    }
   }
 
   /** The ring of one key, stretched from a password by PBKDF2 with HMAC-SHA256. Takes its time. */
@@ -86,7 +108,7 @@ public final class KeyRing {
             SECRET_BYTES * Byte.SIZE);
     try {
       SecretKeyFactory pbkdf2 = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256");
-      return new KeyRing(List.of(pbkdf2.generateSecret(spec).getEncoded()));
+      return new KeyRing(List.of(pbkdf2.generateSecret(spec).getEncoded()), null);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java runtime lacks PBKDF2 with HMAC-SHA256", e);
     } finally {

@@ -1,0 +1,269 @@
+package dev.koi.cli.command;
+
+import dev.koi.cli.client.JoinClient;
+import dev.koi.cli.command.Manual.Page;
+import dev.koi.cli.command.Manual.Purpose;
+import dev.koi.cli.setup.ConfigPlace;
+import dev.koi.cli.setup.JoinFiles;
+import dev.koi.cli.setup.NewCluster;
+import dev.koi.cli.setup.OwnAddress;
+import dev.koi.core.lease.Profile;
+import dev.koi.core.name.NodeName;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.config.Configuration.Endpoint;
+import dev.koi.wire.config.HostName;
+import dev.koi.wire.config.InitOptions;
+import dev.koi.wire.config.InitOptions.Folders;
+import dev.koi.wire.join.JoinAnswer;
+import dev.koi.wire.join.JoinRequest;
+import dev.koi.wire.join.JoinToken;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code koi join}: gets the key and the addresses from a running cluster, and writes koi.conf. */
+@CommandLine.Command(name = "join")
+final class JoinCommand implements Callable<Integer>, Documented {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final Options options;
+  private final World world;
+
+  @Spec private @Nullable CommandSpec spec;
+
+  @Parameters(
+      paramLabel = "TOKEN",
+      description = "From 'koi init' or 'koi join-token'; - reads it from standard input.")
+  private String token = "";
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "This node's name (default: the host's).")
+  private @Nullable String name;
+
+  @Option(
+      names = "--address",
+      paramLabel = "HOST",
+      description = "Where the others reach this node (default: the address that it asks from).")
+  private @Nullable String address;
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description = "UDP port of this node (default: 42012).")
+  private int port = 42012;
+
+  @Option(
+      names = "--folder",
+      paramLabel = "DIR",
+      description = "Everything below this folder: koi.conf, state, run, services.")
+  private @Nullable Path folder;
+
+  @Option(
+      names = {"--no-runner", "--witness"},
+      description = "This node votes but runs no services.")
+  private boolean noRunner;
+
+  @Option(names = "--no-elector", description = "This node runs services but does not vote.")
+  private boolean noElector;
+
+  @Option(
+      names = "--replace",
+      description = "This node takes the place of a lost node of its name.")
+  private boolean replace;
+
+  @Option(
+      names = "--force",
+      description = "Replace koi.conf and koi.key if they exist; copies are kept.")
+  private boolean force;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      description = "How long to keep asking (default: 30s).")
+  private @Nullable String timeout;
+
+  JoinCommand(Options options, World world) {
+    this.options = options;
+    this.world = world;
+  }
+
+  @Override
+  public Page page() {
+    return new Page(
+        Purpose.FILES,
+        "Joins this machine to a running cluster. It gets the cluster key, encrypted, and writes"
+            + " koi.conf and koi.key. Once started, the node becomes a voter by itself; the other"
+            + " nodes need no change. If no answer came, run it again with the same token.",
+        "koi join TOKEN",
+        "koi join TOKEN --witness  # votes, and runs no services",
+        "koi join TOKEN --name db-2 --replace  # in place of a lost machine");
+  }
+
+  @Override
+  public Integer call() {
+    String complaint = timeout == null ? null : options.value("--timeout", timeout);
+    if (complaint != null) {
+      throw usage(complaint);
+    }
+    if (options.files.size() > 1) {
+      throw usage("writes one file: -f once");
+    }
+    if (noRunner && noElector) {
+      throw usage("takes --no-runner or --no-elector, not both");
+    }
+    Reply reply = new Reply("koi join", options, world);
+    try {
+      return join(readToken(), name(), endpoint(), reply);
+    } catch (IOException e) {
+      return reply.failed(Problems.of(e));
+    }
+  }
+
+  private int join(JoinToken parsed, NodeName self, Endpoint own, Reply reply) throws IOException {
+    Path file = options.files.isEmpty() ? ConfigPlace.of(folder) : options.files.getFirst();
+    Folders folders = folder == null ? Folders.standard() : NewCluster.below(folder);
+    JoinFiles files = new JoinFiles(file, force);
+    String attempt = files.begin();
+    Path store = Path.of(folders.state(), "store");
+    if (Files.exists(store)) {
+      files.abandon();
+      return reply.failed(
+          "this machine has the store of an earlier cluster; stop koinode, and move "
+              + store
+              + " away");
+    }
+    JoinRequest request =
+        new JoinRequest(
+            self, attempt, !noElector, address == null ? null : own.host(), own.port(), replace);
+    Consumer<String> progress = options.format == Options.Format.JSON ? _ -> {} : this::progress;
+    JoinClient.Result result =
+        new JoinClient(Objects.requireNonNullElse(options.timeout, PATIENCE), progress)
+            .ask(parsed, request);
+    return switch (result.answer()) {
+      case JoinAnswer.Granted grant -> {
+        List<String> said = new ArrayList<>();
+        List<Endpoint> transport =
+            reachable(grant.transport(), Objects.requireNonNull(result.from()));
+        files.finish(
+            grant, options(grant, request, transport, files.secret(grant), folders), said::add);
+        String role = noElector ? "runner" : noRunner ? "witness" : "voter";
+        said.addFirst("joined cluster " + grant.clusterId() + " as " + self + " (" + role + ")");
+        grant.notes().forEach(note -> said.add("warning: " + note));
+        said.addAll(NextSteps.start(List.of(file), world));
+        yield reply.done(String.join("\n", said));
+      }
+      case JoinAnswer.Refused refused -> {
+        files.abandon();
+        yield reply.failed(refused.why());
+      }
+      case JoinAnswer.UnknownToken _ -> {
+        files.abandon();
+        yield reply.failed(
+            "the node at "
+                + host(Objects.requireNonNull(result.from()))
+                + " does not accept the token: it is for another cluster, or the key was rotated"
+                + " since; `koi join-token` prints a new one");
+      }
+      case JoinAnswer.Retry retry ->
+          reply.refused(
+              Refusal.UNREACHABLE, retry.why() + "\nnext: run this again, with the same token");
+    };
+  }
+
+  /** A first node may list itself as 127.0.0.1; from here it is at the address that answered. */
+  private static List<Endpoint> reachable(List<Endpoint> transport, InetSocketAddress leader) {
+    if (leader.getAddress().isLoopbackAddress()) {
+      return transport;
+    }
+    Endpoint answered = new Endpoint(host(leader), leader.getPort());
+    return transport.stream().map(e -> OwnAddress.isLoopback(e) ? answered : e).distinct().toList();
+  }
+
+  private static String host(InetSocketAddress address) {
+    return address.getAddress().getHostAddress();
+  }
+
+  private InitOptions options(
+      JoinAnswer.Granted grant,
+      JoinRequest request,
+      List<Endpoint> transport,
+      InitOptions.Secret secret,
+      Folders folders)
+      throws IOException {
+    return new InitOptions(
+        request.name(),
+        !noElector,
+        !noRunner,
+        request.port(),
+        grant.clusterId(),
+        transport,
+        new InitOptions.Named(grant.electors()),
+        secret,
+        Profile.named(grant.profile())
+            .orElseThrow(
+                () ->
+                    new IOException("unknown profile " + grant.profile() + "; upgrade this node")),
+        folders,
+        false);
+  }
+
+  private void progress(String line) {
+    world.err().println(line);
+    world.err().flush();
+  }
+
+  private JoinToken readToken() throws IOException {
+    try {
+      return JoinToken.parse(token.equals("-") ? world.in().line() : token);
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private NodeName name() {
+    if (name == null) {
+      try {
+        return HostName.read();
+      } catch (IOException e) {
+        throw usage("--name is needed: " + e.getMessage());
+      }
+    }
+    if (!NodeName.isLegal(name)) {
+      throw usage("--name has 1 to 64 letters, digits, dots, dashes or underscores");
+    }
+    return new NodeName(name);
+  }
+
+  /** The port, and the host if {@code --address} names one. */
+  private Endpoint endpoint() {
+    if (port < 1 || port > 65_535) {
+      throw usage("--port is a port from 1 to 65535, not " + port);
+    }
+    try {
+      return address == null ? new Endpoint("", port) : Endpoint.of(address, port);
+    } catch (IllegalArgumentException e) {
+      throw usage("--address: " + e.getMessage());
+    }
+  }
+
+  private ParameterException usage(String text) {
+    return new ParameterException(Objects.requireNonNull(spec).commandLine(), text);
+  }
+}

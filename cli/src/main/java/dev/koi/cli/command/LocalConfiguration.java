@@ -1,0 +1,32 @@
+package dev.koi.cli.command;
+
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.Loaded;
+import dev.koi.wire.config.Loader;
+import dev.koi.wire.config.PeersFile;
+import dev.koi.wire.config.Problem;
+import dev.koi.wire.config.Severity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The configuration of this machine's node, as koinode would read it. */
+final class LocalConfiguration {
+
+  private LocalConfiguration() {}
+
+  /** Throws the first error in it, with its place. */
+  static Configuration load(Options options) throws IOException {
+    List<Path> files = options.files.isEmpty() ? Loader.defaultFiles() : options.files;
+    Loaded loaded = Loader.loadAtStart(files, null);
+    if (loaded.configuration() == null) {
+      throw new IOException(
+          loaded.problems().stream()
+              .filter(problem -> problem.severity() == Severity.ERROR)
+              .map(Problem::toString)
+              .findFirst()
+              .orElse("the configuration cannot be used"));
+    }
+    return PeersFile.applied(loaded.configuration(), files);
+  }
+}

@@ -1,0 +1,44 @@
+package dev.koi.cli.command;
+
+import dev.koi.cli.setup.ConfigPlace;
+import dev.koi.wire.config.Configuration.Endpoint;
+import dev.koi.wire.seal.KeyRing;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What {@code koi init} and {@code koi join} say to do next. */
+final class NextSteps {
+
+  private NextSteps() {}
+
+  /** How to start the nodes of these files. */
+  static List<String> start(List<Path> files, World world) {
+    String koi = world.typed("koi");
+    if (ConfigPlace.isInstalled(files.getFirst())) {
+      return List.of(
+          "next: " + koi + " service add ...  (the same services on every node)",
+          "      systemctl enable --now koinode",
+          "      " + koi + " status");
+    }
+    List<String> lines = new ArrayList<>();
+    lines.add("next: " + koi + " config check -f " + files.getFirst());
+    files.forEach(file -> lines.add("      " + world.typed("koinode") + " -f " + file));
+    lines.add("      " + koi + " status -f " + files.getFirst());
+    return lines;
+  }
+
+  /** Two tokens, since a cluster needs three voters to survive the loss of one. */
+  static List<String> join(KeyRing ring, List<Endpoint> places) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "Once this node runs, run one of these on each other node (each works once, for 1 hour):");
+    for (int i = 0; i < 2; i++) {
+      lines.add(
+          "      koi join "
+              + JoinTokenCommand.issue(ring, places, JoinTokenCommand.DEFAULT_LIFETIME));
+    }
+    lines.add("`koi join-token` prints another token.");
+    return lines;
+  }
+}

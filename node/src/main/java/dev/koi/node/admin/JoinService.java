@@ -1,0 +1,51 @@
+package dev.koi.node.admin;
+
+import dev.koi.core.time.Moment;
+import dev.koi.node.events.Diary;
+import dev.koi.node.port.Event;
+import dev.koi.node.port.Ports;
+import dev.koi.node.quorum.raft.Member;
+import dev.koi.node.status.ClusterView;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** All that a daemon does for nodes that join: the exchange, their votes, and the peers file. */
+public final class JoinService {
+
+  private static final Duration INTERVAL = Duration.ofMillis(200);
+
+  private final Supplier<@Nullable Member> members;
+  private final JoinServer server;
+  private final MemberAdmission admission;
+  private final PeersRecorder peers;
+  private Moment due;
+
+  public JoinService(
+      ClusterView cluster, Supplier<@Nullable Member> members, Ports ports, Diary diary) {
+    this.members = members;
+    this.server = new JoinServer(cluster, members, ports, diary);
+    this.admission = new MemberAdmission(cluster, diary);
+    this.peers = new PeersRecorder(cluster.self(), ports, diary);
+    this.due = cluster.self().began();
+  }
+
+  /** Takes a datagram that {@link JoinExchange#isRequest}; false if it changes nothing. */
+  public boolean receive(Event.Arrived arrived, Moment now) {
+    return server.receive(arrived.from(), arrived.datagram(), now);
+  }
+
+  public void saved(Event.FileSaved event, Moment now) {
+    peers.saved(event, now);
+  }
+
+  /** Called at least with every heartbeat, so nobody has to wake for it. */
+  public void step(Moment now) {
+    Member member = members.get();
+    if (member != null && !now.isBefore(due)) {
+      due = now.plus(INTERVAL);
+      admission.step(member, now);
+      peers.step(member, now);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package dev.koi.node.admin;
+
+import dev.koi.core.heard.Peer;
+import dev.koi.core.join.JoinRecords;
+import dev.koi.core.join.JoinedNode;
+import dev.koi.core.message.Seat;
+import dev.koi.core.name.MemberId;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.raft.Members;
+import dev.koi.core.raft.MembersChange;
+import dev.koi.core.store.Command;
+import dev.koi.core.store.Outcome;
+import dev.koi.core.store.Store;
+import dev.koi.core.time.Moment;
+import dev.koi.node.consensus.Fate;
+import dev.koi.node.events.Diary;
+import dev.koi.node.quorum.raft.Member;
+import dev.koi.node.status.ClusterView;
+import dev.koi.wire.store.Proposal;
+import dev.koi.wire.store.ProposalCodec;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * On the leader: makes a node that joined a learner, then a voter, and forgets members that were
+ * removed.
+ */
+final class MemberAdmission {
+
+  private final ClusterView cluster;
+  private final Diary diary;
+  private boolean writing;
+
+  MemberAdmission(ClusterView cluster, Diary diary) {
+    this.cluster = cluster;
+    this.diary = diary;
+  }
+
+  /** A change that the consensus refuses for now is tried again at the next call. */
+  void step(Member member, Moment now) {
+    if (!member.leads() || writing) {
+      return;
+    }
+    JoinRecords records = new JoinRecords(member.state().store());
+    List<NodeName> pending = records.pending();
+    for (NodeName name : pending) {
+      admit(name, member, now);
+    }
+    Set<NodeName> names = names(member);
+    for (JoinedNode node : records.nodes()) {
+      if (node.voter() && !names.contains(node.name()) && !pending.contains(node.name())) {
+        record(member, JoinRecords.forget(node.name()));
+      }
+    }
+  }
+
+  private void admit(NodeName name, Member member, Moment now) {
+    Peer peer = cluster.heard().named(name.text()).orElse(null);
+    Seat seat = peer == null ? null : peer.heartbeat().seat();
+    if (peer == null
+        || seat == null
+        || !peer.isFresh(now, cluster.self().patience())
+        || !member.cluster().equals(seat.home())
+        || !peer.card().supports(member.requiredLevel())) {
+      return;
+    }
+    MemberId id = new MemberId(name, seat.member());
+    Members members = member.raft().members();
+    Set<NodeName> names = names(member);
+    if (members.isVoter(id)) {
+      record(member, JoinRecords.clearPending(name));
+    } else if (members.isLearner(id)) {
+      member.consensus().change(new MembersChange.Promote(id), fate -> promoted(name, fate), now);
+    } else if (!names.contains(name) && names.size() < Member.MOST_MEMBERS) {
+      // A member of this name with another id is replaced like one that lost its disk.
+      member.consensus().change(new MembersChange.AddLearner(id), _ -> {}, now);
+    }
+  }
+
+  private void promoted(NodeName name, Fate<Void> fate) {
+    if (fate instanceof Fate.Done<Void>) {
+      diary.info("Node " + name + " has caught up and is now a voter");
+    }
+  }
+
+  private void record(Member member, Command command) {
+    writing = true;
+    write(member, command, _ -> writing = false);
+  }
+
+  /** Writes one of koi's own keys. {@code then} is told whether it is known to be committed. */
+  static void write(Member member, Command command, Consumer<Boolean> then) {
+    Proposal proposal = new Proposal.OfStore(new Store.Request(member.drawn(), 1, command));
+    member.write(
+        ProposalCodec.encode(proposal),
+        fate -> then.accept(fate instanceof Fate.Done<Outcome>(Outcome.Done _)));
+  }
+
+  /** The names of voters and learners. */
+  static Set<NodeName> names(Member member) {
+    Members members = member.raft().members();
+    return Stream.concat(members.voters().stream(), members.learners().stream())
+        .map(MemberId::name)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+}

@@ -1,0 +1,106 @@
+package dev.koi.wire.config;
+
+import dev.koi.core.name.NodeName;
+import dev.koi.wire.config.Configuration.Endpoint;
+import dev.koi.wire.text.BoundedFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What a member has learned about its cluster since its koi.conf was written. koinode keeps it
+ * beside that file, not in the state folder: a first node that lost its state, and listed only
+ * itself, would otherwise found a second cluster (SAFETY E1a).
+ *
+ * @param electors in place of {@code cluster.electors}; not empty
+ * @param addresses in addition to {@code cluster.transport}
+ */
+public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
+
+  private static final int MAX_BYTES = 1 << 20;
+  private static final int DEFAULT_PORT = 42012;
+
+  public PeersFile {
+    electors = List.copyOf(electors);
+    addresses = List.copyOf(addresses);
+  }
+
+  /** Where it is for this configuration file. */
+  public static Path of(Path configuration) {
+    return configuration.resolveSibling(configuration.getFileName() + ".peers");
+  }
+
+  /**
+   * The configuration of these files with what the file beside the last one says, if there is one.
+   *
+   * @throws IOException if it cannot be read or is damaged; the message is for a person
+   */
+  public static Configuration applied(Configuration configuration, List<Path> files)
+      throws IOException {
+    Path file = of(files.getLast());
+    if (!configuration.cluster().hasStore() || !Files.exists(file)) {
+      return configuration;
+    }
+    try {
+      String text = new String(BoundedFile.read(file, MAX_BYTES), StandardCharsets.UTF_8);
+      return parse(text).applyTo(configuration);
+    } catch (IllegalArgumentException | BoundedFile.Refused e) {
+      throw new IOException(file + ": " + e.getMessage() + "; copy this file from another node", e);
+    }
+  }
+
+  static PeersFile parse(String text) {
+    List<NodeName> electors = new ArrayList<>();
+    List<Endpoint> addresses = new ArrayList<>();
+    int number = 0;
+    for (String line : text.lines().map(String::strip).toList()) {
+      number++;
+      String[] words = line.split("\\s+", -1);
+      if (words.length == 2 && words[0].equals("elector") && NodeName.isLegal(words[1])) {
+        electors.add(new NodeName(words[1]));
+      } else if (words.length == 2 && words[0].equals("address")) {
+        addresses.add(Endpoint.of(words[1], DEFAULT_PORT));
+      } else if (!line.isEmpty() && !line.startsWith(";")) {
+        throw new IllegalArgumentException(
+            "line " + number + ": expected `elector NAME` or `address HOST`");
+      }
+    }
+    if (electors.isEmpty()) {
+      throw new IllegalArgumentException("it names no elector");
+    }
+    return new PeersFile(electors, addresses);
+  }
+
+  public String text() {
+    StringBuilder out =
+        new StringBuilder(
+            "; Written by koinode. It replaces cluster.electors and adds to cluster.transport.\n");
+    electors.forEach(name -> out.append("elector ").append(name.text()).append('\n'));
+    addresses.forEach(address -> out.append("address ").append(address.text()).append('\n'));
+    return out.toString();
+  }
+
+  public Configuration applyTo(Configuration configuration) {
+    Configuration.Cluster old = configuration.cluster();
+    List<Endpoint> transport =
+        Stream.concat(old.transport().stream(), addresses.stream()).distinct().toList();
+    return new Configuration(
+        configuration.node(),
+        new Configuration.Cluster(
+            old.id(),
+            old.quorum(),
+            old.password(),
+            old.keyfile(),
+            transport,
+            electors,
+            old.snapshotPeriod()),
+        configuration.service(),
+        configuration.time(),
+        configuration.fence(),
+        configuration.groups());
+  }
+}

@@ -1,0 +1,19 @@
+package dev.koi.wire.join;
+
+import dev.koi.core.name.NodeName;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a joiner says about itself.
+ *
+ * @param attempt random, and the same each time that this joiner asks
+ * @param host null: the source address of its datagram
+ * @param replace whether it takes the place of a lost node of its name
+ */
+public record JoinRequest(
+    NodeName name,
+    String attempt,
+    boolean voter,
+    @Nullable String host,
+    int port,
+    boolean replace) {}
