@@ -54,6 +54,18 @@ class GroupCommandsTest {
   }
 
   @Test
+  void theOrdersThatChooseAMasterMayAcceptDataLoss() throws Exception {
+    assertThat(asked("promote b --accept-data-loss"))
+        .isEqualTo(Request.about(Command.PROMOTE, "b").acceptingDataLoss());
+    assertThat(asked("elect --group=db --accept-data-loss"))
+        .isEqualTo(Request.ofGroup(Command.ELECT, "db", null).acceptingDataLoss());
+    assertThat(asked("move db b --accept-data-loss"))
+        .isEqualTo(Request.ofGroup(Command.MOVE, "db", "b").acceptingDataLoss());
+    assertThat(asked("replica forget db c")).isEqualTo(Request.ofGroup(Command.REPLICA_FORGET, "db", "c"));
+    assertThat(Run.koi("-f", conf, "demote", "--accept-data-loss").code()).isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
   void bothParsersReadTheScopeOfOlderCommands() throws Exception {
     for (String joint : List.of(" ", "=")) { // only picocli reads --option=value
       assertThat(asked("promote b --group" + joint + "db"))

@@ -418,7 +418,9 @@ public final class Elector {
         steer(name, new ElectorReason.TargetUnfit(name, group.target(), fitness));
       }
     } else if (at.agreed().spec().drained().contains(node)) {
-      if (candidates().anyMayServe(name) && !isContested(name, node)) {
+      // A drained node is not granted again, so it must not leave with the only copy of a write.
+      boolean onlyCopy = group.replicas() != null && group.replicas().required() == 0;
+      if (candidates().anyMayServe(name) && !isContested(name, node) && !onlyCopy) {
         relocate(name, group, node, new Relocation.Drained());
       }
     } else if (desk.confirmed()) {

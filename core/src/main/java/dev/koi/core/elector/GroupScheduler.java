@@ -118,7 +118,9 @@ public final class GroupScheduler {
       deadlines.put(name, next);
       queue.add(next);
     }
-    if (result.obstacle() instanceof Obstacle.NoCandidate) {
+    // Another leader may hear the runner or the replica that this one lacks: see Impasse.
+    if (result.obstacle() instanceof Obstacle.NoCandidate
+        || result.obstacle() instanceof Obstacle.DataAtRisk) {
       withoutCandidate.add(name);
     } else {
       withoutCandidate.remove(name);

@@ -98,7 +98,7 @@ public final class ReplicationWords {
       return sync.count() == 0 ? "writes need no standby" : "writes wait until there is a standby";
     }
     return sync.count() == 0
-        ? "writes need no standby until one of " + list(sync.names()) + " has caught up"
+        ? "writes need no standby until one has caught up: " + list(sync.names())
         : "writes need " + sync.count() + " of the standbys " + list(sync.names());
   }
 

@@ -17,6 +17,10 @@ import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.Machine;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.replication.Position;
+import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.replication.SyncAssignment;
 import dev.koi.core.store.Command;
 import dev.koi.core.store.Comparison;
 import dev.koi.core.store.Key;
@@ -123,7 +127,36 @@ final class Samples {
     all.putAll(changesOfLevel2());
     all.put("lapsed-owner-lost", new Change.Lapsed(GROUP, SEVEN, true));
     all.put("lost-owners-cleared", new Change.LostOwnersCleared(GROUP, SEVEN));
+    all.putAll(changesOfReplication());
+    all.put("replication-ended", new Change.ReplicasChanged(GROUP, SEVEN, null));
     return all;
+  }
+
+  private static Map<String, Change> changesOfReplication() {
+    Map<String, Change> all = new LinkedHashMap<>();
+    all.put("replication-granted", new Change.Granted(GROUP, SEVEN, ON_MACHINE, replicas(4)));
+    all.put("replication-changed", new Change.ReplicasChanged(GROUP, SEVEN, replicas(5)));
+    all.put("replication-accepts-loss", new Change.Steered(GROUP, false, A, true));
+    return all;
+  }
+
+  /** With a master, a standby and a member that is leaving. */
+  private static ReplicaSet replicas(long version) {
+    Replica master = new Replica(A, new NodeName("a"));
+    Replica standby = new Replica(new NodeId(new UUID(2, 2)), new NodeName("b"));
+    Replica leaving = new Replica(new NodeId(new UUID(3, 3)), new NodeName("c"));
+    return new ReplicaSet(
+        version,
+        SEVEN,
+        master,
+        Position.of(2, 500),
+        version > 4,
+        new TreeSet<>(List.of(master, standby, leaving)),
+        1,
+        new SyncAssignment(3, new TreeSet<>(List.of(standby)), 2),
+        List.of(
+            new ReplicaSet.Branch(new Epoch(5), Position.ZERO),
+            new ReplicaSet.Branch(SEVEN, Position.of(2, 500))));
   }
 
   private static Map<String, Change> changesOfLevel2() {
@@ -160,6 +193,8 @@ final class Samples {
     all.put("snapshot-empty", Image.empty());
     all.put("snapshot", new Image(store(), agreed()));
     all.put("level2-snapshot", new Image(new Store(), Agreed.EMPTY.replay(changesOfLevel2().values())));
+    all.put(
+        "replication-snapshot", new Image(new Store(), Agreed.EMPTY.replay(changesOfReplication().values())));
     all.put("snapshot-freed", new Image(new Store(), freed()));
     return all;
   }
