@@ -27,6 +27,7 @@ _koi_value() {
     --secret) echo 'nothing' ;;
     --since) echo 'nothing' ;;
     --timeout) echo 'nothing' ;;
+    --ttl) echo 'nothing' ;;
     -H) echo 'nothing' ;;
     -f) echo 'files' ;;
     -n) echo 'nothing' ;;
@@ -71,6 +72,8 @@ _koi_argument() {
     'koi group show:0') echo 'groups' ;;
     'koi move:0') echo 'groups' ;;
     'koi move:1') echo 'nodes' ;;
+    'koi replica forget:0') echo 'groups' ;;
+    'koi replica forget:1') echo 'nodes' ;;
     'koi drain:0') echo 'nodes' ;;
     'koi undrain:0') echo 'nodes' ;;
     'koi exec:0') echo 'nothing' ;;
@@ -85,6 +88,7 @@ _koi_argument() {
     'koi config set:0') echo 'keys' ;;
     'koi config set:1') echo 'nothing' ;;
     'koi key new:0') echo 'files' ;;
+    'koi join:0') echo 'nothing' ;;
   esac
 }
 
@@ -140,6 +144,8 @@ _koi_options() {
     'koi group list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi group show') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi move') echo '--accept-data-loss -c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi replica') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi replica forget') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi drain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi undrain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi exec') echo '-c --color -d --debug -f --file -h --help --if-master -C --no-color -o --output -q --quiet' ;;
@@ -162,16 +168,19 @@ _koi_options() {
     'koi key') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi key new') echo '-c --color -d --debug -f --file -h --help --id -C --no-color -o --output' ;;
     'koi init') echo '--address --cluster-id -c --color -d --debug --electors -f --file --folder --force -h --help --keyfile --last-resort --loopback --name -C --no-color --no-elector --no-runner --no-store -o --output --password --port --profile' ;;
+    'koi join') echo '--address -c --color -d --debug -f --file --folder --force -h --help --name -C --no-color --no-elector -o --output --port --replace --timeout --no-runner --witness' ;;
+    'koi join-token') echo '--address -c --color -d --debug -f --file -h --help -C --no-color -o --output --ttl' ;;
     'koi version') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
   esac
 }
 
 _koi_words() {
   case $1 in
-    'koi:0') echo 'local status promote demote elect start stop recover confirm-dead failures events maintenance reconfigure noop kv member tree group move drain undrain exec upgrade package config key init version help' ;;
+    'koi:0') echo 'local status promote demote elect start stop recover confirm-dead failures events maintenance reconfigure noop kv member tree group move replica drain undrain exec upgrade package config key init join join-token version help' ;;
     'koi kv:0') echo 'get list set unset if cas watch export import' ;;
     'koi member:0') echo 'list add remove promote transfer' ;;
     'koi group:0') echo 'list show' ;;
+    'koi replica:0') echo 'forget' ;;
     'koi upgrade:0') echo 'status finalize' ;;
     'koi package:0') echo 'init run start stop status check remove' ;;
     'koi config:0') echo 'check list get set' ;;
@@ -192,7 +201,7 @@ _koi() {
       continue
     fi
     case "$place $word" in
-      'koi local' | 'koi status' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi start' | 'koi stop' | 'koi recover' | 'koi confirm-dead' | 'koi failures' | 'koi events' | 'koi maintenance' | 'koi reconfigure' | 'koi noop' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi tree' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi drain' | 'koi undrain' | 'koi exec' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi init' | 'koi version')
+      'koi local' | 'koi status' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi start' | 'koi stop' | 'koi recover' | 'koi confirm-dead' | 'koi failures' | 'koi events' | 'koi maintenance' | 'koi reconfigure' | 'koi noop' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi tree' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi replica' | 'koi replica forget' | 'koi drain' | 'koi undrain' | 'koi exec' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi init' | 'koi join' | 'koi join-token' | 'koi version')
         place="$place $word"
         continue
         ;;

@@ -60,6 +60,7 @@ public final class FullLine {
     commands.put("tree", () -> asking(Command.STATUS, true, options, world));
     commands.put("group", () -> GroupCommands.groups(options, world));
     commands.put("move", () -> new GroupCommands.Move(options, world));
+    commands.put("replica", () -> ReplicaCommands.replicas(options, world));
     commands.put("drain", () -> new GroupCommands.Drain(options, world));
     commands.put("undrain", () -> new GroupCommands.Undrain(options, world));
     commands.put("exec", () -> new CommandLine(new ExecCommand(options, world)).setStopAtPositional(true));

@@ -61,8 +61,10 @@ class GroupCommandsTest {
         .isEqualTo(Request.ofGroup(Command.ELECT, "db", null).acceptingDataLoss());
     assertThat(asked("move db b --accept-data-loss"))
         .isEqualTo(Request.ofGroup(Command.MOVE, "db", "b").acceptingDataLoss());
-    assertThat(asked("replica forget db c")).isEqualTo(Request.ofGroup(Command.REPLICA_FORGET, "db", "c"));
-    assertThat(Run.koi("-f", conf, "demote", "--accept-data-loss").code()).isEqualTo(ExitCode.USAGE);
+    assertThat(asked("replica forget db c"))
+        .isEqualTo(Request.ofGroup(Command.REPLICA_FORGET, "db", "c"));
+    assertThat(Run.koi("-f", conf.toString(), "demote", "--accept-data-loss").code())
+        .isEqualTo(ExitCode.USAGE);
   }
 
   @Test

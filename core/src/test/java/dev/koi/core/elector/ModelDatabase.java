@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A replicated log on one node, with the runner's side of the protocol. A record is a unique number, and the
- * position is the number of records.
+ * A replicated log on one node, with the runner's side of the protocol. A record is a unique
+ * number, and the position is the number of records.
  */
 final class ModelDatabase {
 
@@ -38,7 +38,9 @@ final class ModelDatabase {
   boolean ready = true;
   boolean replicated = true;
 
-  /** The epoch in which it accepts writes, and the assignment that it enforces; null on a standby. */
+  /**
+   * The epoch in which it accepts writes, and the assignment that it enforces; null on a standby.
+   */
   Epoch promoted;
 
   SyncAssignment enforced;
@@ -96,7 +98,8 @@ final class ModelDatabase {
     state = ReplicaReport.State.JOINING;
     if (!slow && !cut && set.isOf(Objects.requireNonNullElse(master.promoted, Epoch.NONE))) {
       int common = 0;
-      while (common < Math.min(log.size(), master.log.size()) && log.get(common).equals(master.log.get(common))) {
+      while (common < Math.min(log.size(), master.log.size())
+          && log.get(common).equals(master.log.get(common))) {
         common++;
       }
       log.subList(common, log.size()).clear();

@@ -43,9 +43,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A leader, which is no data node, and the replicas of group db. A step takes 50 ms and commits what the step
- * before proposed. Each promotion is checked for every acknowledged write, and each decision of the scheduler
- * against a full scan.
+ * A leader, which is no data node, and the replicas of group db. A step takes 50 ms and commits
+ * what the step before proposed. Each promotion is checked for every acknowledged write, and each
+ * decision of the scheduler against a full scan.
  *
  * <pre>
  *   nodes a b c [sync=N] [block] [nosync] [listed]    listed: they are the group's runners
@@ -114,7 +114,8 @@ final class ReplicatedCluster {
       case "demote" -> commit(new Change.Steered(DB, true, null));
       case "drain" -> commit(new Change.Drained(Cast.node(w[1]), true));
       case "forget" -> {
-        ReplicaSet next = SetChanges.forget(group().replicas(), List.of(nodes.get(w[1]).replica), policy);
+        ReplicaSet next =
+            SetChanges.forget(group().replicas(), List.of(nodes.get(w[1]).replica), policy);
         commit(new Change.ReplicasChanged(DB, group().epoch(), next));
       }
       case "leader" -> changeLeader();
@@ -147,7 +148,14 @@ final class ReplicatedCluster {
         words.contains("listed") ? nodes.keySet().stream().map(NodeName::new).toList() : List.of();
     GroupSpec spec =
         new GroupSpec(
-            GroupSpec.Type.SCRIPT, GroupSpec.Origin.FILE, settings.timing(), runners, List.of(), null, new TreeSet<>(), false);
+            GroupSpec.Type.SCRIPT,
+            GroupSpec.Origin.FILE,
+            settings.timing(),
+            runners,
+            List.of(),
+            null,
+            new TreeSet<>(),
+            false);
     commit(new Change.GroupDeclared(DB, spec));
   }
 
@@ -201,7 +209,9 @@ final class ReplicatedCluster {
     long copies =
         nodes.values().stream()
             .filter(node -> node.isFollowing(master) && !node.cut && node.log.size() > index)
-            .filter(node -> !policy.hasSyncScript() || master.enforced.standbys().contains(node.replica))
+            .filter(
+                node ->
+                    !policy.hasSyncScript() || master.enforced.standbys().contains(node.replica))
             .count();
     return copies >= (policy.hasSyncScript() ? master.enforced.count() : policy.syncReplicas());
   }
@@ -270,13 +280,36 @@ final class ReplicatedCluster {
     String name = node.replica.name().text();
     Duration uptime = Duration.ofSeconds('z' - name.charAt(0)).plusMillis(millis);
     Card card =
-        new Card(Cast.run(name), node.replica.name(), true, true, 0, "1", uptime, Subject.machine(name), HighWater.NONE);
+        new Card(
+            Cast.run(name),
+            node.replica.name(),
+            true,
+            true,
+            0,
+            "1",
+            uptime,
+            Subject.machine(name),
+            HighWater.NONE);
     Seat seat = new Seat(Cast.node(name).uuid(), Subject.STORE, true);
     Claim claim = new Claim.Following(settings.self());
-    Heartbeat beat = new Heartbeat(card, claim, null, List.of(), Duration.ZERO, List.of(), millis, millis, seat);
-    NodeState state = held != null ? NodeState.MASTER : node.ready ? NodeState.SLAVE : NodeState.LIVE;
+    Heartbeat beat =
+        new Heartbeat(card, claim, null, List.of(), Duration.ZERO, List.of(), millis, millis, seat);
+    NodeState state =
+        held != null ? NodeState.MASTER : node.ready ? NodeState.SLAVE : NodeState.LIVE;
     GroupReport group =
-        new GroupReport(DB, state, taken, Epoch.NONE, held, node.ready, false, false, false, null, List.of(), List.of())
+        new GroupReport(
+                DB,
+                state,
+                taken,
+                Epoch.NONE,
+                held,
+                node.ready,
+                false,
+                false,
+                false,
+                null,
+                List.of(),
+                List.of())
             .with(node.report(policy));
     Report report = new Report(millis, List.of(group), new Safeguards(true, null, false));
     heard = heard.heartbeat(beat, now()).report(Cast.node(name), report, now());
@@ -310,9 +343,26 @@ final class ReplicatedCluster {
     GroupState fresh = GroupState.FRESH;
     GroupState restored =
         new GroupState(
-            Epoch.NONE, null, null, false, null, fresh.hold(), false, List.of(), false, new TreeSet<>(), group().replicas(), false);
+            Epoch.NONE,
+            null,
+            null,
+            false,
+            null,
+            fresh.hold(),
+            false,
+            List.of(),
+            false,
+            new TreeSet<>(),
+            group().replicas(),
+            false);
     agreed =
-        new Agreed(1, false, new TreeMap<>(Map.of(DB, restored)), new TreeMap<>(), new TreeSet<>(), agreed.spec());
+        new Agreed(
+            1,
+            false,
+            new TreeMap<>(Map.of(DB, restored)),
+            new TreeMap<>(),
+            new TreeSet<>(),
+            agreed.spec());
     changeLeader();
   }
 
@@ -324,7 +374,8 @@ final class ReplicatedCluster {
     }
     String text = English.of(reason, Cast::letter).replaceAll("^db: |epoch \\d+ ", "");
     boolean waits = reason instanceof ElectorReason.Waiting;
-    boolean startUp = reason instanceof ElectorReason.Waiting w && w.obstacle() instanceof Obstacle.LeaseBefore;
+    boolean startUp =
+        reason instanceof ElectorReason.Waiting w && w.obstacle() instanceof Obstacle.LeaseBefore;
     if (!startUp && !text.equals(waiting)) {
       said.add(String.format(Locale.ROOT, "%.2f %s", millis / 1000.0, text));
     }
@@ -333,7 +384,12 @@ final class ReplicatedCluster {
 
   private void show() {
     ModelDatabase master = master();
-    said.add("master " + (master == null ? "none" : master.replica) + ", " + acknowledged.size() + " writes acknowledged");
+    said.add(
+        "master "
+            + (master == null ? "none" : master.replica)
+            + ", "
+            + acknowledged.size()
+            + " writes acknowledged");
     risks().forEach(risk -> said.add(risk.toString()));
   }
 

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The leader's decisions about a replicated group. {@link ReplicatedCluster} describes the notation. */
+/**
+ * The leader's decisions about a replicated group. {@link ReplicatedCluster} describes the
+ * notation.
+ */
 class ReplicationTest {
 
   /** For a longer search: {@code -Dkoi.replication.seeds=20000}. */
@@ -20,7 +23,13 @@ class ReplicationTest {
 
   private static final List<String> SHAPES =
       List.of(
-          "a b", "a b block", "a b c", "a b c block", "a b c nosync", "a b c d sync=2", "a b c d e",
+          "a b",
+          "a b block",
+          "a b c",
+          "a b c block",
+          "a b c nosync",
+          "a b c d sync=2",
+          "a b c d e",
           "a b c d sync=2 nosync");
 
   /** Each fault and its repair. */

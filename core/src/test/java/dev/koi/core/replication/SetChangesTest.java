@@ -29,7 +29,8 @@ class SetChangesTest {
     }
     assertThat(set.history()).hasSize(SetChanges.MAX_BRANCHES);
     for (int lineage = 0; lineage < 30; lineage++) {
-      assertThat(set.limit(new Epoch(lineage))).isLessThanOrEqualTo(Position.of(10L * (lineage + 1)));
+      assertThat(set.limit(new Epoch(lineage)))
+          .isLessThanOrEqualTo(Position.of(10L * (lineage + 1)));
     }
     assertThat(set.limit(new Epoch(28))).isEqualTo(Position.of(290));
     assertThat(set.limit(new Epoch(30))).isNull();
@@ -48,7 +49,8 @@ class SetChangesTest {
   @Test
   void aReinstalledNodeReplacesItsPredecessorOnceItFollows() {
     Replica newB = replica("x", "b");
-    ReplicaSet joined = next(steady(), Map.of(A, master(1), newB, report(ReplicaReport.State.IDLE, null)));
+    ReplicaSet joined =
+        next(steady(), Map.of(A, master(1), newB, report(ReplicaReport.State.IDLE, null)));
     assertThat(joined.sync().standbys()).containsExactlyInAnyOrder(B, newB, C);
 
     ReplicaReport follows = report(ReplicaReport.State.FOLLOWING, null);
@@ -56,7 +58,8 @@ class SetChangesTest {
     assertThat(leaving.sync().standbys()).containsExactlyInAnyOrder(newB, C);
     assertThat(leaving.members()).contains(B);
     assertThat(next(leaving, Map.of(A, master(2), newB, follows))).as("before sync").isNull();
-    assertThat(next(leaving, Map.of(A, master(3), newB, follows)).members()).containsExactly(A, newB, C);
+    assertThat(next(leaving, Map.of(A, master(3), newB, follows)).members())
+        .containsExactly(A, newB, C);
   }
 
   @Test
@@ -64,25 +67,32 @@ class SetChangesTest {
     var answer = new ReplicaReport.FinalAnswer(EPOCH, Position.of(100));
     ReplicaReport answers = report(ReplicaReport.State.IDLE, answer);
     for (Replica other : List.of(replica("b", "d"), replica("x", "b"))) {
-      Survey survey = Survey.of(steady(), EPOCH, heard(Map.of(other, answers, C, answers)), new TreeMap<>());
+      Survey survey =
+          Survey.of(steady(), EPOCH, heard(Map.of(other, answers, C, answers)), new TreeMap<>());
       assertThat(survey.threshold()).as("%s", other).isNull();
     }
-    Survey survey = Survey.of(steady(), EPOCH, heard(Map.of(B, answers, C, answers)), new TreeMap<>());
+    Survey survey =
+        Survey.of(steady(), EPOCH, heard(Map.of(B, answers, C, answers)), new TreeMap<>());
     assertThat(survey.threshold()).isEqualTo(Position.of(100));
   }
 
   @Test
   void anAnswerForAnEarlierVacancyDoesNotCount() {
-    var old = report(ReplicaReport.State.IDLE, new ReplicaReport.FinalAnswer(Epoch.NONE, Position.of(100)));
-    Survey survey = Survey.of(steady(), EPOCH, heard(Map.of(A, old, B, old, C, old)), new TreeMap<>());
+    var old =
+        report(
+            ReplicaReport.State.IDLE, new ReplicaReport.FinalAnswer(Epoch.NONE, Position.of(100)));
+    Survey survey =
+        Survey.of(steady(), EPOCH, heard(Map.of(A, old, B, old, C, old)), new TreeMap<>());
     assertThat(survey.threshold()).isNull();
     assertThat(survey.pending()).hasSize(3);
   }
 
   @Test
   void theLastMasterSufficesUnlessAStandbyHasMore() {
-    var at100 = report(ReplicaReport.State.IDLE, new ReplicaReport.FinalAnswer(EPOCH, Position.of(100)));
-    var at90 = report(ReplicaReport.State.IDLE, new ReplicaReport.FinalAnswer(EPOCH, Position.of(90)));
+    var at100 =
+        report(ReplicaReport.State.IDLE, new ReplicaReport.FinalAnswer(EPOCH, Position.of(100)));
+    var at90 =
+        report(ReplicaReport.State.IDLE, new ReplicaReport.FinalAnswer(EPOCH, Position.of(90)));
     assertThat(Survey.of(steady(), EPOCH, heard(Map.of(A, at90)), new TreeMap<>()).threshold())
         .isEqualTo(Position.of(90));
     Survey survey = Survey.of(steady(), EPOCH, heard(Map.of(A, at90, B, at100)), new TreeMap<>());
@@ -119,7 +129,13 @@ class SetChangesTest {
   private static ReplicaReport master(long applied) {
     Position at = Position.of(100);
     return new ReplicaReport(
-        WITHOUT_SYNC, ReplicaReport.State.MASTER, EPOCH, at, false, new ReplicaReport.Applied(applied, at), null);
+        WITHOUT_SYNC,
+        ReplicaReport.State.MASTER,
+        EPOCH,
+        at,
+        false,
+        new ReplicaReport.Applied(applied, at),
+        null);
   }
 
   private static ReplicaReport report(ReplicaReport.State state, ReplicaReport.FinalAnswer answer) {

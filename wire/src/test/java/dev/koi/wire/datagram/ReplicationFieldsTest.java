@@ -34,7 +34,13 @@ class ReplicationFieldsTest {
     for (var answer : Arrays.asList(null, new ReplicaReport.FinalAnswer(Epoch.NONE, null))) {
       ReplicaReport report =
           new ReplicaReport(
-              new ReplicationPolicy(1, false, true), ReplicaReport.State.IDLE, Epoch.NONE, null, false, null, answer);
+              new ReplicationPolicy(1, false, true),
+              ReplicaReport.State.IDLE,
+              Epoch.NONE,
+              null,
+              false,
+              null,
+              answer);
       assertThat(ReplicationFields.report(ReplicationFields.report(report))).isEqualTo(report);
     }
   }
