@@ -5,9 +5,10 @@
 # No /tmp/hsperfdata: a file that is mapped and written by a daemon is a page fault waiting for a disk.
 # The JVM's own warnings belong on stderr: stdout is for programs that read it. Of its AOT cache only errors:
 # it also warns that one of a thousand small pieces could not be used, which costs nothing.
+# Cached adapters are machine code for the processor that trained the cache: an older one dies of SIGILL.
 common="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED \
 -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr -Xlog:aot=error:stderr \
--Xlog:aot+codecache+stubs=error:stderr"
+-Xlog:aot+codecache+stubs=error:stderr -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"
 
 # A command lives for a tenth of a second: no collector threads, no second compiler.
 # 64 MB hold the import of a full store; more is taken only to edit a koi.conf at its limits.

@@ -1,0 +1,28 @@
+# shellcheck shell=sh
+# The jars that Maven built and resolved; sourced by bin/build and bin/package, in the checkout's root.
+
+# jars_of MODULES: what these modules need at run time, one a line, each module's own jar first.
+jars_of() {
+  for jars_module in $1; do
+    ls "$PWD/$jars_module/target/$jars_module"-[0-9]*.jar
+    tr ':' '\n' <"$jars_module/target/classpath"
+    echo
+  done | awk 'NF && !seen[$0]++'
+}
+
+# copy_jars MODULES FOLDER
+copy_jars() { jars_of "$1" | xargs -d '\n' cp -t "$2"; }
+
+# class_path MODULE FOLDER: the module's jars where they were copied to.
+class_path() {
+  jars_of "$1" | while IFS= read -r jar; do printf '%s\n' "$2/${jar##*/}"; done | paste -s -d : -
+}
+
+# build_id MODULES FILE...: a hash of everything that an AOT cache depends on, and of these files.
+build_id() {
+  {
+    jars_of "$1" | xargs -d '\n' cat
+    shift
+    cat build/koi-guard "$JAVA_HOME/release" dist/*.sh "$@"
+  } | sha256sum | cut -c 1-16
+}
