@@ -13,7 +13,7 @@ jars_of() {
 # copy_jars MODULES FOLDER
 copy_jars() { jars_of "$1" | xargs -d '\n' cp -t "$2"; }
 
-# class_path MODULE FOLDER: the module's jars where they were copied to.
+# class_path MODULES FOLDER: the same jars where they were copied to.
 class_path() {
   jars_of "$1" | while IFS= read -r jar; do printf '%s\n' "$2/${jar##*/}"; done | paste -s -d : -
 }

@@ -1,5 +1,6 @@
-# shellcheck shell=sh disable=SC2154 # the flags are those of flags.sh
-# Makes the AOT caches; sourced by bin/build and bin/package after flags.sh and jars.sh.
+# shellcheck shell=sh disable=SC2154 # set by flags.sh and the caller
+# Makes the AOT caches; sourced by bin/build and bin/package after flags.sh and jars.sh. The caller sets
+# train_java, train_lib (the folder with the jars, which gets the caches) and train_logs.
 
 # train NAME FLAGS MODULE ARGUMENT...: a run that ends by itself leaves its classes, loaded and linked, in
 # a cache. How it ends does not matter. Without a cache all works, only slower: that is said, not fatal.
@@ -12,7 +13,7 @@ train() {
     "$train_java" $flags -XX:AOTMode=record -XX:AOTConfiguration="$cache.config" \
       -Dkoi.guard="$train_lib/koi-guard" -cp "$path" "$@" || true
     "$train_java" $flags -XX:AOTMode=create -XX:AOTConfiguration="$cache.config" -XX:AOTCache="$cache" \
-      -cp "$path" || rm -f "$cache"
+      -XX:ErrorFile="$log.crash" -cp "$path" || rm -f "$cache"
   } >"$log" 2>&1
   rm -f "$cache.config"
   if [ ! -s "$cache" ]; then
@@ -21,13 +22,11 @@ train() {
   fi
 }
 
-# train_caches JAVA LIB LOGS: writes koi.aot and koinode.aot for the jars in the folder LIB.
-#
 # koinode --train is two clusters, in a folder below java.io.tmpdir, whose masters move. Then it says
 # "trained", and goes on until its standard input ends. Meanwhile koi asks for a status: trained on that it is
-# twice as fast as trained on its help.
-train_caches() {
-  train_java=$1 train_lib=$2 train_logs=$3
+# twice as fast as trained on its help. Commands that need picocli are left out: its classes are too old to be
+# cached, and JDK 25.0.3 crashes while it links their users.
+train_both() {
   say "training the AOT caches"
   work=$(mktemp -d)
   daemon_log=$train_logs/train-koinode.log

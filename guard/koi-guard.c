@@ -10,6 +10,7 @@
  *   exec      becomes the command of `koi exec`, in the tree of a promoted epoch (service/leased.c)
  *   remove    takes away what outlives the services' processes (net/remove.c)
  *   vip       adds, removes and watches a virtual IP (net/vip.c)
+ *   delay-stop  keeps a unit running at shutdown until koinode stops it (systemd/delay.c)
  *
  * Each of these folders uses common/ and none of the others.
  */
@@ -29,6 +30,7 @@
 #include "service/package.h"
 #include "service/types.h"
 #include "service/user.h"
+#include "systemd/delay.h"
 #include "watch/device.h"
 #include "watch/holder.h"
 #include "watch/loop.h"
@@ -59,6 +61,7 @@ int main(int count, char **arguments) {
   if (count > 3 && strcmp(use, "package") == 0) return adapt_package(count - 2, arguments + 2);
   if (count > 3 && strcmp(use, "service") == 0) return adapt_service(count - 2, arguments + 2);
   if (count > 3 && strcmp(use, "as") == 0) exec_as(arguments[2], arguments + 3);
+  if (count == 4 && strcmp(use, "delay-stop") == 0) return delay_stop(arguments[2], arguments[3]);
   if (count > 5 && strcmp(use, "exec") == 0) {
     return exec_under_lease(arguments[2], arguments[3], arguments[4], arguments + 5);
   }
@@ -79,6 +82,7 @@ int main(int count, char **arguments) {
                   "       koi-guard as USER COMMAND... (runs a script as a user for koinode)\n"
                   "       koi-guard exec RUN_DIR GROUP EPOCH COMMAND... (started by koi exec)\n"
                   "       koi-guard vip promote|demote|stop|status|watch|check ADDRESS[/PREFIX] [INTERFACE]\n"
+                  "       koi-guard delay-stop PID UNIT (started by koinode under systemd)\n"
                   "       koi-guard remove ADDRESS|MOUNT|UNIT (ends with 0 when it is gone)\n");
   return 2;
 }

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <linux/watchdog.h>
 #include <stdio.h>
 #include <string.h>
@@ -22,7 +23,20 @@ static int device = -1;
 
 #ifdef KOI_TEST /* any file is a device, and the machine is not touched */
 static const char *unfit(void) { return NULL; }
-static bool is_slow(void) { return false; }
+/* RUN_DIR/timeouts has the least and the most that it accepts; RUN_DIR/timeout gets what is set. */
+static int timeout_now = 30;
+static int get_timeout(void) { return timeout_now; }
+static int set_timeout(int seconds) {
+  char path[PATH_MAX + 16], text[32] = "";
+  int least = 0, most = INT_MAX;
+  snprintf(path, sizeof path, "%s/timeouts", run_dir);
+  if (read_text(path, text, sizeof text) > 0 && sscanf(text, "%d %d", &least, &most) != 2) return -1;
+  if (seconds < least || seconds > most) return -1;
+  snprintf(path, sizeof path, "%s/timeout", run_dir);
+  snprintf(text, sizeof text, "%d", seconds);
+  write_text(path, text);
+  return timeout_now = seconds;
+}
 static int open_device(void) { /* the lock makes it exclusive until its last close, as a real one is */
   int file = open(device_path, O_WRONLY | O_NONBLOCK | O_CLOEXEC);
   if (file < 0 || flock(file, LOCK_EX | LOCK_NB) == 0) return file;
@@ -43,13 +57,12 @@ static const char *unfit(void) {
   if (file >= 0) close(file);
   return !known ? "nobody says whether it has nowayout" : said == '1' ? NULL : "it is without nowayout";
 }
-/* Whether it leaves a machine alive for longer than the electors think. */
-static bool is_slow(void) {
-  int seconds = (int) board->timeout, wanted = seconds;
-  bool said = ioctl(device, WDIOC_SETTIMEOUT, &seconds) == 0
-      || ioctl(device, WDIOC_GETTIMEOUT, &seconds) == 0;
-  return !said || seconds > wanted;
+/* Both return the timeout in force, or -1. To set it feeds the device. */
+static int get_timeout(void) {
+  int seconds = 0;
+  return ioctl(device, WDIOC_GETTIMEOUT, &seconds) == 0 ? seconds : -1;
 }
+static int set_timeout(int seconds) { return ioctl(device, WDIOC_SETTIMEOUT, &seconds) == 0 ? seconds : -1; }
 static int open_device(void) { return open(device_path, O_WRONLY | O_NONBLOCK | O_CLOEXEC); }
 #endif
 
@@ -103,6 +116,34 @@ static bool handle_busy(unsigned attempts) {
   return attempts < QUICK;
 }
 
+/* The shortest timeout between these two that the driver accepts; the current one stays in force. */
+static int shortest_timeout(int rejected, int current) {
+  enum { MAX_TRIES = 60 };
+  for (int seconds = rejected + 1; seconds < current && seconds <= rejected + MAX_TRIES; seconds++) {
+    int granted = set_timeout(seconds);
+    if (granted < 0) continue;
+    set_timeout(current);
+    return granted;
+  }
+  return current;
+}
+
+/* A device that resets later than the electors assume is fed, but does not count. */
+static void configure_timeout(void) {
+  char text[256] = "";
+  int wanted = (int) board->timeout, seconds = set_timeout(wanted);
+  if (seconds < 0) seconds = get_timeout();
+  board->slow = seconds < 0 || seconds > wanted;
+  if (seconds < 0) {
+    snprintf(text, sizeof text, "its driver neither sets nor reports a timeout; give koi another device");
+  } else if (seconds > wanted) {
+    int shortest = shortest_timeout(wanted, seconds);
+    snprintf(text, sizeof text, "it rejects a timeout of %d s; the shortest that it accepts is %d s. Set"
+             " watchdog.timeout to %ds or more on every node", wanted, shortest, shortest);
+  }
+  complain(text);
+}
+
 static bool may_acquire(void) { return device < 0 && (me == 0 || peer_lost) && is_safe(); }
 
 /* True: try again in a moment. */
@@ -115,7 +156,7 @@ static bool acquire_device(void) {
   busy = 0;
   if (device < 0) return complain(trouble == NULL ? strerror(errno) : trouble), false;
   board->feeder = (uint64_t) getpid();
-  complain((board->slow = is_slow()) ? "it resets later than watchdog.timeout" : "");
+  configure_timeout();
   return false;
 }
 
@@ -145,6 +186,14 @@ bool stays_for_device(void) {
   bool wanted = board->end == 1 && device_path != NULL && board->feed != 0;
   while (wanted && may_acquire() && acquire_device()) nanosleep(&(struct timespec){0, 5 * MILLI}, NULL);
   return device >= 0;
+}
+
+bool prepare_device_for_shutdown(void) {
+  enum { SHUTDOWN_SECONDS = 600 }; /* as systemd's RebootWatchdogSec */
+  if (!is_safe()) return false;
+  int seconds = SHUTDOWN_SECONDS;
+  while (device >= 0 && seconds > (int) board->timeout && set_timeout(seconds) < 0) seconds--;
+  return true;
 }
 
 void leave_device(void) {

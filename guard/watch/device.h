@@ -17,6 +17,10 @@ void feed(void);
    confirmed a demotion, before the device could be taken back. */
 bool stays_for_device(void);
 
+/* Gives the machine up to ten minutes to unmount and power off. False, and nothing changes, while a demotion
+   is unconfirmed. */
+bool prepare_device_for_shutdown(void);
+
 /* Before the guard exits. While a demotion is unconfirmed the holder stays, and the reset comes in time. */
 void leave_device(void);
 

@@ -23,6 +23,7 @@
 #include "emergency.h"
 #include "holder.h"
 #include "reboot.h"
+#include "shutdown.h"
 
 bool last_resort;
 static uint64_t gone_since; /* CLOCK_BOOTTIME; 0: the daemon is there */
@@ -205,7 +206,10 @@ static bool is_over(void) {
     if (board->end != 0 && w->epoch != 0) unconfirmed ? forget(w) : disarm(w);
     busy |= w->epoch != 0 && w != watches && cell_of(w)->phase != CONFIRMED;
   }
-  if (board->end < 2 && (stays_for_device() || (board->end == 0 && (busy || !hour)))) return false;
+  bool stays = board->end < 2 && (stays_for_device() || (board->end == 0 && (busy || !hour)));
+  if (stays && (busy || gone_since == 0 || !is_final_shutdown() || !prepare_device_for_shutdown())) {
+    return false;
+  }
   leave_device();
   board->guards[me].pid = 0;
   tidy_all();

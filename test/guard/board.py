@@ -6,7 +6,7 @@ import time
 
 WORDS = {"daemon": 8, "k": 16, "end": 24, "handover": 32, "feed": 40, "timeout": 48,
          "launcher": 56, "mode": 128, "fed": 136, "pid0": 64, "beat0": 72, "late0": 80, "pid1": 96,
-         "beat1": 104, "late1": 112}
+         "beat1": 104, "late1": 112, "slow": 144}
 CELL_WORDS = {name: 8 * i for i, name in enumerate(
     ("epoch", "t0_boot", "t0_raw", "soft", "hard", "cut", "w", "class", "retry", "latch", "phase", "owner",
      "armed0", "armed1", "left", "left_armed"))}

@@ -34,7 +34,7 @@ public record Machine(Path root) {
       why = "cgroup v2 is not mounted, so what hides from its guards would live on";
     } else if (device != null) {
       kind = GroupClass.WATCHDOG;
-      why = trouble(Path.of(device.path()));
+      why = trouble(Path.of(device.path()), device.kind().timeout().toSeconds());
     }
     return why == null ? null : "class " + kind.word() + " cannot hold on this machine: " + why;
   }
@@ -48,23 +48,48 @@ public record Machine(Path root) {
   }
 
   /** Never opened: that would start it. */
-  private @Nullable String trouble(Path device) {
+  private @Nullable String trouble(Path device, long timeout) {
     if (!Files.exists(device)) {
       return device + " is not there";
     }
     try {
       int number = ((Number) Files.getAttribute(device, "unix:rdev")).intValue();
-      return number == 0 ? device + " is no device" : nowayout(device, number);
+      if (number == 0) {
+        return device + " is no device";
+      }
+      Path folder = sysfsFolder(number);
+      String stoppable = nowayout(device, folder);
+      return stoppable != null ? stoppable : rejectedTimeout(device, folder, timeout);
     } catch (IOException e) {
       return device + " cannot be looked at: " + e.getMessage();
     }
   }
 
-  private @Nullable String nowayout(Path device, int number) {
-    Path folder =
-        number == OLD_NAME
-            ? root.resolve("sys/class/watchdog/watchdog0")
-            : root.resolve("sys/dev/char/" + (number >> 8 & 0xfff) + ":" + (number & 0xff));
+  private Path sysfsFolder(int number) {
+    return number == OLD_NAME
+        ? root.resolve("sys/class/watchdog/watchdog0")
+        : root.resolve("sys/dev/char/" + (number >> 8 & 0xfff) + ":" + (number & 0xff));
+  }
+
+  /** Intel's driver does not publish its minimum, which is 3 to 5 s, depending on the chipset. */
+  private static @Nullable String rejectedTimeout(Path device, Path folder, long timeout) throws IOException {
+    boolean intel = attribute(folder, "identity").equals("iTCO_wdt");
+    String published = attribute(folder, "min_timeout");
+    long least = Math.max(published.matches("\\d{1,9}") ? Long.parseLong(published) : 0, intel ? 3 : 0);
+    if (timeout >= least) {
+      return null;
+    }
+    return "%s%s rejects a timeout of %d s. Set watchdog.timeout to %ds or more on every node"
+        .formatted(device, intel ? " (iTCO_wdt)" : "", timeout, Math.max(least, intel ? 5 : 0));
+  }
+
+  /** Empty if this kernel does not have it. */
+  private static String attribute(Path folder, String name) throws IOException {
+    Path file = folder.resolve(name);
+    return Files.exists(file) ? Files.readString(file).strip() : "";
+  }
+
+  private static @Nullable String nowayout(Path device, Path folder) {
     try {
       return Files.readString(folder.resolve("nowayout")).strip().equals("1")
           ? null

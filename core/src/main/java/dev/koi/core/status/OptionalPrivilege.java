@@ -12,7 +12,8 @@ public enum OptionalPrivilege {
   OOM_SCORE("Cannot protect the guards from the OOM killer", "CAP_SYS_RESOURCE", "oom score -1000"),
   REAL_TIME(
       "Cannot give the guards real-time priority",
-      "CAP_SYS_NICE or an rtprio limit of 10",
+      "CAP_SYS_NICE or an rtprio limit of 10; with RT group scheduling, also no cpu cgroup"
+          + " controller",
       "real-time priority"),
   LOCKED_MEMORY(
       "Cannot lock the guards in memory",

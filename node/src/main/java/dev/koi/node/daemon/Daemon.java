@@ -285,6 +285,11 @@ public final class Daemon implements Handler {
     return begun;
   }
 
+  /** Whether a reload of the configuration is under way. */
+  public boolean isReloading() {
+    return reloading.isBusy();
+  }
+
   /** Whether it ended because it could not begin. */
   public boolean hasFailed() {
     return failed;

@@ -36,6 +36,7 @@ public final class Reloading {
   private final Supplier<@Nullable String> lost;
   private final List<Waiting> waiting = new ArrayList<>();
   private long ticket;
+  private long lastRead;
   private boolean over;
 
   /** Why the inside ends, and who is told by the next one how that went. */
@@ -91,6 +92,11 @@ public final class Reloading {
     ticket++;
     diary.note(new NodeReason.Rereads(why));
     files.read(ticket);
+  }
+
+  /** From an order or signal until its result counts. */
+  boolean isBusy() {
+    return lastRead < ticket || declaring != null || queued != null || restarts();
   }
 
   /** Whether this inside is to end for another. */
@@ -149,6 +155,7 @@ public final class Reloading {
    * @return what counts from now on in place; null: nothing changes in place
    */
   Reread.@Nullable Fresh reread(Event.Reread event, Moment now) {
+    lastRead = Math.max(lastRead, event.ticket());
     if (over) {
       return null;
     }

@@ -1,6 +1,7 @@
 package dev.koi.node.guard;
 
 import dev.koi.node.real.UserLocale;
+import dev.koi.node.systemd.Systemd;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -79,6 +80,7 @@ public final class Companion {
     command.addAll(plan.arguments);
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(complaints.toFile());
     UserLocale.restore(builder.environment());
+    builder.environment().remove(Systemd.SOCKET_VARIABLE);
     builder.environment().putAll(plan.environment);
     Process process;
     try {

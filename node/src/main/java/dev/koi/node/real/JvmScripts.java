@@ -7,6 +7,7 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
 import dev.koi.wire.services.Defect;
 import dev.koi.wire.services.ScriptHeader;
+import dev.koi.node.systemd.Systemd;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -109,6 +110,7 @@ public final class JvmScripts implements Scripts, AutoCloseable {
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true);
     UserLocale.restore(script.environment());
+    script.environment().remove(Systemd.SOCKET_VARIABLE);
     script.environment().putAll(launch.environment());
     return ProcessBuilder.startPipeline(List.of(script, new ProcessBuilder("setsid", "cat")));
   }

@@ -36,6 +36,7 @@ import dev.koi.node.real.RealNames;
 import dev.koi.node.real.RealScripts;
 import dev.koi.node.real.UdpDatagrams;
 import dev.koi.node.state.EarlierRun;
+import dev.koi.node.systemd.Systemd;
 import dev.koi.wire.api.Program;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.config.Configuration;
@@ -62,12 +63,14 @@ final class House implements AutoCloseable {
   private final UnixSocketServer socket;
   private final UdpDatagrams datagrams;
   private final Daemon daemon;
+  private final @Nullable Systemd systemd;
 
   // The socket's server makes run_dir and locks it, so it comes before all that works in there.
   private House(Reread.Fresh plan, @Nullable UnixSocketServer kept, Outside outside)
       throws CannotStart, IOException {
     Configuration.Node node = plan.configuration().node();
     journal = outside.journal();
+    systemd = outside.systemd();
     loop = new Loop(clock, journal);
     Path guard = guard(node.guards().on());
     Path runDir = Path.of(node.runDir());
@@ -128,7 +131,7 @@ final class House implements AutoCloseable {
   }
 
   /** What a house shares with those before and after it in the same process. */
-  record Outside(Mailbox mailbox, ConfigFiles files, Journal journal) {}
+  record Outside(Mailbox mailbox, ConfigFiles files, Journal journal, @Nullable Systemd systemd) {}
 
   /**
    * Opens all doors.
@@ -169,6 +172,9 @@ final class House implements AutoCloseable {
         if (!told && daemon.hasBegun()) {
           told = true;
           begun.run();
+        }
+        if (systemd != null) {
+          systemd.observe(event, daemon, clock.now());
         }
       }
 

@@ -6,6 +6,7 @@ import dev.koi.node.port.Journal;
 import dev.koi.node.port.Reread;
 import dev.koi.node.real.Priority;
 import dev.koi.node.real.RealJournal;
+import dev.koi.node.systemd.Systemd;
 import dev.koi.wire.api.Program;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
@@ -86,19 +87,31 @@ public final class Koinode {
       }
       try (Rereading files = new Rereading(reader, plan, mailbox, journal, log);
           @Nullable PidFile pidFile = options.pidFile() == null ? null : PidFile.take(options.pidFile())) {
-        new Residence(mailbox, files, journal)
-            .live(
-                () -> {
-                  if (pidFile != null) {
-                    Background.ready();
-                  }
-                });
+        runDaemon(files, journal, pidFile != null);
       } catch (CannotStart | IOException e) {
         // Standard error has it too; but that of a daemon nobody reads any more once it runs.
         if (!options.log().contains(Options.Log.CONSOLE)) {
           journal.say(Journal.Level.ERROR, "koinode ends: " + Residence.words(e));
         }
         throw e;
+      }
+    }
+  }
+
+  private void runDaemon(Rereading files, Journal journal, boolean background)
+      throws CannotStart, IOException, InterruptedException {
+    try (@Nullable Systemd systemd = Systemd.connect(journal, () -> files.current().configuration())) {
+      String outcome = "Failed; see `journalctl -u koinode`";
+      try {
+        new Residence(mailbox, files, journal, systemd).live(background ? Background::ready : () -> {});
+        outcome = "Stopped";
+      } catch (CannotStart | IOException e) {
+        outcome = "Failed: " + Residence.words(e);
+        throw e;
+      } finally {
+        if (systemd != null) {
+          systemd.ended(outcome);
+        }
       }
     }
   }

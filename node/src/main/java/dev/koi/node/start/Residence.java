@@ -8,6 +8,7 @@ import dev.koi.node.port.Journal;
 import dev.koi.node.port.Journal.Level;
 import dev.koi.node.port.Reread;
 import dev.koi.node.real.ResourceWatch;
+import dev.koi.node.systemd.Systemd;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;
@@ -30,11 +31,11 @@ final class Residence {
   private final Journal journal;
   private final Mailbox mailbox;
 
-  Residence(Mailbox mailbox, Rereading files, Journal journal) {
+  Residence(Mailbox mailbox, Rereading files, Journal journal, @Nullable Systemd systemd) {
     this.mailbox = mailbox;
     this.files = files;
     this.journal = journal;
-    this.outside = new House.Outside(mailbox, files, journal);
+    this.outside = new House.Outside(mailbox, files, journal, systemd);
   }
 
   /**

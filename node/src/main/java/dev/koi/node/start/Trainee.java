@@ -58,7 +58,7 @@ final class Trainee {
     Reader reader = new Reader(options);
     RealJournal journal = new RealJournal("koi");
     try (Rereading files = new Rereading(reader, plan(reader), mailbox, journal, log)) {
-      new Residence(mailbox, files, journal).live(ready);
+      new Residence(mailbox, files, journal, null).live(ready);
     } catch (CannotStart | IOException | InterruptedException e) {
       throw new CompletionException(e);
     }
