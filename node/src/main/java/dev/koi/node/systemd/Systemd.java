@@ -1,6 +1,8 @@
 package dev.koi.node.systemd;
 
 import dev.koi.core.guard.Leftover;
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import dev.koi.node.daemon.Daemon;
 import dev.koi.node.daemon.Inspection;
@@ -59,6 +61,9 @@ public final class Systemd implements AutoCloseable {
     if (event instanceof Event.Stop) {
       state.stopping();
     }
+    if (event instanceof Event.Found found) {
+      found.services().forEach(service -> orderUnits(service.options()));
+    }
     Configuration current = configuration.get();
     if (!isSeen(current)) {
       seen = current;
@@ -101,6 +106,13 @@ public final class Systemd implements AutoCloseable {
   @SuppressWarnings("ReferenceEquality") // asked after each event; a reload makes a new object
   private boolean isSeen(Configuration current) {
     return current == seen;
+  }
+
+  private void orderUnits(ServiceOptions service) {
+    if (service.type() instanceof ServiceType.Systemd(String unit)) {
+      order.add(unit);
+    }
+    orderUnits(service.leftovers());
   }
 
   private void orderUnits(List<Leftover> leftovers) {

@@ -1,0 +1,82 @@
+"""A Debian machine in namespaces: an overlay of a root, with systemd as process 1."""
+
+import contextlib
+import os
+import signal
+import subprocess
+import uuid
+from pathlib import Path
+
+from debian import ENVIRONMENT, eventually, run
+
+BOOT = Path(__file__).with_name("boot-container")
+
+
+def cgroup_mount():
+    """Where cgroup v2 is mounted, or None."""
+    for line in Path("/proc/self/mountinfo").read_text(encoding="utf-8", errors="replace").splitlines():
+        if " - cgroup2 " in line:
+            return Path(line.split()[4])
+    return None
+
+
+class Container:
+    def __init__(self, name, root, folder, namespace):
+        self.name, self.root, self.folder, self.namespace = name, root, folder, namespace
+        self.cgroup = cgroup_mount() / namespace
+        self.process = self.init = None
+        for part in ("upper/root", "work", "merged"):
+            (folder / part).mkdir(parents=True)
+        (folder / "upper/etc").mkdir()
+        (folder / "upper/etc/hostname").write_text(name + "\n")
+        self.home = folder / "upper/root"
+
+    def boot(self):
+        self.cgroup.mkdir()
+        (self.folder / "boot_id").write_text(f"{uuid.uuid4()}\n")
+        enter = 'echo $$ >"$0/cgroup.procs" && exec "$@"'
+        network = f"--net=/run/netns/{self.namespace}"
+        unshare = ["unshare", "--mount", "--uts", "--ipc", "--pid", "--cgroup", "--fork", "--kill-child"]
+        with open(self.folder / "boot.log", "ab") as log:
+            self.process = subprocess.Popen(
+                ["sh", "-c", enter, self.cgroup, "nsenter", network, *unshare, BOOT, self.root, self.folder],
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                env=ENVIRONMENT,
+            )
+        self.init = eventually(self.find_systemd, f"systemd starts on {self.name}")
+        state = "systemctl is-system-running"
+        eventually(lambda: self.attempt(state).stdout in ("running\n", "degraded\n"), f"{self.name} is up")
+
+    def find_systemd(self):
+        assert self.process.poll() is None, (self.folder / "boot.log").read_text()
+        for procs in self.cgroup.glob("init.scope/cgroup.procs"):
+            for pid in procs.read_text().split():
+                with contextlib.suppress(OSError):
+                    if Path(f"/proc/{pid}/status").read_text().count(f"\nNSpid:\t{pid}\t1\n"):
+                        return int(pid)
+        return None
+
+    def command(self, line):
+        return ["nsenter", "--all", "--target", str(self.init), "bash", "-c", f"cd && {line}"]
+
+    def attempt(self, line):
+        options = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        return subprocess.run(self.command(line), text=True, env=ENVIRONMENT, timeout=600, **options)
+
+    def run(self, line):
+        """What root's command prints; it must succeed."""
+        return run(*self.command(line), stdin=subprocess.DEVNULL, env=ENVIRONMENT, timeout=600)
+
+    def cut_power(self):
+        if self.process is not None:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(self.init or self.process.pid, signal.SIGKILL)
+            self.process.wait()
+            self.process = self.init = None
+        if self.cgroup.exists():
+            events = self.cgroup / "cgroup.events"
+            eventually(lambda: "populated 0" in events.read_text(), f"{self.name} has no process")
+            for folder, _, _ in os.walk(self.cgroup, topdown=False):
+                os.rmdir(folder)

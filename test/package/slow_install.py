@@ -1,0 +1,225 @@
+"""The packages as a user gets them: built from a clone, installed in empty Debian roots."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tarfile
+import tempfile
+import unittest
+from pathlib import Path
+
+import debian
+from container import Container, cgroup_mount
+from debian import ROOT, eventually, require, run
+
+sys.path.append(str(ROOT / "test/cluster"))
+from network import Network
+
+ALONE = True
+
+VIP = "192.0.2.10"
+DEB = TARBALL = None
+
+
+def setUpModule():
+    """$KOI_DIST names packages to use instead. The clone has what is committed, not the working tree."""
+    global DEB, TARBALL
+    require("git", "dpkg-deb", root=False)
+    if not (folder := os.environ.get("KOI_DIST")):
+        if not (ROOT / ".git").exists():
+            raise unittest.SkipTest("this is not a git checkout")
+        clone = Path(unittest.enterModuleContext(tempfile.TemporaryDirectory()), "my koi")
+        run("git", "clone", "--quiet", "--depth=1", ROOT.as_uri(), clone)
+        run(clone / "bin/package", cwd="/")
+        run(clone / "bin/koi", "--version")
+        folder = shutil.move(clone / "build/dist", clone.parent)
+        shutil.rmtree(clone)
+    DEB, TARBALL = debian.packages_in(Path(folder).resolve())
+
+
+class ContentTest(unittest.TestCase):
+    def test_lintian_finds_no_error(self):
+        require("lintian", root=False)
+        run("lintian", "--fail-on", "error", DEB)
+
+    def test_it_is_complete_and_takes_at_most_100_mb(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        run("dpkg-deb", "--extract", DEB, folder)
+        self.assertLessEqual(int(run("du", "-s", "--block-size=1", folder).split()[0]), 100_000_000)
+        for name in (
+            "lib/systemd/system/koinode.service",
+            "usr/share/man/man1/koi.1.gz",
+            "usr/share/man/man5/koi.conf.5.gz",
+            "usr/share/man/man8/koinode.8.gz",
+            "usr/share/bash-completion/completions/koi",
+            "usr/share/zsh/vendor-completions/_koi",
+            "usr/share/doc/koi/docs/quick-start.md",
+        ):
+            self.assertTrue((folder / name).is_file(), name)
+        sbom = json.loads((folder / "usr/share/doc/koi/sbom.cdx.json").read_text())
+        listed = {f"{c['name']}-{c['version']}.jar" for c in sbom["components"] if c["type"] == "library"}
+        jars = {jar.name for jar in folder.glob("usr/lib/koi/lib/*/*.jar")}
+        self.assertEqual(listed, {jar for jar in jars if not re.match(r"(core|wire|node|cli)-\d", jar)})
+
+
+class TarballTest(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        with tarfile.open(TARBALL) as archive:
+            (top,) = {name.partition("/")[0] for name in archive.getnames()}
+        run("tar", "-xf", TARBALL, "-C", self.folder)
+        self.home = (self.folder / top).rename(self.folder / "moved here")
+        (self.cache,) = self.home.glob("lib/*/koinode.aot")
+        for program in ("koi", "koinode"):
+            (self.folder / program).symlink_to(self.home / "bin" / program)
+
+    def assert_silent(self, environment=debian.ENVIRONMENT):
+        for program in ("koi", "koinode"):
+            said = run(self.folder / program, "--version", env=environment)
+            self.assertRegex(said, rf"\A(Picked up .*\n)?{program} [0-9.]+\n\Z")
+
+    def test_the_cache_is_used_after_a_move_and_through_links(self):
+        self.assert_silent({**debian.ENVIRONMENT, "JAVA_TOOL_OPTIONS": "-XX:AOTMode=on"})  # else fatal
+
+    def test_a_cache_that_does_not_fit_is_skipped_silently(self):
+        for jar in self.cache.parent.glob("*.jar"):
+            jar.touch()
+        self.assert_silent()
+        self.cache.write_bytes(b"not a cache" * 1000)
+        self.assert_silent()
+        self.cache.unlink()
+        self.assert_silent()
+
+    def test_a_node_becomes_master(self):
+        require("ip")
+        network = Network()
+        self.addCleanup(network.remove)
+        inside = ["ip", "netns", "exec", network.machine("a")]
+        conf = self.folder / "a/koi.conf"
+        run(*inside, self.folder / "koi", "init", "--loopback", "1", "--folder", self.folder)
+        daemon = subprocess.Popen([*inside, self.folder / "koinode", "-f", conf], env=debian.ENVIRONMENT)
+        self.addCleanup(daemon.wait, 120)
+        self.addCleanup(daemon.terminate)
+        status = [*inside, self.folder / "koi", "-f", conf, "-o", "json", "status"]
+        eventually(
+            lambda: re.search(rb'"master": ?"a"', subprocess.run(status, capture_output=True).stdout),
+            "master",
+        )
+
+
+def quick_start():
+    """The commands of docs/quick-start.md, as pairs of where they run and their lines."""
+    steps = []
+    for section in (ROOT / "docs/quick-start.md").read_text(encoding="utf-8").split("\n## ")[1:]:
+        for block in re.findall(r"^```sh\n(.*?)^```", section, re.MULTILINE | re.DOTALL):
+            steps.append((re.match(r".*\(on (.*)\)\n", section)[1], block.splitlines()))
+    return steps
+
+
+class QuickStartTest(unittest.TestCase):
+    def setUp(self):
+        require("debootstrap", "ip", "nsenter", "unshare")
+        if cgroup_mount() is None:
+            self.skipTest("cgroup v2 is not mounted")
+        root = debian.minimal_root()
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory(dir=debian.CACHE)))
+        self.network = Network()
+        self.addCleanup(self.network.remove)
+        self.nodes = []
+        for number, name in enumerate("abc", 1):
+            self.network.connect(name, "lan", f"192.0.2.{number}/24")
+            node = Container(name, root, folder / name, self.network.machine(name))
+            self.addCleanup(self.remove, node)
+            shutil.copy(DEB, node.home)
+            node.boot()
+            self.assertEqual("", node.attempt("command -v java cc gcc python3").stdout)
+            self.nodes.append(node)
+        self.failed = True
+
+    def remove(self, node):
+        if getattr(self, "failed", False) and node.init:
+            print(node.attempt("koi status; journalctl -n 60 -u koinode").stdout, file=sys.stderr)
+        node.cut_power()
+
+    def holders(self, nodes):
+        return [node for node in nodes if f" {VIP}/" in run("ip", "-n", node.namespace, "address")]
+
+    def follow_the_quick_start(self):
+        """Returns the commands of the check, which may have to be repeated."""
+        *steps, (where, check) = quick_start()
+        self.assertEqual("any node", where)
+        places = {
+            "every node": self.nodes,
+            "the first node": self.nodes[:1],
+            "the other nodes": self.nodes[1:],
+        }
+        tokens = []
+        for where, lines in steps:
+            for node in places[where]:
+                for line in lines:
+                    said = node.run(line.replace("TOKEN", tokens.pop(0)) if "TOKEN" in line else line)
+                    tokens += re.findall(r"koi join .*?(koi1-\S+)", said)
+        return check
+
+    def await_success(self, node, *lines):
+        for line in lines:
+            eventually(lambda line=line: node.attempt(line).returncode == 0, f"{line} on {node.name}")
+
+    def test_nginx_survives_the_loss_of_the_master_an_upgrade_and_the_removal(self):
+        status, request = self.follow_the_quick_start()
+        for node in self.nodes:
+            self.await_success(node, status, request)
+            self.assertIn("nginx", node.run(request))
+
+        (master,) = self.holders(self.nodes)
+        others = [node for node in self.nodes if node is not master]
+        self.network.unplug(master.name, "lan")  # the namespace outlives the machine, with its addresses
+        master.cut_power()
+        for node in others:
+            self.await_success(node, request)
+        self.assertEqual(1, len(self.holders(others)))
+        self.assertIn("DEGRADED", others[0].attempt(status).stdout)
+
+        run("ip", "-n", master.namespace, "address", "delete", f"{VIP}/24", "dev", "lan")
+        self.network.heal()
+        master.boot()
+        self.await_success(master, "koi local", status, request)
+
+        self.check_upgrade(master, status, request)
+        self.check_removal(self.holders(self.nodes)[0], status, request)
+        self.failed = False
+
+    def check_upgrade(self, node, status, request):
+        """To a build with another id. The old daemon keeps its files until it has ended."""
+        pid = "systemctl show -P MainPID koinode"
+        before, old = node.run(pid), node.run("ls /usr/lib/koi/lib").strip()
+        node.run(
+            f"dpkg-deb -R koi_*.deb next && cd next && mv usr/lib/koi/lib/{old} usr/lib/koi/lib/next"
+            f" && sed -i s/{old}/next/g usr/lib/koi/launch/* DEBIAN/md5sums"
+            " && sed -i '/^Version/s/$/+next/' DEBIAN/control && dpkg-deb -Znone -b . ../next.deb"
+        )
+        node.run("dpkg --unpack next.deb")
+        node.run(f"test ! -e /usr/lib/koi/lib/{old} && test -x /usr/lib/koi/pinned/{old}/koi-guard")
+        self.assertNotIn("(deleted)", node.run(f"grep /usr/lib/koi /proc/{before.strip()}/maps"))
+        node.run("dpkg --configure koi")
+        self.assertNotIn(node.run(pid), (before, "0\n"))
+        self.assertIn("/pinned/next/", node.run(f"readlink /proc/$({pid})/exe"))
+        self.await_success(node, "koi local", status, request)
+
+    def check_removal(self, node, status, request):
+        """Of the master: another takes over, and the node comes back as the same member."""
+        files = "sha256sum /etc/koi/koi.conf /etc/koi/koi.key; find /etc/koi/services -type f | sort"
+        before = node.run(files)
+        node.run("dpkg --remove koi")
+        self.assertEqual([], self.holders([node]))
+        self.await_success(node, request)
+        state = "find /var/lib/koi -type f | sort | xargs sha256sum"
+        stored = node.run(state)
+        self.assertIn("/var/lib/koi/", stored)
+        node.run("dpkg --purge koi && test ! -e /usr/lib/koi")
+        self.assertEqual((before, stored), (node.run(files), node.run(state)))
+        node.run("dpkg --install koi_*.deb && systemctl enable --now koinode")
+        self.await_success(node, "koi local", status)
