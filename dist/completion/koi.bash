@@ -22,9 +22,11 @@ _koi_value() {
     --output) echo 'words text wide json' ;;
     --password) echo 'nothing' ;;
     --port) echo 'nothing' ;;
+    --priority) echo 'nothing' ;;
     --profile) echo 'words fast normal relaxed watchdog' ;;
     --reason) echo 'nothing' ;;
     --secret) echo 'nothing' ;;
+    --secrets-from) echo 'nothing' ;;
     --since) echo 'nothing' ;;
     --timeout) echo 'nothing' ;;
     --ttl) echo 'nothing' ;;
@@ -89,6 +91,10 @@ _koi_argument() {
     'koi config set:1') echo 'nothing' ;;
     'koi key new:0') echo 'files' ;;
     'koi join:0') echo 'nothing' ;;
+    'koi service templates:0') echo 'nothing' ;;
+    'koi service add:0') echo 'nothing' ;;
+    'koi service add:1') echo 'nothing' ;;
+    'koi service refresh:0') echo 'nothing' ;;
   esac
 }
 
@@ -170,13 +176,18 @@ _koi_options() {
     'koi init') echo '--address --cluster-id -c --color -d --debug --electors -f --file --folder --force -h --help --keyfile --last-resort --loopback --name -C --no-color --no-elector --no-runner --no-store -o --output --password --port --profile' ;;
     'koi join') echo '--address -c --color -d --debug -f --file --folder --force -h --help --name -C --no-color --no-elector -o --output --port --replace --timeout --no-runner --witness' ;;
     'koi join-token') echo '--address -c --color -d --debug -f --file -h --help -C --no-color -o --output --ttl' ;;
+    'koi service') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi service templates') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi service add') echo '-c --color -d --debug -f --file --group -h --help --name -C --no-color -o --output --priority --secrets-from' ;;
+    'koi service list') echo '-c --color -d --debug -f --file --group -h --help -C --no-color -o --output' ;;
+    'koi service refresh') echo '-c --color -d --debug -f --file --group -h --help -C --no-color -o --output' ;;
     'koi version') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
   esac
 }
 
 _koi_words() {
   case $1 in
-    'koi:0') echo 'local status promote demote elect start stop recover confirm-dead failures events maintenance reconfigure noop kv member tree group move replica drain undrain exec upgrade package config key init join join-token version help' ;;
+    'koi:0') echo 'local status promote demote elect start stop recover confirm-dead failures events maintenance reconfigure noop kv member tree group move replica drain undrain exec upgrade package config key init join join-token service version help' ;;
     'koi kv:0') echo 'get list set unset if cas watch export import' ;;
     'koi member:0') echo 'list add remove promote transfer' ;;
     'koi group:0') echo 'list show' ;;
@@ -185,6 +196,7 @@ _koi_words() {
     'koi package:0') echo 'init run start stop status check remove' ;;
     'koi config:0') echo 'check list get set' ;;
     'koi key:0') echo 'new' ;;
+    'koi service:0') echo 'templates add list refresh' ;;
   esac
 }
 
@@ -201,7 +213,7 @@ _koi() {
       continue
     fi
     case "$place $word" in
-      'koi local' | 'koi status' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi start' | 'koi stop' | 'koi recover' | 'koi confirm-dead' | 'koi failures' | 'koi events' | 'koi maintenance' | 'koi reconfigure' | 'koi noop' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi tree' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi replica' | 'koi replica forget' | 'koi drain' | 'koi undrain' | 'koi exec' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi init' | 'koi join' | 'koi join-token' | 'koi version')
+      'koi local' | 'koi status' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi start' | 'koi stop' | 'koi recover' | 'koi confirm-dead' | 'koi failures' | 'koi events' | 'koi maintenance' | 'koi reconfigure' | 'koi noop' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi tree' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi replica' | 'koi replica forget' | 'koi drain' | 'koi undrain' | 'koi exec' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi init' | 'koi join' | 'koi join-token' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service list' | 'koi service refresh' | 'koi version')
         place="$place $word"
         continue
         ;;

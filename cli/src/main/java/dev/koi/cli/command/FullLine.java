@@ -23,7 +23,7 @@ public final class FullLine {
 
   public static int run(String[] arguments, World world) {
     // picocli reads further arguments from @FILE. A key, a value or a command's argument is text.
-    boolean takesValues = Stream.of(arguments).anyMatch(Set.of("kv", "set", "exec")::contains);
+    boolean takesValues = Stream.of(arguments).anyMatch(Set.of("kv", "set", "exec", "service")::contains);
     IntSupplier withAllCommands = () -> commandLine(world).setExpandAtFiles(!takesValues).execute(arguments);
     // The model of all commands takes longer to build than most commands to run. Errors and help need it.
     List<String> words = List.of(arguments);
@@ -76,6 +76,7 @@ public final class FullLine {
     commands.put("init", () -> new Init(options, world));
     commands.put("join", () -> new JoinCommand(options, world));
     commands.put("join-token", () -> new JoinTokenCommand(options, world));
+    commands.put("service", () -> ServiceCommands.services(options, world));
     commands.put("version", () -> new Verbs.Version(options, world));
     commands.put("help", CommandLine.HelpCommand::new);
     return commands;

@@ -183,6 +183,16 @@ public final class ApiJson {
     return toJson(JSON.type(PackagesView.class), view);
   }
 
+  /** What {@code koi service templates -o json} prints. */
+  public static String write(TemplatesView view) {
+    return toJson(JSON.type(TemplatesView.class), view);
+  }
+
+  /** What {@code koi service list|add -o json} prints. */
+  public static String write(ServicesView view) {
+    return toJson(JSON.type(ServicesView.class), view);
+  }
+
   /**
    * Through a stream. When it writes to a string, avaje-jsonb 3.11 grows its buffer too little for a long
    * text of control characters and throws ArrayIndexOutOfBoundsException.

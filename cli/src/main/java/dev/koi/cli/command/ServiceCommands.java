@@ -1,0 +1,394 @@
+package dev.koi.cli.command;
+
+import dev.koi.cli.command.Manual.Page;
+import dev.koi.cli.command.Manual.Purpose;
+import dev.koi.cli.render.Look;
+import dev.koi.cli.render.ServicesText;
+import dev.koi.cli.render.Words;
+import dev.koi.cli.setup.template.GroupFolders;
+import dev.koi.cli.setup.template.NewService;
+import dev.koi.cli.setup.template.Parameter;
+import dev.koi.cli.setup.template.ServicePlanner;
+import dev.koi.cli.setup.template.ServiceRefresh;
+import dev.koi.cli.setup.template.Template;
+import dev.koi.cli.setup.template.TemplateCatalog;
+import dev.koi.cli.setup.template.TemplateException;
+import dev.koi.cli.setup.template.TemplateStamp;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.wire.api.ApiJson;
+import dev.koi.wire.api.ExitCode;
+import dev.koi.wire.api.ServicesView;
+import dev.koi.wire.api.TemplatesView;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.HostName;
+import dev.koi.wire.config.Loaded;
+import dev.koi.wire.config.Loader;
+import dev.koi.wire.config.Problem;
+import dev.koi.wire.config.Severity;
+import dev.koi.wire.services.FolderScan;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that write and list the service folders of this node. They need no daemon. */
+final class ServiceCommands {
+
+  private ServiceCommands() {}
+
+  /** {@code koi service} and the commands below it. */
+  static CommandLine services(Options options, World world) {
+    Page page =
+        new Page(
+            Purpose.FILES,
+            "Adds ready-made services, such as a virtual IP or a database. These commands work on"
+                + " this node's files, whether koinode runs or not.",
+            "koi service templates",
+            "koi service add vip 192.0.2.10/24");
+    return new CommandLine(new Verbs.DocumentedParent(page))
+        .addSubcommand(new ShowTemplates(options, world))
+        .addSubcommand(new Add(options, world))
+        .addSubcommand(new ListServices(options, world))
+        .addSubcommand(new Refresh(options, world));
+  }
+
+  /** Reads the configuration and reports errors for all of these commands. */
+  abstract static class ServiceCommand implements Callable<Integer>, Documented {
+
+    final Options options;
+    final World world;
+    final Reply reply;
+
+    ServiceCommand(String verb, Options options, World world) {
+      this.options = options;
+      this.world = world;
+      this.reply = new Reply("koi service " + verb, options, world);
+    }
+
+    abstract void run() throws TemplateException, IOException;
+
+    @Override
+    public final Integer call() {
+      try {
+        run();
+        return ExitCode.DONE;
+      } catch (TemplateException e) {
+        return reply.failed(Words.lines(String.valueOf(e.getMessage())));
+      } catch (AccessDeniedException e) {
+        return reply.failed(Problems.of(e) + "; run koi as root");
+      } catch (IOException e) {
+        return reply.failed(Problems.of(e));
+      }
+    }
+
+    boolean json() {
+      return options.format == Options.Format.JSON;
+    }
+
+    Look look() {
+      boolean colour = Objects.requireNonNullElse(options.colour, world.likesColour());
+      return new Look(Instant.now(), world.width(), colour, options.format == Options.Format.WIDE);
+    }
+
+    GroupFolders groups() throws IOException {
+      List<Path> files = ConfigKeys.files(options);
+      if (files.isEmpty()) {
+        throw new IOException(ConfigKeys.NO_FILE);
+      }
+      Loaded loaded = Loader.load(files);
+      Configuration configuration = loaded.configuration();
+      if (configuration == null) {
+        throw new IOException(
+            loaded.problems().stream()
+                .filter(problem -> problem.severity() == Severity.ERROR)
+                .map(Problem::toString)
+                .collect(Collectors.joining("\n")));
+      }
+      NodeName name = configuration.node().name();
+      return new GroupFolders(configuration, name == null ? HostName.read() : name);
+    }
+
+    static ServicesView.Service view(String group, FolderScan.Service service) throws IOException {
+      TemplateStamp stamp = TemplateStamp.read(service.path()).orElse(null);
+      return new ServicesView.Service(
+          group,
+          service.name().text(),
+          service.priority(),
+          service.conf().options().type().word(),
+          service.conf().options().replication() != null,
+          stamp == null ? null : stamp.template(),
+          stamp == null ? null : stamp.stateOf(service.path()),
+          service.path().toString());
+    }
+
+    static FolderScan.Service find(GroupFolders groups, String group, String name)
+        throws TemplateException, IOException {
+      String missing =
+          "The group %s has no service '%s' on this node; see `koi service list`."
+              .formatted(group, name);
+      return groups.services(group).stream()
+          .filter(service -> service.name().text().equals(name) || service.path().endsWith(name))
+          .findFirst()
+          .orElseThrow(() -> new IOException(missing));
+    }
+  }
+
+  /** {@code koi service templates}. */
+  @CommandLine.Command(name = "templates")
+  static final class ShowTemplates extends ServiceCommand {
+
+    @Parameters(
+        arity = "0..1",
+        paramLabel = "TEMPLATE",
+        description = "Show this one with its parameters.")
+    private @Nullable String name;
+
+    ShowTemplates(Options options, World world) {
+      super("templates", options, world);
+    }
+
+    @Override
+    void run() throws TemplateException {
+      List<Template> templates =
+          name == null ? TemplateCatalog.all() : List.of(TemplateCatalog.named(name));
+      TemplatesView view =
+          new TemplatesView(
+              TemplatesView.VERSION, templates.stream().map(ShowTemplates::describe).toList());
+      if (json()) {
+        world.out().println(ApiJson.write(view));
+      } else if (name == null) {
+        world.out().print(ServicesText.templates(view, look()));
+      } else {
+        world.out().print(ServicesText.template(view.templates().getFirst(), look()));
+      }
+    }
+
+    private static TemplatesView.Template describe(Template template) {
+      return new TemplatesView.Template(
+          template.name(),
+          template.summary(),
+          template.priority(),
+          template.parameters().stream().map(ShowTemplates::describe).toList(),
+          template.programs().stream().map(Template.Program::name).toList());
+    }
+
+    private static TemplatesView.Parameter describe(Parameter parameter) {
+      return new TemplatesView.Parameter(
+          parameter.name(),
+          parameter.kind().word(),
+          parameter.required(),
+          parameter.positional(),
+          parameter.fallback(),
+          parameter.choices(),
+          parameter.variable(),
+          parameter.help());
+    }
+
+    @Override
+    public Page page() {
+      return new Page(
+          Purpose.FILES,
+          "Lists the templates, or the parameters of one.",
+          "koi service templates",
+          "koi service templates redis");
+    }
+  }
+
+  /** {@code koi service add}. */
+  @CommandLine.Command(name = "add")
+  static final class Add extends ServiceCommand {
+
+    @Parameters(
+        index = "0",
+        paramLabel = "TEMPLATE",
+        description = "One of 'koi service templates'.")
+    private String template = "";
+
+    @Parameters(
+        index = "1..*",
+        paramLabel = "KEY=VALUE",
+        description =
+            "The template's parameters. The main one, such as a vip's address, needs no key.")
+    private List<String> arguments = new ArrayList<>();
+
+    @Option(names = "--group", paramLabel = "GROUP", description = "The group (default: default).")
+    private @Nullable String group;
+
+    @Option(
+        names = "--name",
+        paramLabel = "NAME",
+        description = "The service's name (default: the template's).")
+    private @Nullable String name;
+
+    @Option(
+        names = "--priority",
+        paramLabel = "N",
+        description =
+            "0 to 99; lower is promoted first and demoted last (default: the template's).")
+    private @Nullable Integer priority;
+
+    @Option(
+        names = "--secrets-from",
+        paramLabel = "FOLDER",
+        description =
+            "Copy the service's passwords from here instead of deriving them from the cluster key.")
+    private @Nullable Path secretsFrom;
+
+    Add(Options options, World world) {
+      super("add", options, world);
+    }
+
+    @Override
+    void run() throws TemplateException, IOException {
+      String inGroup = groupOrDefault(group, options);
+      ServicePlanner.Request request =
+          new ServicePlanner.Request(
+              TemplateCatalog.named(template), arguments, inGroup, name, priority, secretsFrom);
+      GroupFolders groups = groups();
+      NewService service =
+          new ServicePlanner(groups, ConfigKeys.files(options).getFirst(), world.environment())
+              .plan(request);
+      service.write();
+      if (json()) {
+        List<ServicesView.Service> added =
+            List.of(view(inGroup, find(groups, inGroup, service.name())));
+        world
+            .out()
+            .println(
+                ApiJson.write(
+                    new ServicesView(
+                        ServicesView.VERSION, added, service.warnings(), next(service))));
+        return;
+      }
+      service
+          .warnings()
+          .forEach(warning -> world.err().println("warning: " + Words.oneLine(warning)));
+      world
+          .out()
+          .println("Added " + service.name() + " to group " + inGroup + ": " + service.folder());
+      world.out().println("Next:");
+      next(service).forEach(step -> world.out().println("  " + step));
+    }
+
+    private static List<String> next(NewService service) {
+      List<String> steps = new ArrayList<>();
+      steps.add("Run the same command on every other node that runs this group.");
+      if (service.fingerprint() != null) {
+        steps.add("The passwords' fingerprint must be the same there: " + service.fingerprint());
+      }
+      steps.add(
+          "A running koinode starts the service by itself; otherwise start koinode. Then: koi"
+              + " status");
+      if (service.next() != null) {
+        steps.add(service.next());
+      }
+      return steps;
+    }
+
+    @Override
+    public Page page() {
+      return new Page(
+          Purpose.FILES,
+          "Adds a service from a template to this node. It checks the parameters and this machine"
+              + " first, changes nothing if one of them is wrong, and never overwrites a service."
+              + " Run it on every node that runs the group; a running koinode starts the service at"
+              + " once.",
+          "koi service add vip 192.0.2.10/24",
+          "koi service add redis port=6380 --group cache");
+    }
+  }
+
+  /** {@code koi service list}. */
+  @CommandLine.Command(name = "list")
+  static final class ListServices extends ServiceCommand {
+
+    @Option(names = "--group", paramLabel = "GROUP", description = "Only this group.")
+    private @Nullable String group;
+
+    ListServices(Options options, World world) {
+      super("list", options, world);
+    }
+
+    @Override
+    void run() throws TemplateException, IOException {
+      GroupFolders groups = groups();
+      String only = group == null ? options.group : group;
+      List<ServicesView.Service> services = new ArrayList<>();
+      List<String> warnings = new ArrayList<>();
+      for (String each : only == null ? groups.all().keySet() : List.of(only)) {
+        for (FolderScan.Service service : groups.services(each)) {
+          services.add(view(each, service));
+          service.conf().errors().forEach(error -> warnings.add(error.toString()));
+        }
+      }
+      ServicesView view = new ServicesView(ServicesView.VERSION, services, warnings, List.of());
+      if (json()) {
+        world.out().println(ApiJson.write(view));
+      } else {
+        world.out().print(ServicesText.services(view, look()));
+        warnings.forEach(warning -> world.err().println("warning: " + Words.oneLine(warning)));
+      }
+    }
+
+    @Override
+    public Page page() {
+      return new Page(
+          Purpose.FILES,
+          "Lists the services in this node's folders. SCRIPTS says whether a template's scripts are"
+              + " current, outdated or edited. 'koi tree' shows what runs.",
+          "koi service list");
+    }
+  }
+
+  /** {@code koi service refresh}. */
+  @CommandLine.Command(name = "refresh")
+  static final class Refresh extends ServiceCommand {
+
+    @Parameters(paramLabel = "SERVICE", description = "A service that 'koi service add' wrote.")
+    private String name = "";
+
+    @Option(names = "--group", paramLabel = "GROUP", description = "Its group (default: default).")
+    private @Nullable String group;
+
+    Refresh(Options options, World world) {
+      super("refresh", options, world);
+    }
+
+    @Override
+    void run() throws TemplateException, IOException {
+      List<String> changes =
+          ServiceRefresh.run(find(groups(), groupOrDefault(group, options), name));
+      reply.done(
+          changes.isEmpty()
+              ? "The scripts of " + name + " are current."
+              : String.join("\n", changes));
+    }
+
+    @Override
+    public Page page() {
+      return new Page(
+          Purpose.FILES,
+          "Updates a service's scripts after an upgrade of koi. The service keeps running, and its"
+              + " service.conf and passwords stay. A script that you edited is kept as a .bak"
+              + " file.",
+          "koi service refresh redis");
+    }
+  }
+
+  /** {@code --group} may also stand before the command. */
+  private static String groupOrDefault(@Nullable String group, Options options) {
+    return group != null
+        ? group
+        : Objects.requireNonNullElse(options.group, GroupName.DEFAULT.text());
+  }
+}

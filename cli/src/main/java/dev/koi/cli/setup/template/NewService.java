@@ -1,0 +1,134 @@
+package dev.koi.cli.setup.template;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A service that has passed every check and can be written.
+ *
+ * @param user owns the secrets and the data folders; null: the caller
+ * @param dataFolders made if they are missing
+ */
+public record NewService(
+    Template template,
+    String name,
+    String group,
+    Path folder,
+    String serviceConf,
+    @Nullable String user,
+    Map<String, String> secrets,
+    List<Path> dataFolders,
+    List<String> warnings,
+    @Nullable String next) {
+
+  /** Null without secrets. */
+  public @Nullable String fingerprint() {
+    return secrets.isEmpty() ? null : ServiceSecrets.fingerprint(secrets);
+  }
+
+  /**
+   * Writes the folder under a hidden name and renames it, so that a running daemon sees all of it
+   * or nothing. On failure it removes the folders that it made.
+   */
+  public void write() throws IOException {
+    Path parent = folder.resolveSibling("");
+    Deque<Path> made = new ArrayDeque<>();
+    Path staging = null;
+    try {
+      makeFolders(parent, made);
+      staging = Files.createTempDirectory(parent, "." + name + ".");
+      fill(staging);
+      for (Path data : dataFolders) {
+        if (makeFolders(data, made)) {
+          DurableFiles.setMode(data, DurableFiles.PRIVATE_FOLDER);
+          giveToUser(data);
+        }
+      }
+      Files.move(staging, folder); // one rename, and refused if the target exists
+    } catch (IOException e) {
+      try {
+        if (staging != null) {
+          DurableFiles.deleteTree(staging);
+        }
+        for (Path path : made) {
+          Files.delete(path);
+        }
+      } catch (IOException more) {
+        e.addSuppressed(more);
+      }
+      throw e;
+    }
+    DurableFiles.sync(parent);
+  }
+
+  private void fill(Path staging) throws IOException {
+    for (Template.File file : template.files()) {
+      DurableFiles.create(staging.resolve(file.name()), file);
+      for (String action : file.actions()) {
+        Files.createSymbolicLink(staging.resolve(action), Path.of(file.name()));
+      }
+    }
+    // An agent's parameters may be passwords.
+    boolean closed = template.otherParameters() != null && user == null;
+    DurableFiles.create(
+        staging.resolve("service.conf"),
+        serviceConf,
+        closed ? DurableFiles.PRIVATE_FILE : DurableFiles.PUBLIC_FILE);
+    DurableFiles.create(
+        staging.resolve(TemplateStamp.FILE_NAME),
+        TemplateStamp.of(template).text(),
+        DurableFiles.PUBLIC_FILE);
+    if (!secrets.isEmpty()) {
+      Path secretsFolder = Files.createDirectory(staging.resolve("secrets"));
+      for (Map.Entry<String, String> secret : secrets.entrySet()) {
+        Path file = secretsFolder.resolve(secret.getKey());
+        DurableFiles.create(file, secret.getValue() + "\n", DurableFiles.PRIVATE_FILE);
+        giveToUser(file);
+      }
+      DurableFiles.setMode(secretsFolder, DurableFiles.PUBLIC_EXECUTABLE);
+      DurableFiles.sync(secretsFolder);
+    }
+    DurableFiles.setMode(staging, DurableFiles.PUBLIC_EXECUTABLE);
+    DurableFiles.sync(staging);
+  }
+
+  /** Returns whether the folder was missing. */
+  private static boolean makeFolders(Path path, Deque<Path> made) throws IOException {
+    if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+      return false;
+    }
+    Path parent = path.resolveSibling("");
+    makeFolders(parent, made);
+    made.push(Files.createDirectory(path));
+    DurableFiles.setMode(path, DurableFiles.PUBLIC_EXECUTABLE);
+    DurableFiles.sync(parent);
+    return true;
+  }
+
+  private void giveToUser(Path path) throws IOException {
+    if (user != null) {
+      try {
+        Files.setOwner(path, ValueChecker.principal(user));
+      } catch (FileSystemException e) {
+        throw new IOException(
+            "Cannot give the service's files to user %s: %s. Run koi as root."
+                .formatted(user, e.getReason()),
+            e);
+      }
+    }
+  }
+
+  /** Without the secrets. */
+  @Override
+  public String toString() {
+    return "NewService[" + folder + "]";
+  }
+}

@@ -1,0 +1,147 @@
+package dev.koi.cli.setup.template;
+
+import dev.koi.wire.config.Closest;
+import dev.koi.wire.services.ServiceConfWriter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The checked values of a template's parameters, and the service.conf that holds them. */
+final class ParameterValues {
+
+  private static final Pattern PAIR =
+      Pattern.compile("([a-z][A-Za-z0-9_.-]*)=(.*)", Pattern.DOTALL);
+  private static final Pattern PLACEHOLDER = Pattern.compile("%[a-z]+");
+
+  private final Template template;
+  private final Map<Parameter, String> values = new LinkedHashMap<>();
+  private final Map<String, String> others = new LinkedHashMap<>();
+
+  private ParameterValues(Template template) {
+    this.template = template;
+  }
+
+  /**
+   * Reads {@code KEY=VALUE} arguments and fills in the defaults.
+   *
+   * @param placeholders by name, such as {@code %group}; they are replaced in defaults only
+   * @throws TemplateException with every wrong or missing value
+   */
+  static ParameterValues of(
+      Template template,
+      List<String> arguments,
+      Map<String, String> placeholders,
+      ValueChecker checker)
+      throws TemplateException, IOException {
+    ParameterValues result = new ParameterValues(template);
+    Map<String, String> given = result.read(arguments);
+    List<String> errors = new ArrayList<>();
+    for (Parameter parameter : template.parameters()) {
+      String value = given.get(parameter.name());
+      if (value == null && parameter.fallback() != null) {
+        value = expand(parameter.fallback(), placeholders);
+      }
+      if (value != null) {
+        try {
+          result.values.put(parameter, checker.check(parameter, value));
+        } catch (TemplateException e) {
+          errors.add(parameter.name() + ": " + e.getMessage());
+        }
+      } else if (parameter.required()) {
+        errors.add(
+            "%s needs %s=VALUE: %s".formatted(template.name(), parameter.name(), parameter.help()));
+      }
+    }
+    TemplateException.throwIfAny(errors);
+    return result;
+  }
+
+  static String expand(String text, Map<String, String> placeholders) {
+    return PLACEHOLDER
+        .matcher(text)
+        .replaceAll(
+            match ->
+                Matcher.quoteReplacement(placeholders.getOrDefault(match.group(), match.group())));
+  }
+
+  /** The text of service.conf. */
+  String serviceConf() {
+    ServiceConfWriter writer =
+        new ServiceConfWriter()
+            .comment(
+                "Written by `koi service add %1$s`. You may edit it; see `koi service templates %1$s`."
+                    .formatted(template.name()));
+    Map<String, String> settings = new LinkedHashMap<>(Map.of("type", "script"));
+    settings.putAll(template.settings());
+    Map<String, String> environment = new LinkedHashMap<>();
+    values.forEach(
+        (parameter, value) -> {
+          if (parameter.setting() != null) {
+            settings.put(parameter.setting(), value);
+          }
+          if (parameter.variable() != null) {
+            environment.put(parameter.variable(), value);
+          }
+        });
+    settings.forEach(writer::set);
+    writer.section("environment", environment);
+    if (template.otherParameters() != null) {
+      writer.section(template.otherParameters(), others);
+    }
+    return writer.text();
+  }
+
+  /** The folders that the service's user needs. */
+  List<Path> folders() {
+    List<Path> folders = new ArrayList<>();
+    values.forEach(
+        (parameter, value) -> {
+          if (parameter.create() != Parameter.Create.NOTHING) {
+            boolean parent = parameter.create() == Parameter.Create.PARENT;
+            folders.add(parent ? Path.of(value).resolveSibling("") : Path.of(value));
+          }
+        });
+    return folders;
+  }
+
+  private Map<String, String> read(List<String> arguments) throws TemplateException {
+    List<String> names = template.parameters().stream().map(Parameter::name).toList();
+    Optional<Parameter> positional =
+        template.parameters().stream().filter(Parameter::positional).findFirst();
+    String help = "`koi service templates " + template.name() + "` lists the parameters.";
+    Map<String, String> given = new LinkedHashMap<>();
+    Set<String> seen = new HashSet<>();
+    List<String> errors = new ArrayList<>();
+    for (String argument : arguments) {
+      Matcher pair = PAIR.matcher(argument);
+      boolean named = pair.matches();
+      if (!named && positional.isEmpty()) {
+        errors.add("Expected KEY=VALUE, found '" + argument + "'. " + help);
+        continue;
+      }
+      String key = named ? pair.group(1) : positional.orElseThrow().name();
+      String value = named ? pair.group(2) : argument;
+      if (!seen.add(key)) {
+        errors.add(key + " is given twice; the second value is '" + value + "'. " + help);
+      } else if (names.contains(key)) {
+        given.put(key, value);
+      } else if (template.otherParameters() != null) {
+        others.put(key, value);
+      } else {
+        String hint =
+            Closest.to(key, names.stream()).map(meant -> "Did you mean " + meant + "? ").orElse("");
+        errors.add(template.name() + " has no parameter '" + key + "'. " + hint + help);
+      }
+    }
+    TemplateException.throwIfAny(errors);
+    return given;
+  }
+}

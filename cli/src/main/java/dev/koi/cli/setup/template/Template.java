@@ -1,0 +1,41 @@
+package dev.koi.cli.setup.template;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A template's manifest, {@code template.conf}. docs/templates.md describes the format.
+ *
+ * @param settings keys that are copied into service.conf
+ * @param otherParameters the section of service.conf for undeclared parameters; null: refuse them
+ * @param check a script that inspects the machine before the service is added
+ * @param next advice to print after the service is added
+ */
+public record Template(
+    String name,
+    String summary,
+    int priority,
+    Map<String, String> settings,
+    List<Parameter> parameters,
+    @Nullable String otherParameters,
+    List<Program> programs,
+    List<String> secrets,
+    List<File> files,
+    @Nullable File check,
+    @Nullable String next) {
+
+  /**
+   * A program that the scripts call by name.
+   *
+   * @param debianPackage what provides it
+   */
+  public record Program(String name, @Nullable String debianPackage) {}
+
+  /**
+   * A file that is copied unchanged.
+   *
+   * @param actions the names of the symbolic links to it
+   */
+  public record File(String name, String text, boolean executable, List<String> actions) {}
+}

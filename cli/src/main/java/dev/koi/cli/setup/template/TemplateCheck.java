@@ -1,0 +1,82 @@
+package dev.koi.cli.setup.template;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Runs a template's {@code check} script in a temporary copy of its files. */
+final class TemplateCheck {
+
+  private static final int TIMEOUT_SECONDS = 60;
+
+  private TemplateCheck() {}
+
+  /**
+   * Returns the script's output, which is warnings.
+   *
+   * @throws TemplateException with its output, if it fails
+   */
+  static List<String> run(Template template, Map<String, String> environment)
+      throws TemplateException, IOException {
+    Template.File check = template.check();
+    if (check == null) {
+      return List.of();
+    }
+    Path folder = Files.createTempDirectory("koi-check-");
+    try {
+      for (Template.File file : template.files()) {
+        DurableFiles.create(folder.resolve(file.name()), file);
+      }
+      if (Files.notExists(folder.resolve(check.name()))) {
+        DurableFiles.create(folder.resolve(check.name()), check);
+      }
+      // The interpreter is named, because the temporary folder may be mounted noexec.
+      String interpreter = check.text().lines().findFirst().orElseThrow().substring("#!".length());
+      List<String> command = new ArrayList<>(List.of(interpreter.strip().split(" +", -1)));
+      command.add("./" + check.name());
+      Path output = folder.resolve(".output");
+      ProcessBuilder builder =
+          new ProcessBuilder(command)
+              .directory(folder.toFile())
+              .redirectErrorStream(true)
+              .redirectOutput(output.toFile());
+      builder.environment().putAll(environment);
+      int code = exitCode(builder.start(), template);
+      String text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8).strip();
+      if (code != 0) {
+        throw new TemplateException(
+            text.isEmpty()
+                ? "The check of " + template.name() + " failed (exit " + code + ")."
+                : text);
+      }
+      return text.lines().toList();
+    } finally {
+      DurableFiles.deleteTree(folder);
+    }
+  }
+
+  private static int exitCode(Process process, Template template)
+      throws TemplateException, IOException {
+    try {
+      process.getOutputStream().close();
+      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        throw new TemplateException(
+            "The check of %s did not finish within %d s."
+                .formatted(template.name(), TIMEOUT_SECONDS));
+      }
+      return process.exitValue();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted during the check of " + template.name());
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+  }
+}

@@ -1,0 +1,43 @@
+# shellcheck shell=sh
+# Functions that the service templates share.
+
+fail() {
+  printf '%s\n' "$*" >&2
+  exit 1
+}
+
+# port_owner PORT: says who listens on this TCP port. Fails if nobody does.
+port_owner() (
+  # State 0A is LISTEN, and the tenth field is the socket's inode.
+  inode=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null |
+    awk -v port="$(printf ':%04X' "$1")" '$4 == "0A" && $2 ~ port "$" { print $10; exit }')
+  [ -n "$inode" ] || exit 1
+  pid=$(find /proc/[0-9]*/fd -lname "socket:\\[$inode\\]" 2>/dev/null | cut -d / -f 3 | sort -n | head -n 1)
+  if [ -z "$pid" ]; then
+    printf '%s %s\n' "TCP port $1 is in use by another user's process (see: ss -ltnp)." \
+      "If that is the distribution's own service, stop and disable it: koi starts the program itself."
+    exit 0
+  fi
+  name=$(cat "/proc/$pid/comm")
+  unit=$(sed -n 's|.*/system\.slice/\(.*/\)\{0,1\}\([^/]*\.service\)$|\2|p' "/proc/$pid/cgroup" | head -n 1)
+  if [ -n "$unit" ] && [ "$unit" != koinode.service ]; then
+    printf '%s %s\n' "TCP port $1 is in use by $name (pid $pid) of the systemd unit $unit." \
+      "koi starts the program itself, so run: systemctl disable --now $unit"
+  else
+    printf '%s %s\n' "TCP port $1 is in use by $name (pid $pid)." \
+      "Stop it and keep it from starting at boot, or choose another port."
+  fi
+)
+
+refuse_taken_port() {
+  if port_owner "$1" >&2; then
+    exit 1
+  fi
+}
+
+# warn_if_enabled UNIT: the distribution's unit would take the port at the next boot.
+warn_if_enabled() {
+  if [ -d /run/systemd/system ] && [ "$(systemctl is-enabled "$1" 2>/dev/null)" = enabled ]; then
+    echo "The unit $1 is enabled and starts at boot. Unless it is another instance: systemctl disable $1"
+  fi
+}

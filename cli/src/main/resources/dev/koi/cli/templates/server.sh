@@ -1,0 +1,71 @@
+# shellcheck shell=bash
+# A server that runs in the background as a process group, and answers HTTP.
+# Its leader is recorded in $STATE_FOLDER/process, with the start time that tells a reused pid.
+
+# read_process PID: sets process_name, process_group and process_start. Fails if it has ended.
+read_process() {
+  local line fields
+  { read -r line <"/proc/$1/stat"; } 2>/dev/null || return 1
+  read -r -a fields <<<"${line##*) }"
+  process_name=${line#*(}
+  process_name=${process_name%)*}
+  process_group=${fields[2]}
+  process_start=${fields[19]}
+  [[ ${fields[0]} != Z ]]
+}
+
+record_server() {
+  read_process "$1" && echo "$1 $process_start $process_name" >"$STATE_FOLDER/process"
+}
+
+# Sets server_pid, server_start and server_name. Fails if the server was not started.
+read_record() {
+  [[ -s $STATE_FOLDER/process ]] && read -r server_pid server_start server_name <"$STATE_FOLDER/process"
+}
+
+server_runs() {
+  read_record && read_process "$server_pid" && [[ $process_start == "$server_start" ]]
+}
+
+# Whether a process of the server is left. Workers can outlive a leader that was killed.
+server_remains() {
+  local path
+  server_runs && return 0
+  read_record || return 1
+  read_process "$server_pid" && return 1
+  kill -0 -- "-$server_pid" 2>/dev/null || return 1
+  for path in /proc/[0-9]*; do
+    if read_process "${path#/proc/}" && [[ $process_group == "$server_pid" ]]; then
+      [[ $process_name == "$server_name" ]] && return 0
+    fi
+  done
+  return 1
+}
+
+stop_server() {
+  local signal end
+  for signal in TERM KILL; do
+    server_remains || break
+    kill "-$signal" -- "-$server_pid" "$server_pid" 2>/dev/null
+    end=$((SECONDS + 5))
+    while server_remains && ((SECONDS < end)); do
+      sleep 0.02
+    done
+  done
+  server_remains && fail "Cannot stop $server_name: process group $server_pid survives SIGKILL."
+  rm -f "$STATE_FOLDER/process"
+}
+
+# http_status HOST PORT PATH: prints the status code of the answer.
+http_status() (
+  { exec 3<>"/dev/tcp/$1/$2"; } 2>/dev/null || exit 1
+  printf 'HEAD %s HTTP/1.0\r\nUser-Agent: koi-status\r\n\r\n' "$3" >&3
+  read -r -t 3 protocol code _ <&3 && [[ $protocol == HTTP/* ]] && echo "$code"
+)
+
+# Ends a status script unless the server runs: 92 if it was stopped, else a failure.
+require_server() {
+  server_runs && return 0
+  [[ -e $STATE_FOLDER/process ]] || exit 92
+  fail "$1 has exited unexpectedly; see its error log."
+}

@@ -1,0 +1,298 @@
+"""The redis template under faults: no write that WAIT 1 confirmed is lost, and every node comes back.
+
+KOI_TEST_TEMPLATE=valkey tests the valkey-server in PATH instead. KOI_TEST_SEED changes the order of faults.
+"""
+
+import itertools
+import os
+import random
+import shutil
+import sys
+import threading
+import time
+
+from template_case import ADDRESSES, VIP, TemplateCase
+
+TEMPLATE = os.environ.get("KOI_TEST_TEMPLATE", "redis")
+SERVER = f"{TEMPLATE}-server"
+DATA = 'it\'s "$(touch injected)" {data} \\ #'
+
+
+class Refused(Exception):
+    """The server's error reply."""
+
+
+class Client:
+    """As much of the protocol as these tests need."""
+
+    def __init__(self, connection, *login):
+        self.connection, self.replies = connection, connection.makefile("rb")
+        try:
+            self.call("AUTH", *login)
+        except (OSError, Refused):
+            self.__exit__()
+            raise
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.replies.close()
+        self.connection.close()
+
+    def call(self, *words):
+        parts = [str(word).encode() for word in words]
+        self.connection.sendall(
+            b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%s\r\n" % (len(p), p) for p in parts)
+        )
+        return self.reply()
+
+    def reply(self):
+        line = self.replies.readline()
+        if not line.endswith(b"\r\n"):
+            raise ConnectionError("the server closed the connection")
+        kind, text = line[:1], line[1:-2].decode()
+        if kind == b"-":
+            raise Refused(text)
+        if kind == b"*":
+            return [self.reply() for _ in range(int(text))]
+        if kind == b"$":
+            return None if text == "-1" else self.replies.read(int(text) + 2)[:-2].decode()
+        return int(text) if kind == b":" else text
+
+
+class RedisCase(TemplateCase):
+    programs = (SERVER,)
+    numbers = itertools.count()
+
+    @classmethod
+    def build(cls):
+        super().build()
+        cls.acknowledged = set()
+        for machine in cls.site.machines.values():
+            cls.add(machine, TEMPLATE, f"data={cls.data(machine.name)}", "user=nobody")
+            cls.add(machine, "vip", VIP + "/24")
+
+    @classmethod
+    def data(cls, name):
+        return cls.site[name].folder / DATA
+
+    def run(self, result=None):
+        before = len(result.failures) + len(result.errors)
+        super().run(result)
+        if len(result.failures) + len(result.errors) > before:
+            for name in self.names:
+                for file in (self.data(name) / "koi.state", self.data(name) / "server.log"):
+                    lines = file.read_text().splitlines()[-15:] if file.exists() else []
+                    print(f"--- {name}: {file.name}", *lines, sep="\n", file=sys.stderr)
+
+    def client(self, host=VIP, admin=False, seconds=2.0):
+        secrets = self.site["a"].folder / f"etc/services/50-{TEMPLATE}/secrets"
+        password = (secrets / ("admin" if admin else "client")).read_text().strip()
+        return Client(self.connect(host, 6379, seconds), "koi" if admin else "default", password)
+
+    def write_one(self, client):
+        key = f"key{next(self.numbers)}"
+        client.call("SET", key, "x")
+        confirmed = client.call("WAIT", 1, 500) >= 1
+        if confirmed:
+            self.acknowledged.add(key)
+        return confirmed
+
+    def write(self, count):
+        goal = len(self.acknowledged) + count
+
+        def some():
+            try:
+                with self.client() as client:
+                    while len(self.acknowledged) < goal and self.write_one(client):
+                        pass
+            except (OSError, Refused):
+                return False
+            return len(self.acknowledged) >= goal
+
+        self.eventually(some, f"{count} writes are confirmed")
+
+    def keys(self, name):
+        try:
+            with self.client(ADDRESSES[name], seconds=10) as client:
+                return set(client.call("KEYS", "*"))
+        except (OSError, Refused):
+            return set()
+
+    def assert_whole(self):
+        """Every node is back unaided, and has every confirmed key. Returns the master."""
+        master = self.settle()
+        wanted = self.acknowledged.copy()
+        self.assertEqual(set(), wanted - self.keys(master), f"confirmed keys are missing on {master}")
+        for name in self.names:
+            self.eventually(lambda name=name: wanted <= self.keys(name), f"{name} has every key")
+        self.assertEqual([], list(self.site.folder.rglob("injected")))
+        return master
+
+    def stop_all(self):
+        for machine in self.site.running():
+            machine.process.terminate()
+        for machine in self.site.machines.values():
+            machine.exit_code()
+
+
+class ScenarioTest(RedisCase):
+    def setUp(self):
+        self.first = self.assert_whole()
+        self.second, self.third = (machine.name for machine in self.site.others(self.first))
+        self.write(20)
+
+    def set_aside(self, name):
+        return set(self.data(name).glob("set-aside/*"))
+
+    def test_a_planned_move_loses_not_even_unconfirmed_writes_and_copies_nothing(self):
+        before = {name: self.set_aside(name) for name in self.names}
+        with self.client() as client:
+            client.call("SET", "unconfirmed", "x")
+        self.obeyed(self.site[self.first], "promote", self.second)
+        self.assertEqual(self.second, self.assert_whole())
+        self.assertIn("unconfirmed", self.keys(self.second))
+        self.assertEqual(before, {name: self.set_aside(name) for name in self.names})
+
+    def test_clients_cannot_write_to_a_standby_or_change_the_replication(self):
+        with self.client(ADDRESSES[self.second]) as client:
+            self.assertRaisesRegex(Refused, "READONLY", client.call, "SET", "k", "x")
+            self.assertRaisesRegex(Refused, "NOPERM", client.call, "REPLICAOF", "NO", "ONE")
+        self.assertRaisesRegex(Refused, "WRONGPASS", Client, self.connect(VIP, 6379), "guess")
+
+    def test_a_master_that_lost_its_disk_does_not_empty_the_standbys(self):
+        self.power_off(self.first)
+        for entry in self.data(self.first).iterdir():
+            shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
+        self.assertNotEqual(self.first, self.assert_whole())
+
+    def test_a_deposed_master_keeps_its_unconfirmed_writes_aside(self):
+        before = self.set_aside(self.first)
+        for other in (self.second, self.third):
+            self.site.network.part(self.first, other, "lan")
+        with self.client(ADDRESSES[self.first]) as client:
+            client.call("SET", "only-on-the-deposed", "x")
+        self.power_off(self.first)
+        self.await_other_master(self.first)
+        self.assert_whole()
+        self.assertNotIn("only-on-the-deposed", self.keys(self.first))
+        (kept,) = self.set_aside(self.first) - before
+        self.assertIn(b"only-on-the-deposed", b"".join(f.read_bytes() for f in kept.glob("appendonlydir/*")))
+
+    def test_crashed_standbys_wait_for_the_last_master(self):
+        self.site.network.unplug(self.second, "lan")
+        self.write(50)
+        for name in self.names:
+            self.power_off(name)
+        self.site.network.heal()
+        for name in (self.second, self.third):
+            self.site[name].start()
+        self.eventually(
+            lambda: "--accept-data-loss" in self.site[self.second].koi("status").stdout, "koi waits"
+        )
+        self.assertIsNone(self.master())
+        self.assertEqual(self.first, self.assert_whole())
+
+    def test_standbys_that_were_stopped_in_order_need_no_last_master(self):
+        self.obeyed(self.site[self.first], "demote")
+        self.stop_all()
+        for name in (self.second, self.third):
+            self.site[name].start()
+        self.eventually(lambda: self.site[self.second].koi("elect").returncode == 0, "a master is elected")
+        self.write(1)
+        self.assert_whole()
+
+
+class FaultsTest(RedisCase):
+    """A client writes through the virtual IP all the time."""
+
+    def keep_writing(self, stop):
+        while not stop.is_set():
+            try:
+                with self.client(seconds=1) as client:
+                    while not stop.wait(0.005):
+                        self.write_one(client)
+            except (OSError, Refused):
+                stop.wait(0.05)
+
+    def await_writes(self, count=20):
+        goal = len(self.acknowledged) + count
+        self.eventually(lambda: len(self.acknowledged) >= goal, f"{count} more writes are confirmed")
+
+    def daemon_killed(self, master, _):
+        self.site[master].process.kill()
+        self.site[master].exit_code()
+        self.await_other_master(master)
+        self.await_writes()
+
+    def node_killed(self, master, _):
+        self.power_off(master)
+        self.await_other_master(master)
+        self.await_writes()
+
+    def master_cut(self, master, _):
+        self.site.network.unplug(master, "lan")
+        self.await_other_master(master)
+        self.await_writes()
+
+    def server_killed(self, master, _):
+        before = self.pids(master, SERVER)
+        self.kill_rest(master, SERVER)
+        self.eventually(lambda: set(self.pids(master, SERVER)) - set(before), "the server is restarted")
+
+    def standby_killed(self, _, standby):
+        self.power_off(standby)
+        self.await_writes()
+
+    def moved(self, master, standby):
+        self.obeyed(self.site[master], "promote", standby)
+
+    def all_killed(self, *_):
+        for name in self.names:
+            self.power_off(name)
+
+    def all_restarted(self, *_):
+        self.stop_all()
+
+    def stale_standby_returns(self, master, standby):
+        self.site.network.unplug(standby, "lan")
+        self.await_writes(200)
+        self.power_off(master)
+        self.site.network.heal()
+        self.assertNotEqual(standby, self.await_other_master(master))
+        self.await_writes()
+
+    def test_thirty_mixed_faults(self):
+        kinds = [
+            self.daemon_killed,
+            self.node_killed,
+            self.master_cut,
+            self.server_killed,
+            self.standby_killed,
+            self.moved,
+            self.all_killed,
+            self.all_restarted,
+            self.stale_standby_returns,
+        ]
+        chance = random.Random(int(os.environ.get("KOI_TEST_SEED", "1")))
+        faults = list(itertools.islice(itertools.cycle(kinds), 30))
+        chance.shuffle(faults)
+        master = self.settle()
+        stop = threading.Event()
+        writer = threading.Thread(target=self.keep_writing, args=(stop,))
+        writer.start()
+        self.addCleanup(writer.join)
+        self.addCleanup(stop.set)
+        for number, fault in enumerate(faults, 1):
+            self.await_writes()
+            began = time.monotonic()
+            fault(master, chance.choice(self.site.others(master)).name)
+            self.settle()
+            self.await_writes()
+            master = self.assert_whole()
+            print(
+                f"{number:2} {fault.__name__}: whole after {time.monotonic() - began:.1f} s,"
+                f" {len(self.acknowledged)} confirmed keys",
+                file=sys.stderr,
+            )
