@@ -2,6 +2,7 @@ package dev.koi.core.agreed;
 
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
+import dev.koi.core.replication.DataRecord;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param namedRuns the same as {@code lastRun} and {@code traces} for the other groups
  * @param maintainedGroups groups that were in maintenance on this node, whether or not the cluster was
  * @param spec what an elector of a cluster without a store last knew to be declared
+ * @param replicas what is known of the data of each group's replicated service on this node
  */
 public record DurableState(
     UUID nodeId,
@@ -36,13 +38,33 @@ public record DurableState(
     SortedMap<GroupName, Pledge> pledges,
     SortedMap<GroupName, GroupRun> namedRuns,
     SortedSet<GroupName> maintainedGroups,
-    ClusterSpec spec) {
+    ClusterSpec spec,
+    SortedMap<GroupName, DataRecord> replicas) {
 
   public DurableState {
     pledges = Collections.unmodifiableSortedMap(new TreeMap<>(pledges));
     groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
     namedRuns = Collections.unmodifiableSortedMap(new TreeMap<>(namedRuns));
     maintainedGroups = Collections.unmodifiableSortedSet(new TreeSet<>(maintainedGroups));
+    replicas = Collections.unmodifiableSortedMap(new TreeMap<>(replicas));
+  }
+
+  /** Of a node without replicated services. */
+  public DurableState(
+      UUID nodeId,
+      boolean clean,
+      @Nullable Incarnation lastRun,
+      Traces traces,
+      HighWater highWater,
+      boolean maintenance,
+      SortedMap<GroupName, Marks> groups,
+      SortedMap<GroupName, Pledge> pledges,
+      SortedMap<GroupName, GroupRun> namedRuns,
+      SortedSet<GroupName> maintainedGroups,
+      ClusterSpec spec) {
+    this(
+        nodeId, clean, lastRun, traces, highWater, maintenance, groups, pledges, namedRuns, maintainedGroups,
+        spec, new TreeMap<>());
   }
 
   /** What version 1 of the state file holds. */

@@ -10,6 +10,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.raft.Bytes;
+import dev.koi.core.replication.Position;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -354,6 +355,12 @@ public sealed interface Message {
       errors = List.copyOf(errors);
     }
   }
+
+  /** A standby that has lost data asks the master of an epoch for a fresh position of its replica. */
+  record PositionRequest(GroupName group, Epoch epoch, long nonce) implements Message {}
+
+  /** The master's position, read after the request of this nonce arrived. */
+  record PositionReply(GroupName group, long nonce, Position position) implements Message {}
 
   /** The answer to {@link Ask}. Repeated asks of one id are one request. */
   record Answer(long id, String response) implements Message {}

@@ -43,8 +43,29 @@ public record ServiceOptions(
    *
    * @param syncReplicas how many standbys acknowledge a write, at least 1
    * @param blockWithoutStandbys whether writes block when fewer standbys than that are left
+   * @param scripts those that are in its folder
    */
-  public record Replicated(int syncReplicas, boolean blockWithoutStandbys) {}
+  public record Replicated(
+      int syncReplicas, boolean blockWithoutStandbys, List<ReplicaAction> scripts) {
+
+    public Replicated {
+      scripts = List.copyOf(scripts);
+    }
+
+    /** As the file says them, before the folder was searched for scripts. */
+    public Replicated(int syncReplicas, boolean blockWithoutStandbys) {
+      this(syncReplicas, blockWithoutStandbys, List.of());
+    }
+
+    public boolean has(ReplicaAction script) {
+      return scripts.contains(script);
+    }
+
+    /** Whether the scripts are there that every replicated service needs. */
+    public boolean isComplete() {
+      return has(ReplicaAction.POSITION) && has(ReplicaAction.FOLLOW);
+    }
+  }
 
   public ServiceOptions {
     environment = Collections.unmodifiableSortedMap(new TreeMap<>(environment));

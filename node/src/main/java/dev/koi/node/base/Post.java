@@ -3,11 +3,14 @@ package dev.koi.node.base;
 import dev.koi.core.message.Message;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
+import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Links;
+import dev.koi.node.links.PeerAddress;
 import dev.koi.node.port.Datagrams;
 import dev.koi.wire.datagram.MessageCodec;
 import dev.koi.wire.frame.Packet;
 import dev.koi.wire.frame.Priority;
+import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -71,6 +74,12 @@ public final class Post {
     for (Packet packet : packets) {
       datagrams.send(packet.to(), packet.datagram(), packet.priority());
     }
+  }
+
+  /** The address at which this node reaches another, without a port; null if it was never heard. */
+  public @Nullable String hostOf(NodeId node, Moment now) {
+    InetAddress host = PeerAddress.choose(links.paths(now), node);
+    return host == null ? null : AddressText.of(host);
   }
 
   /** See {@link Datagrams#sendFailures}. */

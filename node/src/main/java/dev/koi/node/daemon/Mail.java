@@ -222,6 +222,8 @@ final class Mail {
       }
       case Message.Declare d -> declarations.received(from, d, now);
       case Message.Declared d -> declarer.answered(d);
+      case Message.PositionRequest r -> runner.positionRequested(from, r);
+      case Message.PositionReply r -> runner.positionReplied(r);
       case Message.Farewell f -> election.farewell(from, f, now);
       case Message.Letter _ -> throw new IllegalStateException("members write no letters to themselves");
     }

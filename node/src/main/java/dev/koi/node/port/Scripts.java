@@ -13,6 +13,9 @@ public interface Scripts {
   /** As a command: koi-guard, which begins the scripts, and stays so when its file is replaced. */
   String LAUNCHER = "/proc/self/exe";
 
+  /** As a label: the script's output is not logged. Its last lines are still reported. */
+  String UNLOGGED = "";
+
   /** Begins a script; exactly one {@link Event.Ended} of this id follows. */
   void launch(Launch launch);
 

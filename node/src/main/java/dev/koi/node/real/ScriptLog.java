@@ -1,5 +1,6 @@
 package dev.koi.node.real;
 
+import dev.koi.node.port.Scripts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -107,6 +108,9 @@ final class ScriptLog {
 
   /** Whether these bytes fall into a pause. The first that come after it end it. */
   private synchronized boolean skips(String label, long bytes) {
+    if (label.equals(Scripts.UNLOGGED)) {
+      return true;
+    }
     Bucket bucket = buckets.get(label);
     if (bucket == null || !bucket.paused) {
       return false;

@@ -14,6 +14,8 @@ import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.lease.Watchdog;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Lease;
+import dev.koi.core.message.Message.PositionReply;
+import dev.koi.core.message.Message.PositionRequest;
 import dev.koi.core.message.Message.Revoked;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
@@ -338,7 +340,7 @@ public final class GroupSupervisor {
     NodeName master = holder == null ? null : names.apply(holder.node());
     GroupWorker.Orders orders =
         new GroupWorker.Orders(
-            of, master, state.wish(group, self.id()), quorate ? maintained : null);
+            of, master, state.wish(group, self.id()), quorate ? maintained : null, state.level());
     if (worker.told(orders, now)) {
       dirty.add(worker);
     }
@@ -392,6 +394,14 @@ public final class GroupSupervisor {
 
   public void revoked(Revoked word) {
     deliver(workers.get(word.group()), worker -> worker.revoked(word));
+  }
+
+  public void positionRequested(NodeId from, PositionRequest request) {
+    deliver(workers.get(request.group()), worker -> worker.replica().requested(from, request));
+  }
+
+  public void positionReplied(PositionReply reply) {
+    deliver(workers.get(reply.group()), worker -> worker.replica().replied(reply));
   }
 
   /** The state file was saved. */

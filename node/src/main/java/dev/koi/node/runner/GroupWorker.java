@@ -18,6 +18,8 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.HolderReason;
+import dev.koi.core.replica.ReplicaRunner;
+import dev.koi.core.replication.DataRecord;
 import dev.koi.core.runner.Goal;
 import dev.koi.core.runner.GroupRunner;
 import dev.koi.core.runner.RunnerInput;
@@ -73,6 +75,7 @@ final class GroupWorker {
   private final Launching launching;
   private final ServiceWatchers watchers;
   private final boolean hasGuards;
+  private final ReplicaWorker replication;
   private final Inheritance earlier;
   private final Shelf shelf;
   private final SelfReport selfReport;
@@ -85,6 +88,13 @@ final class GroupWorker {
   /** Null until a leader was heard. */
   private @Nullable Orders orders;
 
+  /** Whether they are those of a leader that is heard now. */
+  private boolean current;
+
+  /** The service that {@link #services} was last told to leave alone. */
+  private @Nullable ServiceName held;
+
+  private DataRecord durableData;
   private boolean maintained;
   private GroupDigests digests = GroupDigests.NONE;
 
@@ -106,7 +116,11 @@ final class GroupWorker {
    * @param maintained null: the leader has no quorum, so it cannot know
    */
   record Orders(
-      GroupState state, @Nullable NodeName master, Wish wish, @Nullable Boolean maintained) {}
+      GroupState state,
+      @Nullable NodeName master,
+      Wish wish,
+      @Nullable Boolean maintained,
+      int level) {}
 
   /**
    * A worker that does nothing before {@link #watch} and {@link #begin}.
@@ -141,6 +155,8 @@ final class GroupWorker {
     this.launching = new Launching(scripts, ports.guards() != null, guards, group);
     this.hasGuards = ports.guards() != null;
     this.watchers = new ServiceWatchers(scripts);
+    this.replication = new ReplicaWorker(self, group, post, memory, diary, launching);
+    this.durableData = memory.durableData(group);
     this.earlier = new Inheritance(before, now);
     this.shelf = new Shelf(diary);
     this.selfReport = new SelfReport(self, group, ports.clock(), diary);
@@ -158,6 +174,10 @@ final class GroupWorker {
 
   long serial() {
     return serial;
+  }
+
+  ReplicaRunner replica() {
+    return replication.runner();
   }
 
   // Life cycle.
@@ -238,6 +258,7 @@ final class GroupWorker {
     boolean untouched = services.found() ? services.services().isEmpty() : !services.cleaning();
     return holder.isFree()
         && services.idle()
+        && replica().isIdle()
         && isClean()
         && guards.isFree()
         && (!maintained || untouched);
@@ -314,7 +335,9 @@ final class GroupWorker {
   boolean saved(Moment now) {
     LeaseHolder before = holder;
     holder = holder.saw(memory.marks(group).highest()).saved(memory.durable(group), now);
-    return holder != before;
+    DataRecord dataBefore = durableData;
+    durableData = memory.durableData(group);
+    return holder != before || !durableData.equals(dataBefore);
   }
 
   /** The daemon did not run for this long. */
@@ -353,6 +376,7 @@ final class GroupWorker {
       return;
     }
     if (!guards.removed(end, now)) {
+      replica().ended(end.launch(), end.report(), now);
       feed(new RunnerInput.Ended(end.launch(), end.report()), now);
     }
   }
@@ -382,6 +406,7 @@ final class GroupWorker {
    */
   @SuppressWarnings("ReferenceEquality") // both state machines return the same object for no change
   void evaluate(boolean current, List<Peer> electors, Moment now) {
+    this.current = current;
     holder = holder.saw(memory.marks(group).highest());
     if (!self.isRunner()) {
       settled = true;
@@ -418,6 +443,11 @@ final class GroupWorker {
     if (assignment.conflict() != null && assignment.conflict().endsLease() && !maintained) {
       keep(holder.resign());
     }
+    replicate(now);
+    RunnerLease lease = holder.lease();
+    if (lease != null && !maintained && replica().mustResign(lease.epoch())) {
+      keep(holder.resign());
+    }
     keep(holder.tick(at, now));
     earlier.look(services, maintained);
     boolean inhabited = guards.isInhabited(holder.tenure(), services);
@@ -447,7 +477,10 @@ final class GroupWorker {
         scope == null
             || assignment.guarded().leftovers().stream()
                 .allMatch(l -> scope.resources().contains(l.key()));
-    return covered && assignment.conflict() == null && guards.terms().accept(granted.timing(), now);
+    return covered
+        && assignment.conflict() == null
+        && replication.isAble()
+        && guards.terms().accept(granted.timing(), now);
   }
 
   /** Whether only an event or {@link #deadline} can change anything; else it must be polled. */
@@ -476,6 +509,7 @@ final class GroupWorker {
     }
     Moment next = earliest(services.nextWake(now), holder.deadline(now));
     next = earliest(next, earlier.awaitsWord(orders != null, now) ? earlier.patience() : null);
+    next = earliest(next, replica().nextWake());
     Moment expiry = selfReport.validUntil();
     next = earliest(next, expiry != null && now.isBefore(expiry) ? expiry : null);
     return earliest(next, guards.nextWake());
@@ -517,13 +551,39 @@ final class GroupWorker {
   }
 
   private void feed(RunnerInput input, Moment now) {
-    RunnerStep step = runner.step(services, input, holder.goal(conditions(now), now), now);
+    step(input, now);
+    replicate(now);
+  }
+
+  /**
+   * Lets the replicated service's runner and the group's take turns, until neither has more to do.
+   */
+  private void replicate(Moment now) {
+    while (replication.look(services)) {
+      boolean stays = current && stopping == null && withdrawal == null;
+      Goal goal = holder.goal(conditions(now), now);
+      RunnerInput input =
+          replication.step(
+              new ReplicaWorker.Context(
+                  services, runner.settings(), goal, holder.tenure(), orders, stays),
+              now);
+      if (input == null && Objects.equals(held, replica().held())) {
+        return;
+      }
+      held = replica().held();
+      step(input == null ? new RunnerInput.Tick() : input, now);
+    }
+  }
+
+  private void step(RunnerInput input, Moment now) {
+    RunnerStep step = runner.step(services, input, holder.goal(conditions(now), now), held, now);
     services = step.state();
     watchers.update(services, this::watcherPlace, now);
     step.reasons().forEach(reason -> diary.note(reason, group));
     NodeName master = orders == null ? null : orders.master();
     boolean fence = orders != null && orders.state().needsFenceBy(self.id());
-    step.actions().forEach(action -> launching.act(action, holder.tenure(), master, fence, now));
+    step.actions()
+        .forEach(action -> launching.act(action, holder.tenure(), master, fence, replica(), now));
   }
 
   /** Watchers run in the base tree, as status does. */
@@ -649,7 +709,8 @@ final class GroupWorker {
     }
     HolderConditions at = conditions(now);
     selfReport.conflict(assignment.conflict() == null ? null : assignment.conflict().problem());
-    boolean willing = stopping == null && assignment.conflict() == null;
+    selfReport.replication(replica().report(), replication.problems());
+    boolean willing = stopping == null && assignment.conflict() == null && replication.isAble();
     boolean able = willing && at.disk() == Disk.PROMPT && at.guards().able();
     boolean doubtful =
         holder.unconfirmedInherited(at) != null || !guards.isCleared() || earlier.isSuspect();
@@ -676,12 +737,12 @@ final class GroupWorker {
     boolean free = tenure.lease() == null && tenure.offer() == null && tenure.word() == null;
     boolean resting = services.goal() instanceof Goal.Rest && maintained; // all stays as it is
     boolean unknown = services.cleaning() && holder.inherited() == null; // no folder was read
-    return !self.isRunner() || resting || unknown || (free && services.idle() && isClean());
+    return !self.isRunner() || resting || unknown || (free && isIdle() && isClean());
   }
 
   /** Whether everything is down, though a demotion may be unconfirmed. */
   boolean isIdle() {
-    return !self.isRunner() || services.idle();
+    return !self.isRunner() || (services.idle() && replica().isIdle());
   }
 
   boolean isClean() {

@@ -6,11 +6,17 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.RunnerReason;
+import dev.koi.core.replica.ReplicaRunner;
+import dev.koi.core.runner.DemoteReason;
 import dev.koi.core.runner.RunnerAction;
+import dev.koi.core.runner.ServiceSpec;
+import dev.koi.core.service.ReplicaAction;
+import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.tenure.Tenure;
 import dev.koi.core.time.Moment;
 import dev.koi.node.guarding.GuardSide;
 import dev.koi.node.port.Scripts;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -19,17 +25,37 @@ import org.jspecify.annotations.Nullable;
 record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName group) {
 
   /** With {@code fence}, a package's promote calls the script's {@code fence} before its {@code start}. */
-  void act(RunnerAction action, Tenure tenure, @Nullable NodeName master, boolean fence, Moment now) {
+  void act(
+      RunnerAction action,
+      Tenure tenure,
+      @Nullable NodeName master,
+      boolean fence,
+      ReplicaRunner replica,
+      Moment now) {
     switch (action) {
-      case RunnerAction.Launch l -> launch(l, tenure, master, fence, now);
+      case RunnerAction.Launch l -> launch(l, tenure, master, fence, replica, now);
       case RunnerAction.Terminate t -> scripts.terminate(t.id());
       case RunnerAction.Kill k -> scripts.kill(k.ids());
       case RunnerAction.Survey s -> scripts.survey(s.ids(), s.ticket());
     }
   }
 
+  /** Starts a replication script. Positions are read every few seconds, so they stay out of the log. */
+  void launch(
+      long id, ServiceSpec service, ReplicaAction action, Map<String, String> environment, Tenure tenure) {
+    List<String> command = List.of(service.folder() + "/" + action.word());
+    String label = action == ReplicaAction.POSITION ? Scripts.UNLOGGED : service.name() + " " + action.word();
+    Scripts.Place place = place(Action.STATUS, tenure); // the base tree
+    scripts.launch(new Scripts.Launch(id, command, service.folder(), environment, label, place));
+  }
+
   private void launch(
-      RunnerAction.Launch l, Tenure tenure, @Nullable NodeName master, boolean fence, Moment now) {
+      RunnerAction.Launch l,
+      Tenure tenure,
+      @Nullable NodeName master,
+      boolean fence,
+      ReplicaRunner replica,
+      Moment now) {
     boolean confirms =
         l.reason() instanceof RunnerReason.Runs runs && runs.why() == RunnerReason.Why.TO_CONFIRM;
     if (confirms) {
@@ -39,6 +65,12 @@ record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName g
     Map<String, String> environment = new TreeMap<>(l.environment());
     environment.put("KOI_MASTER", master == null ? "" : master.text());
     environment.put("KOI_LEASE_MS", Long.toString(tenure.millisLeft(now)));
+    if (l.action() == Action.PROMOTE) {
+      environment.putAll(replica.promoteVariables(l.service()));
+    }
+    if (tenure.givingUp() == GiveUp.UNFIT) { // the group's runner cannot tell this from a recall
+      environment.replace("KOI_REASON", DemoteReason.MOVE.word(), DemoteReason.FAILURE.word());
+    }
     if (fence && l.action() == Action.PROMOTE) {
       environment.put("KOI_PACKAGE_FENCE", "1"); // read by guard/service/package.c
     }

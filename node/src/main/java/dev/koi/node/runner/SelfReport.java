@@ -9,6 +9,7 @@ import dev.koi.core.message.NodeState;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.runner.FailureEntry;
 import dev.koi.core.runner.Goal;
 import dev.koi.core.runner.RunnerProblems;
@@ -41,6 +42,8 @@ final class SelfReport {
   private @Nullable GroupReport latest;
   private List<ServiceProblem> folderProblems = List.of();
   private @Nullable ServiceProblem conflict;
+  private @Nullable ReplicaReport replica;
+  private List<ServiceProblem> replicaProblems = List.of();
   private RunnerProblems scriptProblems = new RunnerProblems(List.of(), null);
 
   SelfReport(Self self, GroupName group, Clock clock, Diary diary) {
@@ -59,6 +62,14 @@ final class SelfReport {
   void conflict(@Nullable ServiceProblem problem) {
     if (!Objects.equals(problem, conflict)) {
       conflict = problem;
+      basis = null;
+    }
+  }
+
+  void replication(@Nullable ReplicaReport report, List<ServiceProblem> problems) {
+    if (!Objects.equals(report, replica) || !problems.equals(replicaProblems)) {
+      replica = report;
+      replicaProblems = problems;
       basis = null;
     }
   }
@@ -104,7 +115,10 @@ final class SelfReport {
     if (latest == null || !next.isSameAs(basis) || (validUntil != null && !now.isBefore(validUntil))) {
       basis = next;
       update(RunnerProblems.of(services, settings, self.settings().name().text(), now));
-      latest = self.isRunner() ? runner(next, now) : ofElector(group, tenure.marks().highest(), dead);
+      latest =
+          self.isRunner()
+              ? runner(next, now).with(replica)
+              : ofElector(group, tenure.marks().highest(), dead);
     } else if (self.isRunner() && !Objects.equals(failed, latest.sinceFailure())) {
       latest = latest.since(failed); // this grows by itself
     }
@@ -148,6 +162,7 @@ final class SelfReport {
 
   private List<ServiceProblem> setupProblems() {
     List<ServiceProblem> all = new ArrayList<>(folderProblems);
+    all.addAll(replicaProblems);
     if (conflict != null) {
       all.add(conflict);
     }

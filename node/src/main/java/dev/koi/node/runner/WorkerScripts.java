@@ -43,7 +43,8 @@ record WorkerScripts(Scripts launcher, GroupName group, long serial) implements 
 
   @Override
   public void launch(Launch l) {
-    String label = GroupAssignments.isNamed(group) ? group + ": " + l.label() : l.label();
+    boolean prefixed = GroupAssignments.isNamed(group) && !l.label().equals(UNLOGGED);
+    String label = prefixed ? group + ": " + l.label() : l.label();
     launcher.launch(
         new Launch(
             global(l.id()),

@@ -12,6 +12,7 @@ import dev.koi.core.message.Message.ConfirmAsk;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
+import dev.koi.core.replication.DataRecord;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Disk;
 import dev.koi.wire.state.StateCodec;
@@ -46,6 +47,8 @@ public final class Memory {
   private final SortedMap<GroupName, Pledge> pledges;
   private final SortedMap<GroupName, GroupRun> runs;
   private final SortedSet<GroupName> maintainedGroups;
+  private final SortedMap<GroupName, DataRecord> replicas;
+  private SortedMap<GroupName, DataRecord> durableReplicas;
   private HighWater heard;
   private ClusterSpec spec;
   private boolean maintenance;
@@ -88,6 +91,8 @@ public final class Memory {
     this.highWater = loaded.highWater();
     this.marks = new TreeMap<>(loaded.groups());
     this.durable = loaded.groups();
+    this.replicas = new TreeMap<>(loaded.replicas());
+    this.durableReplicas = loaded.replicas();
   }
 
   /** The group's marks as they shall be on disk. */
@@ -104,6 +109,25 @@ public final class Memory {
   public void mark(GroupName group, Marks next) {
     Marks merged = new Marks(next.highest().max(marks(group).highest()), next.dead(), next.held());
     changed |= !merged.equals(marks.put(group, merged));
+  }
+
+  /** The record of the group's replica as it shall be on disk. */
+  public DataRecord data(GroupName group) {
+    return replicas.getOrDefault(group, DataRecord.NONE);
+  }
+
+  /** The record of the group's replica as it is on disk. */
+  public DataRecord durableData(GroupName group) {
+    return durableReplicas.getOrDefault(group, DataRecord.NONE);
+  }
+
+  /** Saves the record of a group's replica. Only version 2 of the file can hold one. */
+  public void markData(GroupName group, DataRecord next) {
+    if (!next.equals(data(group))) {
+      replicas.put(group, next);
+      changed = true;
+      heard(HighWater.ofLevel(FeatureLevel.GROUPS));
+    }
   }
 
   private void saw(GroupName group, Epoch epoch) {
@@ -285,6 +309,7 @@ public final class Memory {
     saved = underWay;
     highWater = underWay.highWater();
     durable = underWay.groups();
+    durableReplicas = underWay.replicas();
     underWay = null;
     failure = null;
   }
@@ -319,6 +344,7 @@ public final class Memory {
         pledges,
         named,
         maintainedGroups,
-        spec);
+        spec,
+        replicas);
   }
 }

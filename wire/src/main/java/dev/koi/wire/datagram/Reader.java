@@ -64,6 +64,8 @@ final class Reader {
       case ANSWER -> answer(envelope.getAnswer());
       case DECLARE -> DeclareFields.read(envelope.getDeclare());
       case DECLARED -> DeclareFields.read(envelope.getDeclared());
+      case POSITION_REQUEST -> PositionMessages.read(envelope.getPositionRequest());
+      case POSITION_REPLY -> PositionMessages.read(envelope.getPositionReply());
       case FAREWELL -> farewell(envelope.getFarewell());
       case LETTER -> new Message.Letter(Bytes.wrap(envelope.getLetter().toByteArray()));
       case KIND_NOT_SET -> throw new UnknownMessageKind("no kind that this version knows");

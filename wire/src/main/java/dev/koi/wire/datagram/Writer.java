@@ -54,6 +54,8 @@ final class Writer {
       case Message.Answer m -> b.setAnswer(answer(m));
       case Message.Declare m -> b.setDeclare(DeclareFields.write(m));
       case Message.Declared m -> b.setDeclared(DeclareFields.write(m));
+      case Message.PositionRequest m -> b.setPositionRequest(PositionMessages.write(m));
+      case Message.PositionReply m -> b.setPositionReply(PositionMessages.write(m));
       case Message.Farewell m -> b.setFarewell(farewell(m));
       case Message.Letter m -> b.setLetter(UnsafeByteOperations.unsafeWrap(m.envelope().toArray()));
     }

@@ -128,6 +128,7 @@ public final class FolderScan {
       for (Mistake error : conf.errors()) {
         problems.add(new ServiceProblem(Impact.DEGRADED, error.toString(), "correct the file"));
       }
+      conf = ReplicaScripts.inspect(entry, conf, services, problems);
       taken.put(name, entry);
       services.add(new Service(name, priority, entry, single, scripts, disabled, conf));
     }

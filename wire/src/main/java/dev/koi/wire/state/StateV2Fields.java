@@ -11,7 +11,10 @@ import dev.koi.core.agreed.Traces;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.replication.DataRecord;
+import dev.koi.core.replication.Position;
 import dev.koi.wire.datagram.Fields;
+import dev.koi.wire.datagram.ReplicationFields;
 import dev.koi.wire.datagram.SpecFields;
 import dev.koi.wire.proto.StateProto;
 import java.util.Set;
@@ -42,6 +45,7 @@ final class StateV2Fields {
     names.addAll(state.pledges().keySet());
     names.addAll(state.namedRuns().keySet());
     names.addAll(state.maintainedGroups());
+    names.addAll(state.replicas().keySet());
     if (state.lastRun() != null) {
       names.add(GroupName.DEFAULT);
     }
@@ -61,6 +65,14 @@ final class StateV2Fields {
     Pledge pledge = state.pledges().get(name);
     if (pledge != null) {
       b.setPledge(StateCodec.write(name, pledge).toBuilder().clearGroup());
+    }
+    DataRecord data = state.replicas().get(name);
+    if (data != null) {
+      b.setData(
+          StateProto.Data.newBuilder()
+              .setLineage(data.lineage().number())
+              .setMark(ReplicationFields.position(data.mark()))
+              .setLost(data.lost()));
     }
     GroupRun run = state.run(name);
     if (run != null) {
@@ -87,6 +99,7 @@ final class StateV2Fields {
     SortedMap<GroupName, Pledge> pledges = new TreeMap<>();
     SortedMap<GroupName, GroupRun> runs = new TreeMap<>();
     SortedSet<GroupName> maintained = new TreeSet<>();
+    SortedMap<GroupName, DataRecord> replicas = new TreeMap<>();
     for (StateProto.Group group : p.getGroupsList()) {
       GroupName name = new GroupName(group.getName());
       Fields.require(names.add(name), "group " + group.getName() + " occurs twice");
@@ -98,6 +111,11 @@ final class StateV2Fields {
       }
       if (group.hasRun()) {
         runs.put(name, run(group.getRun()));
+      }
+      if (group.hasData()) {
+        StateProto.Data data = group.getData();
+        Position mark = ReplicationFields.position(data.getMark());
+        replicas.put(name, new DataRecord(new Epoch(data.getLineage()), mark, data.getLost()));
       }
       if (group.getMaintenance()) {
         maintained.add(name);
@@ -120,7 +138,8 @@ final class StateV2Fields {
         pledges,
         runs,
         maintained,
-        SpecFields.decode(node.getSpec()));
+        SpecFields.decode(node.getSpec()),
+        replicas);
   }
 
   private static GroupRun run(StateProto.Run p) {

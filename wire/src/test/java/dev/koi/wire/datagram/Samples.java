@@ -40,6 +40,7 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.raft.Bytes;
+import dev.koi.core.replication.Position;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -127,6 +128,8 @@ final class Samples {
                 new TreeMap<>(Map.of(new GroupName("web"), web)),
                 new TreeSet<>(List.of(new GroupName("old"))))));
     all.put("declared", new Message.Declared(7, List.of("group web: added"), List.of("No.")));
+    all.put("position-request", new Message.PositionRequest(new GroupName("db"), new Epoch(7), 9));
+    all.put("position-reply", new Message.PositionReply(new GroupName("db"), 9, Position.of(2, 4711)));
     all.put("farewell", new Message.Farewell(null));
     all.put("farewell-successor", new Message.Farewell(B));
     return all;

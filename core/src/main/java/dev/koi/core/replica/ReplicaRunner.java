@@ -1,0 +1,589 @@
+package dev.koi.core.replica;
+
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.message.Message;
+import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.name.ServiceName;
+import dev.koi.core.replication.DataRecord;
+import dev.koi.core.replication.Position;
+import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaReport;
+import dev.koi.core.replication.ReplicaReport.FinalAnswer;
+import dev.koi.core.replication.ReplicaReport.State;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.replication.ReplicationPolicy;
+import dev.koi.core.replication.SyncAssignment;
+import dev.koi.core.runner.Ending;
+import dev.koi.core.runner.Goal;
+import dev.koi.core.runner.ReplicatedService;
+import dev.koi.core.runner.ReplicatedService.Stage;
+import dev.koi.core.service.ReplicaAction;
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when {@code position}, {@code follow} and {@code sync} run for the replicated service of
+ * one group on this node, and what the leader is told of it. It works beside the group's {@code
+ * GroupRunner}, which leaves the service alone while it is {@link #held}.
+ *
+ * <p>An agreed state without a holder is the request for a final position. A set whose master has
+ * promoted is the request to follow.
+ */
+public final class ReplicaRunner {
+
+  private static final Duration LONGEST_FINAL_WAIT = Duration.ofSeconds(2);
+  private static final Duration LONGEST_SYNC_WAIT = Duration.ofSeconds(5);
+  private static final Duration LONGEST_FOLLOW_WAIT = Duration.ofSeconds(15);
+
+  private final GroupName group;
+  private final Replica self;
+  private final List<ReplicaOutput> outputs = new ArrayList<>();
+  private final ScriptSlot slot = new ScriptSlot(outputs::add);
+  private final LocalData data;
+  private final RetryTimer finals = new RetryTimer();
+  private final RetryTimer follows = new RetryTimer();
+  private final RetryTimer syncs = new RetryTimer();
+  private final RetryTimer monitors = new RetryTimer();
+  private final RetryTimer requests = new RetryTimer();
+  private final Map<ReplicaAction, String> failures = new EnumMap<>(ReplicaAction.class);
+
+  private @Nullable ReplicaConditions at;
+  private Stage stage = Stage.DOWN;
+  private @Nullable Moment wake;
+
+  /** From the grant until the final call after the demotion; null on a standby. */
+  private @Nullable MasterRole master;
+
+  private @Nullable Long monitoredUnder;
+
+  /** The latest epoch that is known to have ended. */
+  private Epoch ended = Epoch.NONE;
+
+  private @Nullable FinalAnswer answer;
+  private boolean answeredWiped;
+
+  /** What the service has done and not undone since; null if it follows nobody. */
+  private ReplicaTask.@Nullable Follow following;
+
+  private Epoch seenEpoch = Epoch.NONE;
+  private long seenVersion = -1;
+
+  /** Of the request for the master's position. It is new after each {@code follow}. */
+  private long nonce;
+
+  private boolean masterAnswered;
+
+  /**
+   * A runner that has run nothing yet.
+   *
+   * @param record from the state file
+   * @param nonce differs from that of earlier runs
+   */
+  public ReplicaRunner(GroupName group, Replica self, DataRecord record, long nonce) {
+    this.group = group;
+    this.self = self;
+    this.data = new LocalData(record);
+    this.nonce = nonce;
+  }
+
+  // Inputs. Each is followed by a step.
+
+  /** A script has ended; it may be none of this runner's. */
+  public void ended(long launch, Ending.Report report, Moment now) {
+    finish(slot.ended(launch, report), now);
+  }
+
+  /** A standby asks for the master's position. */
+  public void requested(NodeId from, Message.PositionRequest request) {
+    if (master != null && master.epoch().equals(request.epoch())) {
+      master.requested(from, request);
+    }
+  }
+
+  public void replied(Message.PositionReply reply) {
+    if (following != null && reply.nonce() == nonce && !masterAnswered) {
+      masterAnswered = true;
+      data.record(data.record().masterIsAt(reply.position()));
+    }
+  }
+
+  /** Does what follows from the conditions and the time. Repeat it until it returns nothing. */
+  public List<ReplicaOutput> step(ReplicaConditions next, Moment now) {
+    finish(slot.expire(now), now);
+    // What a script's end has asked for comes first: it changes the conditions.
+    if (outputs.isEmpty()) {
+      at = next;
+      wake = null;
+      decide(next, now);
+    }
+    List<ReplicaOutput> result = List.copyOf(outputs);
+    outputs.clear();
+    return result;
+  }
+
+  private void decide(ReplicaConditions c, Moment now) {
+    ReplicatedService service = c.service();
+    if (service == null) {
+      slot.interrupt(now);
+      forgetService(now);
+      master = null;
+      answer = null;
+      failures.clear();
+      return;
+    }
+    observeService(c, service, now);
+    observeGroup(c.group());
+    decideRole(c, service);
+    ReplicaTask running = slot.task();
+    if (running != null && !isWanted(running, c, service)) {
+      slot.interrupt(now);
+    }
+    if (!c.mayRun()) {
+      return;
+    }
+    ReplicaTask task = nextTask(c, service, now);
+    if (task != null
+        && !(task instanceof ReplicaTask.Monitor)
+        && slot.task() instanceof ReplicaTask.Monitor) {
+      slot.interrupt(now);
+    }
+    if (task != null && slot.task() == null) {
+      launch(service, task, now);
+    }
+    askMaster(now);
+  }
+
+  // What has changed.
+
+  private void observeService(ReplicaConditions c, ReplicatedService service, Moment now) {
+    boolean restarted = service.stage() == Stage.DOWN || service.stage() == Stage.CHECKING;
+    if (service.stage() != stage && (restarted || service.stage() == Stage.DEMOTING)) {
+      forgetService(now);
+    }
+    stage = service.stage();
+    if (following != null && stage == Stage.NOT_READY) {
+      log(
+          false,
+          service.spec().name() + " says that it does not replicate (status 93): following again");
+      forgetService(now);
+    } else if (following != null && stage == Stage.READY) {
+      follows.reset();
+    }
+    if (c.goal() instanceof Goal.Rest) { // the administrator may change anything in maintenance
+      answer = null;
+      finals.reset();
+      if (master != null) {
+        master.forgetSync();
+      }
+    }
+  }
+
+  private void forgetService(Moment now) {
+    following = null;
+    data.invalidate();
+    finals.reset();
+    monitors.reset();
+    if (slot.task() instanceof ReplicaTask.Monitor) {
+      slot.interrupt(now);
+    }
+  }
+
+  private void observeGroup(@Nullable GroupState agreed) {
+    if (agreed == null) {
+      return;
+    }
+    if (!agreed.epoch().equals(seenEpoch) || agreed.holder() == null) {
+      failures.remove(ReplicaAction.FOLLOW);
+      follows.reset();
+    }
+    seenEpoch = agreed.epoch();
+    if (following != null && !following.epoch().equals(seenEpoch)) {
+      following = null;
+      data.invalidate();
+    }
+    ReplicaSet set = agreed.replicas();
+    if (set != null && set.version() != seenVersion) {
+      seenVersion = set.version();
+      monitors.reset();
+      syncs.reset();
+    }
+  }
+
+  private void decideRole(ReplicaConditions c, ReplicatedService service) {
+    if (master != null) {
+      master.observe(service);
+    }
+    if (c.held().equals(Epoch.NONE)) {
+      master = master != null && master.hasBegun() ? master : null;
+      failures.remove(ReplicaAction.SYNC);
+      return;
+    }
+    if (master == null || !master.epoch().equals(c.held())) {
+      master = new MasterRole(c.held(), data);
+      following = null;
+    }
+    if (c.mayRun()) {
+      boolean refused = master.refusal() != null;
+      master.decide(service, c.group() == null ? null : c.group().replicas(), c.durable());
+      if (!refused && master.refusal() != null) {
+        log(
+            true,
+            "Giving up epoch %s because of %s: %s"
+                .formatted(c.held(), service.spec().name(), master.refusal()));
+      }
+    }
+    answer = master.hasBegun() ? null : answer;
+  }
+
+  // What is to run.
+
+  private boolean isWanted(ReplicaTask task, ReplicaConditions c, ReplicatedService service) {
+    GroupState agreed = c.group();
+    return c.mayRun()
+        && switch (task) {
+          case ReplicaTask.Monitor _ -> service.isStandby() || isMaster(c);
+          case ReplicaTask.Sync _ -> isMaster(c);
+          case ReplicaTask.Follow follow ->
+              c.goal() instanceof Goal.Up
+                  && !service.spec().disabled()
+                  && (agreed == null
+                      || (agreed.holder() != null && agreed.epoch().equals(follow.epoch())));
+          // A grant interrupts only a repetition: a first call is needed before promote and follow
+          // too.
+          case ReplicaTask.Final _ -> !data.isFinal() || agreed == null || agreed.holder() == null;
+        };
+  }
+
+  private boolean isMaster(ReplicaConditions c) {
+    return master != null
+        && master.hasBegun()
+        && c.held().equals(master.epoch())
+        && stage == Stage.PROMOTED;
+  }
+
+  private @Nullable ReplicaTask nextTask(
+      ReplicaConditions c, ReplicatedService service, Moment now) {
+    if (master != null && isMaster(c)) {
+      SyncAssignment sync = master.pendingSync();
+      if (sync != null && isDue(syncs, now)) {
+        return new ReplicaTask.Sync(sync);
+      }
+      boolean awaited = master.isPositionAwaited() && !failures.containsKey(ReplicaAction.POSITION);
+      return awaited || isDue(monitors, now) ? new ReplicaTask.Monitor() : null;
+    }
+    Epoch vacancy = vacancyToAnswer(c, now);
+    if (vacancy != null) {
+      boolean free = !service.busy() && (service.isStandby() || stage == Stage.DOWN);
+      return free ? new ReplicaTask.Final(vacancy) : null;
+    }
+    if (master != null || !service.isStandby() || !(c.goal() instanceof Goal.Up)) {
+      return null;
+    }
+    if (following != null) {
+      return isDue(monitors, now) ? new ReplicaTask.Monitor() : null;
+    }
+    ReplicaTask.Follow follow = masterToFollow(c, service);
+    if (follow == null || slot.task() != null || !isDue(follows, now)) {
+      return null;
+    }
+    if (!data.isRead()) {
+      return new ReplicaTask.Monitor();
+    }
+    data.record(data.record().beforeFollow(data.position()));
+    return data.record().equals(c.durable()) && !service.busy() ? follow : null;
+  }
+
+  /** The ended epoch for which a final call is due; null if none is. */
+  private @Nullable Epoch vacancyToAnswer(ReplicaConditions c, Moment now) {
+    if (master != null) {
+      // A demoted master takes no more writes, so it need not wait until its release is committed.
+      if (master.hasBegun()) {
+        return c.held().equals(Epoch.NONE) ? master.epoch() : null;
+      }
+      return master.needsFinal() ? ended : null;
+    }
+    GroupState agreed = c.group();
+    if (agreed == null || agreed.holder() != null) {
+      return null;
+    }
+    boolean answered = answer != null && answer.vacancy().equals(agreed.epoch());
+    return !answered || isDue(finals, now) ? agreed.epoch() : null;
+  }
+
+  private ReplicaTask.@Nullable Follow masterToFollow(
+      ReplicaConditions c, ReplicatedService service) {
+    GroupState agreed = c.group();
+    ReplicaSet set = agreed == null ? null : agreed.replicas();
+    if (agreed == null || set == null || agreed.holder() == null || agreed.recall() != null) {
+      return null;
+    }
+    Epoch lineage = data.record().lineage();
+    boolean outdated = lineage.isAfter(set.epoch()) || set.epoch().equals(ended);
+    return outdated
+            || !set.mayFollow(agreed.epoch(), self, service.settings().has(ReplicaAction.SYNC))
+        ? null
+        : new ReplicaTask.Follow(set.epoch(), set.master(), set.limit(lineage));
+  }
+
+  private boolean isDue(RetryTimer timer, Moment now) {
+    Moment due = timer.due();
+    if (due != null && !timer.isDue(now)) {
+      wake = wake == null ? due : wake.min(due);
+    }
+    return timer.isDue(now);
+  }
+
+  private void launch(ReplicatedService service, ReplicaTask task, Moment now) {
+    ServiceName name = service.spec().name();
+    switch (task) {
+      case ReplicaTask.Monitor _ -> monitoredUnder = master == null ? null : master.monitorBegins();
+      case ReplicaTask.Final(Epoch vacancy) -> {
+        if (answer == null || !answer.vacancy().equals(vacancy)) {
+          finals.reset();
+        }
+        ended = vacancy;
+        following = null;
+        master = master != null && master.hasBegun() ? null : master;
+      }
+      case ReplicaTask.Follow follow -> {
+        answer = null;
+        data.invalidate();
+        if (!failures.containsKey(ReplicaAction.FOLLOW)) {
+          log(false, "Running %s/follow: the master is %s".formatted(name, follow.master()));
+        }
+      }
+      case ReplicaTask.Sync _ -> {
+        if (master != null) {
+          master.forgetSync();
+        }
+      }
+    }
+    slot.launch(service.spec(), task, now);
+  }
+
+  /**
+   * A replica that has lost data counts again once it has reached what the master held after the
+   * loss.
+   */
+  private void askMaster(Moment now) {
+    if (following == null || masterAnswered || !data.record().isWipedAt(data.position())) {
+      return;
+    }
+    if (requests.isDue(now)) {
+      Message request = new Message.PositionRequest(group, following.epoch(), nonce);
+      outputs.add(new ReplicaOutput.Send(following.master().id(), request));
+      requests.backOff(now, LONGEST_SYNC_WAIT);
+    }
+    isDue(requests, now);
+  }
+
+  // The end of a script.
+
+  private void finish(ScriptSlot.@Nullable Result result, Moment now) {
+    ReplicaConditions c = at;
+    ReplicatedService service = c == null ? null : c.service();
+    if (result == null || c == null || service == null) {
+      return;
+    }
+    ServiceName name = service.spec().name();
+    ReplicaTask task = result.task();
+    boolean changesStatus =
+        task instanceof ReplicaTask.Follow
+            || (task instanceof ReplicaTask.Final && stage == Stage.NOT_READY);
+    if (changesStatus && service.isStandby()) {
+      stage = Stage.CHECKING;
+      outputs.add(new ReplicaOutput.Recheck(name));
+    }
+    if (result.outcome() == null) {
+      if (task instanceof ReplicaTask.Follow) {
+        log(false, "Interrupted " + name + "/follow");
+      }
+      return;
+    }
+    boolean good =
+        task.action() == ReplicaAction.POSITION ? result.position() != null : result.succeeded();
+    noteResult(name, task.action(), good ? null : result.failure());
+    switch (task) {
+      case ReplicaTask.Monitor _ -> monitored(c, result.position(), now);
+      case ReplicaTask.Final(Epoch vacancy) -> answered(name, vacancy, result.position(), now);
+      case ReplicaTask.Follow follow -> {
+        follows.backOff(now, LONGEST_FOLLOW_WAIT); // until its status agrees
+        if (good) {
+          followed(name, follow);
+        }
+      }
+      case ReplicaTask.Sync(SyncAssignment sync) -> {
+        if (good && master != null) {
+          master.synced(sync);
+          log(
+              false,
+              "%s acknowledges a write when %d of %s hold it"
+                  .formatted(name, sync.count(), sync.names()));
+        } else {
+          syncs.backOff(now, LONGEST_SYNC_WAIT);
+        }
+      }
+    }
+  }
+
+  private void noteResult(ServiceName name, ReplicaAction action, @Nullable String failure) {
+    if (failure == null) {
+      failures.remove(action);
+      return;
+    }
+    String text = name + "/" + action.word() + " failed: " + failure;
+    if (!text.equals(failures.put(action, text))) {
+      log(true, text);
+    }
+  }
+
+  private void monitored(ReplicaConditions c, @Nullable Position position, Moment now) {
+    Position before = data.position();
+    data.read(position, false, now);
+    if (position != null && master != null) {
+      outputs.addAll(master.monitored(monitoredUnder, position));
+    }
+    if (position != null
+        && before != null
+        && before.isAfter(position)
+        && data.record().isWipedAt(position)) {
+      following = null; // it has lost data while it ran
+    }
+    ReplicaSet set = c.group() == null ? null : c.group().replicas();
+    if (position == null
+        || data.record().isWipedAt(position)
+        || (set != null && set.isChanging())) {
+      monitors.backOff(now, c.interval());
+    } else {
+      monitors.waitFor(now, c.interval());
+    }
+  }
+
+  private void answered(ServiceName name, Epoch vacancy, @Nullable Position position, Moment now) {
+    data.read(position, true, now);
+    finals.backOff(now, LONGEST_FINAL_WAIT);
+    FinalAnswer next = new FinalAnswer(vacancy, position);
+    answeredWiped = data.record().isWipedAt(position);
+    if (position != null && !next.equals(answer)) {
+      String loss =
+          answeredWiped
+              ? ", but it has lost data (it had reached " + data.record().mark() + ")"
+              : "";
+      log(answeredWiped, "The final position of " + name + " is " + position + loss);
+    }
+    answer = next;
+  }
+
+  private void followed(ServiceName name, ReplicaTask.Follow follow) {
+    following = follow;
+    data.record(data.record().followed(follow.epoch(), follow.limit()));
+    monitors.reset();
+    requests.reset();
+    nonce++;
+    masterAnswered = false;
+    log(false, name + " follows " + follow.master());
+  }
+
+  private void log(boolean warning, String text) {
+    outputs.add(new ReplicaOutput.Log(warning, text));
+  }
+
+  // What others ask.
+
+  /** The service that the group's runner must leave alone; null if there is none. */
+  public @Nullable ServiceName held() {
+    ReplicatedService service = at == null ? null : at.service();
+    if (at == null || service == null) {
+      return null;
+    }
+    ReplicaTask running = slot.task();
+    boolean exclusive = running != null && running.isExclusive();
+    boolean asMaster =
+        master != null && master.promotesWith() == null && !(at.goal() instanceof Goal.Cut);
+    // After its demotion it is held for the final call, unless a status must come first.
+    boolean unchecked = at.held().equals(Epoch.NONE) && stage == Stage.CHECKING;
+    return exclusive || (asMaster && !unchecked) ? service.spec().name() : null;
+  }
+
+  /** The variables that {@code promote} of this service gets beside the usual ones. */
+  public Map<String, String> promoteVariables(ServiceName name) {
+    ReplicatedService service = at == null ? null : at.service();
+    SyncAssignment sync = master == null ? null : master.promotesWith();
+    return sync == null || service == null || !service.spec().name().equals(name)
+        ? Map.of()
+        : new ReplicaTask.Sync(sync).variables();
+  }
+
+  /** Whether this node must give back the epoch that it has taken. */
+  public boolean mustResign(Epoch epoch) {
+    return master != null && master.epoch().equals(epoch) && master.refusal() != null;
+  }
+
+  /** As it shall be on disk. */
+  public DataRecord record() {
+    return data.record();
+  }
+
+  /** Whether none of its scripts runs. */
+  public boolean isIdle() {
+    return slot.task() == null;
+  }
+
+  /** When a step is needed without an event; null if never. */
+  public @Nullable Moment nextWake() {
+    Moment deadline = slot.deadline();
+    return wake == null ? deadline : deadline == null ? wake : wake.min(deadline);
+  }
+
+  /** Null if the group has no replicated service. */
+  public @Nullable ReplicaReport report() {
+    ReplicatedService service = at == null ? null : at.service();
+    if (at == null || service == null) {
+      return null;
+    }
+    ServiceOptions.Replicated settings = service.settings();
+    State state = state(at);
+    Position position = state == State.MASTER || state == State.FOLLOWING ? data.position() : null;
+    return new ReplicaReport(
+        new ReplicationPolicy(
+            settings.syncReplicas(),
+            settings.blockWithoutStandbys(),
+            settings.has(ReplicaAction.SYNC)),
+        state,
+        data.record().lineage(),
+        position,
+        answer == null ? data.record().isWipedAt(position) : answeredWiped,
+        state == State.MASTER && master != null ? master.applied() : null,
+        answer);
+  }
+
+  private State state(ReplicaConditions c) {
+    if (isMaster(c)) {
+      return State.MASTER;
+    }
+    if (following != null) {
+      return c.durable().lineage().equals(following.epoch()) ? State.FOLLOWING : State.JOINING;
+    }
+    if (slot.task() instanceof ReplicaTask.Follow) {
+      return State.JOINING;
+    }
+    return failures.containsKey(ReplicaAction.FOLLOW) ? State.FOLLOW_FAILED : State.IDLE;
+  }
+
+  /** The scripts whose last call failed. */
+  public List<ServiceProblem> problems() {
+    String advice = "see the log there and fix the cause; it is tried again by itself";
+    return failures.values().stream()
+        .map(text -> new ServiceProblem(ServiceProblem.Impact.DEGRADED, text, advice))
+        .toList();
+  }
+}

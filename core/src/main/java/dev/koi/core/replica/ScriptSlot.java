@@ -1,0 +1,177 @@
+package dev.koi.core.replica;
+
+import dev.koi.core.reason.RunnerWords;
+import dev.koi.core.reason.ScriptOutcome;
+import dev.koi.core.replication.Position;
+import dev.koi.core.runner.Ending;
+import dev.koi.core.runner.ServiceSpec;
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The one replication script that may run at a time, with its time-out and its interruption. */
+final class ScriptSlot {
+
+  /**
+   * Apart from the ids of a group's other scripts, which count from 1, and of its clean-up
+   * programs.
+   */
+  private static final long FIRST_ID = 1L << 38;
+
+  private static final Duration KILL_GRACE = Duration.ofSeconds(1);
+  private static final Duration POSITION_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(30);
+
+  /** It may copy the whole database. */
+  private static final Duration FOLLOW_TIMEOUT = Duration.ofHours(6);
+
+  /**
+   * How a task ended.
+   *
+   * @param outcome null if it was interrupted
+   * @param lines the last lines of its output and its errors
+   */
+  record Result(ReplicaTask task, @Nullable ScriptOutcome outcome, List<String> lines) {
+
+    boolean succeeded() {
+      return outcome != null && outcome.succeeded();
+    }
+
+    /** The last line that is a position, since a warning may follow it; null if there is none. */
+    @Nullable Position position() {
+      for (String line : succeeded() ? lines.reversed() : List.<String>of()) {
+        if (line.matches("[ \\t]*\\d[\\d \\t]*")) {
+          try {
+            return Position.parse(line);
+          } catch (IllegalArgumentException _) {
+            return null; // too long or too large: failure() quotes the line
+          }
+        }
+      }
+      return null;
+    }
+
+    /** Why it failed, or printed no position. */
+    String failure() {
+      String cause =
+          outcome == null
+              ? "interrupted"
+              : succeeded()
+                  ? "it printed no line of 1 to " + Position.MAX_NUMBERS + " integers below 2^63"
+                  : RunnerWords.say(outcome);
+      List<String> said = lines.stream().filter(line -> !line.isBlank()).toList();
+      return said.isEmpty() ? cause : cause + "; it said: " + said.getLast().strip();
+    }
+  }
+
+  private enum Signal {
+    NONE,
+    TERM,
+    KILL,
+  }
+
+  private final Consumer<ReplicaOutput> out;
+  private long id = FIRST_ID;
+  private @Nullable ReplicaTask task;
+  private Signal signal = Signal.NONE;
+  private boolean interrupted;
+  private Duration timeout = Duration.ZERO;
+  private Moment deadline = Moment.ofNanos(0);
+
+  ScriptSlot(Consumer<ReplicaOutput> out) {
+    this.out = out;
+  }
+
+  /** What runs, also while it is being ended; null if nothing does. */
+  @Nullable ReplicaTask task() {
+    return task;
+  }
+
+  @Nullable Moment deadline() {
+    return task == null ? null : deadline;
+  }
+
+  void launch(ServiceSpec service, ReplicaTask next, Moment now) {
+    if (task != null) {
+      throw new IllegalStateException(next + " while " + task + " runs");
+    }
+    Duration usual =
+        switch (next.action()) {
+          case POSITION -> POSITION_TIMEOUT;
+          case FOLLOW -> FOLLOW_TIMEOUT;
+          case SYNC -> SYNC_TIMEOUT;
+        };
+    task = next;
+    signal = Signal.NONE;
+    interrupted = false;
+    timeout = service.options().timeout(next.action().word(), usual);
+    deadline = now.plus(timeout);
+    out.accept(new ReplicaOutput.Launch(++id, service, next));
+  }
+
+  /**
+   * Ends the script; its result will not count. A monitoring call changes nothing, so nobody waits
+   * for it.
+   */
+  void interrupt(Moment now) {
+    if (task instanceof ReplicaTask.Monitor) {
+      out.accept(new ReplicaOutput.Kill(id));
+      task = null;
+    } else if (task != null) {
+      interrupted = true;
+      if (signal == Signal.NONE) {
+        escalate(now);
+      }
+    }
+  }
+
+  /**
+   * Signals a script that is over its time. Returns its result if it has outlived SIGKILL, else
+   * null.
+   */
+  @Nullable Result expire(Moment now) {
+    if (task == null || now.isBefore(deadline)) {
+      return null;
+    }
+    if (signal == Signal.KILL) {
+      return ended(id, new Ending.Report(new Ending.Signalled(9), List.of()));
+    }
+    escalate(now);
+    return null;
+  }
+
+  private void escalate(Moment now) {
+    signal = signal == Signal.NONE ? Signal.TERM : Signal.KILL;
+    out.accept(
+        signal == Signal.TERM ? new ReplicaOutput.Terminate(id) : new ReplicaOutput.Kill(id));
+    deadline = now.plus(KILL_GRACE);
+  }
+
+  /** The result of the script that runs; null if this is the end of another. */
+  @Nullable Result ended(long launch, Ending.Report report) {
+    ReplicaTask done = task;
+    if (done == null || launch != id) {
+      return null;
+    }
+    task = null;
+    if (signal == Signal.TERM) {
+      out.accept(
+          new ReplicaOutput.Kill(
+              id)); // a copy that it started must not go on beside the next script
+    }
+    return new Result(done, interrupted ? null : outcome(report.ending()), report.lastLines());
+  }
+
+  private ScriptOutcome outcome(Ending ending) {
+    if (signal != Signal.NONE) {
+      return new ScriptOutcome.TimedOut(timeout);
+    }
+    return switch (ending) {
+      case Ending.Exited e -> new ScriptOutcome.Exited(e.code());
+      case Ending.Signalled s -> new ScriptOutcome.Signalled(s.signal());
+      case Ending.NotBegun n -> new ScriptOutcome.NotBegun(n.why());
+    };
+  }
+}

@@ -1,0 +1,77 @@
+package dev.koi.wire.services;
+
+import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.message.ServiceProblem.Impact;
+import dev.koi.core.service.ReplicaAction;
+import dev.koi.core.service.ServiceOptions.Replicated;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Looks for the scripts of a replicated service. In other services, files of these names mean
+ * nothing.
+ */
+final class ReplicaScripts {
+
+  private ReplicaScripts() {}
+
+  /**
+   * Returns the settings with the scripts that are there, and adds the problems.
+   *
+   * @param earlier the group's services that were read before this one
+   */
+  static ServiceConf inspect(
+      Path folder,
+      ServiceConf conf,
+      List<FolderScan.Service> earlier,
+      List<ServiceProblem> problems)
+      throws IOException {
+    Replicated settings = conf.options().replication();
+    if (settings == null) {
+      return conf;
+    }
+    earlier.stream()
+        .filter(other -> other.conf().options().replication() != null)
+        .findFirst()
+        .ifPresent(
+            other ->
+                problems.add(
+                    new ServiceProblem(
+                        Impact.DEGRADED,
+                        "%s and %s are both replicated, so this node is no candidate: a group has one at most"
+                            .formatted(other.path(), folder.getFileName()),
+                        "move one of them to a group of its own")));
+    List<ReplicaAction> found = new ArrayList<>();
+    for (ReplicaAction action : ReplicaAction.values()) {
+      Path path = folder.resolve(action.word());
+      ScriptFile file = ScriptFile.inspect(path);
+      if (file != null) {
+        found.add(action); // also a broken sync: to take it for absent would change how members are
+        // counted
+        var defect = file.defect();
+        if (defect != null) {
+          problems.add(
+              new ServiceProblem(
+                  Impact.DEGRADED, path + " cannot be run: " + defect.cause(), defect.remedy()));
+        }
+      } else if (action != ReplicaAction.SYNC) {
+        problems.add(
+            new ServiceProblem(
+                Impact.DEGRADED,
+                path + " is missing, so this node is no candidate: a replicated service needs it",
+                "add the script (docs/replication.md), or remove `replicated true` from"
+                    + " service.conf"));
+      }
+    }
+    Replicated complete =
+        new Replicated(settings.syncReplicas(), settings.blockWithoutStandbys(), found);
+    return new ServiceConf(
+        conf.options().withReplication(complete),
+        conf.applies(),
+        conf.errors(),
+        conf.warnings(),
+        conf.positions());
+  }
+}
