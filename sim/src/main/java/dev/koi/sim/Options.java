@@ -53,7 +53,8 @@ record Options(
                          guards: daemons and their guards die and stand still;
                          edge, edge-stored, refounded: services go down at the last instant of their lease;
                          instants, ambushes: the same, each play led to one critical instant, of a lease
-                         or for the guards
+                         or for the guards; groups: several groups, which are moved and changed;
+                         replicas: clients write to a replicated service
         --store          the replicated store alone: members, their disks, and clients that read and write
         --hashes         print the trace hash of every seed
         --mutants        make each known mistake in the code, and find it twice within a minute

@@ -124,7 +124,7 @@ final class Seasons implements Play {
   }
 
   /** Whether it knows of an order that keeps a group without a master. */
-  private static boolean isBound(SimNode node) {
+  static boolean isBound(SimNode node) {
     Inspection inspection = node.inspect();
     if (inspection == null) {
       return false;

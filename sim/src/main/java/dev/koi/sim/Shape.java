@@ -90,22 +90,37 @@ record Shape(
    * A service that every runner has.
    *
    * @param carrier what the effect of {@code promote} ends with
+   * @param replication null unless it is replicated
    */
   record Service(
       String name,
       @Nullable Integer priority,
       boolean single,
       Set<Action> scripts,
-      Carrier carrier) {
+      Carrier carrier,
+      @Nullable Replication replication) {
 
     Service {
       scripts = sorted(Action.class, scripts);
+    }
+
+    Service(String name, @Nullable Integer priority, boolean single, Set<Action> scripts, Carrier carrier) {
+      this(name, priority, single, scripts, carrier, null);
     }
 
     private Service lasting() {
       return new Service(name, priority, single, scripts, Carrier.NONE);
     }
   }
+
+  /**
+   * How a service is replicated.
+   *
+   * @param blocks {@code without_standbys block}
+   * @param syncScript without one, any standby may acknowledge a write
+   * @param timelines whether a position begins with the epoch of the last write
+   */
+  record Replication(int syncReplicas, boolean blocks, boolean syncScript, boolean timelines) {}
 
   /** What carries the effect of {@code promote}. */
   enum Carrier {
@@ -138,7 +153,9 @@ record Shape(
     /** The same for guards: each play leads to what they alone can prevent. */
     AMBUSHES,
     /** Several groups with guards, which are moved, changed and removed; some worlds are upgraded. */
-    GROUPS;
+    GROUPS,
+    /** Clients write to a replicated service, whose replicas lag, diverge and lose their data. */
+    REPLICAS;
 
     /** As people write it. */
     String word() {
@@ -167,6 +184,7 @@ record Shape(
       case INSTANTS -> Edge.steered(Edge.Plot.INSTANTS, chance);
       case AMBUSHES -> Edge.steered(Edge.Plot.AMBUSHES, chance);
       case GROUPS -> groups(chance);
+      case REPLICAS -> ReplicaShape.draw(chance);
     };
   }
 
@@ -187,6 +205,10 @@ record Shape(
       }
     }
     return electors.size() >= 3 && electors.getLast() == machine;
+  }
+
+  boolean isReplicated() {
+    return services.stream().anyMatch(service -> service.replication() != null);
   }
 
   Shape with(Edge itsEdge) {

@@ -126,6 +126,11 @@ final class SimNetwork {
     link(network, from, to).cuts += isCut ? 1 : -1;
   }
 
+  /** Whether two machines reach each other, in both directions, on the first network. */
+  boolean connects(int one, int other) {
+    return link(0, one, other).cuts <= 0 && link(0, other, one).cuts <= 0;
+  }
+
   /** Storms, or another kind of weather, on every link, as it is drawn. */
   void worsen(Chance drawn) {
     for (Link link : links) {

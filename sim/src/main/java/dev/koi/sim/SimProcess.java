@@ -5,6 +5,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
 import dev.koi.node.port.Scripts;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A script that was begun, and the session of processes that it leads. */
@@ -41,7 +42,8 @@ final class SimProcess {
       Action action,
       GroupName group,
       long epoch,
-      Scripts.@Nullable Place place) {
+      Scripts.@Nullable Place place,
+      Map<String, String> variables) {
 
     Oracle.Master master(String node) {
       return new Oracle.Master(node, service.spec().name().text(), epoch);
@@ -105,7 +107,10 @@ final class SimProcess {
   /** Tells who had it begun how the script ended. */
   void report(Ending ending) {
     boolean good = ending instanceof Ending.Exited(int code) && code == 0;
-    List<String> said = good ? List.of() : List.of("simulated");
-    order.parent.ended(order.launch, new Ending.Report(ending, said));
+    report(new Ending.Report(ending, good ? List.of() : List.of("simulated")));
+  }
+
+  void report(Ending.Report report) {
+    order.parent.ended(order.launch, report);
   }
 }

@@ -4,6 +4,7 @@ import dev.koi.core.message.Action;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.ServiceSpec;
+import dev.koi.core.service.ReplicaAction;
 import dev.koi.node.port.Guards;
 import dev.koi.node.port.Scripts;
 import dev.koi.sim.guard.Machine;
@@ -40,6 +41,7 @@ final class SimScripts {
   private final Map<String, Target> targets = new HashMap<>();
   private final List<SimProcess> processes = new ArrayList<>();
   private final @Nullable SimLeftover leftover;
+  private @Nullable SimReplica replica;
   private long boots;
   private @Nullable Ambush ambush;
 
@@ -69,6 +71,11 @@ final class SimScripts {
     List<Shape.Service> shapes = runner ? scene.shape().services() : List.of();
     return folders.computeIfAbsent(
         folder, _ -> shapes.stream().map(shape -> install(shape, group, folder)).toList());
+  }
+
+  /** The data of its replicated service; null if it has none. */
+  @Nullable SimReplica replica() {
+    return replica;
   }
 
   Habits habits() {
@@ -184,6 +191,13 @@ final class SimScripts {
         .spec()
         .scripts()
         .forEach((action, script) -> targets.put(script.path(), new Target(service, action)));
+    if (shape.replication() != null) {
+      replica = new SimReplica(scene, name, service, shape.replication(), chance.fork());
+      for (ReplicaAction action : ReplicaAction.values()) {
+        // Like `failed`, these neither start nor promote anything; the replica gives them their effect.
+        targets.put(service.spec().folder() + "/" + action.word(), new Target(service, Action.FAILED));
+      }
+    }
     return service.spec();
   }
 
@@ -217,7 +231,7 @@ final class SimScripts {
     GroupName group =
         new GroupName(command.environment.getOrDefault("KOI_GROUP", GroupName.DEFAULT.text()));
     long epoch = Long.parseLong(command.environment.getOrDefault("KOI_EPOCH", "0"));
-    return new SimProcess.Order(parent, id, target.service, action, group, epoch, place);
+    return new SimProcess.Order(parent, id, target.service, action, group, epoch, place, command.environment);
   }
 
   private static Action action(String word) {
@@ -231,7 +245,11 @@ final class SimScripts {
 
   /** Begins a script, if it can be begun. */
   SimProcess begin(SimProcess.Order order, String label) {
-    SimProcess process = new SimProcess(order, habits.next(order.action()));
+    Habits.Behaviour behaviour = habits.next(order.action());
+    if (replica != null && replica.service() == order.service() && behaviour.begins()) {
+      behaviour = replica.begins(order.variables(), behaviour);
+    }
+    SimProcess process = new SimProcess(order, behaviour);
     scene.trace().fold(node, "launch", order.launch() * 31 + label.hashCode());
     scene.trace().say(name, () -> "script " + label + " begins, epoch " + order.epoch() + ", "
         + process.behaviour());
@@ -272,7 +290,16 @@ final class SimScripts {
       }
     }
     boolean tellsTruth = action == Action.STATUS && (code == 0 || service.isDeceived());
-    scriptEnds(process, new Ending.Exited(tellsTruth ? service.truth() : code));
+    int exit = tellsTruth ? service.truth() : code;
+    if (replica != null && replica.service() == service) {
+      Ending.Report report = replica.ends(process.order().variables(), exit);
+      process.scriptEnds();
+      bury(process);
+      say(process.order().variables().get("KOI_ACTION") + " ends: " + report);
+      process.report(report);
+    } else {
+      scriptEnds(process, new Ending.Exited(exit));
+    }
   }
 
   /** What promote left behind ends, and what start left if all of it shall; but what has escaped. */

@@ -5,10 +5,14 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
+import dev.koi.core.service.ReplicaAction;
+import dev.koi.core.service.ServiceOptions;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +50,7 @@ final class SimService {
       String file = shape.single() ? path : path + "/" + action.word();
       scripts.put(action, new Script(file, 1, Integer.toUnsignedLong(file.hashCode()), "00"));
     }
-    spec =
+    ServiceSpec plain =
         new ServiceSpec(
             new ServiceName(shape.name()),
             priority,
@@ -54,6 +58,21 @@ final class SimService {
             shape.single() ? folder + "/" : path,
             scripts,
             false);
+    Shape.Replication replication = shape.replication();
+    spec = replication == null ? plain : plain.with(options(replication));
+  }
+
+  private static ServiceOptions options(Shape.Replication replication) {
+    List<ReplicaAction> scripts =
+        Stream.of(ReplicaAction.values())
+            .filter(action -> action != ReplicaAction.SYNC || replication.syncScript())
+            .toList();
+    return ServiceOptions.DEFAULT.withReplication(
+        new ServiceOptions.Replicated(replication.syncReplicas(), replication.blocks(), scripts));
+  }
+
+  boolean isStarted() {
+    return started;
   }
 
   ServiceSpec spec() {

@@ -17,6 +17,7 @@ final class Tally {
   long promotions;
   long settled;
   long trials;
+  long acknowledged;
   long violations;
   long overlapsWithoutGuard;
   long overlapsWithNobodyLeft;
@@ -37,6 +38,7 @@ final class Tally {
   void add(Tally other) {
     other.groupFaults.forEach((fault, times) -> groupFaults.merge(fault, times, Long::sum));
     trials += other.trials;
+    acknowledged += other.acknowledged;
     other.faults.forEach((fault, times) -> faults.merge(fault, times, Long::sum));
     nanos += other.nanos;
     events += other.events;
@@ -67,6 +69,9 @@ final class Tally {
             text.append(text.isEmpty() ? "" : ", ").append(times).append(' ').append(fault.plural()));
     if (trials > 0) {
       text.append(", ").append(trials).append(" orders checked in a settled cluster");
+    }
+    if (acknowledged > 0) {
+      text.append(text.isEmpty() ? "" : ", ").append(acknowledged).append(" writes acknowledged");
     }
     return text.isEmpty() ? "no faults" : text.toString();
   }

@@ -39,6 +39,10 @@ final class World {
     Edge edge = shape.edge();
     Stage stage = new Stage(scene, nodes, network, faults);
     Shape.Groups groups = shape.groups();
+    if (shape.isReplicated()) {
+      play = new ReplicaSeasons(scene, stage, chaos, chance.fork());
+      return;
+    }
     play =
         edge == null
             ? groups == null
