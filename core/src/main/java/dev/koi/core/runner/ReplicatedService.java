@@ -33,7 +33,7 @@ public record ReplicatedService(
     List<ReplicatedService> found = new ArrayList<>();
     for (ServiceRun service : state.services().values()) {
       ServiceOptions.Replicated settings = service.spec().options().replication();
-      if (settings != null && !service.gone()) {
+      if (settings != null && !service.gone() && service.spec().setup().isRunnable()) {
         found.add(
             new ReplicatedService(
                 service.spec(), settings, stage(service), service.running() != null));

@@ -589,8 +589,8 @@ final class GroupWorker {
   /** Watchers run in the base tree, as status does. */
   private Scripts.@Nullable Place watcherPlace() {
     RunnerLease lease = holder.lease();
-    Epoch held = lease == null ? holder.tenure().marks().dead().next() : lease.epoch();
-    return hasGuards ? new Scripts.Place(group, Scripts.Tree.BASE, held.max(guards.ended().next())) : null;
+    Epoch epoch = lease == null ? holder.tenure().marks().dead().next() : lease.epoch();
+    return hasGuards ? new Scripts.Place(group, Scripts.Tree.BASE, epoch.max(guards.ended().next())) : null;
   }
 
   @SuppressWarnings("ReferenceEquality")

@@ -43,7 +43,7 @@ record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName g
   /** Starts a replication script. Positions are read every few seconds, so they stay out of the log. */
   void launch(
       long id, ServiceSpec service, ReplicaAction action, Map<String, String> environment, Tenure tenure) {
-    List<String> command = List.of(service.folder() + "/" + action.word());
+    List<String> command = service.asUser(List.of(service.folder() + "/" + action.word()));
     String label = action == ReplicaAction.POSITION ? Scripts.UNLOGGED : service.name() + " " + action.word();
     Scripts.Place place = place(Action.STATUS, tenure); // the base tree
     scripts.launch(new Scripts.Launch(id, command, service.folder(), environment, label, place));

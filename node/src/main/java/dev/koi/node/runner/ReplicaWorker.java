@@ -158,7 +158,7 @@ final class ReplicaWorker {
     Epoch held = at.services().anythingPromoted() ? held(at.tenure()) : Epoch.NONE;
     GroupWorker.Orders orders = at.orders();
     Map<String, String> environment = new TreeMap<>(at.settings().environment());
-    environment.putAll(service.options().environment());
+    environment.putAll(service.environment());
     environment.put("KOI_IS_PROMOTED", held.equals(Epoch.NONE) ? "0" : "1");
     environment.put("KOI_STATE", at.services().nodeState().word());
     environment.put("KOI_GROUP", group.text());
