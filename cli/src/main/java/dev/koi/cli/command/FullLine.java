@@ -73,6 +73,7 @@ public final class FullLine {
         .addSubcommand("set", new ConfigKeys.Change(options, world)));
     commands.put("key", () -> new CommandLine(new Verbs.Parent())
         .addSubcommand("new", new KeyNew(options, world)));
+    commands.put("token", () -> TokenCommands.tokens(options, world));
     commands.put("init", () -> new Init(options, world));
     commands.put("join", () -> new JoinCommand(options, world));
     commands.put("join-token", () -> new JoinTokenCommand(options, world));

@@ -227,7 +227,7 @@ final class Manual {
 
   /** Whether a daemon answers it. */
   static boolean asksADaemon(String path) {
-    return path.equals("koi") || command(path) != null;
+    return path.equals("koi") || path.startsWith("koi token ") || command(path) != null;
   }
 
   /** Whether it has -w: what only looks, but for the store and events, which are followed in other ways. */

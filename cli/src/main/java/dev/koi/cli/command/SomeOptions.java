@@ -25,7 +25,7 @@ final class SomeOptions {
    */
   static void add(String path, @Nullable Command command, Options options, CommandSpec spec) {
     SomeOptions some = new SomeOptions(options, spec);
-    boolean before = command == null && Manual.asksADaemon(path);
+    boolean before = path.equals("koi");
     if (before || (command != null && Manual.isDoneLater(command))) {
       some.flag("Return as soon as the order is accepted.", "--no-wait");
     }

@@ -2,6 +2,7 @@ package dev.koi.node.admin;
 
 import dev.koi.core.store.Key;
 import dev.koi.core.store.Store;
+import dev.koi.wire.api.ApiToken;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.KvRequest;
 import dev.koi.wire.api.KvTexts;
@@ -94,6 +95,10 @@ final class KeyReads {
     int left = PAGE_BYTES;
     Key key = store.nextKey(top, after(kv));
     while (key != null) {
+      if (top == null && key.path().startsWith(ApiToken.FOLDER + "/")) {
+        key = store.nextKey(null, key); // an export must be fit for import, which refuses these
+        continue;
+      }
       KvView.Item item = view(key, KeyWrites.said(store.get(key)));
       left -= KvTexts.jsonBytes(key.path(), KeyWrites.said(item.value())) + EACH_ITEM;
       if (left < 0 && !items.isEmpty()) {

@@ -6,6 +6,7 @@ import dev.koi.core.store.Key;
 import dev.koi.core.store.Outcome;
 import dev.koi.core.store.Store;
 import dev.koi.core.store.Weight;
+import dev.koi.wire.api.ApiToken;
 import dev.koi.wire.api.KvRequest;
 import dev.koi.wire.api.KvView;
 import dev.koi.wire.api.Refusal;
@@ -41,7 +42,8 @@ final class KeyWrites {
       paths.addAll(kv.values().keySet());
     }
     for (String path : paths) {
-      if (new Key(path).isOurs()) {
+      boolean ofTokenCommand = request.force() && path.startsWith(ApiToken.FOLDER + "/");
+      if (new Key(path).isOurs() && !ofTokenCommand) {
         return Response.refused(
             Refusal.NOT_WRITABLE,
             path + " is koi's own: what lies at and below koi/ can be read, and written by koi only");

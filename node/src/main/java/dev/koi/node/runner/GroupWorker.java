@@ -699,7 +699,19 @@ final class GroupWorker {
     } else {
       return new LeaseView(group.text(), lease.epoch().number(), null, guarded);
     }
-    return new LeaseView(group.text(), null, group + reason, guarded);
+    return new LeaseView(
+        group.text(), null, group + reason, guarded, roleUnlessMaster(standing, now));
+  }
+
+  /** A master in maintenance keeps its lease, so load balancers must keep sending to it. */
+  private @Nullable String roleUnlessMaster(Tenure.Standing standing, Moment now) {
+    RunnerLease lease = holder.lease();
+    if (lease != null) {
+      boolean valid = standing == Tenure.Standing.MASTER || standing == Tenure.Standing.AT_REST;
+      return valid && lease.epoch().equals(services.reached()) ? LeaseView.MASTER : null;
+    }
+    GroupReport report = report(now);
+    return report != null && report.ready() && !report.stray() ? LeaseView.STANDBY : null;
   }
 
   /** What the electors are told; null while the group is not reported. */

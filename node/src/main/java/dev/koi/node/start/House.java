@@ -98,7 +98,7 @@ final class House implements AutoCloseable {
               scripts,
               folders,
               guards,
-              door,
+              outside.mailbox().requests().before(door),
               outside.files(),
               journal);
       Settings settings =

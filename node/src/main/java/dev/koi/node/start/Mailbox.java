@@ -1,5 +1,6 @@
 package dev.koi.node.start;
 
+import dev.koi.node.api.InProcessRequests;
 import dev.koi.node.port.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,13 @@ import org.jspecify.annotations.Nullable;
 final class Mailbox implements Consumer<Event> {
 
   private final List<Event> kept = new ArrayList<>();
+  private final InProcessRequests requests = new InProcessRequests(this);
   private @Nullable Consumer<Event> reader;
+
+  /** How other threads of this process ask whichever daemon runs. */
+  InProcessRequests requests() {
+    return requests;
+  }
 
   @Override
   public synchronized void accept(Event event) {

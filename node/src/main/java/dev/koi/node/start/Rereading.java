@@ -32,6 +32,7 @@ final class Rereading implements ConfigFiles, AutoCloseable {
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("koi-config").daemon().factory());
 
+  private final List<Consumer<Reread.Fresh>> observers = new ArrayList<>();
   private volatile Reread.Fresh current;
 
   Rereading(
@@ -95,6 +96,12 @@ final class Rereading implements ConfigFiles, AutoCloseable {
     return current;
   }
 
+  /** Tells the current configuration, and each one that is taken over later. */
+  void observe(Consumer<Reread.Fresh> observer) {
+    observers.add(observer);
+    observer.accept(current);
+  }
+
   List<Path> paths() {
     return reader.files();
   }
@@ -106,6 +113,7 @@ final class Rereading implements ConfigFiles, AutoCloseable {
   /** The node goes by this, and so does the log; one that cannot be written leaves it where it is. */
   void goBy(Reread.Fresh next) {
     current = next;
+    observers.forEach(observer -> observer.accept(next));
     try {
       log.follow(next.configuration());
     } catch (IOException e) {

@@ -3,6 +3,7 @@ package dev.koi.node.start;
 import dev.koi.node.admin.Owed;
 import dev.koi.node.api.UnixSocketServer;
 import dev.koi.node.daemon.Restart;
+import dev.koi.node.http.HttpService;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Journal.Level;
@@ -45,8 +46,14 @@ final class Residence {
    */
   void live(Runnable ready) throws CannotStart, IOException, InterruptedException {
     House house = House.raise(files.current(), null, outside);
-    try {
-      Restart restart = inhabit(house, ready);
+    try (HttpService http = new HttpService(mailbox.requests(), journal)) {
+      Restart restart =
+          inhabit(
+              house,
+              () -> {
+                files.observe(fresh -> http.configure(fresh.configuration(), fresh.name()));
+                ready.run();
+              });
       while (restart != null) {
         house.close();
         house = next(house, restart);
@@ -112,7 +119,8 @@ final class Residence {
     List<Owed> nodes = new ArrayList<>();
     for (Owed one : owed) {
       switch (one) {
-        case Owed.Caller caller -> asked.reply(caller.connection(), ApiJson.write(answer));
+        case Owed.Caller caller ->
+            mailbox.requests().before(asked).reply(caller.connection(), ApiJson.write(answer));
         case Owed.Node _ -> nodes.add(one);
       }
     }

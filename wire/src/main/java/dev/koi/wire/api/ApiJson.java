@@ -7,6 +7,7 @@ import io.avaje.jsonb.Jsonb;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ public final class ApiJson {
           .serializeEmpty(true)
           .failOnNullPrimitives(true)
           .add(Command.class, new WordAdapter<>(Command.values(), Command::word))
+          .add(TokenRole.class, new WordAdapter<>(TokenRole.values(), TokenRole::word))
           .add(Refusal.class, new WordAdapter<>(Refusal.values(), Refusal::word))
           .add(Verdict.class, new WordAdapter<>(Verdict.values(), Verdict::word))
           .add(Phase.class, new WordAdapter<>(Phase.values(), Phase::word))
@@ -173,6 +175,19 @@ public final class ApiJson {
     return toJson(JSON.type(GroupsView.class), view);
   }
 
+  /** What {@code koi token create|list -o json} prints. */
+  public static String write(TokensView view) {
+    return toJson(JSON.type(TokensView.class), view);
+  }
+
+  static <T> JsonType<T> type(Class<T> type) {
+    return JSON.type(type);
+  }
+
+  static JsonType<Map<String, Object>> objects() {
+    return JSON.type(Object.class).map();
+  }
+
   /** What {@code koi upgrade status -o json} prints. */
   public static String write(UpgradeView view) {
     return toJson(JSON.type(UpgradeView.class), view);
@@ -204,7 +219,7 @@ public final class ApiJson {
   }
 
   /** The innermost cause's first line: the outer ones only say that reading failed. */
-  private static String inOneSentence(RuntimeException e) {
+  static String inOneSentence(RuntimeException e) {
     Throwable cause = e;
     while (cause.getCause() != null) {
       cause = cause.getCause();

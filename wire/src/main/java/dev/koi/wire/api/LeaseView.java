@@ -12,10 +12,25 @@ import org.jspecify.annotations.Nullable;
  *     demotion under way; null if it is not
  * @param reason why it is not; null if it is
  * @param guarded false with {@code node.guard off}
+ * @param role {@link #MASTER} while the group is promoted here under a valid lease, also in
+ *     maintenance; {@link #STANDBY} while this node could be promoted; else null
  */
 @Json
 public record LeaseView(
-    String group, @Nullable Long promotedEpoch, @Nullable String reason, boolean guarded) {
+    String group,
+    @Nullable Long promotedEpoch,
+    @Nullable String reason,
+    boolean guarded,
+    @Nullable String role) {
+
+  public static final String MASTER = "master";
+  public static final String STANDBY = "standby";
+
+  /** Master exactly if it is promoted. */
+  public LeaseView(
+      String group, @Nullable Long promotedEpoch, @Nullable String reason, boolean guarded) {
+    this(group, promotedEpoch, reason, guarded, promotedEpoch == null ? null : MASTER);
+  }
 
   public LeaseView {
     Checks.present(group, "lease.group");

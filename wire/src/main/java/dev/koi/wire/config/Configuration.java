@@ -22,7 +22,14 @@ public record Configuration(
     Service service,
     Time time,
     @Nullable Fence fence,
-    GroupsConfig groups) {
+    GroupsConfig groups,
+    ApiConfig api) {
+
+  /** Without HTTP. */
+  public Configuration(
+      Node node, Cluster cluster, Service service, Time time, @Nullable Fence fence, GroupsConfig groups) {
+    this(node, cluster, service, time, fence, groups, ApiConfig.OFF);
+  }
 
   /** With the group {@code default} alone. */
   public Configuration(Node node, Cluster cluster, Service service, Time time, @Nullable Fence fence) {

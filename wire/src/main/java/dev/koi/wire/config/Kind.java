@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -223,6 +225,29 @@ sealed interface Kind<T> {
     @Override
     public Reading<Address> read(String text) {
       return Address.parse(text);
+    }
+
+    @Override
+    public String described() {
+      return "address";
+    }
+  }
+
+  /** An address, which unlike that of a node may be the wildcard. */
+  record ListenAddress() implements Kind<Address> {
+    private static final Pattern WILDCARD = Pattern.compile("(?:(0\\.0\\.0\\.0)|\\[(::)])(:.*)?");
+
+    @Override
+    public Reading<Address> read(String text) {
+      Matcher wildcard = WILDCARD.matcher(text);
+      if (!wildcard.matches()) {
+        return Address.parse(text);
+      }
+      String host = wildcard.group(1) == null ? wildcard.group(2) : wildcard.group(1);
+      return switch (Address.parse("localhost" + Objects.requireNonNullElse(wildcard.group(3), ""))) {
+        case Reading.Good<Address>(Address address) -> Reading.good(new Address(host, address.port(), false));
+        case Reading.Bad<Address> _ -> Reading.expected("a port from 1 to 65535 behind the address", text);
+      };
     }
 
     @Override

@@ -24,7 +24,7 @@ final class Settings {
               GroupKeys.ALL,
               ClassSettings.ALL,
               FenceSettings.ALL,
-              LaterSettings.ALL)
+              ApiSettings.ALL)
           .<Setting<?>>flatMap(List::stream)
           .toList();
 
@@ -42,7 +42,7 @@ final class Settings {
                   + " inside, whatever the last column says: see Groups below."),
           Map.entry("package", "Failover packages: [packages](packages.md)."),
           Map.entry("store", "The replicated store of a cluster with `cluster.electors`."),
-          Map.entry("api", "The API from afar."),
+          Map.entry("api", "HTTP: the API, health checks, metrics and the dashboard."),
           Map.entry("fence", "Who turns a machine off whose group has `class fence`."),
           Map.entry("watchdog", "The watchdog device."));
 

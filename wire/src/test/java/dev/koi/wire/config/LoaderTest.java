@@ -342,15 +342,13 @@ class LoaderTest {
   }
 
   @Test
-  void keysOfPartsThatAreNotThereYetAreCheckedAndGiveOneWarning() {
-    String parts =
-        "api { listen 10.0.0.1:80 tls_cert x }";
-    Loaded loaded = Loader.parse("c", PASSWORD + parts);
-    assertThat(warnings(loaded))
-        .filteredOn(w -> w.contains("changes nothing in this version"))
-        .singleElement()
-        .satisfies(
-            w -> assertThat(w).contains("api.listen, api.tls_cert"));
+  void theApiListensOnAddressesOrOnAll() {
+    Loaded loaded =
+        Loader.parse("c", PASSWORD + "api { listen \"10.0.0.1:80, 0.0.0.0, [::]:81\" tls_cert x }");
+    assertThat(loaded.configuration().api().listen())
+        .extracting(Configuration.Endpoint::text)
+        .containsExactly("10.0.0.1:80", "0.0.0.0:4280", "[::]:81");
+    assertThat(Loader.parse("c", PASSWORD + "api { listen 0.0.0.0:0 }").configuration()).isNull();
     assertThat(Loader.parse("c", PASSWORD + "store { snapshot_period none }").configuration())
         .isNull();
   }

@@ -1,0 +1,69 @@
+"""The JSON of `koi -o json` as types. Answers may have more fields than are listed here."""
+
+from __future__ import annotations
+
+from typing import NamedTuple, TypedDict
+
+
+class Problem(TypedDict):
+    text: str
+    node: str | None
+    since: str | None
+    next: str | None
+
+
+class Group(TypedDict):
+    name: str
+    master: str | None
+    epoch: int | None
+    phase: str
+    manual: bool
+    since: str | None
+
+
+class Service(TypedDict):
+    group: str
+    name: str
+    state: str
+    action: str | None
+    failed: bool
+    message: str | None
+
+
+class Node(TypedDict):
+    name: str
+    id: str
+    elector: bool
+    runner: bool
+    state: str
+    address: str | None
+    services: list[Service]
+
+
+class Status(TypedDict):
+    verdict: str
+    observer: str
+    leader: str | None
+    maintenance: bool
+    problems: list[Problem]
+    groups: list[Group]
+    nodes: list[Node]
+
+
+class Event(TypedDict):
+    id: str
+    time: str
+    node: str
+    what: str
+    about: str | None
+    group: str | None
+    service: str | None
+    epoch: int | None
+    why: str
+
+
+class Value(NamedTuple):
+    """The value of a key, and the revision that `Client.cas` compares."""
+
+    value: str
+    revision: int

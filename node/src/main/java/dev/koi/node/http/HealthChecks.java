@@ -1,0 +1,71 @@
+package dev.koi.node.http;
+
+import dev.koi.core.name.GroupName;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.LeaseView;
+import dev.koi.wire.api.LocalView;
+import dev.koi.wire.api.Request;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** What load balancers ask. Each answer comes from this node's event loop, and is 200 or 503. */
+final class HealthChecks {
+
+  private static final Duration LIMIT = Duration.ofSeconds(1);
+
+  private final DaemonClient daemon;
+
+  HealthChecks(DaemonClient daemon) {
+    this.daemon = daemon;
+  }
+
+  CompletableFuture<HttpAnswer> live() {
+    return ask(Request.of(Command.LOCAL), _ -> HttpAnswer.text(200, "live"));
+  }
+
+  CompletableFuture<HttpAnswer> ready() {
+    return ask(
+        Request.of(Command.LOCAL),
+        local -> {
+          if (local.leader() == null) {
+            return HttpAnswer.text(503, "This node hears no leader.");
+          }
+          return local.seen() < local.quorum()
+              ? HttpAnswer.text(503, "This node hears too few electors for a quorum.")
+              : HttpAnswer.text(200, "ready");
+        });
+  }
+
+  /**
+   * Whether this node has the role, {@link LeaseView#MASTER} or {@link LeaseView#STANDBY}, in the
+   * group.
+   */
+  CompletableFuture<HttpAnswer> hasRole(String group, String role) {
+    if (!GroupName.isLegal(group)) {
+      return CompletableFuture.completedFuture(
+          HttpAnswer.text(503, "No group can have this name."));
+    }
+    return ask(
+        Request.ofGroup(Command.LOCAL, group, null),
+        local -> {
+          LeaseView lease = local.lease();
+          return lease != null && role.equals(lease.role())
+              ? HttpAnswer.text(200, role)
+              : HttpAnswer.text(503, "This node is not a " + role + " of " + group + ".");
+        });
+  }
+
+  private CompletableFuture<HttpAnswer> ask(
+      Request request, Function<LocalView, HttpAnswer> judge) {
+    return daemon
+        .read(request, LIMIT)
+        .thenApply(
+            answer -> {
+              LocalView local = answer.response().local();
+              return local == null
+                  ? HttpAnswer.text(503, String.valueOf(answer.response().message()))
+                  : judge.apply(local);
+            });
+  }
+}

@@ -1,0 +1,225 @@
+package dev.koi.node.http;
+
+import dev.koi.node.api.InProcessRequests;
+import dev.koi.node.port.Journal;
+import dev.koi.node.real.BackgroundThreads;
+import dev.koi.wire.config.Configuration;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.ssl.OptionalSslHandler;
+import io.netty.util.ResourceLeakDetector;
+import io.netty.util.internal.logging.InternalLoggerFactory;
+import io.netty.util.internal.logging.JdkLoggerFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Listens where one configuration says. Nothing here is fatal: a node must start and keep its
+ * masters though a port is taken or a certificate is unreadable. Such faults are logged and tried
+ * again.
+ */
+final class HttpServer implements AutoCloseable {
+
+  private static final long RETRY_SECONDS = 5;
+
+  static {
+    System.setProperty("io.netty.noUnsafe", "true");
+    System.setProperty("io.netty.jfr.enabled", "false");
+    System.setProperty("io.netty.allocator.type", "unpooled");
+    InternalLoggerFactory.setDefaultFactory(
+        JdkLoggerFactory.INSTANCE); // keeps its debug lines from our log
+    ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
+  }
+
+  private final EventLoopGroup group =
+      new MultiThreadIoEventLoopGroup(
+          1, new BackgroundThreads("koi-http"), NioIoHandler.newFactory());
+  private final EventLoop thread = group.next();
+  private final HttpLimits limits;
+  private final ConnectionBudget budget;
+  private final DaemonClient daemon;
+  private final EventFeed events;
+  private final Journal journal;
+  private final Map<Configuration.Endpoint, Channel> listeners = new HashMap<>();
+
+  /** What was logged last about each listener and about TLS, so that a retry does not repeat it. */
+  private final Map<String, String> logged = new HashMap<>();
+
+  private @Nullable Site site;
+
+  private record Site(
+      Configuration configuration,
+      List<String> names,
+      @Nullable TlsIdentity tls,
+      HttpRouter router) {}
+
+  HttpServer(InProcessRequests requests, HttpLimits limits, Journal journal) {
+    this.limits = limits;
+    this.budget = new ConnectionBudget(limits);
+    this.daemon = new DaemonClient(requests, thread);
+    this.events = new EventFeed(daemon, thread);
+    this.journal = journal;
+    var _ =
+        thread.scheduleWithFixedDelay(this::retry, RETRY_SECONDS, RETRY_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /**
+   * Takes over a configuration, and reads the certificate again. Open connections stay.
+   *
+   * @param names of this node
+   */
+  void configure(Configuration configuration, List<String> names) {
+    thread.execute(
+        () -> {
+          load(configuration, names);
+          listen(configuration);
+        });
+  }
+
+  private void retry() {
+    Site current = site;
+    if (current != null) {
+      if (current.tls() == null && current.configuration().api().tlsCert() != null) {
+        load(current.configuration(), current.names());
+      }
+      listen(current.configuration());
+    }
+  }
+
+  private void load(Configuration configuration, List<String> names) {
+    TlsIdentity tls = site == null ? null : site.tls();
+    try {
+      tls = TlsIdentity.load(configuration.api());
+      logged.remove("tls");
+    } catch (IOException e) {
+      String effect = tls == null ? "HTTPS is off: " : "HTTPS keeps its previous certificate: ";
+      log("tls", Journal.Level.ERROR, effect + e.getMessage());
+    }
+    List<String> hosts = new ArrayList<>(names);
+    hosts.addAll(configuration.api().hosts());
+    hosts.addAll(tls == null ? List.of() : tls.names());
+    configuration.api().listen().forEach(endpoint -> hosts.add(endpoint.host()));
+    configuration.cluster().transport().forEach(endpoint -> hosts.add(endpoint.host()));
+    boolean store = configuration.cluster().hasStore();
+    TokenVerifier tokens =
+        new TokenVerifier(
+            daemon,
+            store ? null : configuration.api().tokenFile(configuration.node()),
+            InstantSource.system());
+    site =
+        new Site(
+            configuration,
+            names,
+            tls,
+            new HttpRouter(daemon, new OriginPolicy(hosts), tokens, events, thread));
+  }
+
+  private void listen(Configuration configuration) {
+    List<Configuration.Endpoint> wanted = configuration.api().listen();
+    for (Configuration.Endpoint endpoint : List.copyOf(listeners.keySet())) {
+      if (!wanted.contains(endpoint)) {
+        var _ = listeners.remove(endpoint).close();
+        log(endpoint.text(), Journal.Level.INFO, "HTTP no longer listens on " + endpoint.text());
+      }
+    }
+    wanted.stream()
+        .distinct()
+        .filter(endpoint -> !listeners.containsKey(endpoint))
+        .forEach(this::bind);
+  }
+
+  private void bind(Configuration.Endpoint endpoint) {
+    var binding =
+        new ServerBootstrap()
+            .group(group)
+            .channel(NioServerSocketChannel.class)
+            .childOption(ChannelOption.ALLOCATOR, new UnpooledByteBufAllocator(false))
+            .childHandler(
+                new ChannelInitializer<SocketChannel>() {
+                  @Override
+                  protected void initChannel(SocketChannel channel) {
+                    accept(channel);
+                  }
+                })
+            .bind(new InetSocketAddress(endpoint.host(), endpoint.port()));
+    listeners.put(endpoint, binding.channel());
+    binding.addListener(
+        result -> {
+          if (result.isSuccess()) {
+            int port = ((InetSocketAddress) binding.channel().localAddress()).getPort();
+            String bound = new Configuration.Endpoint(endpoint.host(), port).text();
+            log(endpoint.text(), Journal.Level.INFO, "HTTP listens on " + bound);
+          } else {
+            listeners.remove(endpoint);
+            String cause = result.cause().getMessage();
+            log(
+                endpoint.text(),
+                Journal.Level.ERROR,
+                "Cannot listen for HTTP on %s (api.listen): %s. Trying again every %d s"
+                    .formatted(
+                        endpoint.text(), cause == null ? "unknown host" : cause, RETRY_SECONDS));
+          }
+        });
+  }
+
+  private void accept(SocketChannel channel) {
+    InetAddress client = channel.remoteAddress().getAddress();
+    ConnectionBudget.Admission admission = budget.admit(client);
+    channel.closeFuture().addListener(_ -> budget.closed(client, admission));
+    Site current = site;
+    if (admission == ConnectionBudget.Admission.CLOSE || current == null) {
+      var _ = channel.close();
+      return;
+    }
+    if (current.tls() != null) {
+      channel.pipeline().addLast(new OptionalSslHandler(current.tls().context()));
+    }
+    boolean admitted = admission == ConnectionBudget.Admission.SERVE;
+    HttpConnection connection =
+        new HttpConnection(
+            channel,
+            call -> (site == null ? current : site).router().answer(call),
+            limits,
+            budget,
+            admitted,
+            journal);
+    HttpDecoderConfig decoding =
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(limits.lineBytes())
+            .setMaxHeaderSize(limits.headerBytes());
+    channel
+        .pipeline()
+        .addLast(connection.inputWatcher(), new HttpServerCodec(decoding), connection);
+  }
+
+  private void log(String subject, Journal.Level level, String text) {
+    if (!text.equals(logged.put(subject, text))) {
+      journal.say(level, text);
+    }
+  }
+
+  /** Returns at once; the thread closes the listeners and connections, and ends. */
+  @Override
+  public void close() {
+    var _ = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+  }
+}

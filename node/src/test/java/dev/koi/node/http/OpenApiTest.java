@@ -1,0 +1,38 @@
+package dev.koi.node.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.wire.api.Command;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The OpenAPI file says what the routes do. With {@code -Dkoi.rewrite=true} it is written anew. */
+class OpenApiTest {
+
+  private static final Path FILE = Path.of("src/main/resources/dev/koi/node/http/openapi.json");
+
+  /** These handle secrets or files of one machine, and stay on the local socket. */
+  private static final List<String> NOT_OVER_HTTP = List.of();
+
+  @Test
+  void theFileMatchesTheRoutesAndTheirViews() throws IOException {
+    String wanted = new OpenApi().text();
+    if (Boolean.getBoolean("koi.rewrite")) {
+      Files.writeString(FILE, wanted);
+    }
+    assertThat(Files.readString(FILE).equals(wanted))
+        .as("run this test with -Dkoi.rewrite=true")
+        .isTrue();
+  }
+
+  @Test
+  void everyCommandHasARouteOrAReasonNotTo() {
+    List<Command> routed = CommandRoute.ALL.stream().map(CommandRoute::command).toList();
+    assertThat(Arrays.stream(Command.values()).filter(c -> !routed.contains(c)).map(Command::word))
+        .containsExactlyInAnyOrderElementsOf(NOT_OVER_HTTP);
+  }
+}
