@@ -1,0 +1,88 @@
+// The parts of /v1/openapi.json that the dashboard reads.
+
+interface Problem {
+  text: string;
+  node?: string | null;
+  next: string | null;
+}
+interface Service {
+  group: string;
+  name: string;
+  state: string;
+  action: string | null;
+  failed: boolean;
+  message: string | null;
+}
+interface Replica {
+  node: string;
+  state: string;
+  synchronous: boolean;
+  position: string | null;
+  lag: number | null;
+}
+interface Group {
+  name: string;
+  master: string | null;
+  epoch: number | null;
+  phase: string;
+  since: string | null;
+  maintenance: object | null;
+  standbys: number;
+  replication: { replicas: Replica[] } | null;
+}
+interface ClusterNode {
+  name: string;
+  state: string;
+  elector: boolean;
+  runner: boolean;
+  address: string | null;
+  version: string | null;
+  drained: boolean;
+  maintenance: object | null;
+  services: Service[];
+}
+interface Status {
+  observer: string;
+  verdict: string;
+  leader: string | null;
+  electors: { known: number; heard: number };
+  problems: Problem[];
+  groups: Group[];
+  nodes: ClusterNode[];
+}
+interface Step {
+  name: string;
+  node: string | null;
+  service: string | null;
+  startMillis: number;
+  durationMillis: number;
+  failed: boolean;
+  output: string | null;
+}
+interface Failover {
+  id: string;
+  group: string;
+  from: string | null;
+  to: string | null;
+  began: string;
+  outageMillis: number | null;
+  why: string;
+  by: string | null;
+  steps: Step[];
+}
+interface ClusterEvent {
+  id: string;
+  time: string;
+  node: string;
+  why: string;
+}
+interface Simulation {
+  summary: string;
+  warnings: string[];
+  moves: { group: string; from: string | null; to: string | null; why: string }[];
+}
+interface Explanation {
+  why: string;
+  nodes: { node: string; eligible: boolean; reason: string }[];
+  blockers: Problem[];
+}

@@ -1,0 +1,69 @@
+"""The dashboard in Debian's Chromium. Screenshots go to build/screenshots."""
+
+import http.server
+import shutil
+import subprocess
+import threading
+import unittest
+
+from http_case import HttpCase
+from machines import ROOT
+
+SCREENSHOTS = ROOT / "build/screenshots"
+
+
+class EmptyPage(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(200)
+        self.send_header("Content-Type", "text/html")
+        self.end_headers()
+        self.wfile.write(b"<title>other</title>")
+
+    def log_message(self, *_):
+        pass
+
+
+@unittest.skipUnless(shutil.which("chromium") and shutil.which("npm"), "chromium or npm is missing")
+class DashboardTest(HttpCase):
+    script = "#!/bin/sh\necho 'KOI_REPORT <img src=x onerror=alert(1)>'\n"
+
+    @classmethod
+    def setUpClass(cls):
+        subprocess.run([ROOT / "test/browser/install"], check=True)
+        SCREENSHOTS.mkdir(parents=True, exist_ok=True)
+        super().setUpClass()
+
+    def browse(self, scenario):
+        master, (observer, _) = self.settle()
+        command = ["node", ROOT / "test/browser/dashboard.mjs", scenario, observer.url]
+        command += [self.token(master, "operator"), SCREENSHOTS]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as browser:
+            for line in browser.stdout:
+                print(self.obey(observer, *line.split()), file=browser.stdin, flush=True)
+        self.assertEqual(0, browser.returncode)
+
+    def obey(self, observer, verb, name=None):
+        if verb == "other-site":
+            site = http.server.ThreadingHTTPServer(("127.0.0.1", 0), EmptyPage)
+            threading.Thread(target=site.serve_forever, daemon=True).start()
+            self.addCleanup(site.server_close)
+            self.addCleanup(site.shutdown)
+            return f"http://127.0.0.1:{site.server_port}/"
+        if verb == "settle":
+            self.settle()
+        others = [node for node in self.nodes.values() if node is not observer]
+        victims = {"kill": [self.nodes.get(name)], "kill-others": others, "kill-observer": [observer]}
+        for node in victims.get(verb, []):
+            node.kill()
+        return "done"
+
+    def test_it_shows_a_failover_gives_orders_and_says_when_it_is_stale(self):
+        self.browse("failover")
+
+    def test_200_groups_on_20_nodes(self):
+        self.browse("large")
+
+    def test_a_page_of_another_origin_can_neither_read_nor_order(self):
+        master, _ = self.settle()
+        self.browse("foreign")
+        self.assertEqual(200, master.call("/groups/default/master")[0])
