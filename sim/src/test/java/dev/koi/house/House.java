@@ -15,7 +15,8 @@ final class House {
 
   static final List<String> MODULES = List.of("core", "wire", "node", "cli", "sim");
 
-  private static final Set<String> OUTPUT = Set.of("target", "build", ".git", "__pycache__");
+  private static final Set<String> OUTPUT =
+      Set.of("target", "build", ".git", "__pycache__", "node_modules");
 
   private final Path root;
 
