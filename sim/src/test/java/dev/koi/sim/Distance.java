@@ -33,6 +33,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,7 @@ final class Distance {
   private final @Nullable Agent agent;
   private final Oracle oracle;
   final SimNetwork network;
+  final Scene scene;
   private final Random random;
   private final Queue<Packet> arrived = new ArrayDeque<>();
   private long number;
@@ -161,6 +163,17 @@ final class Distance {
       @Nullable Agent agent,
       UnaryOperator<Settings> configures,
       BiFunction<SimNode, Ports, Ports> gives) {
+    this(seed, site, agent, configures, gives, _ -> {});
+  }
+
+  /** The same with something to do once the machines exist, before they are turned on. */
+  Distance(
+      long seed,
+      Site site,
+      @Nullable Agent agent,
+      UnaryOperator<Settings> configures,
+      BiFunction<SimNode, Ports, Ports> gives,
+      Consumer<Distance> beforeStart) {
     this.gives = gives;
     this.configures = configures;
     this.agent = agent;
@@ -185,12 +198,13 @@ final class Distance {
             Set.of(),
             null,
             site.groups());
-    Scene scene = new Scene(shape, timeline, new Trace(timeline, null), new Tally(), oracle);
+    scene = new Scene(shape, timeline, new Trace(timeline, null), new Tally(), oracle);
     Chance chance = new Chance(seed);
     network = new SimNetwork(scene, chance.fork(), nodes::get);
     for (int i = 0; i < machines.size(); i++) {
       nodes.add(new SimNode(scene, i, network, this::daemon, chance.fork()));
     }
+    beforeStart.accept(this);
     for (SimNode node : nodes) {
       node.powerOn();
       node.startDaemon();

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -60,6 +61,11 @@ final class GroupCluster {
             null,
             settings -> changed.apply(withGroups(settings, sections.apply(settings.name().text()))),
             this::listening);
+  }
+
+  /** Only the group {@code default}, with the services of the site. */
+  GroupCluster(Site site, Consumer<Distance> beforeStart) {
+    world = new Distance(1, site, null, UnaryOperator.identity(), this::listening, beforeStart);
   }
 
   /** A section with the fast profile and these further lines. */
