@@ -40,7 +40,7 @@ class TypesCase(ClusterCase):
     def add(cls, name, conf, scripts=None, machines=None):
         for machine in machines or cls.site.machines.values():
             folder = machine.folder / "etc/services" / name
-            staged = folder.with_name(f".{name}")
+            staged = folder.with_name(f".{folder.name}")
             staged.mkdir()
             (staged / "service.conf").write_text(conf, encoding="utf-8")
             for action, text in (scripts or {}).items():
@@ -219,6 +219,36 @@ class AddressTest(TypesCase):
             target = self.site.others(master)[0]
             self.eventually(lambda: target.koi("promote", target.name).returncode == 0, "the group moves")
             self.assertEqual(([], [target.name]), (self.having("10.9.0.93"), self.having("10.9.0.94")))
+
+
+class SharedAddressTest(TypesCase):
+    rest = LONG_LEASE + "".join(
+        f"group {group} {{\n  folder /etc/koi/{group}\n  runners {node}\n}}\n"
+        for group, node in (("one", "a"), ("two", "a"), ("three", "b"))
+    )
+
+    def folder(self, node, group):
+        return self.site[node].folder / "etc" / group
+
+    def test_an_address_belongs_to_one_group_until_that_has_let_it_go(self):
+        conf, a = "type vip\naddress 10.9.0.95/24\n", self.site["a"]
+        for node, group in (("a", "one"), ("a", "two")):
+            self.folder(node, group).mkdir()
+        self.add("../one/address", conf, machines=[a])
+        self.site.start()
+        self.eventually(lambda: self.having("10.9.0.95") == ["a"], "group one has the address")
+
+        self.add("../two/address", conf, machines=[a])
+        self.eventually(lambda: "belongs to a service of group one" in self.problems(a), "two is refused")
+        (self.folder("a", "one") / "address").rename(a.folder / "removed")
+        self.eventually(lambda: "belongs to" not in self.problems(a), "two is admitted")
+
+        (self.folder("b", "staged") / "address").mkdir(parents=True)
+        (self.folder("b", "staged") / "address/service.conf").write_text(conf, encoding="ascii")
+        self.eventually(lambda: self.having("10.9.0.95") == ["a"], "group two has the address")
+        self.folder("b", "staged").rename(self.folder("b", "three"))
+        self.eventually(lambda: "in use by group two" in self.problems(a), "three is not granted")
+        self.assertEqual(["a"], self.having("10.9.0.95"))
 
 
 @unittest.skipUnless((AGENTS / "IPaddr2").exists(), "missing: resource-agents")

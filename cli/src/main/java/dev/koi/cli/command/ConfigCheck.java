@@ -45,10 +45,13 @@ final class ConfigCheck implements Callable<Integer> {
   public Integer call() {
     List<Path> files = ConfigKeys.files(options);
     Configuration configuration = load(files);
+    List<Problem> ofServices = List.of();
     if (configuration != null) {
       keyFile(files, configuration.cluster().keyfile());
       if (configuration.node().runner()) {
-        problems.addAll(new FolderChecks(files, configuration, host).run());
+        FolderChecks folders = new FolderChecks(files, configuration, host);
+        problems.addAll(folders.run());
+        ofServices = folders.serviceProblems();
       }
     }
     boolean starts = errors() == 0;
@@ -56,6 +59,8 @@ final class ConfigCheck implements Callable<Integer> {
     if (lacks != null) {
       problems.add(new Problem(Severity.ERROR, files.getFirst().toString(), 1, 1, lacks));
     }
+    long ofFiles = errors();
+    problems.addAll(ofServices);
     List<String> bounds = new ArrayList<>();
     if (configuration != null && starts) {
       bounds.addAll(Bounds.describe(configuration));
@@ -69,10 +74,14 @@ final class ConfigCheck implements Callable<Integer> {
     boolean several = configuration != null && !configuration.groups().named().isEmpty();
     String ofWhat = several ? " of a group of that class" : "";
     if (!starts) {
-      String count = errors() == 1 ? "1 error" : errors() + " errors";
+      String count = count(ofFiles);
       world.out().println(count + (onlyGroups(files) ? ONLY_GROUPS : ": no node starts with it"));
     } else if (lacks != null) {
       world.out().println("1 error: this node starts, and is never master" + ofWhat);
+    }
+    if (errors() > ofFiles) {
+      String consequence = " in service.conf: this node is no candidate for the groups of these services";
+      world.out().println(count(errors() - ofFiles) + consequence);
     }
     if (!problems.isEmpty() && !bounds.isEmpty()) {
       world.out().println();
@@ -139,6 +148,10 @@ final class ConfigCheck implements Callable<Integer> {
     } catch (KeyChange.Refused e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  private static String count(long errors) {
+    return errors == 1 ? "1 error" : errors + " errors";
   }
 
   private long errors() {

@@ -34,6 +34,7 @@ final class FolderChecks {
   private final SortedMap<GroupName, GroupConfig> named;
   private final KeyBook book;
   private final List<Problem> problems = new ArrayList<>();
+  private final ServiceConfChecks serviceConfs;
 
   /**
    * For these files.
@@ -43,6 +44,7 @@ final class FolderChecks {
   FolderChecks(List<Path> files, Configuration configuration, @Nullable NodeName host) {
     this.files = files;
     this.configuration = configuration;
+    this.serviceConfs = new ServiceConfChecks(configuration);
     this.book = KeyBook.read(files);
     NodeName self = configuration.node().name() == null ? host : configuration.node().name();
     named = configuration.groups().named();
@@ -58,7 +60,7 @@ final class FolderChecks {
           try {
             if (group.type() == GroupSpec.Type.PACKAGE) {
               controlScript(key, folder.resolve(name.text()));
-            } else if (services(key, folder) == 0) {
+            } else if (services(name, key, folder) == 0) {
               report(key, Severity.WARNING, folder + " has no services");
             }
           } catch (IOException e) {
@@ -68,12 +70,19 @@ final class FolderChecks {
     return List.copyOf(problems);
   }
 
+  /**
+   * Those in the service.conf files, after {@link #run}. A node starts in spite of their errors.
+   */
+  List<Problem> serviceProblems() {
+    return serviceConfs.problems();
+  }
+
   private void flatFolder() {
     String key =
         row("group.default.folder").file() == null ? "service.folder" : "group.default.folder";
     Path folder = Path.of(configuration.service().folder());
     try {
-      if (services(key, folder) > 0) {
+      if (services(GroupName.DEFAULT, key, folder) > 0) {
         countDefault(key, folder);
       }
     } catch (IOException e) {
@@ -99,9 +108,10 @@ final class FolderChecks {
     }
   }
 
-  private int services(String key, Path folder) throws IOException {
+  private int services(GroupName group, String key, Path folder) throws IOException {
     FolderScan scan = FolderScan.of(folder);
     scan.problems().forEach(p -> report(key, Severity.WARNING, p.text() + "; " + p.advice()));
+    serviceConfs.check(group, scan);
     return scan.services().size();
   }
 

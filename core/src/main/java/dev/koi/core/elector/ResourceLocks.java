@@ -13,12 +13,16 @@ import dev.koi.core.reason.ElectorReason.Obstacle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * SAFETY E10: a resource is not granted while another group that has it is held, is about to be, or
- * is reported as promoted. One instance serves one decision; it is indexed on first use.
+ * is reported as promoted. A group has the resources of its settings, and those that its nodes
+ * report of their services. One instance serves one decision; it is indexed on first use.
  */
 final class ResourceLocks {
 
@@ -28,6 +32,9 @@ final class ResourceLocks {
 
   /** The groups whose settings name each resource, removed groups included. */
   private final Map<String, List<GroupName>> declared = new TreeMap<>();
+
+  /** The resources of services that a node holds, or may still have promoted. */
+  private final Map<String, List<Obstacle.ResourceInUse>> promoted = new TreeMap<>();
 
   private boolean indexed;
 
@@ -39,11 +46,15 @@ final class ResourceLocks {
   /** What keeps this vacant group from one of its resources; null if nothing does. */
   @Nullable Obstacle conflict(GroupName name) {
     GroupSpec spec = at.agreed().spec().group(name);
-    if (spec == null || spec.resources().isEmpty()) {
+    SortedSet<String> resources = ofServices(name, GroupReport::ready);
+    if (spec != null) {
+      resources.addAll(spec.resources());
+    }
+    if (resources.isEmpty()) {
       return null;
     }
     index();
-    for (String resource : spec.resources()) {
+    for (String resource : resources) {
       Obstacle.ResourceInUse use = granted.get(resource);
       if (use == null || use.by().equals(name)) {
         use = reported(resource, name);
@@ -67,6 +78,26 @@ final class ResourceLocks {
           .resources()
           .forEach(r -> granted.put(r, new Obstacle.ResourceInUse(r, name, holder.node())));
     }
+    Peer peer = at.heard().peer(holder.node());
+    GroupReport report = peer == null ? null : peer.group(name);
+    // A new leader may never have heard the holder; the group's other nodes have the same services.
+    for (String resource : report == null ? ofServices(name, _ -> true) : report.resources()) {
+      granted.putIfAbsent(resource, new Obstacle.ResourceInUse(resource, name, holder.node()));
+    }
+  }
+
+  /** The resources of the group's services, on the nodes that are heard and whose report passes. */
+  private SortedSet<String> ofServices(GroupName name, Predicate<GroupReport> counts) {
+    SortedSet<String> resources = new TreeSet<>();
+    for (Peer peer : at.heard().peers().values()) {
+      GroupReport report = peer.group(name);
+      if (report != null
+          && peer.isFresh(at.now(), at.settings().patience())
+          && counts.test(report)) {
+        resources.addAll(report.resources());
+      }
+    }
+    return resources;
   }
 
   private Obstacle.@Nullable ResourceInUse reported(String resource, GroupName asking) {
@@ -81,7 +112,10 @@ final class ResourceLocks {
         }
       }
     }
-    return null;
+    return promoted.getOrDefault(resource, List.of()).stream()
+        .filter(use -> !use.by().equals(asking))
+        .findFirst()
+        .orElse(null);
   }
 
   /**
@@ -112,6 +146,17 @@ final class ResourceLocks {
       }
     }
     pending.grants().forEach(grant -> lock(grant.group(), grant.holder()));
+    for (Peer peer : at.heard().fresh(at.now(), at.settings().patience())) {
+      for (GroupReport report :
+          peer.report() == null ? List.<GroupReport>of() : peer.report().groups()) {
+        if (report.held() != null || report.stray() || report.cleaning()) {
+          for (String resource : report.resources()) {
+            var use = new Obstacle.ResourceInUse(resource, report.group(), peer.id());
+            promoted.computeIfAbsent(resource, _ -> new ArrayList<>()).add(use);
+          }
+        }
+      }
+    }
     for (var entry : at.agreed().spec().groups().entrySet()) {
       for (String resource : entry.getValue().resources()) {
         declared.computeIfAbsent(resource, _ -> new ArrayList<>()).add(entry.getKey());

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param problems what an administrator should fix; empty from a node of an earlier version
  * @param digests of its own settings and scripts for the group
  * @param replica null unless the group has a replicated service on this node
+ * @param resources the addresses, mounts and units of its services (SAFETY E10)
  */
 public record GroupReport(
     GroupName group,
@@ -40,12 +41,14 @@ public record GroupReport(
     List<FailureNote> failures,
     List<ServiceProblem> problems,
     GroupDigests digests,
-    @Nullable ReplicaReport replica) {
+    @Nullable ReplicaReport replica,
+    List<String> resources) {
 
   public GroupReport {
     services = List.copyOf(services);
     failures = List.copyOf(failures);
     problems = List.copyOf(problems);
+    resources = List.copyOf(resources);
   }
 
   /** A report without a replicated service. */
@@ -66,7 +69,7 @@ public record GroupReport(
       GroupDigests digests) {
     this(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, digests, null);
+        problems, digests, null, List.of());
   }
 
   /** A report without digests. */
@@ -131,6 +134,7 @@ public record GroupReport(
         && (sinceFailure == null) == (before.sinceFailure == null)
         && failures.equals(before.failures)
         && problems.equals(before.problems)
+        && resources.equals(before.resources)
         && Objects.equals(decisiveReplica(), before.decisiveReplica())
         && areServicesLike(before.services);
   }
@@ -156,25 +160,31 @@ public record GroupReport(
   public GroupReport since(@Nullable Duration failure) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, failure, services, failures,
-        problems, digests, replica);
+        problems, digests, replica, resources);
   }
 
   /** The same without what only people read: the services, the digests and the monitored position. */
   public GroupReport withoutDetails() {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, List.of(), failures,
-        problems, GroupDigests.NONE, decisiveReplica());
+        problems, GroupDigests.NONE, decisiveReplica(), resources);
   }
 
   public GroupReport with(GroupDigests next) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, next, replica);
+        problems, next, replica, resources);
   }
 
   public GroupReport with(@Nullable ReplicaReport next) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, digests, next);
+        problems, digests, next, resources);
+  }
+
+  public GroupReport withResources(List<String> next) {
+    return new GroupReport(
+        group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
+        problems, digests, replica, next);
   }
 }

@@ -59,6 +59,7 @@ import java.util.TreeSet;
  *   maintenance db|b on|off [MS]   of a group, or of a node (one letter); MS: when it ends
  *   b silent|heard|late|punctual
  *   b db ready|unready|failed|deaf|stuck|stray|tame    deaf: takes no grant; stuck: does not release
+ *   b db vip             a service of db on b has the address ip1, or no longer has
  *   hold db | commit db  the log keeps the group's changes pending, or goes on
  *   show | why db | +MS | date MS (sets the leader's wall clock so far ahead)
  * </pre>
@@ -73,6 +74,7 @@ final class GroupCluster {
     boolean deaf;
     boolean stuck;
     boolean stray;
+    boolean vip;
     Held held;
     Moment failed;
   }
@@ -198,6 +200,7 @@ final class GroupCluster {
       case "late", "punctual" -> node.late = how.equals("late");
       case "ready", "unready" -> worker.ready = how.equals("ready");
       case "stray", "tame" -> worker.stray = how.equals("stray");
+      case "vip" -> worker.vip = !worker.vip;
       case "failed" -> worker.failed = now();
       case "deaf" -> worker.deaf = !worker.deaf;
       case "stuck" -> worker.stuck = !worker.stuck;
@@ -273,18 +276,21 @@ final class GroupCluster {
       }
     }
     return new GroupReport(
-        group,
-        worker.held != null ? NodeState.MASTER : worker.ready ? NodeState.SLAVE : NodeState.LIVE,
-        Epoch.NONE,
-        Epoch.NONE,
-        worker.held,
-        worker.ready,
-        agreed.maintenance(group, Cast.node(name)),
-        worker.stray,
-        false,
-        worker.failed == null ? null : now().since(worker.failed),
-        List.of(),
-        List.of());
+            group,
+            worker.held != null
+                ? NodeState.MASTER
+                : worker.ready ? NodeState.SLAVE : NodeState.LIVE,
+            Epoch.NONE,
+            Epoch.NONE,
+            worker.held,
+            worker.ready,
+            agreed.maintenance(group, Cast.node(name)),
+            worker.stray,
+            false,
+            worker.failed == null ? null : now().since(worker.failed),
+            List.of(),
+            List.of())
+        .withResources(worker.vip ? List.of("ip1") : List.of());
   }
 
   void propose(Change change) {

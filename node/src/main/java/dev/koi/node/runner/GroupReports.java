@@ -76,6 +76,16 @@ final class GroupReports {
     }
   }
 
+  /** Another group whose services have this resource on this node; null if there is none. */
+  @Nullable GroupName otherUser(String resource, GroupName asking) {
+    for (GroupReport report : reports.values()) {
+      if (!report.group().equals(asking) && report.resources().contains(resource)) {
+        return report.group();
+      }
+    }
+    return null;
+  }
+
   List<String> folderFailures() {
     return List.copyOf(folderFailures.values());
   }

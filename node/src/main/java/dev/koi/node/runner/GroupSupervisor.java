@@ -72,6 +72,7 @@ public final class GroupSupervisor {
   private final DeadlineQueue<GroupWorker> deadlines = new DeadlineQueue<>();
   private final RenewalScheduler renewals = new RenewalScheduler();
   private final GroupReports reports = new GroupReports();
+  private final ServiceClaims claims;
 
   private long nextSerial;
   private long evaluations;
@@ -119,6 +120,7 @@ public final class GroupSupervisor {
     this.diary = diary;
     this.watchmen = watchmen;
     this.names = names;
+    this.claims = new ServiceClaims(self, reports);
     this.running = self.began();
     this.polled = self.began();
     this.assignments = assignments(ClusterSpec.INITIAL);
@@ -348,6 +350,7 @@ public final class GroupSupervisor {
 
   private void remove(GroupWorker worker, Moment now) {
     worker.close();
+    claims.forget(worker.group());
     workers.remove(worker.group());
     bySerial.remove(worker.serial());
     unsettled.remove(worker);
@@ -415,7 +418,7 @@ public final class GroupSupervisor {
   }
 
   public void look(Event.Look look, Moment now) {
-    deliver(workers.get(look.group()), worker -> worker.look(look, now));
+    deliver(workers.get(look.group()), worker -> worker.look(claims.admit(look), now));
   }
 
   /** A program has ended. Returns whether a worker began it. */
@@ -482,6 +485,7 @@ public final class GroupSupervisor {
     if (!now.isBefore(polled.plus(halfBeat).max(polled.plus(pollSpacing())))) {
       polled = now;
       dirty.addAll(unsettled);
+      claims.outdated().forEach(found -> look(found, now));
     }
     if (!dirty.isEmpty()) {
       List<Peer> electors = heard.electors();

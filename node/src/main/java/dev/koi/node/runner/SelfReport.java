@@ -1,6 +1,7 @@
 package dev.koi.node.runner;
 
 import dev.koi.core.agreed.Marks;
+import dev.koi.core.guard.Leftover;
 import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.message.FailureNote;
 import dev.koi.core.message.GroupReport;
@@ -117,7 +118,7 @@ final class SelfReport {
       update(RunnerProblems.of(services, settings, self.settings().name().text(), now));
       latest =
           self.isRunner()
-              ? runner(next, now).with(replica)
+              ? runner(next, now).with(replica).withResources(resources(services))
               : ofElector(group, tenure.marks().highest(), dead);
     } else if (self.isRunner() && !Objects.equals(failed, latest.sinceFailure())) {
       latest = latest.since(failed); // this grows by itself
@@ -158,6 +159,10 @@ final class SelfReport {
         Brevity.of(services.report()),
         failures(services, now),
         Brevity.ofProblems(scriptProblems.list(), setupProblems()));
+  }
+
+  private static List<String> resources(RunnerState services) {
+    return services.leftovers().stream().map(Leftover::key).distinct().sorted().toList();
   }
 
   private List<ServiceProblem> setupProblems() {

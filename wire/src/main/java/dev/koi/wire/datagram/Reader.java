@@ -259,7 +259,8 @@ final class Reader {
         p.getFailuresList().stream().map(Reader::note).toList(),
         p.getProblemsList().stream().map(Reader::problem).toList(),
         new GroupDigests(p.getSettingsDigest(), p.getScriptsDigest()),
-        p.hasReplica() ? ReplicationFields.report(p.getReplica()) : null);
+        p.hasReplica() ? ReplicationFields.report(p.getReplica()) : null,
+        p.getResourcesList());
   }
 
   private static ServiceProblem problem(Proto.ServiceProblem p) {

@@ -1,5 +1,6 @@
 package dev.koi.wire.datagram;
 
+import com.google.protobuf.UnsafeByteOperations;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Safeguards;
 import dev.koi.core.message.Card;
@@ -13,10 +14,9 @@ import dev.koi.core.message.Promise;
 import dev.koi.core.message.Seat;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
-import com.google.protobuf.UnsafeByteOperations;
 import dev.koi.core.name.NodeId;
-import dev.koi.wire.proto.NewsProto;
 import dev.koi.wire.proto.ClassProto;
+import dev.koi.wire.proto.NewsProto;
 import dev.koi.wire.proto.Proto;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -299,6 +299,7 @@ final class Writer {
             .setResting(group.resting())
             .setStray(group.stray())
             .setCleaning(group.cleaning())
+            .addAllResources(group.resources())
             .setSettingsDigest(group.digests().settings())
             .setScriptsDigest(group.digests().scripts());
     if (group.held() != null) {

@@ -4,7 +4,9 @@ import dev.koi.core.message.Action;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceProblem.Impact;
 import dev.koi.core.name.ServiceName;
-import dev.koi.wire.info.Mistake;
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.ServiceRole;
+import dev.koi.core.service.ServiceType;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -18,6 +20,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +46,7 @@ public final class FolderScan {
    * @param single one executable for all actions, instead of a folder
    * @param scripts the executable ones, and a {@code demote} or {@code stop} that a demotion
    *     depends on
-   * @param conf its service.conf
+   * @param conf its service.conf, whose errors are not among the {@link #problems}
    */
   public record Service(
       ServiceName name,
@@ -52,7 +55,12 @@ public final class FolderScan {
       boolean single,
       Map<Action, ScriptFile> scripts,
       boolean disabled,
-      ServiceConf conf) {}
+      ServiceConf conf) {
+
+    private Service with(ServiceConf other) {
+      return new Service(name, priority, path, single, scripts, disabled, other);
+    }
+  }
 
   private final List<Service> services = new ArrayList<>();
   private final List<ServiceProblem> problems = new ArrayList<>();
@@ -71,7 +79,47 @@ public final class FolderScan {
     for (Path entry : list(folder)) {
       scan.read(entry);
     }
+    scan.findConflicts();
     return scan;
+  }
+
+  private void findConflicts() {
+    Map<String, ServiceConf> confs = new TreeMap<>();
+    services.stream()
+        .filter(s -> s.conf().applies())
+        .forEach(s -> confs.put(s.path().toString(), s.conf()));
+    services.replaceAll(
+        service -> {
+          if (!service.conf().applies()) {
+            return service;
+          }
+          Map<String, ServiceConf> others = new TreeMap<>(confs);
+          others.remove(service.path().toString());
+          return service.with(
+              service.conf().withErrors(ServiceConflicts.inGroup(service.conf(), others)));
+        });
+  }
+
+  private static ServiceConf checkRole(ServiceConf conf, Map<Action, ScriptFile> scripts) {
+    boolean unstoppable =
+        conf.errors().isEmpty()
+            && conf.options().type() instanceof ServiceType.Scripts
+            && conf.options().role() == ServiceRole.STANDBY
+            && !scripts.containsKey(Action.STOP);
+    return unstoppable
+        ? conf.withErrors(List.of(conf.mistake("role", "role standby needs a stop script")))
+        : conf;
+  }
+
+  /** Why a script is of no use with these settings; null if it is run. */
+  private static @Nullable String whyUnused(Action action, ServiceOptions options) {
+    if (!(options.type() instanceof ServiceType.Scripts)) {
+      return action == Action.FAILED ? null : "the service has type " + options.type().word();
+    }
+    boolean promotes = action == Action.PROMOTE || action == Action.DEMOTE;
+    return promotes && options.role() == ServiceRole.STANDBY
+        ? "the service has role standby"
+        : null;
   }
 
   /** In the order of their file names. */
@@ -120,15 +168,13 @@ public final class FolderScan {
     }
     BasicFileAttributes attributes = attributes(entry);
     boolean single = attributes == null || !attributes.isDirectory();
-    Map<Action, ScriptFile> scripts = single ? singleScript(entry, fileName) : scriptsIn(entry);
+    ServiceConf conf = single ? ServiceConf.NONE : ServiceConf.read(entry);
+    Map<Action, ScriptFile> scripts =
+        single ? singleScript(entry, fileName) : scriptsIn(entry, conf.options());
     if (!single || !scripts.isEmpty()) {
       boolean disabled = !single && attributes(entry.resolve("disabled")) != null;
-      ServiceConf conf = single ? ServiceConf.NONE : ServiceConf.read(entry);
       conf.warnings().forEach(warning -> notes.add(warning.toString()));
-      for (Mistake error : conf.errors()) {
-        problems.add(new ServiceProblem(Impact.DEGRADED, error.toString(), "correct the file"));
-      }
-      conf = ReplicaScripts.inspect(entry, conf, services, problems);
+      conf = ReplicaScripts.inspect(entry, checkRole(conf, scripts), problems);
       taken.put(name, entry);
       services.add(new Service(name, priority, entry, single, scripts, disabled, conf));
     }
@@ -178,18 +224,24 @@ public final class FolderScan {
    * demotion (SAFETY R5): where there is something to demote, {@code demote} and {@code stop} stay
    * in the service, and fail.
    */
-  private Map<Action, ScriptFile> scriptsIn(Path folder) throws IOException {
+  private Map<Action, ScriptFile> scriptsIn(Path folder, ServiceOptions options)
+      throws IOException {
     Map<Action, ScriptFile> files = new EnumMap<>(Action.class);
     for (Action action : Action.values()) {
       ScriptFile file = ScriptFile.inspect(folder.resolve(action.word()));
       if (file == null) {
         reportMisnamed(folder, action);
+      } else if (whyUnused(action, options) != null) {
+        String text = file.path() + " is ignored: " + whyUnused(action, options);
+        problems.add(new ServiceProblem(Impact.DEGRADED, text, "remove it"));
       } else {
         files.put(action, file);
       }
     }
     boolean promotable =
-        isExecutable(files.get(Action.PROMOTE)) || isExecutable(files.get(Action.DEMOTE));
+        isExecutable(files.get(Action.PROMOTE))
+            || isExecutable(files.get(Action.DEMOTE))
+            || options.role() == ServiceRole.MASTER;
     Action demotes = files.containsKey(Action.DEMOTE) ? Action.DEMOTE : Action.STOP;
     Map<Action, ScriptFile> scripts = new EnumMap<>(Action.class);
     files.forEach(

@@ -17,32 +17,13 @@ final class ReplicaScripts {
 
   private ReplicaScripts() {}
 
-  /**
-   * Returns the settings with the scripts that are there, and adds the problems.
-   *
-   * @param earlier the group's services that were read before this one
-   */
-  static ServiceConf inspect(
-      Path folder,
-      ServiceConf conf,
-      List<FolderScan.Service> earlier,
-      List<ServiceProblem> problems)
+  /** Returns the settings with the scripts that are there, and adds the problems. */
+  static ServiceConf inspect(Path folder, ServiceConf conf, List<ServiceProblem> problems)
       throws IOException {
     Replicated settings = conf.options().replication();
     if (settings == null) {
       return conf;
     }
-    earlier.stream()
-        .filter(other -> other.conf().options().replication() != null)
-        .findFirst()
-        .ifPresent(
-            other ->
-                problems.add(
-                    new ServiceProblem(
-                        Impact.DEGRADED,
-                        "%s and %s are both replicated, so this node is no candidate: a group has one at most"
-                            .formatted(other.path(), folder.getFileName()),
-                        "move one of them to a group of its own")));
     List<ReplicaAction> found = new ArrayList<>();
     for (ReplicaAction action : ReplicaAction.values()) {
       Path path = folder.resolve(action.word());

@@ -68,7 +68,7 @@ public record ServiceConf(
     }
     Parsed parsed = InfoText.read(file);
     if (parsed.entries().isEmpty() && parsed.mistakes().isEmpty()) {
-      return NONE;
+      return ignored(parsed.warnings());
     }
     return isForKoi(parsed.entries())
         ? new ServiceConfParser(parsed).result()

@@ -1,7 +1,10 @@
 package dev.koi.wire.services;
 
 import dev.koi.core.guard.Leftover;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.service.ServiceType;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.ResourceOwners;
 import dev.koi.wire.info.Mistake;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +47,23 @@ public final class ServiceConflicts {
                 mistake(
                     conf, other.getKey() + " has it too, and it can belong to one service only"))
         .toList();
+  }
+
+  /** The errors of a service that contradicts koi.conf. */
+  public static List<Mistake> withConfiguration(
+      ServiceConf conf, GroupName group, Configuration configuration) {
+    List<Mistake> errors = new ArrayList<>();
+    String resource = resource(conf);
+    String use = resource == null ? null : ResourceOwners.otherUse(configuration, group, resource);
+    if (use != null) {
+      errors.add(mistake(conf, "it " + use));
+    }
+    if (conf.options().replication() != null && !configuration.cluster().hasStore()) {
+      errors.add(
+          conf.mistake(
+              "replicated", "replication needs the store: set cluster.electors in koi.conf"));
+    }
+    return errors;
   }
 
   /** Its address or unit, as {@link Leftover#key} spells it; null if it has none. */

@@ -163,6 +163,15 @@ class ServiceConfTest {
     assertThat(ServiceConf.read(folder).errors()).hasSize(2);
   }
 
+  @Test
+  void aFileThatIsOneCommentBecauseOfItsLineEndsIsReported() throws IOException {
+    Files.writeString(folder.resolve("service.conf"), "; address\rtype vip\raddress 192.0.2.1\r");
+    assertThat(ServiceConf.read(folder).warnings())
+        .singleElement()
+        .asString()
+        .contains("carriage return");
+  }
+
   private static ServiceOptions good(String text) {
     assertThat(errors(text)).isEmpty();
     return ServiceConf.parse("f", text).options();

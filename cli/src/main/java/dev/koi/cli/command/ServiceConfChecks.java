@@ -1,0 +1,66 @@
+package dev.koi.cli.command;
+
+import dev.koi.core.name.GroupName;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.Problem;
+import dev.koi.wire.config.Severity;
+import dev.koi.wire.info.Mistake;
+import dev.koi.wire.services.FolderScan;
+import dev.koi.wire.services.ServiceChecks;
+import dev.koi.wire.services.ServiceConf;
+import dev.koi.wire.services.ServiceConflicts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Checks the service.conf files of a node's groups: each by itself, on this machine, and with the
+ * others.
+ */
+final class ServiceConfChecks {
+
+  private final Configuration configuration;
+  private final ServiceChecks checks;
+  private final List<Problem> problems = new ArrayList<>();
+
+  /** The services of the groups that were checked before, by their folders. */
+  private final Map<String, ServiceConf> earlier = new TreeMap<>();
+
+  ServiceConfChecks(Configuration configuration) {
+    this.configuration = configuration;
+    String guard = System.getProperty("koi.guard");
+    this.checks =
+        new ServiceChecks(guard != null && Files.exists(Path.of(guard)) ? Path.of(guard) : null);
+  }
+
+  void check(GroupName group, FolderScan scan) {
+    for (FolderScan.Service service : scan.services()) {
+      ServiceConf conf = service.conf();
+      Path file = service.path().resolve(ServiceConf.FILE_NAME);
+      add(Severity.WARNING, conf.warnings());
+      if (conf.applies() && Files.exists(file) && !Files.isReadable(file)) {
+        String text = "not checked: you may not read it";
+        problems.add(new Problem(Severity.WARNING, file.toString(), 1, 1, text));
+      } else if (conf.applies()) {
+        add(Severity.ERROR, checks.all(conf, service.path()));
+        add(Severity.ERROR, ServiceConflicts.sharedResources(conf, earlier));
+        add(Severity.ERROR, ServiceConflicts.withConfiguration(conf, group, configuration));
+      }
+    }
+    scan.services().forEach(service -> earlier.put(service.path().toString(), service.conf()));
+  }
+
+  List<Problem> problems() {
+    return List.copyOf(problems);
+  }
+
+  private void add(Severity severity, List<Mistake> mistakes) {
+    for (Mistake mistake : mistakes) {
+      var at = mistake.at();
+      problems.add(new Problem(severity, at.file(), at.line(), at.column(), mistake.text()));
+    }
+  }
+}

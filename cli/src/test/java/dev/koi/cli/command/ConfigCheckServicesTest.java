@@ -1,0 +1,104 @@
+package dev.koi.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ConfigCheckServicesTest {
+
+  private static final String AGENT =
+      """
+      #!/bin/sh
+      # crm_mon in a comment is no call
+      echo '<?xml version="1.0"?><!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd"><resource-agent><parameters>
+      <parameter name="device" required="1"><content type="string" default=""/></parameter>
+      <parameter name="mode" required="1"><content type="string" default="rw"/></parameter>
+      </parameters></resource-agent>'
+      """;
+
+  @TempDir Path folder;
+
+  @Test
+  void whatThisMachineLacksIsAnErrorAtItsLine() throws IOException {
+    write("flat/a/service.conf", "type run\ncommand /no/such/program\nuser no-such-user\n");
+    write("flat/b/service.conf", "type run\ncommand \"no-such-program -x\"\n");
+    write("flat/c/service.conf", "type vip\naddress 192.0.2.300\n");
+    write("flat/d/service.conf", "type run\ncommand \"sleep 1\"\nuser root\n");
+    Run run = check("");
+    assertThat(run.code()).isEqualTo(1);
+    assertThat(run.out())
+        .contains("a/service.conf:2:1: error: command: /no/such/program is not installed")
+        .contains("a/service.conf:3:1: error: user: there is no user no-such-user")
+        .contains("b/service.conf:2:1: error: command: no-such-program is not installed")
+        .contains("c/service.conf:2:9: error: address: expected an IPv4 or IPv6 address")
+        .contains("4 errors in service.conf: this node is no candidate")
+        .doesNotContain("no node starts");
+  }
+
+  @Test
+  void anAgentIsCheckedAgainstItsMetaData() throws IOException {
+    write("ocf/resource.d/test/Disk", AGENT);
+    write("ocf/resource.d/test/Scored", "#!/bin/sh\ncrm_master -v 5\n");
+    String head = "type ocf\nenvironment { OCF_ROOT \"" + folder + "/ocf\" }\nagent test:";
+    write("flat/a/service.conf", head + "Disk\nparams { devcie /dev/x }\n");
+    write("flat/b/service.conf", head + "disk\n");
+    write("flat/c/service.conf", head + "Scored\n");
+    write("flat/d/service.conf", head + "Disk\nparams { device /dev/x }\n");
+    assertThat(check("").out())
+        .contains(
+            "a/service.conf:4:1: error: params: test:Disk has no parameter 'devcie'; did you mean"
+                + " 'device'?")
+        .contains("test:Disk needs the parameter 'device'")
+        .contains("test:disk is not installed", "did you mean 'Disk'?")
+        .contains("test:Scored is refused: it calls crm_master")
+        .contains("4 errors in service.conf");
+  }
+
+  @Test
+  void servicesAreComparedWithEachOtherAndWithKoiConf() throws IOException {
+    write("flat/a/service.conf", "replicated true\n");
+    write("flat/b/service.conf", "replicated true\n");
+    write("flat/c/service.conf", "type vip\naddress 2001:db8::1\n");
+    write("web/d/service.conf", "type vip\naddress 2001:DB8:0::1/64\n");
+    write("flat/e/service.conf", "type vip\naddress 192.0.2.1\n");
+    write("flat/f/service.conf", "type vip\naddress 192.0.2.9\n");
+    write("flat/g/service.conf", "role standby\n");
+    assertThat(check("group web { folder DIR/web leftovers 192.0.2.9 }\n").out())
+        .contains("a group has at most one replicated service", "replication needs the store")
+        .contains("d/service.conf:2:1: error: address: " + folder + "/flat/c has it too")
+        .contains("e/service.conf:2:1: error: address: it is a node's own address")
+        .contains("f/service.conf:2:1: error: address: it is a leftover of group web")
+        .contains("g/service.conf:1:1: error: role: role standby needs a stop script");
+  }
+
+  @Test
+  void anotherProgramsFileIsOnlyAWarning() throws IOException {
+    write("flat/a/service.conf", "PORT=80\n");
+    Run run = check("");
+    assertThat(run.code()).isZero();
+    assertThat(run.out()).contains("a/service.conf:1:1: warning: ignored");
+  }
+
+  private void write(String name, String text) throws IOException {
+    Path file = folder.resolve(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, text);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+  }
+
+  private Run check(String groups) throws IOException {
+    String head =
+        """
+        node { name a runner true }
+        cluster { password long-enough-secret transport 192.0.2.1 }
+        service { folder DIR/flat }
+        """;
+    write("koi.conf", (head + groups).replace("DIR", folder.toString()));
+    return Run.koi("config", "check", "-f", folder.resolve("koi.conf").toString());
+  }
+}

@@ -1,0 +1,92 @@
+package dev.koi.node.runner;
+
+import dev.koi.core.guard.Leftover;
+import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.runner.ServiceSpec;
+import dev.koi.node.base.Self;
+import dev.koi.node.port.Event;
+import dev.koi.wire.config.ResourceOwners;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a service from an address, mount or unit that another group on this node has (SAFETY E10).
+ * The leader checks this for a grant; a service that is added to a promoted group needs none.
+ */
+final class ServiceClaims {
+
+  /** A folder as it was read, and as its worker was told. */
+  private record Refused(Event.Found read, Event.Found told) {}
+
+  private final Self self;
+  private final GroupReports reports;
+  private final Map<GroupName, Refused> refused = new TreeMap<>();
+
+  ServiceClaims(Self self, GroupReports reports) {
+    this.self = self;
+    this.reports = reports;
+  }
+
+  /**
+   * What the worker is to be told of its folder: such services are unusable, and have a problem.
+   */
+  Event.Look admit(Event.Look look) {
+    refused.remove(look.group());
+    if (!(look instanceof Event.Found found)) {
+      return look;
+    }
+    Event.Found checked = check(found);
+    if (checked.problems().size() > found.problems().size()) {
+      refused.put(found.group(), new Refused(found, checked));
+    }
+    return checked;
+  }
+
+  /** The folders to admit again, because another group has let go of something. */
+  List<Event.Found> outdated() {
+    if (refused.isEmpty()) {
+      return List.of();
+    }
+    return refused.values().stream()
+        .filter(each -> !check(each.read()).problems().equals(each.told().problems()))
+        .map(Refused::read)
+        .toList();
+  }
+
+  /** The group no longer runs here. */
+  void forget(GroupName group) {
+    refused.remove(group);
+  }
+
+  private Event.Found check(Event.Found found) {
+    List<ServiceSpec> services = new ArrayList<>();
+    List<ServiceProblem> problems = new ArrayList<>(found.problems());
+    for (ServiceSpec service : found.services()) {
+      int before = problems.size();
+      for (Leftover leftover : service.leftovers()) {
+        String use = otherUse(found.group(), leftover.key());
+        if (use != null) {
+          String text =
+              "Not a candidate for %s: %s of the service %s %s"
+                  .formatted(found.group(), leftover.key(), service.name(), use);
+          problems.add(
+              new ServiceProblem(
+                  ServiceProblem.Impact.DEGRADED, text, "remove it from one of them"));
+        }
+      }
+      services.add(problems.size() == before ? service : service.unusable());
+    }
+    return new Event.Found(found.group(), services, found.complaints(), problems);
+  }
+
+  private @Nullable String otherUse(GroupName group, String resource) {
+    GroupName other = reports.otherUser(resource, group);
+    return other != null
+        ? "belongs to a service of group " + other
+        : ResourceOwners.otherUse(self.configuration(), group, resource);
+  }
+}
