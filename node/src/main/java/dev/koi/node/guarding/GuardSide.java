@@ -425,7 +425,9 @@ public final class GuardSide {
       case Demand.Disarm disarm -> guards.disarm(group, disarm.epoch());
       case Demand.Sweep empty -> {
         Moment now = guarding.swept();
-        if (now != null) {
+        // Without cgroups a sweep also kills what removes a leftover, because that belongs to no tree.
+        boolean removing = sweeping && empty.epoch().equals(emptied) && !clearing.isDone();
+        if (now != null && !removing) {
           sweep.look(empty.epoch(), !sweeping, now);
         }
       }
