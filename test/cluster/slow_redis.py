@@ -7,10 +7,13 @@ import itertools
 import os
 import random
 import shutil
+import subprocess
 import sys
 import threading
 import time
 
+from case import PATIENCE
+from machines import demo
 from template_case import ADDRESSES, VIP, TemplateCase
 
 TEMPLATE = os.environ.get("KOI_TEST_TEMPLATE", "redis")
@@ -70,8 +73,18 @@ class RedisCase(TemplateCase):
         super().build()
         cls.acknowledged = set()
         for machine in cls.site.machines.values():
-            cls.add(machine, TEMPLATE, f"data={cls.data(machine.name)}", "user=nobody")
+            cls.add(
+                machine,
+                TEMPLATE,
+                f"data={cls.data(machine.name)}",
+                "user=nobody",
+                *cls.parameters(machine.name),
+            )
             cls.add(machine, "vip", VIP + "/24")
+
+    @classmethod
+    def parameters(cls, _name):
+        return []
 
     @classmethod
     def data(cls, name):
@@ -202,6 +215,46 @@ class ScenarioTest(RedisCase):
         self.eventually(lambda: self.site[self.second].koi("elect").returncode == 0, "a master is elected")
         self.write(1)
         self.assert_whole()
+
+
+class AdoptionTest(RedisCase):
+    """Node b has the dump of a server that ran without koi."""
+
+    @classmethod
+    def parameters(cls, name):
+        config = cls.site[name].folder / (DATA + ".conf")
+        config.write_text("maxmemory 77mb\nappendfsync no\ndir /\n")
+        if name == "b":
+            data = cls.data(name)
+            data.mkdir()
+            cli = [f"{TEMPLATE}-cli", "-s", "old.sock"]
+            command = [SERVER, "--port", "0", "--unixsocket", "old.sock", "--logfile", "old.log"]
+            with subprocess.Popen(command, cwd=data) as server:
+                try:
+                    demo.await_that((data / "old.sock").exists, PATIENCE, "the old server listens")
+                    subprocess.run(
+                        cli, input=b"SET adopted x\nSAVE\n", cwd=data, capture_output=True, check=True
+                    )
+                finally:
+                    server.kill()
+            for path in (data, *data.iterdir()):
+                shutil.chown(path, "nobody")
+            cls.acknowledged.add("adopted")
+        return [f"config={config}", "keep_aside=1"]
+
+    def test_its_data_wins_and_only_the_last_old_set_is_kept(self):
+        self.assertEqual("b", self.assert_whole())
+        with self.client(admin=True) as client:
+            self.assertEqual(str(77 << 20), client.call("CONFIG", "GET", "maxmemory")[1])
+            self.assertEqual("always", client.call("CONFIG", "GET", "appendfsync")[1])
+        for _ in range(2):
+            self.write(5)
+            for name in self.names:
+                self.power_off(name)
+            self.assertEqual("b", self.assert_whole())
+        self.assertEqual(1, len(list(self.data("a").glob("set-aside/*"))))
+        self.assertIn("because keep_aside is 1", self.site["a"].said())
+        self.assertTrue((self.data("b") / "dump.rdb").exists())
 
 
 class FaultsTest(RedisCase):

@@ -245,7 +245,7 @@ class CronTest(TemplateCase):
     def test_the_job_runs_on_the_master_only_and_ends_with_its_epoch(self):
         self.site.start()
         self.eventually(
-            lambda: "cron does not run" in self.site["a"].koi("tree", "-o", "wide").stdout, "a misses cron"
+            lambda: "cron does not run" in self.site["a"].koi("tree", "-o", "json").stdout, "a misses cron"
         )
         self.assertIsNone(self.master())
         for machine in self.site.machines.values():
