@@ -57,7 +57,7 @@ final class ReplicaSeasons implements Play {
     SimReplica one = own.pick(standbys);
     SimReplica other = standbys.get((standbys.indexOf(one) + 1) % standbys.size());
     long length =
-        switch (own.between(0, 9)) {
+        switch (own.between(0, 10)) {
           case 0 -> loseBothCopies(master, one, other, own);
           case 1 -> wipeACopy(master, one, other, own);
           case 2 -> returnDiverged(master, one, other, own);
@@ -65,6 +65,7 @@ final class ReplicaSeasons implements Play {
           case 4 -> loseTheOnlyStandby(master, one, other, own);
           case 5 -> restartEverything(one, own);
           case 6 -> wipeTheMaster(master, own);
+          case 7 -> loseTheMaster(master, one, own);
           default -> storm(own);
         };
     stage.after(length, this::calm);
@@ -109,23 +110,36 @@ final class ReplicaSeasons implements Play {
     return at + own.millis(7_000, 9_000);
   }
 
-  /** The old master has the longest log, and returns just as the next one has failed. */
+  /** One standby falls behind a moment before the master fails. */
+  private long loseTheMaster(SimReplica master, SimReplica behind, Chance own) {
+    long at = own.millis(100, 2_000);
+    lag(at, behind);
+    crash(at + own.millis(50, 400), master);
+    return at + 4 * SECOND;
+  }
+
+  /** The old master has the longest log and cannot be rewound; then the next master fails. */
   private long returnDiverged(SimReplica master, SimReplica one, SimReplica other, Chance own) {
     lag(0, one);
     lag(0, other);
     long at = own.millis(1_000, 2_500);
     crash(at, master);
-    stage.after(at, () -> data.replicas().forEach(replica -> replica.lags = false));
-    int before = data.acknowledged();
-    stage.after(at, () -> failNextMaster(master, before + 3, scene.now() + 5 * SECOND));
-    return at + 10 * SECOND;
+    stage.after(
+        at,
+        () -> {
+          data.replicas().forEach(replica -> replica.lags = false);
+          failNextMaster(master, data.acknowledged(), scene.now() + 5 * SECOND);
+        });
+    return at + 11 * SECOND;
   }
 
   private void failNextMaster(SimReplica old, int acknowledged, long until) {
     SimReplica next = data.master();
     if (next != null && next != old && data.acknowledged() > acknowledged) {
-      crash(0, next);
+      data.writing = false;
+      old.followFails = true;
       stage.start(data.node(old));
+      crash(3 * SECOND, next);
     } else if (scene.now() < until) {
       stage.after(LOOK / 2, () -> failNextMaster(old, acknowledged, until));
     }

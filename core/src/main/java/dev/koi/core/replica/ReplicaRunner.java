@@ -538,6 +538,17 @@ public final class ReplicaRunner {
     return slot.task() == null;
   }
 
+  /**
+   * How long the final call after a demotion, or a script that is being ended, may delay {@code
+   * stop}.
+   */
+  public Duration longestDelayOfStop() {
+    ReplicatedService service = at == null ? null : at.service();
+    return service == null
+        ? Duration.ZERO
+        : ScriptSlot.longestRun(service.spec(), ReplicaAction.POSITION);
+  }
+
   /** When a step is needed without an event; null if never. */
   public @Nullable Moment nextWake() {
     Moment deadline = slot.deadline();

@@ -5,6 +5,7 @@ import dev.koi.core.reason.ScriptOutcome;
 import dev.koi.core.replication.Position;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.ServiceSpec;
+import dev.koi.core.service.ReplicaAction;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.List;
@@ -93,20 +94,29 @@ final class ScriptSlot {
     return task == null ? null : deadline;
   }
 
-  void launch(ServiceSpec service, ReplicaTask next, Moment now) {
-    if (task != null) {
-      throw new IllegalStateException(next + " while " + task + " runs");
-    }
+  /** The time-out of a script, and the time that ending it may take. */
+  static Duration longestRun(ServiceSpec service, ReplicaAction action) {
+    return timeout(service, action).plus(KILL_GRACE.multipliedBy(2));
+  }
+
+  private static Duration timeout(ServiceSpec service, ReplicaAction action) {
     Duration usual =
-        switch (next.action()) {
+        switch (action) {
           case POSITION -> POSITION_TIMEOUT;
           case FOLLOW -> FOLLOW_TIMEOUT;
           case SYNC -> SYNC_TIMEOUT;
         };
+    return service.options().timeout(action.word(), usual);
+  }
+
+  void launch(ServiceSpec service, ReplicaTask next, Moment now) {
+    if (task != null) {
+      throw new IllegalStateException(next + " while " + task + " runs");
+    }
     task = next;
     signal = Signal.NONE;
     interrupted = false;
-    timeout = service.options().timeout(next.action().word(), usual);
+    timeout = timeout(service, next.action());
     deadline = now.plus(timeout);
     out.accept(new ReplicaOutput.Launch(++id, service, next));
   }

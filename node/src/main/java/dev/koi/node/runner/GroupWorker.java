@@ -590,7 +590,9 @@ final class GroupWorker {
   private Scripts.@Nullable Place watcherPlace() {
     RunnerLease lease = holder.lease();
     Epoch epoch = lease == null ? holder.tenure().marks().dead().next() : lease.epoch();
-    return hasGuards ? new Scripts.Place(group, Scripts.Tree.BASE, epoch.max(guards.ended().next())) : null;
+    return hasGuards
+        ? new Scripts.Place(group, Scripts.Tree.BASE, epoch.max(guards.ended().next()))
+        : null;
   }
 
   @SuppressWarnings("ReferenceEquality")
@@ -769,6 +771,6 @@ final class GroupWorker {
   /** How long its scripts may take to demote and stop, with a margin for each rank of services. */
   Duration longestStop(Duration margin) {
     Duration each = services.longestTakeDown(runner.settings()).plus(margin);
-    return each.multipliedBy(services.ranks());
+    return each.multipliedBy(services.ranks()).plus(replica().longestDelayOfStop());
   }
 }

@@ -1,0 +1,119 @@
+package dev.koi.sim;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.core.name.GroupName;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.node.daemon.Inspection;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.Request;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Three simulated electors, some with a replicated service, and clients that write all the time.
+ */
+final class ReplicaCluster {
+
+  private static final long PATIENCE = Duration.ofMinutes(1).toNanos();
+
+  final Stage stage;
+  final SimReplication data;
+
+  private final Timeline timeline = new Timeline();
+  private final Oracle oracle = new Oracle(true, true, true);
+
+  /** Returns once there is a master, and the first {@code dataNodes} nodes are members. */
+  ReplicaCluster(int dataNodes, Shape.Replication replication) {
+    Chance chance = new Chance(1);
+    Shape shape = ReplicaShape.of(dataNodes, 3, replication, Set.of(), chance);
+    Scene scene = new Scene(shape, timeline, new Trace(timeline, null), new Tally(), oracle);
+    List<SimNode> nodes = new ArrayList<>();
+    SimNetwork network = new SimNetwork(scene, chance.fork(), nodes::get);
+    for (int i = 0; i < shape.machines().size(); i++) {
+      nodes.add(new SimNode(scene, i, network, Program::daemon, chance.fork()));
+    }
+    stage = new Stage(scene, nodes, network, new Faults(timeline, scene.trace(), null));
+    data = new SimReplication(scene, nodes, network, chance.fork());
+    data.begin();
+    heal();
+  }
+
+  SimReplica replica(String name) {
+    return data.replicas().stream().filter(r -> r.name().equals(name)).findFirst().orElseThrow();
+  }
+
+  SimNode node(String name) {
+    return data.node(replica(name));
+  }
+
+  /** The name of the node that accepts writes; empty if none does. */
+  String master() {
+    SimReplica master = data.master();
+    return master == null ? "" : master.name();
+  }
+
+  /**
+   * Ends all cuts, starts what is down, and waits until every data node is a member that
+   * replicates.
+   */
+  void heal() {
+    stage.heal();
+    await("all replicate", this::isWhole);
+  }
+
+  private boolean isWhole() {
+    SimNode leader = stage.leader();
+    Inspection seen = leader == null ? null : leader.inspect();
+    ReplicaSet set = seen == null ? null : seen.agreed().group(GroupName.DEFAULT).replicas();
+    return set != null
+        && set.master().name().text().equals(master())
+        && set.required() > 0
+        && set.sync().standbys().size() == data.replicas().size() - 1
+        && data.replicas().stream()
+            .allMatch(r -> r.isWritable() || (r.streams() && data.isComplete(r)));
+  }
+
+  void orderMove(String target) {
+    stage.ask(requireNonNull(stage.leader()), Request.about(Command.PROMOTE, target));
+  }
+
+  /** Orders the move until it is accepted and done. */
+  void move(String target) {
+    for (int attempt = 0; attempt < 10 && !master().equals(target); attempt++) {
+      orderMove(target);
+      pass(Duration.ofSeconds(1));
+    }
+    heal();
+    assertThat(master()).isEqualTo(target);
+  }
+
+  /** Waits until so many more writes are acknowledged. */
+  void write(int count) {
+    int wanted = data.acknowledged() + count;
+    await(count + " writes are acknowledged", () -> data.acknowledged() >= wanted);
+  }
+
+  void pass(Duration time) {
+    long end = timeline.now() + time.toNanos();
+    await(time + " have passed", () -> timeline.now() >= end);
+  }
+
+  /** Runs the world until the condition holds; no invariant may break meanwhile. */
+  void await(String what, BooleanSupplier condition) {
+    long limit = timeline.now() + PATIENCE;
+    while (!condition.getAsBoolean() && !oracle.isViolated() && timeline.now() < limit) {
+      long end = timeline.now() + 10 * Stage.MILLI;
+      timeline.at(end, () -> {});
+      while (timeline.step(end)) {
+        // Everything that is due.
+      }
+    }
+    assertThat(oracle.violations()).isEmpty();
+    assertThat(condition.getAsBoolean()).as("%s: %s", what, data.replicas()).isTrue();
+  }
+}

@@ -1,0 +1,127 @@
+"""Data-aware failover with real daemons, and a shell service whose position is a number in a file."""
+
+from case import LONG_LEASE
+from machines import now
+from store_case import StoreCase
+
+
+class ReplicationTest(StoreCase):
+    rest = LONG_LEASE
+
+    @classmethod
+    def build(cls):
+        super().build()
+        for machine in cls.site.machines.values():
+            machine.service("2-rows")
+            data = machine.folder / "data"
+            data.mkdir()
+            (data / "rows").write_text("1\n", encoding="ascii")
+            (data / "role").write_text("stopped\n", encoding="ascii")
+
+    def file(self, name, which):
+        return self.site[name].folder / "data" / which
+
+    def read(self, name, which):
+        path = self.file(name, which)
+        return path.read_text(encoding="ascii").strip() if path.exists() else ""
+
+    def rows(self, name):
+        return int(self.read(name, "rows"))
+
+    def set_rows(self, rows, *names):
+        for name in names:
+            self.file(name, "rows.test").write_text(f"{rows}\n", encoding="ascii")
+            self.file(name, "rows.test").rename(self.file(name, "rows"))
+
+    def write(self, count, master, *standbys):
+        """Acknowledged writes, which reach these standbys only. Returns the number of rows."""
+        rows = self.rows(master) + count
+        self.set_rows(rows, master, *standbys)
+        return rows
+
+    def power_off(self, name):
+        self.site[name].kill()
+        self.file(name, "role").write_text("stopped\n", encoding="ascii")
+
+    def settle_on(self, master):
+        """All is well, this node is master, and the others may acknowledge its writes."""
+        if self.settle() != master:
+            self.obeyed(self.site["a"], "promote", master)
+        others = " ".join(machine.name for machine in self.site.others(master))
+        self.eventually(lambda: self.read(master, "sync") == f"1 of {others}", "both standbys acknowledge")
+        self.assertEqual(master, self.settle())
+
+    def assert_all_follow(self, master, rows):
+        self.assertEqual(master, self.settle())
+        self.assertEqual([rows] * 3, [self.rows(name) for name in self.names])
+
+    def await_problem(self, name, words):
+        return self.eventually(
+            lambda: next((text for text in self.problems(self.site[name]) if words in text), None),
+            f"status says {words}",
+        )
+
+    def test_the_replica_that_was_cut_off_does_not_become_master(self):
+        self.settle_on("a")
+        self.write(100, "a", "b", "c")
+        self.obeyed(self.site["a"], "promote", "c")
+        self.assertRegex(self.read("a", "calls"), r"demote move \d+")
+        self.settle_on("c")
+        epoch = self.site["c"].status()["groups"][0]["epoch"]
+        self.assertEqual(f"follow c 10.9.0.3 {epoch}", self.read("a", "calls").splitlines()[-1])
+
+        self.site.network.unplug("a", "lan")
+        rows = self.write(500, "c", "b")
+        since = now()
+        self.power_off("c")
+        self.site.network.heal()
+
+        self.assertEqual("b", self.promoted(since).node)
+        self.assert_all_follow("b", rows)
+
+    def test_it_waits_for_a_missing_answer_until_the_loss_is_accepted(self):
+        self.settle_on("c")
+        rows = self.rows("a")
+        self.write(50, "c", "b")
+        since = now()
+        self.file("b", "unreadable").touch()
+        self.addCleanup(self.file("b", "unreadable").unlink, missing_ok=True)
+        self.power_off("c")
+
+        self.await_problem("a", "--accept-data-loss")
+        self.await_problem("a", "rows/position failed: exit code 1; it said: cannot read the data")
+        self.assertNotEqual(0, self.site["a"].koi("promote", "a").returncode)
+        self.assertEqual([], [line for line in self.site.log.lines(since) if line.action == "promote"])
+
+        self.obeyed(self.site["a"], "promote", "a", "--accept-data-loss")
+        self.file("b", "unreadable").unlink()
+        self.assert_all_follow("a", rows)
+
+    def test_a_move_to_a_standby_that_is_behind_is_undone(self):
+        self.settle_on("a")
+        rows = self.write(30, "a", "b")
+        since = now()
+
+        done = self.site["a"].koi("promote", "c")
+
+        self.assertNotEqual(0, done.returncode, done.stdout)
+        self.assertIn("The move was undone", done.stdout)
+        self.assertEqual("a", self.promoted(since).node)
+        self.assert_all_follow("a", rows)
+
+    def test_after_a_restart_of_everything_a_wiped_replica_is_no_answer(self):
+        self.settle_on("a")
+        rows = self.write(70, "a", "b")
+        for name in self.names:
+            self.power_off(name)
+        self.set_rows(0, "b")
+        since = now()
+
+        self.site["b"].start()
+        self.site["c"].start()
+        self.assertIn("--accept-data-loss", self.await_problem("c", "b has no data"))
+        self.assertEqual([], [line for line in self.site.log.lines(since) if line.action == "promote"])
+
+        self.site["a"].start()
+        self.assertEqual("a", self.promoted(since).node)
+        self.assert_all_follow("a", rows)
