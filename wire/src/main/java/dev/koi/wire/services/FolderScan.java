@@ -28,6 +28,12 @@ import org.jspecify.annotations.Nullable;
 /** One reading of the services folder: its services, and what in it is ignored or cannot be run. */
 public final class FolderScan {
 
+  /**
+   * Begins the name of a folder that {@code koi service add} is still writing. It is not worth a
+   * note.
+   */
+  public static final String STAGING_PREFIX = ".koi-new.";
+
   /** One or two digits and a hyphen are the priority. */
   private static final Pattern NAME = Pattern.compile("(?:(\\d{1,2})-)?(.+)", Pattern.DOTALL);
 
@@ -150,6 +156,9 @@ public final class FolderScan {
 
   private void read(Path entry) throws IOException {
     String fileName = entry.getFileName().toString();
+    if (fileName.startsWith(STAGING_PREFIX)) {
+      return;
+    }
     if (fileName.indexOf('.') >= 0 || SET_ASIDE.matcher(fileName).matches()) {
       ignore(entry, fileName);
       return;

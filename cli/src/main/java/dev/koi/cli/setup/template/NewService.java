@@ -1,5 +1,6 @@
 package dev.koi.cli.setup.template;
 
+import dev.koi.wire.services.FolderScan;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ public record NewService(
     Path staging = null;
     try {
       makeFolders(parent, made);
-      staging = Files.createTempDirectory(parent, "." + name + ".");
+      staging = Files.createTempDirectory(parent, FolderScan.STAGING_PREFIX);
       fill(staging);
       for (Path data : dataFolders) {
         if (makeFolders(data, made)) {
