@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -52,22 +53,28 @@ class MutantTest {
   @Test
   @Tag("slow")
   void eachMistakeInTheStoreIsFoundAgainByTheSameSeeds() throws Exception {
-    assertFoundAgain(true);
+    assertFoundAgain(world -> world.equals("store"));
   }
 
   @Test
   @Tag("slow")
   void eachMistakeInTheLeaseIsFoundAgainByTheSameSeeds() throws Exception {
-    assertFoundAgain(false);
+    assertFoundAgain(world -> !world.equals("store") && !world.equals(ReplicaMistakes.WORLD));
   }
 
-  private static void assertFoundAgain(boolean inTheStore) throws Exception {
+  @Test
+  @Tag("slow")
+  void eachMistakeInReplicationLosesAWriteAgainWithTheSameSeeds() throws Exception {
+    assertFoundAgain(world -> world.equals(ReplicaMistakes.WORLD));
+  }
+
+  private static void assertFoundAgain(Predicate<String> worlds) throws Exception {
     List<String> missed = new ArrayList<>();
     Map<String, Future<Boolean>> hunts = new LinkedHashMap<>();
     // Each begins with code that the JVM has never seen: on one core it would wait for its compiler.
     try (var hunters = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
       for (Mutant mutant : Mutant.ALL) {
-        if (mutant.world().equals("store") == inTheStore) {
+        if (worlds.test(mutant.world())) {
           String line = lines().get(Mutant.ALL.indexOf(mutant));
           hunts.put(line, hunters.submit(() -> isFoundAgain(mutant, line)));
         }
@@ -84,7 +91,9 @@ class MutantTest {
   private static boolean isFoundAgain(Mutant mutant, String line) throws IOException {
     String[] words = line.split(" ", -1);
     try (MutantWorld world = MutantWorld.of(mutant, ROOT)) {
-      LongPredicate finds = seed -> !world.violations(seed, mutant.length()).isEmpty();
+      String wanted = mutant.world().equals(ReplicaMistakes.WORLD) ? "an acknowledged write is lost" : "";
+      LongPredicate finds =
+          seed -> world.violations(seed, mutant.length()).stream().anyMatch(text -> text.contains(wanted));
       LongStream known = Stream.of(words).skip(1).mapToLong(Long::parseLong);
       return mutant.world().equals("store")
           ? known.allMatch(finds)

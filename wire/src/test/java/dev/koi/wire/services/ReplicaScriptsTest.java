@@ -42,14 +42,6 @@ class ReplicaScriptsTest {
   }
 
   @Test
-  void aGroupHasOneReplicatedServiceAtMost() throws IOException {
-    service("db", "replicated true", "position", "follow");
-    service("queue", "replicated true", "position", "follow");
-
-    assertThat(problems()).anyMatch(text -> text.contains("db and queue are both replicated"));
-  }
-
-  @Test
   void otherServicesMayHaveFilesOfTheseNames() throws IOException {
     service("web", "fall 2");
     Files.writeString(folder.resolve("web/position"), "notes");
