@@ -7,7 +7,7 @@ import sys
 import unittest
 from pathlib import Path
 
-from machines import ROOT
+from machines import ROOT, demo
 from network import run
 from template_case import ADDRESSES, VIP, TemplateCase
 
@@ -231,6 +231,7 @@ class CronTest(TemplateCase):
             raise unittest.SkipTest("koi exec needs cgroup v2")
         cgroup = cgroups.Cgroup(root)
         cls.addClassCleanup(cgroup.remove)
+        cls.addClassCleanup(demo.kill_marked, cls.site.folder)
         cls.site.environment["KOI_TEST_CGROUP"] = cgroup.name
         super().build()
         cls.runs = cls.site.folder / "runs"

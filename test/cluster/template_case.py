@@ -9,7 +9,8 @@ import socket
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from case import ClusterCase, configuration
+from case import PATIENCE, ClusterCase, configuration
+from machines import demo
 from network import run
 
 VIP = "10.9.0.100"
@@ -82,6 +83,7 @@ class TemplateCase(ClusterCase):
             for pid in pids:
                 with contextlib.suppress(ProcessLookupError):
                     os.kill(pid, number)
+        demo.await_that(lambda: all(map(demo.is_dead, pids)), PATIENCE, f"the processes of {name} have ended")
 
     def power_off(self, name):
         self.site[name].kill()
