@@ -7,6 +7,7 @@ _koi_value() {
     --address) echo 'nothing' ;;
     --cluster-id) echo 'nothing' ;;
     --electors) echo 'nothing' ;;
+    --expires) echo 'nothing' ;;
     --file) echo 'files' ;;
     --folder) echo 'files' ;;
     --for) echo 'nothing' ;;
@@ -25,6 +26,7 @@ _koi_value() {
     --priority) echo 'nothing' ;;
     --profile) echo 'words fast normal relaxed watchdog' ;;
     --reason) echo 'nothing' ;;
+    --role) echo 'nothing' ;;
     --secret) echo 'nothing' ;;
     --secrets-from) echo 'nothing' ;;
     --since) echo 'nothing' ;;
@@ -90,6 +92,7 @@ _koi_argument() {
     'koi config set:0') echo 'keys' ;;
     'koi config set:1') echo 'nothing' ;;
     'koi key new:0') echo 'files' ;;
+    'koi token revoke:0') echo 'nothing' ;;
     'koi join:0') echo 'nothing' ;;
     'koi service templates:0') echo 'nothing' ;;
     'koi service add:0') echo 'nothing' ;;
@@ -109,7 +112,7 @@ _koi_groups() {
 }
 
 _koi_keys() {
-  echo 'node.name node.elector node.runner node.port node.priority node.maintenance node.loglevel node.logfile node.state_dir node.run_dir node.guard node.last_resort node.increment_port node.reuse_address node.force_restart cluster.id cluster.transport cluster.quorum cluster.password cluster.keyfile cluster.electors service.folder service.workingdir service.start_timeout service.stop_timeout service.status_timeout service.promote_timeout service.demote_timeout service.failed_timeout service.auto_recover service.auto_recover_wait_factor time.profile time.heartbeat_interval time.cluster_update_interval time.renew_interval time.lease_soft time.lease_hard time.guard_budget time.election_timeout time.status_interval time.elector_startup_tolerance time.initial_promotion_delay time.auto_recover_time time.failcount_reset time.failure_promotion_timeout time.state_update_interval time.elector_tick_interval time.runner_tick_interval time.elector_lost_time time.elector_gone_time time.quorum_demote_time time.mainloop_sleep_time time.master_dead_time store.snapshot_period group.default.folder group.default.type group.default.profile group.default.runners group.default.prefer group.default.failback group.default.role package.folder group.default.class group.default.leftovers watchdog.device watchdog.timeout fence.command fence.timeout api.listen api.tls_cert api.tls_key api.token_file'
+  echo 'node.name node.elector node.runner node.port node.priority node.maintenance node.loglevel node.logfile node.state_dir node.run_dir node.guard node.last_resort node.increment_port node.reuse_address node.force_restart cluster.id cluster.transport cluster.quorum cluster.password cluster.keyfile cluster.electors service.folder service.workingdir service.start_timeout service.stop_timeout service.status_timeout service.promote_timeout service.demote_timeout service.failed_timeout service.auto_recover service.auto_recover_wait_factor time.profile time.heartbeat_interval time.cluster_update_interval time.renew_interval time.lease_soft time.lease_hard time.guard_budget time.election_timeout time.status_interval time.elector_startup_tolerance time.initial_promotion_delay time.auto_recover_time time.failcount_reset time.failure_promotion_timeout time.state_update_interval time.elector_tick_interval time.runner_tick_interval time.elector_lost_time time.elector_gone_time time.quorum_demote_time time.mainloop_sleep_time time.master_dead_time store.snapshot_period group.default.folder group.default.type group.default.profile group.default.runners group.default.prefer group.default.failback group.default.role package.folder group.default.class group.default.leftovers watchdog.device watchdog.timeout fence.command fence.timeout api.listen api.tls_cert api.tls_key api.token_file api.hosts notify.folder notify.webhooks notify.webhook notify.events notify.own_events_only notify.timeout'
 }
 
 _koi_options() {
@@ -173,6 +176,10 @@ _koi_options() {
     'koi config set') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi key') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi key new') echo '-c --color -d --debug -f --file -h --help --id -C --no-color -o --output' ;;
+    'koi token') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi token create') echo '-c --color -d --debug -f --file --force -h --help -H --host --id --name -C --no-color -o --output -p --port --role --secret -t --timeout --expires --ttl --yes' ;;
+    'koi token list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
+    'koi token revoke') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi init') echo '--address --cluster-id -c --color -d --debug --electors -f --file --folder --force -h --help --keyfile --last-resort --loopback --name -C --no-color --no-elector --no-runner --no-store -o --output --password --port --profile' ;;
     'koi join') echo '--address -c --color -d --debug -f --file --folder --force -h --help --name -C --no-color --no-elector -o --output --port --replace --timeout --no-runner --witness' ;;
     'koi join-token') echo '--address -c --color -d --debug -f --file -h --help -C --no-color -o --output --ttl' ;;
@@ -187,7 +194,7 @@ _koi_options() {
 
 _koi_words() {
   case $1 in
-    'koi:0') echo 'local status promote demote elect start stop recover confirm-dead failures events maintenance reconfigure noop kv member tree group move replica drain undrain exec upgrade package config key init join join-token service version help' ;;
+    'koi:0') echo 'local status promote demote elect start stop recover confirm-dead failures events maintenance reconfigure noop kv member tree group move replica drain undrain exec upgrade package config key token init join join-token service version help' ;;
     'koi kv:0') echo 'get list set unset if cas watch export import' ;;
     'koi member:0') echo 'list add remove promote transfer' ;;
     'koi group:0') echo 'list show' ;;
@@ -196,6 +203,7 @@ _koi_words() {
     'koi package:0') echo 'init run start stop status check remove' ;;
     'koi config:0') echo 'check list get set' ;;
     'koi key:0') echo 'new' ;;
+    'koi token:0') echo 'create list revoke' ;;
     'koi service:0') echo 'templates add list refresh' ;;
   esac
 }
@@ -213,7 +221,7 @@ _koi() {
       continue
     fi
     case "$place $word" in
-      'koi local' | 'koi status' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi start' | 'koi stop' | 'koi recover' | 'koi confirm-dead' | 'koi failures' | 'koi events' | 'koi maintenance' | 'koi reconfigure' | 'koi noop' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi tree' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi replica' | 'koi replica forget' | 'koi drain' | 'koi undrain' | 'koi exec' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi init' | 'koi join' | 'koi join-token' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service list' | 'koi service refresh' | 'koi version')
+      'koi local' | 'koi status' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi start' | 'koi stop' | 'koi recover' | 'koi confirm-dead' | 'koi failures' | 'koi events' | 'koi maintenance' | 'koi reconfigure' | 'koi noop' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi tree' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi replica' | 'koi replica forget' | 'koi drain' | 'koi undrain' | 'koi exec' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi init' | 'koi join' | 'koi join-token' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service list' | 'koi service refresh' | 'koi version')
         place="$place $word"
         continue
         ;;

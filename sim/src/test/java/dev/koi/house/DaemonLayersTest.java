@@ -42,7 +42,9 @@ class DaemonLayersTest {
 
   /** These do I/O, and no layer may use them: the simulation replaces them. */
   private static final Set<String> ADAPTERS =
-      Set.of("api", "guard", "http", "journal", "log", "real", "start", "systemd");
+      Set.of(
+          "api", "guard", "http", "journal", "log", "metrics", "notify", "real", "start",
+          "systemd");
 
   private static final JavaClasses NODE =
       new ClassFileImporter().importPath(House.here().classes("node"));

@@ -1,9 +1,11 @@
 package dev.koi.node.daemon;
 
 import dev.koi.core.agreed.DurableState;
+import dev.koi.core.event.What;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.PromiseBook;
+import dev.koi.core.message.Happening;
 import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
@@ -47,6 +49,7 @@ import dev.koi.node.membership.Neighbourhood;
 import dev.koi.node.port.Doze;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Handler;
+import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Reread;
 import dev.koi.node.quorum.Agreement;
@@ -152,7 +155,7 @@ public final class Daemon implements Handler {
             ports.entropy());
     this.post = new Post(self.id(), links, ports.datagrams());
     Chronicle chronicle = new Chronicle(self.teller(), ports.clock());
-    this.diary = new Diary(ports.journal(), this::nameOf, chronicle::add);
+    this.diary = new Diary(ports.journal(), this::nameOf, happening -> record(happening, chronicle));
     Duration renew = settings.configuration().time().lease().renew();
     this.memory = new Memory(ports.disk(), me, renew, loaded);
     Duration mute = EarlierRun.mute(loaded, self.electorWait());
@@ -506,6 +509,13 @@ public final class Daemon implements Handler {
 
   private List<Peer> electors(Moment now) {
     return heard().freshElectors(now, self.patience());
+  }
+
+  private void record(Happening happening, Chronicle chronicle) {
+    chronicle.add(happening);
+    if (happening.what().equals(What.LEADER.word()) && happening.subject().node() == null) {
+      ports.measurements().record(new Measurements.Election());
+    }
   }
 
   private Heard heard() {

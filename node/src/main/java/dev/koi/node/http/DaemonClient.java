@@ -6,11 +6,8 @@ import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Asks the daemon for the HTTP thread. Equal reads share one question, and questions are paced, so
@@ -19,23 +16,14 @@ import java.util.concurrent.TimeUnit;
  */
 final class DaemonClient {
 
-  private static final long MIN_PAUSE_MILLIS = 10;
-  private static final long MAX_PAUSE_MILLIS = 1_000;
-
-  /** The pause after an answer grows with its size, as its cost does. */
-  private static final int CHARS_PER_PAUSE_MILLI = 500;
-
   private final InProcessRequests requests;
   private final ScheduledExecutorService thread;
-
-  /**
-   * By read that is under way or pausing: the result of its next round, which has waiters or not.
-   */
-  private final Map<Request, CompletableFuture<DaemonAnswer>> nextRounds = new HashMap<>();
+  private final SharedRounds<Request, DaemonAnswer> reads;
 
   DaemonClient(InProcessRequests requests, ScheduledExecutorService thread) {
     this.requests = requests;
     this.thread = thread;
+    this.reads = new SharedRounds<>(thread, answer -> answer.line().length());
   }
 
   /** A daemon that does not answer within the limit is a refusal like any other. */
@@ -48,36 +36,7 @@ final class DaemonClient {
   }
 
   CompletableFuture<DaemonAnswer> read(Request request, Duration limit) {
-    CompletableFuture<DaemonAnswer> next = nextRounds.get(request);
-    if (next != null) {
-      return next.copy();
-    }
-    CompletableFuture<DaemonAnswer> first = new CompletableFuture<>();
-    startRound(request, limit, first);
-    return first;
-  }
-
-  private void startRound(Request request, Duration limit, CompletableFuture<DaemonAnswer> result) {
-    CompletableFuture<DaemonAnswer> next = new CompletableFuture<>();
-    nextRounds.put(request, next);
-    var _ =
-        ask(request, limit)
-            .thenAccept(
-                answer -> {
-                  long pause = MIN_PAUSE_MILLIS + answer.line().length() / CHARS_PER_PAUSE_MILLI;
-                  Runnable again =
-                      () -> {
-                        if (next.getNumberOfDependents() > 0) {
-                          startRound(request, limit, next);
-                        } else {
-                          nextRounds.remove(request);
-                        }
-                      };
-                  var _ =
-                      thread.schedule(
-                          again, Math.min(pause, MAX_PAUSE_MILLIS), TimeUnit.MILLISECONDS);
-                  result.complete(answer);
-                });
+    return reads.get(request, () -> ask(request, limit));
   }
 
   private static String silence(Duration limit) {

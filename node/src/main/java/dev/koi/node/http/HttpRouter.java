@@ -45,6 +45,7 @@ final class HttpRouter {
   private final TokenVerifier tokens;
   private final HealthChecks health;
   private final EventFeed events;
+  private final MetricsRoute metrics;
   private final StaticFiles files = new StaticFiles();
   private final ScheduledExecutorService thread;
 
@@ -53,6 +54,7 @@ final class HttpRouter {
       OriginPolicy origins,
       TokenVerifier tokens,
       EventFeed events,
+      MetricsRoute metrics,
       ScheduledExecutorService thread) {
     this.daemon = daemon;
     this.origins = origins;
@@ -60,6 +62,7 @@ final class HttpRouter {
     this.thread = thread;
     this.health = new HealthChecks(daemon);
     this.events = events;
+    this.metrics = metrics;
   }
 
   CompletableFuture<HttpAnswer> answer(HttpCall call) {
@@ -107,6 +110,7 @@ final class HttpRouter {
     return switch (call.path()) {
       case "/health/live" -> health::live;
       case "/health/ready" -> health::ready;
+      case "/metrics" -> metrics::scrape;
       default -> null;
     };
   }

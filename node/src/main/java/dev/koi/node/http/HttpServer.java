@@ -1,6 +1,7 @@
 package dev.koi.node.http;
 
 import dev.koi.node.api.InProcessRequests;
+import dev.koi.node.metrics.MeasurementQueue;
 import dev.koi.node.port.Journal;
 import dev.koi.node.real.BackgroundThreads;
 import dev.koi.wire.config.Configuration;
@@ -58,6 +59,7 @@ final class HttpServer implements AutoCloseable {
   private final ConnectionBudget budget;
   private final DaemonClient daemon;
   private final EventFeed events;
+  private final MetricsRoute metrics;
   private final Journal journal;
   private final Map<Configuration.Endpoint, Channel> listeners = new HashMap<>();
 
@@ -72,11 +74,16 @@ final class HttpServer implements AutoCloseable {
       @Nullable TlsIdentity tls,
       HttpRouter router) {}
 
-  HttpServer(InProcessRequests requests, HttpLimits limits, Journal journal) {
+  HttpServer(
+      InProcessRequests requests,
+      MeasurementQueue measurements,
+      HttpLimits limits,
+      Journal journal) {
     this.limits = limits;
     this.budget = new ConnectionBudget(limits);
     this.daemon = new DaemonClient(requests, thread);
     this.events = new EventFeed(daemon, thread);
+    this.metrics = new MetricsRoute(daemon, measurements, thread);
     this.journal = journal;
     var _ =
         thread.scheduleWithFixedDelay(this::retry, RETRY_SECONDS, RETRY_SECONDS, TimeUnit.SECONDS);
@@ -130,7 +137,7 @@ final class HttpServer implements AutoCloseable {
             configuration,
             names,
             tls,
-            new HttpRouter(daemon, new OriginPolicy(hosts), tokens, events, thread));
+            new HttpRouter(daemon, new OriginPolicy(hosts), tokens, events, metrics, thread));
   }
 
   private void listen(Configuration configuration) {

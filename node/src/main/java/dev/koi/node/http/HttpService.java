@@ -2,6 +2,7 @@ package dev.koi.node.http;
 
 import dev.koi.core.name.NodeName;
 import dev.koi.node.api.InProcessRequests;
+import dev.koi.node.metrics.MeasurementQueue;
 import dev.koi.node.port.Journal;
 import dev.koi.node.real.BackgroundThreads;
 import dev.koi.wire.config.Configuration;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class HttpService implements AutoCloseable {
 
   private final InProcessRequests requests;
+  private final MeasurementQueue measurements;
   private final Journal journal;
 
   /** Loading the server takes some tenths of a second, which the event loop cannot spare. */
@@ -28,7 +30,8 @@ public final class HttpService implements AutoCloseable {
 
   private @Nullable HttpServer server;
 
-  public HttpService(InProcessRequests requests, Journal journal) {
+  public HttpService(InProcessRequests requests, MeasurementQueue measurements, Journal journal) {
+    this.measurements = measurements;
     this.requests = requests;
     this.journal = journal;
   }
@@ -36,6 +39,7 @@ public final class HttpService implements AutoCloseable {
   /** Returns at once. */
   public void configure(Configuration configuration, NodeName name) {
     if (starter == null && !configuration.api().listen().isEmpty()) {
+      measurements.open();
       BackgroundThreads threads = new BackgroundThreads("koi-http-start");
       starter =
           new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
@@ -44,7 +48,7 @@ public final class HttpService implements AutoCloseable {
       starter.execute(
           () -> {
             if (server == null) {
-              server = new HttpServer(requests, HttpLimits.DEFAULT, journal);
+              server = new HttpServer(requests, measurements, HttpLimits.DEFAULT, journal);
             }
             server.configure(configuration, names(name));
           });

@@ -8,9 +8,11 @@ import dev.koi.wire.journal.Note;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +80,12 @@ public final class JournalFolder implements AutoCloseable {
    */
   public static JournalFolder open(Path folder) throws IOException, DamagedJournal {
     return open(folder, Drive.REAL);
+  }
+
+  /** The same; {@code flushed} is told how long each flush took. */
+  public static JournalFolder openTimed(Path folder, Consumer<Duration> flushed)
+      throws IOException, DamagedJournal {
+    return open(folder, Drive.timed(flushed));
   }
 
   static JournalFolder open(Path folder, Drive drive) throws IOException, DamagedJournal {

@@ -20,4 +20,16 @@ public record Ports(
     @Nullable Guards guards,
     Replies replies,
     ConfigFiles files,
-    Journal journal) {}
+    Journal journal,
+    Measurements measurements) {
+
+  /** Without metrics. */
+  public Ports(
+      Clock clock, Entropy entropy, Datagrams datagrams, Names names, Disk disk, @Nullable Ledger ledger,
+      Scripts scripts, Folders folders, @Nullable Guards guards, Replies replies, ConfigFiles files,
+      Journal journal) {
+    this(
+        clock, entropy, datagrams, names, disk, ledger, scripts, folders, guards, replies, files, journal,
+        Measurements.NONE);
+  }
+}

@@ -9,6 +9,7 @@ import dev.koi.node.journal.JournalFolder;
 import dev.koi.node.journal.JournalWriter;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ledger;
+import dev.koi.node.port.Measurements;
 import dev.koi.wire.journal.Note;
 import dev.koi.wire.state.DamagedState;
 import dev.koi.wire.state.DraftCodec;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,7 @@ public final class RealLedger implements Ledger, AutoCloseable {
 
   private final Path folder;
   private final Consumer<Event> inbox;
+  private final Consumer<Duration> flushed;
   private final HeapTrim heap = new HeapTrim();
   private JournalFolder journal;
   private @Nullable Found found;
@@ -49,6 +52,13 @@ public final class RealLedger implements Ledger, AutoCloseable {
    * @throws DamagedJournal if anything in it is not what was written
    */
   public RealLedger(Path stateFolder, Consumer<Event> inbox) throws IOException, DamagedJournal {
+    this(stateFolder, inbox, Measurements.NONE);
+  }
+
+  /** The same, with metrics. */
+  public RealLedger(Path stateFolder, Consumer<Event> inbox, Measurements measurements)
+      throws IOException, DamagedJournal {
+    this.flushed = took -> measurements.record(new Measurements.Fsync(took));
     this.folder = stateFolder.resolve(FOLDER);
     this.inbox = inbox;
     if (!Files.isDirectory(folder)) {
@@ -56,7 +66,7 @@ public final class RealLedger implements Ledger, AutoCloseable {
           folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       DurableFolder.sync(stateFolder);
     }
-    journal = JournalFolder.open(folder);
+    journal = JournalFolder.openTimed(folder, flushed);
     Note.Identity identity = journal.identity();
     found =
         identity == null ? null : new Found(identity.cluster(), identity.member(), journal.stored());
@@ -119,7 +129,7 @@ public final class RealLedger implements Ledger, AutoCloseable {
           close();
           JournalFolder again;
           try {
-            again = JournalFolder.open(folder);
+            again = JournalFolder.openTimed(folder, flushed);
           } catch (DamagedJournal e) {
             return new Word.Failed(0, String.valueOf(e.getMessage()));
           }

@@ -699,10 +699,12 @@ final class GroupWorker {
     } else if (!lease.epoch().equals(services.reached())) {
       reason = " is not fully promoted on this node";
     } else {
-      return new LeaseView(group.text(), lease.epoch().number(), null, guarded);
+      long margin = holder.tenure().millisLeft(now);
+      return new LeaseView(
+          group.text(), lease.epoch().number(), null, guarded, LeaseView.MASTER, margin);
     }
     return new LeaseView(
-        group.text(), null, group + reason, guarded, roleUnlessMaster(standing, now));
+        group.text(), null, group + reason, guarded, roleUnlessMaster(standing, now), null);
   }
 
   /** A master in maintenance keeps its lease, so load balancers must keep sending to it. */

@@ -13,6 +13,7 @@ import dev.koi.node.guard.RealGuards;
 import dev.koi.node.guard.Seats;
 import dev.koi.node.journal.DamagedJournal;
 import dev.koi.node.log.Words;
+import dev.koi.node.metrics.TimedScripts;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Doze;
 import dev.koi.node.port.Event;
@@ -20,6 +21,7 @@ import dev.koi.node.port.Handler;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Journal.Level;
 import dev.koi.node.port.Ledger;
+import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Reread;
 import dev.koi.node.port.Scripts;
@@ -63,6 +65,8 @@ final class House implements AutoCloseable {
   private final UnixSocketServer socket;
   private final UdpDatagrams datagrams;
   private final Daemon daemon;
+  private final Measurements measurements;
+  private final TimedScripts scripts;
   private final @Nullable Systemd systemd;
 
   // The socket's server makes run_dir and locks it, so it comes before all that works in there.
@@ -70,6 +74,7 @@ final class House implements AutoCloseable {
       throws CannotStart, IOException {
     Configuration.Node node = plan.configuration().node();
     journal = outside.journal();
+    measurements = outside.measurements();
     systemd = outside.systemd();
     loop = new Loop(clock, journal);
     Path guard = guard(node.guards().on());
@@ -85,7 +90,8 @@ final class House implements AutoCloseable {
       // Last: it ends the guards of the run before, which may still try to demote. Nothing should fail after.
       RealGuards guards =
           guard != null && node.guards().on() ? doors.opened(guards(plan, guard, disk)) : null;
-      Scripts scripts = scripts(guard, runDir, guards == null ? null : guards.seats());
+      scripts =
+          new TimedScripts(scripts(guard, runDir, guards == null ? null : guards.seats()), measurements);
       Transport transport = transport(node.port(), addresses);
       Ports ports =
           new Ports(
@@ -100,7 +106,8 @@ final class House implements AutoCloseable {
               guards,
               outside.mailbox().requests().before(door),
               outside.files(),
-              journal);
+              journal,
+              measurements);
       Settings settings =
           new Settings(
               plan.configuration(),
@@ -131,7 +138,9 @@ final class House implements AutoCloseable {
   }
 
   /** What a house shares with those before and after it in the same process. */
-  record Outside(Mailbox mailbox, ConfigFiles files, Journal journal, @Nullable Systemd systemd) {}
+  record Outside(
+      Mailbox mailbox, ConfigFiles files, Journal journal, @Nullable Systemd systemd,
+      Measurements measurements) {}
 
   /**
    * Opens all doors.
@@ -168,6 +177,9 @@ final class House implements AutoCloseable {
 
       @Override
       public void handle(Event event, BooleanSupplier more) {
+        if (event instanceof Event.Ended ended) {
+          scripts.ended(ended.launch());
+        }
         daemon.handle(event, more);
         if (!told && daemon.hasBegun()) {
           told = true;
@@ -231,7 +243,7 @@ final class House implements AutoCloseable {
   private RealLedger ledger(Reread.Fresh plan, Path stateFolder) throws CannotStart, IOException {
     RealLedger ledger;
     try {
-      ledger = new RealLedger(stateFolder, loop);
+      ledger = new RealLedger(stateFolder, loop, measurements);
     } catch (DamagedJournal e) {
       throw new CannotStart(
           "the store of this node is damaged: %s\nnext: find out why the disk lost it; then remove %s,"

@@ -5,6 +5,8 @@ import dev.koi.node.api.UnixSocketServer;
 import dev.koi.node.daemon.Restart;
 import dev.koi.node.http.HttpService;
 import dev.koi.node.log.Words;
+import dev.koi.node.metrics.MeasurementQueue;
+import dev.koi.node.notify.Notifier;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Journal.Level;
 import dev.koi.node.port.Reread;
@@ -31,12 +33,13 @@ final class Residence {
   private final Rereading files;
   private final Journal journal;
   private final Mailbox mailbox;
+  private final MeasurementQueue measurements = new MeasurementQueue();
 
   Residence(Mailbox mailbox, Rereading files, Journal journal, @Nullable Systemd systemd) {
     this.mailbox = mailbox;
     this.files = files;
     this.journal = journal;
-    this.outside = new House.Outside(mailbox, files, journal, systemd);
+    this.outside = new House.Outside(mailbox, files, journal, systemd, measurements);
   }
 
   /**
@@ -46,12 +49,15 @@ final class Residence {
    */
   void live(Runnable ready) throws CannotStart, IOException, InterruptedException {
     House house = House.raise(files.current(), null, outside);
-    try (HttpService http = new HttpService(mailbox.requests(), journal)) {
+    try (HttpService http = new HttpService(mailbox.requests(), measurements, journal);
+        Notifier notifier = new Notifier(mailbox.requests(), journal)) {
       Restart restart =
           inhabit(
               house,
               () -> {
                 files.observe(fresh -> http.configure(fresh.configuration(), fresh.name()));
+                files.observe(
+                    fresh -> notifier.configure(fresh.configuration().notifications(), fresh.name()));
                 ready.run();
               });
       while (restart != null) {

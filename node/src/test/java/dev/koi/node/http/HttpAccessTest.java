@@ -181,7 +181,7 @@ class HttpAccessTest {
 
   @Test
   void anotherMachineGetsNoApiWithoutTls() {
-    HttpRouter router = new HttpRouter(null, new OriginPolicy(List.of()), null, null, null);
+    HttpRouter router = new HttpRouter(null, new OriginPolicy(List.of()), null, null, null, null);
     for (String path : List.of("/", "/v1/status", "/v1/demote")) {
       var call =
           new HttpCall(

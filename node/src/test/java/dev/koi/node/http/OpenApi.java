@@ -36,6 +36,12 @@ final class OpenApi {
         object(
             "get",
             operation("This file.", List.of(), "application/json", object("type", "object"))));
+    paths.put(
+        "/metrics",
+        object(
+            "get",
+            operation(
+                "Metrics for Prometheus.", List.of(), "text/plain", object("type", "string"))));
     for (CommandRoute route : CommandRoute.ALL) {
       paths.put(route.path(), route.method().equals("GET") ? read(route) : order(route));
     }

@@ -1,6 +1,7 @@
 package dev.koi.node.http;
 
 import dev.koi.node.api.InProcessRequests;
+import dev.koi.node.metrics.MeasurementQueue;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Replies;
 import dev.koi.wire.api.ApiJson;
@@ -46,7 +47,9 @@ final class TestServer implements AutoCloseable {
 
   TestServer(HttpLimits limits) {
     CompletableFuture<Integer> bound = new CompletableFuture<>();
-    server = new HttpServer(requests, limits, (_, text) -> bound.complete(portIn(text)));
+    server =
+        new HttpServer(
+            requests, new MeasurementQueue(), limits, (_, text) -> bound.complete(portIn(text)));
     Configuration c =
         Loader.parse("c", "cluster { password 0123456789abcdef electors a }").configuration();
     var api =
@@ -57,7 +60,8 @@ final class TestServer implements AutoCloseable {
             null,
             List.of("*.lan"));
     server.configure(
-        new Configuration(c.node(), c.cluster(), c.service(), c.time(), null, c.groups(), api),
+        new Configuration(
+            c.node(), c.cluster(), c.service(), c.time(), null, c.groups(), api, c.notifications()),
         List.of("a"));
     port = bound.join();
   }

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param guarded false with {@code node.guard off}
  * @param role {@link #MASTER} while the group is promoted here under a valid lease, also in
  *     maintenance; {@link #STANDBY} while this node could be promoted; else null
+ * @param marginMillis of a master: until it demotes unless its lease is renewed; null in
+ *     maintenance
  */
 @Json
 public record LeaseView(
@@ -21,15 +23,16 @@ public record LeaseView(
     @Nullable Long promotedEpoch,
     @Nullable String reason,
     boolean guarded,
-    @Nullable String role) {
+    @Nullable String role,
+    @Nullable Long marginMillis) {
 
   public static final String MASTER = "master";
   public static final String STANDBY = "standby";
 
-  /** Master exactly if it is promoted. */
+  /** Of a node that has no role in the group. */
   public LeaseView(
       String group, @Nullable Long promotedEpoch, @Nullable String reason, boolean guarded) {
-    this(group, promotedEpoch, reason, guarded, promotedEpoch == null ? null : MASTER);
+    this(group, promotedEpoch, reason, guarded, null, null);
   }
 
   public LeaseView {

@@ -39,7 +39,8 @@ final class Assembly {
   Configuration configuration(Map<NodeName, FenceAgent> agents, Map<GroupName, GroupConfig> sections) {
     GroupsConfig groups = new GroupsConfig(new TreeMap<>(sections), values.get(GroupKeys.PACKAGE_FOLDER));
     return new Configuration(
-        node(groups), cluster(), service(), time(), fence(agents), groups, ApiSettings.of(values));
+        node(groups), cluster(), service(), time(), fence(agents), groups, ApiSettings.of(values),
+        NotifySettings.of(values));
   }
 
   private Configuration.@Nullable Fence fence(Map<NodeName, FenceAgent> agents) {

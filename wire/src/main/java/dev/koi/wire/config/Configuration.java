@@ -23,12 +23,18 @@ public record Configuration(
     Time time,
     @Nullable Fence fence,
     GroupsConfig groups,
-    ApiConfig api) {
+    ApiConfig api,
+    NotifyConfig notifications) {
 
-  /** Without HTTP. */
+  /** The same with another section {@code cluster}. */
+  public Configuration with(Cluster other) {
+    return new Configuration(node, other, service, time, fence, groups, api, notifications);
+  }
+
+  /** Without HTTP and notifications. */
   public Configuration(
       Node node, Cluster cluster, Service service, Time time, @Nullable Fence fence, GroupsConfig groups) {
-    this(node, cluster, service, time, fence, groups, ApiConfig.OFF);
+    this(node, cluster, service, time, fence, groups, ApiConfig.OFF, NotifyConfig.OFF);
   }
 
   /** With the group {@code default} alone. */

@@ -1,11 +1,15 @@
 package dev.koi.wire.config;
 
+import dev.koi.core.event.What;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.NodeName;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -253,6 +257,42 @@ sealed interface Kind<T> {
     @Override
     public String described() {
       return "address";
+    }
+  }
+
+  /** An http or https URL. It may hold a secret, so errors do not repeat it. */
+  record WebAddress() implements Kind<URI> {
+    @Override
+    public Reading<URI> read(String text) {
+      try {
+        URI url = new URI(text);
+        boolean web = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
+        return web && url.getHost() != null && url.getPort() <= 65535
+            ? Reading.good(url)
+            : new Reading.Bad<>("expected a URL that begins with http:// or https:// and a host");
+      } catch (URISyntaxException e) {
+        return new Reading.Bad<>("expected a URL: " + e.getReason() + " at index " + e.getIndex());
+      }
+    }
+
+    @Override
+    public String described() {
+      return "URL";
+    }
+  }
+
+  /** A word of {@link What}. */
+  record EventKind() implements Kind<String> {
+    @Override
+    public Reading<String> read(String text) {
+      return Arrays.stream(What.values()).anyMatch(what -> what.word().equals(text))
+          ? Reading.good(text)
+          : Reading.expected("a kind of event, such as promoted, no-master or script-failed", text);
+    }
+
+    @Override
+    public String described() {
+      return "kind of event";
     }
   }
 

@@ -88,8 +88,7 @@ public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
     Configuration.Cluster old = configuration.cluster();
     List<Endpoint> transport =
         Stream.concat(old.transport().stream(), addresses.stream()).distinct().toList();
-    return new Configuration(
-        configuration.node(),
+    return configuration.with(
         new Configuration.Cluster(
             old.id(),
             old.quorum(),
@@ -97,10 +96,6 @@ public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
             old.keyfile(),
             transport,
             electors,
-            old.snapshotPeriod()),
-        configuration.service(),
-        configuration.time(),
-        configuration.fence(),
-        configuration.groups());
+            old.snapshotPeriod()));
   }
 }

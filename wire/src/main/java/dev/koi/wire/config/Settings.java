@@ -24,7 +24,8 @@ final class Settings {
               GroupKeys.ALL,
               ClassSettings.ALL,
               FenceSettings.ALL,
-              ApiSettings.ALL)
+              ApiSettings.ALL,
+              NotifySettings.ALL)
           .<Setting<?>>flatMap(List::stream)
           .toList();
 
@@ -43,6 +44,7 @@ final class Settings {
           Map.entry("package", "Failover packages: [packages](packages.md)."),
           Map.entry("store", "The replicated store of a cluster with `cluster.electors`."),
           Map.entry("api", "HTTP: the API, health checks, metrics and the dashboard."),
+          Map.entry("notify", "Hooks and webhooks that are told of events: [monitoring](monitoring.md)."),
           Map.entry("fence", "Who turns a machine off whose group has `class fence`."),
           Map.entry("watchdog", "The watchdog device."));
 

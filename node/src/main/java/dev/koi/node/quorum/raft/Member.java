@@ -28,9 +28,11 @@ import dev.koi.node.consensus.GroupCommit;
 import dev.koi.node.consensus.ReplicatedState;
 import dev.koi.node.consensus.World;
 import dev.koi.node.events.Diary;
+import dev.koi.node.port.Clock;
 import dev.koi.node.port.Doze;
 import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Ledger;
+import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
 import dev.koi.wire.raft.EnvelopeCodec;
 import dev.koi.wire.store.Proposal;
@@ -99,6 +101,8 @@ public final class Member implements World {
   private final GroupCommit<Outcome> writes;
   private final ChangeHistory history = new ChangeHistory();
   private final Backlog backlog = new Backlog();
+  private final Clock clock;
+  private final Measurements measurements;
   private final PendingChanges pending = new PendingChanges();
   private Moment confirmed;
   private @Nullable String failure;
@@ -121,6 +125,8 @@ public final class Member implements World {
     this.post = post;
     this.diary = diary;
     this.entropy = ports.entropy();
+    this.clock = ports.clock();
+    this.measurements = ports.measurements();
     this.ledger = journal;
     this.places = places;
     this.latest = ports.clock().now();
@@ -227,13 +233,27 @@ public final class Member implements World {
     if (backlog.isFull()) {
       then.accept(new Fate.Busy<>());
     } else {
-      writes.write(command, then);
+      writes.write(command, timed(then));
     }
+  }
+
+  private Consumer<Fate<Outcome>> timed(Consumer<Fate<Outcome>> then) {
+    if (measurements == Measurements.NONE) {
+      return then;
+    }
+    Moment proposed = clock.now();
+    return fate -> {
+      if (fate instanceof Fate.Done) {
+        measurements.record(new Measurements.Commit(clock.now().since(proposed)));
+      }
+      then.accept(fate);
+    };
   }
 
   void propose(Change change) {
     pending.add(change);
-    consensus.insist(ProposalCodec.encode(new Proposal.OfCluster(change)), _ -> pending.remove(change));
+    consensus.insist(
+        ProposalCodec.encode(new Proposal.OfCluster(change)), timed(_ -> pending.remove(change)));
   }
 
   /** The term of the leader that it follows, 0 if none. */

@@ -86,7 +86,7 @@ function staleness() {
   if (lastError?.status === 401) return `Enter a token to see the cluster.${since}`;
   if (lastError?.status) return `${lastError.message}${since}`;
   if (lastError || (!document.hidden && Date.now() - answeredAt > STALE_AFTER_MS)) {
-    return `Node ${status?.observer ?? location.host} does not answer.${since} Open the dashboard of another node.`;
+    return `The node at ${location.host} does not answer.${since} Open the dashboard of another node.`;
   }
   if (status && (status.leader === null || status.verdict === "NO QUORUM")) {
     const lacks = status.leader === null ? "leader" : "quorum";

@@ -1,0 +1,72 @@
+# Prometheus alert rules for koi. They assume one scrape job named "koi" for each cluster, or a job
+# whose name begins with "koi", with all its nodes as targets.
+groups:
+  - name: koi
+    rules:
+      - alert: KoiGroupWithoutMaster
+        expr: |
+          max by (job, group) (koi_group_has_master) == 0
+          unless max by (job, group) (koi_group_paused) == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.group }} has no master"
+          description: "Run `koi why {{ $labels.group }}` on a node."
+      - alert: KoiNoQuorum
+        expr: min by (job) (koi_verdict{verdict="NO QUORUM"}) == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "No node of {{ $labels.job }} hears a quorum"
+          description: "Masters are demoted until a majority of the electors is back. Run `koi status`."
+      - alert: KoiNodeDown
+        expr: up{job=~"koi.*"} == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "koinode on {{ $labels.instance }} does not answer"
+          description: "Run `systemctl status koinode` there."
+      - alert: KoiDegraded
+        expr: max by (job) (koi_verdict{verdict="DEGRADED"}) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A failover in {{ $labels.job }} might not work"
+          description: "`koi status` lists the problems."
+      - alert: KoiFrequentFailovers
+        expr: |
+          max by (job, group) (
+            sum by (job, instance, group) (increase(koi_failovers_total{planned="false"}[30m]))
+          ) > 2.5
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.group }} failed over three times or more in 30 minutes"
+          description: "`koi failovers` shows the causes."
+      - alert: KoiWritesNotReplicated
+        expr: max by (job, group) (koi_group_sync_standbys) == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Writes to {{ $labels.group }} are on one node only"
+          description: "Bring a standby back; `koi group show {{ $labels.group }}` lists them."
+      - alert: KoiReplicaLag
+        expr: max by (job, group, replica) (koi_replica_lag) > 100e6
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.replica }} is {{ $value | humanize }}B behind in {{ $labels.group }}"
+          description: "Check its disk and network."
+      - alert: KoiSlowDisk
+        expr: histogram_quantile(0.99, rate(koi_fsync_duration_seconds_bucket[10m])) > 0.25
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The journal on {{ $labels.instance }} is slow"
+          description: "A failover waits for it. Run `koi doctor` there."
+      - alert: KoiPathLoss
+        expr: max by (job, from, peer, address) (koi_path_loss_ratio) > 0.1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Datagrams between {{ $labels.from }} and {{ $labels.peer }} are lost"
+          description: "Run `koi doctor`."

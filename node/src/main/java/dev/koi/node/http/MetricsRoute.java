@@ -1,0 +1,85 @@
+package dev.koi.node.http;
+
+import dev.koi.node.metrics.MeasurementQueue;
+import dev.koi.node.metrics.Metrics;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.LeaseView;
+import dev.koi.wire.api.LocalView;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.StatusView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Answers {@code /metrics}. */
+final class MetricsRoute {
+
+  private static final Duration LIMIT = Duration.ofSeconds(3);
+  private static final long DRAIN_SECONDS = 1;
+
+  private final DaemonClient daemon;
+  private final MeasurementQueue measurements;
+  private final Metrics metrics = new Metrics();
+  private final SharedRounds<String, HttpAnswer.Whole> scrapes;
+
+  MetricsRoute(
+      DaemonClient daemon, MeasurementQueue measurements, ScheduledExecutorService thread) {
+    this.daemon = daemon;
+    this.measurements = measurements;
+    this.scrapes = new SharedRounds<>(thread, answer -> answer.body().length);
+    var _ =
+        thread.scheduleWithFixedDelay(this::drain, DRAIN_SECONDS, DRAIN_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private void drain() {
+    measurements.drainTo(metrics::record);
+  }
+
+  CompletableFuture<HttpAnswer> scrape() {
+    return scrapes.get("metrics", this::collect).thenApply(answer -> answer);
+  }
+
+  private CompletableFuture<HttpAnswer.Whole> collect() {
+    CompletableFuture<DaemonAnswer> own = daemon.ask(Request.of(Command.LOCAL), LIMIT);
+    return daemon
+        .ask(Request.of(Command.STATUS).summarized(), LIMIT)
+        .thenCompose(status -> own.thenCompose(local -> complete(status, local)));
+  }
+
+  private CompletableFuture<HttpAnswer.Whole> complete(DaemonAnswer answer, DaemonAnswer own) {
+    LocalView self = own.response().local();
+    StatusView status = answer.response().status();
+    if (status == null || self == null) {
+      return CompletableFuture.completedFuture(HttpAnswer.text(503, "The daemon does not answer."));
+    }
+    List<LeaseView> leases = new ArrayList<>();
+    CompletableFuture<?>[] asked =
+        status.groups().stream()
+            .filter(group -> self.name().equals(group.master()))
+            .map(group -> daemon.ask(Request.ofGroup(Command.LOCAL, group.name(), null), LIMIT))
+            .map(local -> local.thenAccept(reply -> addLease(reply, leases)))
+            .toArray(CompletableFuture[]::new);
+    return CompletableFuture.allOf(asked)
+        .thenApply(
+            _ -> {
+              drain();
+              return new HttpAnswer.Whole(
+                  200,
+                  Metrics.CONTENT_TYPE,
+                  metrics.text(self.name(), status, leases, Instant.now()),
+                  Map.of());
+            });
+  }
+
+  private static void addLease(DaemonAnswer answer, List<LeaseView> leases) {
+    LocalView local = answer.response().local();
+    if (local != null && local.lease() != null) {
+      leases.add(local.lease());
+    }
+  }
+}

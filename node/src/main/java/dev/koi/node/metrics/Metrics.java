@@ -1,0 +1,98 @@
+package dev.koi.node.metrics;
+
+import dev.koi.node.port.Measurements;
+import dev.koi.wire.api.LeaseView;
+import dev.koi.wire.api.StatusView;
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** The counters and histograms of this process, and the text of a scrape. */
+public final class Metrics {
+
+  public static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
+
+  private static final double[] DISK_BUCKETS = {
+    0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.1, 0.25, 1, 5
+  };
+
+  /** Few, because there is a histogram for each action of each service. */
+  private static final double[] SCRIPT_BUCKETS = {0.025, 0.1, 0.5, 2.5, 10, 60};
+
+  private final PrometheusRegistry registry = new PrometheusRegistry();
+  private final Histogram scripts =
+      histogram(
+          "koi_script_duration_seconds",
+          "Run time of this node's scripts.",
+          SCRIPT_BUCKETS,
+          "group",
+          "service",
+          "action");
+  private final Histogram commits =
+      histogram(
+          "koi_commit_duration_seconds",
+          "From a proposal of this leader to its commit.",
+          DISK_BUCKETS);
+  private final Histogram fsyncs =
+      histogram("koi_fsync_duration_seconds", "Flushes of this node's journal.", DISK_BUCKETS);
+  private final Counter elections =
+      counter("koi_elections_total", "Elections that this node has won.");
+
+  public void record(Measurements.Measurement measurement) {
+    switch (measurement) {
+      case Measurements.ScriptRun run ->
+          scripts
+              .labelValues(run.group(), run.service(), run.action())
+              .observe(seconds(run.took()));
+      case Measurements.Commit commit -> commits.observe(seconds(commit.took()));
+      case Measurements.Fsync fsync -> fsyncs.observe(seconds(fsync.took()));
+      case Measurements.Election _ -> elections.inc();
+    }
+  }
+
+  /** In the Prometheus text format. */
+  public byte[] text(String node, StatusView status, List<LeaseView> leases, Instant now) {
+    MetricSnapshots.Builder all = MetricSnapshots.builder();
+    registry.scrape().forEach(all::metricSnapshot);
+    new StateGauges(node, status, leases, now).snapshots().forEach(all::metricSnapshot);
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    try {
+      PrometheusTextFormatWriter.create().write(text, all.build());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text.toByteArray();
+  }
+
+  private Histogram histogram(String name, String help, double[] buckets, String... labels) {
+    return Histogram.builder()
+        .name(name)
+        .help(help)
+        .labelNames(labels)
+        .classicOnly()
+        .classicUpperBounds(buckets)
+        .withoutExemplars()
+        .register(registry);
+  }
+
+  private Counter counter(String name, String help, String... labels) {
+    return Counter.builder()
+        .name(name)
+        .help(help)
+        .labelNames(labels)
+        .withoutExemplars()
+        .register(registry);
+  }
+
+  private static double seconds(Duration duration) {
+    return duration.toNanos() / 1e9;
+  }
+}

@@ -1,0 +1,175 @@
+package dev.koi.node.metrics;
+
+import dev.koi.core.message.NodeState;
+import dev.koi.wire.api.LeaseView;
+import dev.koi.wire.api.Phase;
+import dev.koi.wire.api.Program;
+import dev.koi.wire.api.ReplicationView;
+import dev.koi.wire.api.StatusView;
+import dev.koi.wire.api.Verdict;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The gauges: one status, and this node's leases, as numbers. */
+final class StateGauges {
+
+  /**
+   * By labels, so that two nodes of one name, which status reports as a problem, give one series.
+   */
+  private record Family(String help, Map<Labels, Double> values) {}
+
+  private final Map<String, Family> families = new LinkedHashMap<>();
+
+  StateGauges(String self, StatusView status, List<LeaseView> leases, Instant now) {
+    set(
+        "node_identity",
+        "Always 1; the labels name this node.",
+        1,
+        "node",
+        self,
+        "version",
+        Program.VERSION);
+    for (Verdict verdict : Verdict.values()) {
+      set(
+          "verdict",
+          "1 for the verdict of koi status.",
+          of(verdict == status.verdict()),
+          "verdict",
+          verdict.word());
+    }
+    set("problems", "Problems that koi status lists.", status.problems().size());
+    set("has_leader", "Whether this node hears a leader.", of(status.leader() != null));
+    set("is_leader", "Whether this node leads.", of(self.equals(status.leader())));
+    set("leader_term", "The term of the leader.", status.term());
+    set("electors", "Electors of the cluster.", status.electors().known());
+    set("electors_heard", "Electors that are heard.", status.electors().heard());
+    status.groups().forEach(group -> addGroup(group, status.maintenance(), now));
+    for (LeaseView lease : leases) {
+      if (LeaseView.MASTER.equals(lease.role())) {
+        setMaster(lease.group(), true);
+      }
+      if (lease.marginMillis() != null) {
+        String help = "Time until this master demotes, unless its lease is renewed.";
+        set("lease_margin_seconds", help, lease.marginMillis() / 1e3, "group", lease.group());
+      }
+    }
+    status.nodes().forEach(node -> addNode(node, status.observer()));
+  }
+
+  private void addGroup(StatusView.Group group, boolean clusterMaintenance, Instant now) {
+    String[] name = {"group", group.name()};
+    boolean promoted = group.phase() == Phase.PROMOTED;
+    boolean held = clusterMaintenance || group.maintenance() != null || group.manual();
+    Long epoch = group.epoch();
+    Instant since = group.since();
+    setMaster(group.name(), false);
+    set("group_has_master", "Whether the group is promoted on some node.", of(promoted), name);
+    set("group_epoch", "The epoch of the group's last grant.", epoch == null ? 0 : epoch, name);
+    set("group_standbys", "Nodes that could take the group over.", group.standbys(), name);
+    set("group_paused", "Whether the group is in maintenance or manual mode.", of(held), name);
+    double vacant = promoted || since == null ? 0 : Duration.between(since, now).toMillis() / 1e3;
+    set(
+        "group_without_master_seconds",
+        "For how long it has had no master.",
+        Math.max(0, vacant),
+        name);
+    ReplicationView replication = group.replication();
+    if (replication == null) {
+      return;
+    }
+    set(
+        "group_sync_standbys",
+        "Standbys that hold every acknowledged write.",
+        replication.required(),
+        name);
+    for (ReplicationView.Node replica : replication.replicas()) {
+      if (replica.lag() != null) {
+        String help =
+            "How far a replica is behind, in the unit of its position: bytes for the templates.";
+        set("replica_lag", help, replica.lag(), "group", group.name(), "replica", replica.node());
+      }
+    }
+  }
+
+  private void setMaster(String group, boolean master) {
+    set(
+        "group_master",
+        "Whether this node is the group's master, with a valid lease.",
+        of(master),
+        "group",
+        group);
+  }
+
+  private void addNode(StatusView.Node node, String observer) {
+    set(
+        "peer_heard",
+        "Whether a node is heard.",
+        of(node.state() != NodeState.DISCONNECTED),
+        "peer",
+        node.name());
+    for (StatusView.Service service : node.services()) {
+      if (service.failed()) {
+        String[] labels = {
+          "peer", node.name(), "group", service.group(), "service", service.name()
+        };
+        set("service_failed", "1 for each service that has failed on a node.", 1, labels);
+      }
+    }
+    for (StatusView.Path path : node.paths()) {
+      String[] labels = {"from", observer, "peer", node.name(), "address", path.address()};
+      if (path.lossPercent() != null) {
+        set(
+            "path_loss_ratio",
+            "Probes lost on a path in the last minute.",
+            path.lossPercent() / 1e2,
+            labels);
+      }
+      if (path.roundTripMicros() != null) {
+        set(
+            "path_round_trip_seconds",
+            "The smoothed round trip of a path.",
+            path.roundTripMicros() / 1e6,
+            labels);
+      }
+    }
+  }
+
+  private static int of(boolean condition) {
+    return condition ? 1 : 0;
+  }
+
+  private void set(String name, String help, long value, String... labels) {
+    set(name, help, (double) value, labels);
+  }
+
+  private void set(String name, String help, double value, String... labels) {
+    families
+        .computeIfAbsent("koi_" + name, _ -> new Family(help, new TreeMap<>()))
+        .values()
+        .put(Labels.of(labels), value);
+  }
+
+  List<GaugeSnapshot> snapshots() {
+    return families.entrySet().stream()
+        .map(entry -> snapshot(entry.getKey(), entry.getValue()))
+        .toList();
+  }
+
+  private static GaugeSnapshot snapshot(String name, Family family) {
+    GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(family.help());
+    family
+        .values()
+        .forEach(
+            (labels, value) ->
+                gauge.dataPoint(
+                    GaugeDataPointSnapshot.builder().labels(labels).value(value).build()));
+    return gauge.build();
+  }
+}

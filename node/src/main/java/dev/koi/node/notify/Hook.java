@@ -1,0 +1,98 @@
+package dev.koi.node.notify;
+
+import dev.koi.node.real.UserLocale;
+import dev.koi.node.systemd.Systemd;
+import dev.koi.wire.api.ApiJson;
+import dev.koi.wire.api.EventView;
+import dev.koi.wire.config.Durations;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** An executable that gets the event on standard input. */
+record Hook(Path file) implements Receiver {
+
+  private static final Pattern IGNORED =
+      Pattern.compile("\\..*|.*(~|\\.(bak|orig|swp|disabled|rpmnew|rpmsave|dpkg-[a-z]+))");
+
+  /** Its last words go to the log when it fails. */
+  private static final int MAX_OUTPUT_CHARS = 300;
+
+  /** The executables of a folder, without hidden files and backups. */
+  static List<Hook> in(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder.toAbsolutePath())) {
+      return files
+          .filter(file -> !IGNORED.matcher(file.getFileName().toString()).matches())
+          .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+          .sorted()
+          .map(Hook::new)
+          .toList();
+    }
+  }
+
+  @Override
+  public String name() {
+    return "hook " + file;
+  }
+
+  @Override
+  public void deliver(EventView event, Duration timeout) throws IOException, InterruptedException {
+    ProcessBuilder builder =
+        new ProcessBuilder(file.toString())
+            .directory(file.resolveSibling("").toFile())
+            .redirectErrorStream(true);
+    Map<String, String> environment = builder.environment();
+    UserLocale.restore(environment);
+    environment.remove(Systemd.SOCKET_VARIABLE);
+    environment.put("KOI_EVENT_ID", event.id());
+    environment.put("KOI_EVENT", event.what());
+    environment.put("KOI_GROUP", Objects.requireNonNullElse(event.group(), ""));
+    Process process = builder.start();
+    StringBuilder output = new StringBuilder();
+    try {
+      writeInput(process, event, output);
+      long deadline = System.nanoTime() + timeout.toNanos();
+      while (!process.waitFor(20, TimeUnit.MILLISECONDS)) {
+        readOutput(process, output);
+        if (System.nanoTime() - deadline > 0) {
+          throw new IOException("killed after " + Durations.text(timeout));
+        }
+      }
+      if (process.exitValue() != 0) {
+        readOutput(process, output);
+        String said = output.toString().strip().replaceAll("\\p{Cntrl}+", " ");
+        throw new IOException("exit " + process.exitValue() + (said.isEmpty() ? "" : ": " + said));
+      }
+    } finally {
+      if (process.isAlive()) {
+        List<ProcessHandle> children = process.descendants().toList();
+        process.destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
+      }
+    }
+  }
+
+  /** An event fits into the pipe, so this does not wait. */
+  private static void writeInput(Process process, EventView event, StringBuilder output) {
+    try (OutputStream input = process.getOutputStream()) {
+      input.write((ApiJson.write(event) + "\n").getBytes(StandardCharsets.UTF_8));
+    } catch (IOException _) {
+      output.append("(it did not read its input) "); // allowed: its exit code decides
+    }
+  }
+
+  private static void readOutput(Process process, StringBuilder output) throws IOException {
+    byte[] bytes = process.getInputStream().readNBytes(process.getInputStream().available());
+    output.append(new String(bytes, StandardCharsets.UTF_8));
+    output.delete(0, Math.max(0, output.length() - MAX_OUTPUT_CHARS));
+  }
+}
