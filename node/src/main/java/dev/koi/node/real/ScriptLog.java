@@ -30,6 +30,7 @@ final class ScriptLog {
     boolean paused;
     long resumeAt;
     long skippedBytes;
+    String lastReport = "";
 
     Bucket(long now) {
       fullAt = now;
@@ -90,6 +91,13 @@ final class ScriptLog {
     }
     long now = nanoTime.getAsLong();
     Bucket bucket = buckets.computeIfAbsent(label, _ -> new Bucket(now));
+    // A check prints its report every time, so only a change is logged.
+    if (label.endsWith(" status") && line.startsWith("KOI_REPORT")) {
+      if (line.equals(bucket.lastReport)) {
+        return;
+      }
+      bucket.lastReport = line;
+    }
     long debt = Math.max(0, bucket.fullAt - now) + (line.length() + LINE_OVERHEAD) * NANOS_PER_BYTE;
     if (debt <= BURST_BYTES * NANOS_PER_BYTE) {
       bucket.fullAt = now + debt;

@@ -44,6 +44,16 @@ class ScriptLogTest {
   }
 
   @Test
+  void theReportOfAStatusIsLoggedWhenItChanges() {
+    for (String text : List.of("up", "up", "busy", "up")) {
+      log.open("db status").add(("KOI_REPORT " + text + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+    assertThat(lines)
+        .containsExactly(
+            "db status: KOI_REPORT up", "db status: KOI_REPORT busy", "db status: KOI_REPORT up");
+  }
+
+  @Test
   void aSteadyServiceLosesNothing() {
     ScriptLog.Output output = log.open("db start");
     for (int i = 0; i < 10_000; i++, now += SECOND / 10) {
