@@ -34,6 +34,7 @@ class Replica:
             "KOI_DEMO": str(self.root),
             "KOI_DEMO_NODE": self.name,
             "KOI_NODE": self.name,
+            "KOI_EPOCH": "1",
             "POSTGRES": str(PROGRAMS / "postgres"),
             "PGDATA": str(self.data),
             "PGPORT": str(self.port),
@@ -259,15 +260,30 @@ class ScriptsTest(unittest.TestCase):
         b.follow(a)
         self.await_rows(b, "1")
 
+    def test_clone_that_does_not_start_is_not_repeated(self):
+        a, b = self.a, self.b
+        self.form()
+        with open(a.data / "postgresql.conf", "a") as settings:
+            settings.write("shared_preload_libraries = 'absent'\n")
+        b.run("./start")
+        self.assertIn("cloning", b.follow(a, code=1))
+        again = b.follow(a, code=1)
+        self.assertIn("absent", again)
+        self.assertNotIn("cloning", again)
+        (b.data / "postgresql.conf").write_text("")
+        b.follow(a)
+        self.assertEqual(("1", []), (b.rows(), b.set_aside()))
+
     def interrupt(self, replica, tool, script, **variables):
         """Kills the script when the tool has done its work, and before the script can record that."""
         programs = replica.folder / "bin"
         programs.mkdir()
         for program in PROGRAMS.iterdir():
-            if program.name != tool:
-                (programs / program.name).symlink_to(program)
-        (programs / tool).write_text(f'#!/bin/sh\n"{PROGRAMS / tool}" "$@"\nkill -KILL $PPID\n')
-        (programs / tool).chmod(0o755)
+            command = (
+                f'"{program}" "$@"; kill -KILL $PPID' if program.name == tool else f'exec "{program}" "$@"'
+            )
+            (programs / program.name).write_text(f"#!/bin/sh\n{command}\n")
+            (programs / program.name).chmod(0o755)
         replica.run(script, code=-signal.SIGKILL, POSTGRES=programs / "postgres", **variables)
 
     def test_unrelated_database_is_replaced_only_without_user_data(self):

@@ -19,6 +19,7 @@ has_user_data() {
 }
 
 mark_incomplete() {
+  rm -f "$STATE/cloned"
   : >"$STATE/incomplete"
   sync "$STATE/incomplete" "$STATE"
 }
@@ -52,6 +53,12 @@ clone() {
     --no-manifest --no-password || fail "Cannot clone the database of $KOI_MASTER"
   mark_incomplete
   install_new_directory
+  echo "$KOI_EPOCH" >"$STATE/cloned"
+}
+
+# Whether a complete clone of this master is in place. If it does not start, more copies only fill the disk.
+is_fresh_clone() {
+  [ -f "$STATE/cloned" ] && read -r epoch <"$STATE/cloned" && [ "$epoch" = "$KOI_EPOCH" ]
 }
 
 # rewind CONNINFO: takes back what the primary does not have. False if only a clone helps.

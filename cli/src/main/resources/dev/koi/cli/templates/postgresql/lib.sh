@@ -15,6 +15,7 @@ fail() {
   exit 1
 }
 
+if [ -L "$POSTGRES" ]; then POSTGRES=$(readlink -f "$POSTGRES"); fi
 BIN=${POSTGRES%/*}
 if [ -z "${PGDATA:-}" ]; then
   case $BIN in
