@@ -13,6 +13,7 @@ import time
 from datetime import datetime, timedelta
 from pathlib import Path
 
+import postgres_demo
 from cluster import LATENESS_IS_TOLD, ROOT, Cluster, Failure, ScriptsLog
 from cluster import await_that, free_ports, is_ours, remove
 
@@ -438,7 +439,13 @@ def main():
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--keep", action="store_true", help="leave the nodes running, say how to look")
     choice.add_argument("--stop", metavar="FOLDER", type=Path, help="end what --keep left running")
+    choice.add_argument("--postgres", action="store_true",
+                        help="instead: kill a PostgreSQL primary under load, and count the rows")
     arguments = parser.parse_args()
+    if arguments.postgres:
+        for number in (signal.SIGTERM, signal.SIGHUP):
+            signal.signal(number, interrupt)
+        return postgres_demo.run("profile fast" if has_real_time_priority() else TOLERANT_TIMES)
     return stop(arguments.stop) if arguments.stop else run(arguments.keep)
 
 

@@ -19,6 +19,9 @@ POLLING_FAILED, POLLING_READING, POLLING_OK = 0, 1, 3
 COMMAND_OK, TUPLES_OK = 1, 2
 CLONE_NEWNET = 0x40000000
 
+# By default libpq prints a server's warnings, such as that it shuts down.
+IGNORE_NOTICE = ctypes.CFUNCTYPE(None, ctypes.c_void_p, ctypes.c_char_p)(lambda _argument, _message: None)
+
 
 class DatabaseError(Exception):
     """A connection or a statement failed, or took too long."""
@@ -69,6 +72,7 @@ class Connection:
         with network_namespace(namespace):
             options = f"{conninfo} sslmode=disable gssencmode=disable"
             self.handle = ctypes.c_void_p(libpq().PQconnectStart(options.encode()))
+            libpq().PQsetNoticeProcessor(self.handle, IGNORE_NOTICE, None)
             try:
                 self._complete_connection()
             except DatabaseError:

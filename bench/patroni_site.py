@@ -1,0 +1,172 @@
+"""Three machines with Debian's Patroni and etcd, at the shortest timers that Patroni's manual allows."""
+
+import contextlib
+import json
+import os
+import pwd
+import shutil
+import subprocess
+import tempfile
+import urllib.request
+from pathlib import Path
+from typing import Any
+
+from cluster import Failure, await_that, kill_marked
+from network import Network
+from pgclient import Connection, Writer, network_namespace
+from postgresql_site import PATIENCE, end_killed_server
+
+ADDRESSES = {"a": "10.9.0.1", "b": "10.9.0.2", "c": "10.9.0.3"}
+TIMERS = {"ttl": 20, "loop_wait": 1, "retry_timeout": 3}
+
+
+def application(name: str) -> str:
+    return f"host={ADDRESSES[name]} user=postgres password=bench dbname=postgres"
+
+
+class PatroniSite:
+    """The client tries the servers in turn, so no proxy and no health check adds to Patroni's outage."""
+
+    def __init__(self, programs: Path) -> None:
+        self.programs = programs
+        self.folder = Path(tempfile.mkdtemp(prefix="koi-patroni-", dir="/tmp"))
+        shutil.chown(self.folder, "postgres")
+        self.network = Network()
+        self.client: str = self.network.machine("client")
+        self.processes: dict[str, list[subprocess.Popen[bytes]]] = {}
+        self.writer = Writer([application(name) for name in ADDRESSES], self.client)
+
+    def begin(self) -> None:
+        self.network.connect("client", "lan", "10.9.0.99/24")
+        for name, address in ADDRESSES.items():
+            self.network.connect(name, "lan", f"{address}/24")
+            (self.folder / name).mkdir()
+            shutil.chown(self.folder / name, "postgres")
+            (self.folder / name / "patroni.yml").write_text(json.dumps(self.configuration(name)))
+        self.power_on()
+        with Connection(application(self.await_replicating()), namespace=self.client) as connection:
+            connection.query(Writer.TABLE)
+        self.writer.start()
+
+    def configuration(self, name: str) -> dict[str, Any]:
+        address, folder = ADDRESSES[name], self.folder / name
+        users = {"superuser": "postgres", "replication": "replicator"}
+        return {
+            "scope": "bench",
+            "name": name,
+            "restapi": {"listen": f"{address}:8008", "connect_address": f"{address}:8008"},
+            "etcd3": {"hosts": [f"{address}:2379"], "use_proxies": True},
+            "watchdog": {"mode": "off"},
+            "bootstrap": {
+                "dcs": {**TIMERS, "synchronous_mode": True, "postgresql": {"use_pg_rewind": True}},
+                "initdb": [{"encoding": "UTF8"}, {"locale": "C.UTF-8"}],
+            },
+            "postgresql": {
+                "listen": f"{address}:5432",
+                "connect_address": f"{address}:5432",
+                "data_dir": str(folder / "data"),
+                "bin_dir": str(self.programs),
+                "pgpass": str(folder / "pgpass"),
+                "authentication": {
+                    key: {"username": user, "password": "bench"} for key, user in users.items()
+                },
+                "parameters": {"unix_socket_directories": str(folder)},
+                "pg_hba": ["host all,replication all samenet scram-sha-256"],
+                "basebackup": {"checkpoint": "fast"},
+            },
+        }
+
+    def etcd(self, name: str) -> list[str]:
+        url = f"http://{ADDRESSES[name]}"
+        members = ",".join(f"{each}=http://{address}:2380" for each, address in ADDRESSES.items())
+        options = {
+            "name": name,
+            "data-dir": "etcd",
+            "initial-cluster": members,
+            "listen-peer-urls": f"{url}:2380",
+            "initial-advertise-peer-urls": f"{url}:2380",
+            "listen-client-urls": f"{url}:2379",
+            "advertise-client-urls": f"{url}:2379",
+            "heartbeat-interval": 30,
+            "election-timeout": 300,
+        }
+        return ["etcd", *(f"--{key}={value}" for key, value in options.items())]
+
+    def spawn(self, name: str, command: list[str]) -> subprocess.Popen[bytes]:
+        user = pwd.getpwnam("postgres")
+        with open(self.folder / f"{name}.log", "ab") as log, network_namespace(self.network.machine(name)):
+            return subprocess.Popen(
+                command,
+                cwd=self.folder / name,
+                env={"PATH": os.defpath, "KOI_DEMO": str(self.folder), "KOI_DEMO_NODE": name},
+                user=user.pw_uid,
+                group=user.pw_gid,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                start_new_session=True,
+            )
+
+    def power_on(self) -> None:
+        self.network.heal()
+        for name in ADDRESSES.keys() - self.processes.keys():
+            commands = (self.etcd(name), ["patroni", "patroni.yml"])
+            self.processes[name] = [self.spawn(name, command) for command in commands]
+
+    def power_off(self, name: str) -> None:
+        self.network.unplug(name, "lan")
+        kill_marked(self.folder, name)
+        for process in self.processes.pop(name):
+            process.wait()
+
+    def request(self, name: str, path: str, body: dict[str, str] | None = None) -> bytes:
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        data = None if body is None else json.dumps(body).encode()
+        with (
+            network_namespace(self.client),
+            opener.open(f"http://{ADDRESSES[name]}:8008{path}", data, 60) as reply,
+        ):
+            return bytes(reply.read())
+
+    def roles(self) -> dict[str, str] | None:
+        """The node of each role, once all three run on one timeline."""
+        with contextlib.suppress(OSError):  # it is still starting
+            members = json.loads(self.request("a", "/cluster"))["members"]
+            roles = {
+                each["role"]: each["name"] for each in members if each["state"] in ("running", "streaming")
+            }
+            timelines = {each.get("timeline") for each in members}
+            if roles.keys() == {"leader", "sync_standby", "replica"} and len(timelines) == 1:
+                return roles
+        return None
+
+    def await_roles(self) -> dict[str, str]:
+        try:
+            return dict(await_that(self.roles, PATIENCE, "Patroni has a leader and two standbys", 0.3))
+        except Failure as failure:
+            logs = (log.read_text(errors="replace")[-2000:] for log in self.folder.glob("*.log"))
+            raise Failure("\n".join([str(failure), *logs])) from None
+
+    def await_replicating(self) -> str:
+        return self.await_roles()["leader"]
+
+    def move(self, master: str) -> None:
+        self.request(
+            master, "/switchover", {"leader": master, "candidate": self.await_roles()["sync_standby"]}
+        )
+
+    def lost_rows(self) -> list[int]:
+        with Connection(application(self.await_replicating()), namespace=self.client) as connection:
+            return self.writer.lost_rows(connection)
+
+    def remove(self) -> None:
+        if self.writer.is_alive():
+            self.writer.stop()
+        kill_marked(self.folder)
+        for processes in self.processes.values():
+            for process in processes:
+                process.wait()
+        for file in self.folder.glob("*/data/postmaster.pid"):
+            end_killed_server(file)
+        self.network.remove()
+        shutil.rmtree(self.folder)

@@ -1,0 +1,29 @@
+"""What the tests of PostgreSQL under real daemons share."""
+
+import unittest
+
+from case import ClusterCase
+from postgresql_site import PostgresqlSite, missing_for_postgresql
+
+
+class PostgresqlCase(ClusterCase):
+    witnesses = ()
+
+    @classmethod
+    def setUpClass(cls):
+        if (reason := missing_for_postgresql()) is not None:
+            raise unittest.SkipTest(reason)
+        cls.site = PostgresqlSite(cls.names, cls.witnesses)
+        cls.addClassCleanup(cls.site.remove)
+
+    def begin(self, times, **writer_options):
+        """Sets the cluster up, and lets a client write through the virtual IP. Returns the master."""
+        self.site.install(times)
+        master = self.site.await_replicating()
+        self.site.create_application(master)
+        self.site.start_writer(**writer_options)
+        return master
+
+    def assert_no_row_lost(self):
+        self.site.await_writes()
+        self.assertEqual([], self.site.lost_rows())
