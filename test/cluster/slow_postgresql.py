@@ -150,7 +150,7 @@ class WipedStandbyTest(PostgresqlCase):
 
         def waits():
             status = site[behind].koi("status").stdout
-            return "--accept-data-loss" in status and "lost" in status
+            return "--accept-data-loss" in status and f"{wiped} has no data" in status
 
         self.eventually(waits, "koi waits for the master", PATIENCE)
         self.assertEqual("t", site.psql(behind, "SELECT pg_is_in_recovery()"))
