@@ -374,16 +374,39 @@ class Story:
         print(text, flush=True)
 
 
+def dashboard(cluster: Cluster) -> str:
+    """Switches HTTP on, and returns a line with each node's address and a token."""
+    ports = dict(zip(cluster.nodes, free_ports(socket.SOCK_STREAM, len(cluster.nodes))))
+    output = ""
+    for name, node in cluster.nodes.items():
+        tokens = cluster.folder / "tokens"  # without a store, the nodes share this file
+        section = f'api {{\n  listen "127.0.0.1:{ports[name]}"\n  token_file "{tokens}"\n}}\n'
+        node.conf.write_text(node.conf.read_text() + section)
+        output += cluster.koi(node, "reconfigure").stdout
+        await_that(lambda node=node: "HTTP listens" in node.log.read_text(), PATIENCE, "HTTP listens", POLL)
+    output += cluster.koi(cluster.nodes["a"], "token", "create", "--role", "operator").stdout
+    token = re.search(r"^koi_\S+$", output, re.MULTILINE)
+    if token is None:
+        raise Failure(f"no token was created: {output}")
+    return "\n".join(f"  {name}: http://127.0.0.1:{port}/#token={token[0]}" for name, port in ports.items())
+
+
 def keep(story):
     folder, master = story.cluster.folder, story.client.last
     other = next(name for name in story.cluster.nodes if name != master)
     shown = os.path.relpath(ROOT / "bin")
     story.say(f"""
-It goes on running. To look, and to move a master:
+It goes on running. The dashboard of each node:
+{dashboard(story.cluster)}
+To look, and to move a master:
   {shown}/koi -f {folder}/a/koi.conf status
   {shown}/koi -f {folder}/a/koi.conf move web {other}
   curl http://127.0.0.1:{story.client.port}
   tail -f {folder}/a/koinode.log {folder}/scripts.log
+To predict a failover, cause it, and have it explained:
+  {shown}/koi -f {folder}/{other}/koi.conf simulate --kill {master}
+  kill -9 {story.cluster.nodes[master].process.pid}
+  {shown}/koi -f {folder}/{other}/koi.conf failovers 1
 To stop it and remove everything:
   {shown}/demo --stop {folder}""")
 

@@ -6,6 +6,7 @@ import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.SyncAssignment;
 import dev.koi.core.service.ReplicaAction;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,17 +44,21 @@ public sealed interface ReplicaTask {
 
   /** The variables that are particular to this call. */
   default Map<String, String> variables() {
-    return switch (this) {
-      case Monitor _ -> Map.of("KOI_POSITION", "monitor");
-      case Final _ -> Map.of("KOI_POSITION", "final");
-      case Follow f ->
-          Map.of("KOI_MASTER", f.master().name().text(), "KOI_EPOCH", f.epoch().toString());
-      case Sync(SyncAssignment sync) ->
-          Map.of(
-              "KOI_SYNC_STANDBYS",
-              sync.names().stream().map(name -> name.text()).collect(Collectors.joining(" ")),
-              "KOI_SYNC_REPLICAS",
-              Integer.toString(sync.count()));
-    };
+    Map<String, String> variables = new TreeMap<>();
+    switch (this) {
+      case Monitor _ -> variables.put("KOI_POSITION", "monitor");
+      case Final _ -> variables.put("KOI_POSITION", "final");
+      case Follow f -> {
+        variables.put("KOI_MASTER", f.master().name().text());
+        variables.put("KOI_EPOCH", f.epoch().toString());
+      }
+      case Sync(SyncAssignment sync) -> {
+        variables.put(
+            "KOI_SYNC_STANDBYS",
+            sync.names().stream().map(name -> name.text()).collect(Collectors.joining(" ")));
+        variables.put("KOI_SYNC_REPLICAS", Integer.toString(sync.count()));
+      }
+    }
+    return variables;
   }
 }

@@ -20,6 +20,7 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.HolderReason;
 import dev.koi.core.replica.ReplicaRunner;
 import dev.koi.core.replication.DataRecord;
+import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.runner.Goal;
 import dev.koi.core.runner.GroupRunner;
 import dev.koi.core.runner.RunnerInput;
@@ -715,7 +716,12 @@ final class GroupWorker {
       return valid && lease.epoch().equals(services.reached()) ? LeaseView.MASTER : null;
     }
     GroupReport report = report(now);
-    return report != null && report.ready() && !report.stray() ? LeaseView.STANDBY : null;
+    if (report == null || !report.ready() || report.stray()) {
+      return null;
+    }
+    ReplicaReport replica = report.replica();
+    boolean current = replica == null || (orders != null && replica.follows(orders.state().epoch()));
+    return current ? LeaseView.STANDBY : null;
   }
 
   /** What the electors are told; null while the group is not reported. */
