@@ -205,6 +205,16 @@ class ScriptsTest(unittest.TestCase):
         self.assertEqual(final, b.position())
         self.assertIn("accepts writes", a.run("./position", code=1, KOI_POSITION="final"))
 
+    def test_restarted_standby_follows_a_primary_that_writes_nothing(self):
+        a, b = self.a, self.b
+        self.form(b)
+        for title in ("background writer", "checkpointer", "autovacuum launcher"):
+            os.kill(a.child(title), signal.SIGSTOP)
+        b.run("./stop")
+        b.run("./start")
+        b.follow(a)
+        b.run("./status", code=91, KOI_MASTER=a.name)
+
     def test_former_primary_is_rewound(self):
         a, b = self.a, self.b
         self.form(b)
