@@ -131,7 +131,8 @@ public final class Asking {
               options.duration == null ? 0 : options.duration.toMillis(),
               needsOnlySummary(),
               null,
-              options.acceptDataLoss));
+              options.acceptDataLoss,
+              null));
     } catch (IllegalArgumentException e) {
       return Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage()));
     }

@@ -72,7 +72,12 @@ public final class FullLine {
         .addSubcommand("get", new ConfigKeys.Get(options, world))
         .addSubcommand("set", new ConfigKeys.Change(options, world)));
     commands.put("key", () -> new CommandLine(new Verbs.Parent())
-        .addSubcommand("new", new KeyNew(options, world)));
+        .addSubcommand("new", new KeyNew(options, world))
+        .addSubcommand(new KeyRotate(options, world)));
+    commands.put("backup", () -> new BackupCommand(options, world));
+    commands.put("restore", () -> new RecoveryCommand.Restore(options, world));
+    commands.put("force-new-cluster", () -> new RecoveryCommand.ForceNewCluster(options, world));
+    commands.put("rejoin", () -> new RecoveryCommand.Rejoin(options, world));
     commands.put("token", () -> TokenCommands.tokens(options, world));
     commands.put("init", () -> new Init(options, world));
     commands.put("join", () -> new JoinCommand(options, world));

@@ -213,7 +213,7 @@ final class Manual {
         "koi config set time.profile fast",
         "koi config set cluster.transport '10.0.0.1, 10.0.0.2, 10.0.0.3'",
         "koi config set group.default.prefer a");
-    page("koi key", Purpose.FILES, "Makes keys.", "koi key new /etc/koi/koi.key");
+    page("koi key", Purpose.FILES, "Makes and rotates the cluster key.", "koi key new /etc/koi/koi.key");
     page("koi key new", Purpose.FILES,
         "Makes a key for cluster.keyfile. The file is readable by its owner only (0600); without one the key"
             + " is printed. All nodes need the same.",

@@ -89,7 +89,7 @@ class ArgumentsTest {
 
   @Test
   void everyCommandOfTheTableHasAVerb() {
-    for (Command command : Command.values()) {
+    for (Command command : Stream.of(Command.values()).filter(c -> !c.isStep()).toList()) {
       CommandLine line = commandLine();
       for (String word : command.word().split(" ", -1)) {
         assertThat(line.getSubcommands()).containsKey(word);

@@ -26,11 +26,11 @@ class PagesTest {
   @Test
   void whatEveryCommandThatAsksTakesIsToldOnce() {
     String page = CommandsPage.text(KOI);
-    for (String option : List.of("-H, --host HOST", "-t TIME", "--yes", "-h, --help")) {
+    for (String option : List.of("-H, --host HOST", "-t TIME", "-h, --help")) {
       assertThat(page).containsOnlyOnce("| `" + option + "` |");
     }
     assertThat(page)
-        .contains("All but `koi exec`, `koi config`, `koi key`, `koi init`, `koi join`,");
+        .contains("All but `koi exec`, `koi config`, `koi key`, `koi backup`, `koi restore`,");
   }
 
   @Test

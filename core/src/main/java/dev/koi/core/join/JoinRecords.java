@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JoinRecords {
 
+  private static final Key ALL = new Key("koi/join");
   private static final Key NODES = new Key("koi/join/nodes");
   private static final Key PENDING = new Key("koi/join/pending");
   private static final Key USED = new Key("koi/join/used");
@@ -35,7 +36,7 @@ public final class JoinRecords {
    * nodes.
    */
   public boolean exist() {
-    return store.nextName(USED, null) != null || store.nextName(PENDING, null) != null;
+    return store.nextName(ALL, null) != null;
   }
 
   public List<JoinedNode> nodes() {
@@ -76,6 +77,11 @@ public final class JoinRecords {
       values.put(below(PENDING, name), "");
     }
     return new Command.Import(values);
+  }
+
+  /** After a recovery the voters are other ones than koi.conf lists. */
+  public static Command markRecovered() {
+    return new Command.Set(below(ALL, "recovered"), "");
   }
 
   public static Command setPending(NodeName name) {

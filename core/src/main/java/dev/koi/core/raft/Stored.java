@@ -50,7 +50,7 @@ public record Stored(Ballot ballot, Snapshot snapshot, List<Entry> entries) {
    * section 7: "discard the entire log"); a crash can leave both on the disk, so the same is said again
    * here. To keep the entries behind it would be wrong: they follow another history.
    */
-  Log log() {
+  public Log log() {
     Log fresh = Log.after(snapshot.index(), snapshot.term());
     List<Entry> later = new ArrayList<>(entries);
     later.removeIf(e -> e.index() <= snapshot.index());

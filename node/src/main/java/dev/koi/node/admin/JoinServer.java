@@ -25,6 +25,7 @@ import dev.koi.wire.join.JoinAnswer;
 import dev.koi.wire.join.JoinExchange;
 import dev.koi.wire.join.JoinRequest;
 import dev.koi.wire.keys.Hashes;
+import dev.koi.wire.keys.KeyRotation;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -113,6 +114,11 @@ final class JoinServer {
             asked,
             "the cluster is at feature level 1: run `koi upgrade finalize` there first");
       }
+    } else if (KeyRotation.isUnderWay(cluster.self().settings().keys())) {
+      refuse(
+          from,
+          asked,
+          "the cluster key is being rotated: finish `koi key rotate`, then make a new token");
     } else if (!writing) {
       decide(from, asked, member, now);
     }

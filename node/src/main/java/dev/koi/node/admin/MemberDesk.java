@@ -2,13 +2,16 @@ package dev.koi.node.admin;
 
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.join.JoinRecords;
 import dev.koi.core.message.Seat;
 import dev.koi.core.name.MemberId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.raft.Members;
 import dev.koi.core.raft.MembersChange;
 import dev.koi.core.raft.RaftState;
 import dev.koi.core.reason.English;
 import dev.koi.core.reason.RaftReason;
+import dev.koi.core.store.Command;
 import dev.koi.core.time.Moment;
 import dev.koi.node.consensus.Fate;
 import dev.koi.node.quorum.raft.Member;
@@ -87,11 +90,31 @@ final class MemberDesk {
 
   private void remove(String name, Moment now, Reply reply) {
     Optional<MemberId> found = named(name);
-    if (found.isEmpty()) {
+    JoinRecords records = new JoinRecords(member.state().store());
+    NodeName node = found.map(MemberId::name).orElseGet(() -> new NodeName(name));
+    if (records.pending().contains(node)) { // first, or the leader would add it again
+      forget(JoinRecords.clearPending(node), node, reply);
+    } else if (found.isEmpty() && records.node(node) != null) {
+      forget(JoinRecords.forget(node), node, reply);
+    } else if (found.isEmpty()) {
       unknown(name, reply);
     } else {
       change(new MembersChange.Remove(found.get()), name + " is no member any more", now, reply);
     }
+  }
+
+  /** Removes a record of a node that joined. A member is then removed in a second round. */
+  private void forget(Command record, NodeName node, Reply reply) {
+    MemberAdmission.write(
+        member,
+        record,
+        done -> {
+          if (done && named(node.text()).isEmpty()) {
+            reply.with(Response.done(node + " was no member, and the cluster no longer expects it"));
+          } else {
+            reply.again();
+          }
+        });
   }
 
   private void promote(String name, Moment now, Reply reply) {

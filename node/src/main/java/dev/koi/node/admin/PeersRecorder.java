@@ -39,7 +39,7 @@ final class PeersRecorder {
   void step(Member member, Moment now) {
     if (saving != null
         || now.isBefore(notBefore)
-        || member.raft().leader() == null
+        || (member.raft().leader() == null && !member.leads())
         || !new JoinRecords(member.state().store()).exist()) {
       return;
     }

@@ -452,7 +452,8 @@ public final class RequestRouter {
           MEMBER_PROMOTE,
           MEMBER_TRANSFER ->
           store.isMine(request);
-      case RECONFIGURE, PACKAGE_INIT -> request.node() == null || self.id().equals(named(request));
+      case RECONFIGURE, PACKAGE_INIT, KEY_UPDATE ->
+          request.node() == null || self.id().equals(named(request));
       case EVENTS -> self.isElector(); // everyone tells it
       default ->
           request.command().changesTheCluster() ? cluster.isQuorateLeader(now) : cluster.leads();

@@ -14,11 +14,14 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.AnswerPager;
+import dev.koi.node.admin.BackupHandler;
 import dev.koi.node.admin.DeclarationServer;
 import dev.koi.node.admin.EventsHandler;
 import dev.koi.node.admin.FromAfar;
 import dev.koi.node.admin.GroupDeclarer;
 import dev.koi.node.admin.JoinService;
+import dev.koi.node.admin.KeyPlanHandler;
+import dev.koi.node.admin.KeyUpdateHandler;
 import dev.koi.node.admin.LocalHandler;
 import dev.koi.node.admin.Orders;
 import dev.koi.node.admin.Owed;
@@ -111,6 +114,8 @@ public final class Daemon implements Handler {
   private final DeclarationServer declarations;
   private final FromAfar fromAfar;
   private final JoinService joins;
+  private final KeyUpdateHandler keys;
+  private final BackupHandler backups;
   private final HealthMonitor health;
   private final RequestRouter counter;
   private final Mail mail;
@@ -200,6 +205,11 @@ public final class Daemon implements Handler {
     counter.register(new PackageOrders(cluster, election, diary));
     counter.register(new PackageStatusHandler(new PackageList(cluster)));
     counter.register(new UpgradeHandler(self, election, store, links, diary));
+    this.keys = new KeyUpdateHandler(self, ports, links, diary, reloading::hasReadingUnderWay);
+    this.backups = new BackupHandler(self, store::member, ports);
+    counter.register(keys);
+    counter.register(new KeyPlanHandler(cluster, store::member, links));
+    counter.register(backups);
     this.telling = new Telling(self, post, chronicle);
     this.onlooker = new Onlooker(self, diary, runner::givingUp, election);
     Mail.Sides sides =
@@ -345,14 +355,17 @@ public final class Daemon implements Handler {
     switch (event) {
       case Event.Tick _ -> {}
       case Event.Arrived join -> news = begun && !departure.hasLeft() && joins.receive(join, now);
-      case Event.FileSaved f -> joins.saved(f, now);
+      case Event.FileSaved f -> {
+        joins.saved(f, now);
+        keys.saved(f);
+      }
       case Event.Saved s -> {
         memory.saved(s.ticket());
         runner.saved(now);
         begin(now);
       }
       case Event.SaveFailed f -> saveFailed(f, now);
-      case Event.Kept k -> news = store.kept(k.word(), now);
+      case Event.Kept k -> news = !backups.encoded(k.word()) && store.kept(k.word(), now);
       case Event.Ended e -> {
         if (!runner.ended(e, now)) {
           fences.ended(e, now);

@@ -36,6 +36,7 @@ public final class Reloading {
   private final Supplier<@Nullable String> lost;
   private final List<Waiting> waiting = new ArrayList<>();
   private long ticket;
+  private long arrived;
   private long lastRead;
   private boolean over;
 
@@ -99,6 +100,11 @@ public final class Reloading {
     return lastRead < ticket || declaring != null || queued != null || restarts();
   }
 
+  /** Whether files are being read, or were read and do not count yet. */
+  boolean hasReadingUnderWay() {
+    return arrived < ticket || declaring != null || queued != null || restarts();
+  }
+
   /** Whether this inside is to end for another. */
   boolean restarts() {
     return taking != null;
@@ -155,6 +161,7 @@ public final class Reloading {
    * @return what counts from now on in place; null: nothing changes in place
    */
   Reread.@Nullable Fresh reread(Event.Reread event, Moment now) {
+    arrived = Math.max(arrived, event.ticket());
     lastRead = Math.max(lastRead, event.ticket());
     if (over) {
       return null;

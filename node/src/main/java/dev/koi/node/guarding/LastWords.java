@@ -41,8 +41,8 @@ public final class LastWords {
   }
 
   /**
-   * Grows when {@link #of} would be other than before: an elector more or less, or another address. The key
-   * that seals stays for as long as the daemon does.
+   * Grows when {@link #of} would be other than before: an elector more or less, another address, or
+   * another key.
    */
   long revision() {
     if (!isAsBefore()) {

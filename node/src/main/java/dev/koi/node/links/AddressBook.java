@@ -129,6 +129,13 @@ final class AddressBook {
     }
   }
 
+  List<InetSocketAddress> configured() {
+    return routes.values().stream()
+        .filter(route -> route.configured && !route.isMulticast())
+        .map(route -> route.address)
+        .toList();
+  }
+
   boolean isConfigured(InetSocketAddress address) {
     Route route = routes.get(address);
     return route != null && route.configured;

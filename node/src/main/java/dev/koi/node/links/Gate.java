@@ -49,7 +49,6 @@ final class Gate {
   /** Other starts with this node's own id. They are challenged, and never believed. */
   private final Peer ownId;
 
-  private @Nullable SecretKey ownKey;
 
   Gate(int cluster, Start self, KeyRing ring, AddressBook addresses, Entropy entropy) {
     this.cluster = cluster;
@@ -146,7 +145,7 @@ final class Gate {
     return peers.values();
   }
 
-  /** A peer that is believed stays so: its key was made of one that it may still seal with. */
+  /** A peer that is believed stays so: its datagrams say with which key they are sealed. */
   void open(KeyRing next) {
     ring = next;
   }
@@ -191,9 +190,7 @@ final class Gate {
       tally.limited++;
       return null;
     }
-    if (ownKey == null) {
-      ownKey = ring.keyOf(header.hint(), self);
-    }
+    SecretKey ownKey = ring.keyOf(header.hint(), self);
     Frame.Addressed opened = ownKey == null ? null : open(arrival, header, ownKey);
     return opened == null ? null : new Entry.Ours(opened.frame());
   }
@@ -210,7 +207,8 @@ final class Gate {
       tally.limited++;
       return null;
     }
-    Frame.Addressed opened = open(arrival, header, session.key);
+    SecretKey key = session.key(ring, header);
+    Frame.Addressed opened = key == null ? null : open(arrival, header, key);
     if (opened == null || !isForUs(opened)) {
       return null;
     }
@@ -230,7 +228,7 @@ final class Gate {
     }
     Salt salt = header.start().salt();
     Peer.Pending pending = peer.pending(salt, now);
-    SecretKey key = pending == null ? ring.keyOf(header.hint(), header.start()) : pending.key;
+    SecretKey key = ring.keyOf(header.hint(), header.start());
     Frame.Addressed opened = key == null ? null : open(arrival, header, key);
     if (key == null || opened == null || !isForUs(opened)) {
       return null;
@@ -258,7 +256,7 @@ final class Gate {
         }
         peers.put(peer.id, peer);
       }
-      pending = peer.begin(salt, key, entropy.draw(), now);
+      pending = peer.begin(salt, entropy.draw(), now);
     }
     boolean ask = pending.ask(arrival.from(), now);
     return new Entry.Unproven(

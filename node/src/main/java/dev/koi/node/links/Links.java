@@ -183,9 +183,19 @@ public final class Links {
     return late == null ? now : late;
   }
 
-  /** Datagrams are opened with these keys from now on, of which the one that seals is as before. */
+  /**
+   * Datagrams are opened with these keys from now on, and sealed with the first. A node of the first release
+   * cannot follow a change of that one within a start.
+   */
   public void keys(KeyRing ring) {
     gate.open(ring);
+    sealer.rekey(ring);
+    tickets.rekey(ring);
+  }
+
+  /** The addresses that the configuration lists or its host names lead to, without multicast groups. */
+  public List<InetSocketAddress> configured() {
+    return addresses.configured();
   }
 
   /** Every way to a peer that was ever heard, by peer. */

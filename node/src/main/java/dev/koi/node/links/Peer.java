@@ -6,6 +6,8 @@ import dev.koi.core.time.Moment;
 import dev.koi.wire.frame.Assembler;
 import dev.koi.wire.frame.DatagramSize;
 import dev.koi.wire.frame.ReplayWindow;
+import dev.koi.wire.seal.Header;
+import dev.koi.wire.seal.KeyRing;
 import dev.koi.wire.seal.Salt;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -123,12 +125,12 @@ final class Peer {
   }
 
   /** A start that is new to us; its number is drawn afresh each time, so that no old echo fits. */
-  Pending begin(Salt salt, SecretKey key, long nonce, Moment now) {
+  Pending begin(Salt salt, long nonce, Moment now) {
     pending.remove(salt);
     if (pending.size() >= PENDING) {
       pending.remove(pending.keySet().iterator().next());
     }
-    Pending begun = new Pending(salt, key, nonce, now);
+    Pending begun = new Pending(salt, nonce, now);
     pending.put(salt, begun);
     return begun;
   }
@@ -147,7 +149,7 @@ final class Peer {
       believed.add(proven.salt);
     }
     refused.remove(proven.salt);
-    session = new Session(proven.salt, proven.key, counter, now);
+    session = new Session(proven.salt, counter, now);
     session.heardAt(from, now);
     pending.clear();
   }
@@ -169,19 +171,28 @@ final class Peer {
   static final class Session {
 
     final Salt salt;
-    final SecretKey key;
     final ReplayWindow window;
     final DatagramSize size;
     final Assembler assembler = new Assembler();
     private final List<InetSocketAddress> addresses = new ArrayList<>();
     Moment heard;
+    private int hint;
+    private @Nullable SecretKey key;
 
-    Session(Salt salt, SecretKey key, long counter, Moment now) {
+    Session(Salt salt, long counter, Moment now) {
       this.salt = salt;
-      this.key = key;
       window = new ReplayWindow(counter);
       size = DatagramSize.acceptedBy(counter);
       heard = now;
+    }
+
+    /** The key of a datagram of this start, which changes when the cluster key is rotated. */
+    @Nullable SecretKey key(KeyRing ring, Header header) {
+      if (key == null || hint != header.hint()) {
+        hint = header.hint();
+        key = ring.keyOf(hint, header.start());
+      }
+      return key;
     }
 
     void heardAt(InetSocketAddress from, Moment now) {
@@ -199,14 +210,12 @@ final class Peer {
     private static final int ADDRESSES = 8;
 
     final Salt salt;
-    final SecretKey key;
     final long nonce;
     private final Moment begun;
     private final Map<InetSocketAddress, Moment> asked = new LinkedHashMap<>();
 
-    private Pending(Salt salt, SecretKey key, long nonce, Moment begun) {
+    private Pending(Salt salt, long nonce, Moment begun) {
       this.salt = salt;
-      this.key = key;
       this.nonce = nonce;
       this.begun = begun;
     }

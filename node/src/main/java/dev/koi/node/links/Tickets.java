@@ -17,6 +17,7 @@ public final class Tickets {
 
   private final Sealer sealer;
   private final AddressBook addresses;
+  private long rekeyed;
 
   Tickets(KeyRing ring, int cluster, Start start, AddressBook addresses) {
     this.sealer = Sealer.ofTickets(ring, cluster, start);
@@ -32,8 +33,12 @@ public final class Tickets {
     return addresses.known(to).stream().map(address -> new Ticket(address, datagram)).toList();
   }
 
-  /** Grows when some node is known at other addresses than before. */
+  void rekey(KeyRing ring) {
+    rekeyed += sealer.rekey(ring) ? 1 : 0;
+  }
+
+  /** Grows when some node is known at other addresses than before, or another key seals. */
   public long revision() {
-    return addresses.revision();
+    return addresses.revision() + rekeyed;
   }
 }

@@ -3,6 +3,7 @@ package dev.koi.node.port;
 import dev.koi.wire.config.Changed;
 import dev.koi.wire.config.PeersFile;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The configuration's files, and what follows them that is not the daemon's own. */
 public interface ConfigFiles {
@@ -18,4 +19,9 @@ public interface ConfigFiles {
 
   /** Replaces the peers file, durably; exactly one {@link Event.FileSaved} of this ticket follows. */
   void savePeers(PeersFile peers, long ticket);
+
+  /** Null where the keys do not come from a file that can be written. */
+  default @Nullable KeyFiles keyFiles() {
+    return null;
+  }
 }

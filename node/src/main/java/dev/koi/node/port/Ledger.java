@@ -1,5 +1,6 @@
 package dev.koi.node.port;
 
+import dev.koi.core.agreed.HighWater;
 import dev.koi.core.founding.Draft;
 import dev.koi.core.name.MemberId;
 import dev.koi.core.raft.Bytes;
@@ -25,6 +26,21 @@ public interface Ledger {
 
   /** The journal, as the process began; null: there is none yet, or more was persisted since. */
   @Nullable Found found();
+
+  /**
+   * What is known of the store that this one has replaced.
+   *
+   * @param highWater what that one had granted (SAFETY E11)
+   * @param left its uuid, if this node has left it to join another one
+   */
+  record Origin(HighWater highWater, @Nullable UUID left) {
+    public static final Origin NONE = new Origin(HighWater.NONE, null);
+  }
+
+  /** {@link Origin#NONE} unless the store was begun by a recovery. */
+  default Origin origin() {
+    return Origin.NONE;
+  }
 
   /** What was kept while there was none, as the process began; null if nothing was. */
   @Nullable Draft draft();

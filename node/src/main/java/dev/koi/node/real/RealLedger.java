@@ -41,6 +41,7 @@ public final class RealLedger implements Ledger, AutoCloseable {
   private JournalFolder journal;
   private @Nullable Found found;
   private final @Nullable Draft draft;
+  private final Origin origin;
   private volatile @Nullable JournalWriter writer;
 
   /** What was to be there before there is a journal, and is not. */
@@ -66,6 +67,7 @@ public final class RealLedger implements Ledger, AutoCloseable {
           folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       DurableFolder.sync(stateFolder);
     }
+    origin = StoreRecovery.origin(folder);
     journal = JournalFolder.openTimed(folder, flushed);
     Note.Identity identity = journal.identity();
     found =
@@ -84,6 +86,11 @@ public final class RealLedger implements Ledger, AutoCloseable {
   @Override
   public @Nullable Draft draft() {
     return draft;
+  }
+
+  @Override
+  public Origin origin() {
+    return origin;
   }
 
   private @Nullable Draft readDraft() throws IOException {

@@ -36,6 +36,7 @@ import dev.koi.node.real.RealFolders;
 import dev.koi.node.real.RealLedger;
 import dev.koi.node.real.RealNames;
 import dev.koi.node.real.RealScripts;
+import dev.koi.node.real.StoreRecovery;
 import dev.koi.node.real.UdpDatagrams;
 import dev.koi.node.state.EarlierRun;
 import dev.koi.node.systemd.Systemd;
@@ -241,6 +242,9 @@ final class House implements AutoCloseable {
   }
 
   private RealLedger ledger(Reread.Fresh plan, Path stateFolder) throws CannotStart, IOException {
+    new StoreRecovery(
+            stateFolder, plan.name(), plan.configuration().cluster(), text -> journal.say(Level.WARN, text))
+        .run(clock.wall());
     RealLedger ledger;
     try {
       ledger = new RealLedger(stateFolder, loop, measurements);

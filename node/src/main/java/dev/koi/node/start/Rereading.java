@@ -4,26 +4,34 @@ import dev.koi.node.log.Words;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Journal;
+import dev.koi.node.port.KeyFiles;
 import dev.koi.node.port.Reread;
+import dev.koi.wire.backup.RecoveryRequest;
 import dev.koi.wire.config.Changed;
 import dev.koi.wire.config.OnReload;
 import dev.koi.wire.config.PeersFile;
+import dev.koi.wire.keys.KeyFile;
+import dev.koi.wire.seal.KeyRing;
 import dev.koi.wire.text.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the files again, in a thread of its own: disks and name servers take their time. By what the node
  * goes is remembered through all insides of a process, and is the matter of the one thread that they live
  * in: what was read is compared only when its turn has come, whatever was taken up or given up meanwhile.
  */
-final class Rereading implements ConfigFiles, AutoCloseable {
+final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
 
   private final Reader reader;
   private final Consumer<Event> inbox;
@@ -34,6 +42,9 @@ final class Rereading implements ConfigFiles, AutoCloseable {
 
   private final List<Consumer<Reread.Fresh>> observers = new ArrayList<>();
   private volatile Reread.Fresh current;
+
+  /** Whether the last reading found a request to replace the store, which takes a restart. */
+  private volatile boolean recovering;
 
   Rereading(
       Reader reader, Reread.Fresh first, Consumer<Event> inbox, Journal journal, Logging.Open log) {
@@ -46,7 +57,56 @@ final class Rereading implements ConfigFiles, AutoCloseable {
 
   @Override
   public void read(long ticket) {
-    thread.execute(() -> inbox.accept(new Event.Reread(ticket, reader.read())));
+    thread.execute(
+        () -> {
+          recovering = isRecoveryRequested();
+          inbox.accept(new Event.Reread(ticket, reader.read()));
+        });
+  }
+
+  private boolean isRecoveryRequested() {
+    try {
+      RecoveryRequest request = RecoveryRequest.read(Path.of(current.configuration().node().stateDir()));
+      return request != null && !request.isExpired(Instant.now());
+    } catch (IOException e) {
+      journal.say(Journal.Level.ERROR, Words.of(e));
+      return false;
+    }
+  }
+
+  @Override
+  public KeyFiles keyFiles() {
+    return this;
+  }
+
+  @Override
+  public void save(KeyFile expected, KeyFile next, long ticket) {
+    Path file = Path.of(Objects.requireNonNull(current.configuration().cluster().keyfile()));
+    thread.execute(() -> inbox.accept(new Event.FileSaved(ticket, replace(file, expected, next))));
+  }
+
+  /** Why the file was not replaced; null if it was. Nodes on one machine may share it. */
+  private static @Nullable String replace(Path file, KeyFile expected, KeyFile next) {
+    try {
+      KeyFile found = KeyFile.read(file);
+      if (!found.equals(expected) && !found.equals(next)) {
+        return file + " has changed since koinode read it; run `koi reconfigure` there";
+      }
+      UserPrincipal owner = Files.getOwner(file);
+      AtomicFile.write(file, next.text(), AtomicFile.PRIVATE);
+      if (!owner.equals(Files.getOwner(file))) {
+        Files.setOwner(file, owner);
+      }
+      return null;
+    } catch (IOException e) {
+      return "cannot replace " + file + ": " + Words.of(e);
+    }
+  }
+
+  @Override
+  public void taken(KeyRing keys) {
+    Reread.Fresh was = current;
+    current = new Reread.Fresh(was.configuration(), was.stated(), was.name(), keys, was.warnings());
   }
 
   /**
@@ -65,6 +125,9 @@ final class Rereading implements ConfigFiles, AutoCloseable {
           new Changed(
               password ? "cluster.password" : "cluster.keyfile",
               seals ? OnReload.IN_PLACE : OnReload.RESTART));
+    }
+    if (recovering) {
+      changes.add(new Changed("the store", OnReload.RESTART));
     }
     return changes;
   }

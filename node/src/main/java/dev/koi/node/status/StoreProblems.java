@@ -157,7 +157,7 @@ final class StoreProblems {
                 "this elector belongs to another store, " + seat.home(),
                 name,
                 null,
-                "give it the cluster.id of its own, or empty its store: then it joins this one"));
+                "give it the cluster.id of its own, or run `koi rejoin` there: then it joins this one"));
       } else if (seat.home() != null && member(peer, member) == null) {
         problems.add(
             new Problem(

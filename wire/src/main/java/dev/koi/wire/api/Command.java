@@ -115,6 +115,9 @@ public enum Command {
       Access.READ),
   UPGRADE_FINALIZE(
       "upgrade finalize", "", "enable the new formats; cannot be undone", AnsweredBy.LEADER, Access.ORDER),
+  KEY_PLAN("key plan", "", "the nodes of a key rotation", AnsweredBy.LEADER, Access.ORDER),
+  KEY_UPDATE("key update", "", "one step of a key rotation on one node", AnsweredBy.NODE, Access.ORDER),
+  BACKUP_READ("backup read", "", "a piece of a backup", AnsweredBy.LEADER, Access.READ),
   PACKAGE_INIT("package init", "NAME", "declare a package as a group", AnsweredBy.NODE, Access.ORDER),
   PACKAGE_RUN(
       "package run", "NAME", "make this node a candidate for a package", AnsweredBy.LEADER, Access.ORDER),
@@ -203,7 +206,7 @@ public enum Command {
   /** Whether daemons of feature level 1 know it. */
   public boolean existsAtLevel1() {
     return switch (this) {
-      case REPLICA_FORGET -> false;
+      case REPLICA_FORGET, KEY_PLAN, KEY_UPDATE, BACKUP_READ -> false;
       case GROUP_LIST, GROUP_SHOW, MOVE, DRAIN, UNDRAIN, UPGRADE_STATUS, UPGRADE_FINALIZE, PACKAGE_INIT,
           PACKAGE_RUN, PACKAGE_STOP, PACKAGE_STATUS, PACKAGE_CHECK, PACKAGE_REMOVE ->
           false;
@@ -214,6 +217,14 @@ public enum Command {
   /** Whether it leads to a new master, and so takes {@code --accept-data-loss}. */
   public boolean choosesMaster() {
     return this == PROMOTE || this == MOVE || this == ELECT;
+  }
+
+  /**
+   * Whether it is a step of a longer command and has no verb of its own. It takes {@link Request#argument},
+   * and the message of its answer is data. A step may carry a key: offer it only to those who have one.
+   */
+  public boolean isStep() {
+    return this == KEY_PLAN || this == KEY_UPDATE || this == BACKUP_READ;
   }
 
   /** Whether it is about the store, and says what in a {@link KvRequest}. */

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param summary for a status of many groups: omit the candidates, and the services that are well and idle
  * @param page the {@link PageView#next} of an answer to the same request; null: the answer from its start
  * @param acceptDataLoss for promote, move and elect: the next master may lack acknowledged writes
+ * @param argument of a {@link Command#isStep step}; null for all other commands
  */
 @Json
 public record Request(
@@ -45,7 +46,8 @@ public record Request(
     long forMillis,
     boolean summary,
     @Nullable String page,
-    boolean acceptDataLoss) {
+    boolean acceptDataLoss,
+    @Nullable String argument) {
 
   public static final int VERSION = 1;
   public static final int SCOPED_VERSION = 2;
@@ -99,6 +101,9 @@ public record Request(
     if (kv != null) {
       KvFields.check(command, kv);
     }
+    if (argument != null && !command.isStep()) {
+      throw new IllegalArgumentException(command.word() + " takes no argument");
+    }
     if (acceptDataLoss && !command.choosesMaster()) {
       throw new IllegalArgumentException(command.word() + " takes no acceptDataLoss");
     }
@@ -137,14 +142,14 @@ public record Request(
       @Nullable String page) {
     this(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, page, false);
+        summary, page, false, null);
   }
 
   /** The same with {@code --accept-data-loss}. */
   public Request acceptingDataLoss() {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, page, true);
+        summary, page, true, argument);
   }
 
   /** A request without a duration, for the whole answer. */
@@ -196,14 +201,14 @@ public record Request(
   public Request summarized() {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        true, page, acceptDataLoss);
+        true, page, acceptDataLoss, argument);
   }
 
   /** The same, asking for a further page of its answer. */
   public Request atPage(String next) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, next, acceptDataLoss);
+        summary, next, acceptDataLoss, argument);
   }
 
   /** The command about nothing in particular, waiting as long as the daemon thinks right. */
@@ -221,7 +226,7 @@ public record Request(
   public Request aboutNode(String named) {
     return new Request(
         version, command, named, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, page, acceptDataLoss);
+        summary, page, acceptDataLoss, argument);
   }
 
   /** Maintenance on or off. */
@@ -244,14 +249,21 @@ public record Request(
   public Request with(KvRequest words) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, words, events, by, forMillis,
-        summary, page, acceptDataLoss);
+        summary, page, acceptDataLoss, argument);
+  }
+
+  /** The same step with its argument, and how long it may take; zero: the daemon's own bound. */
+  public Request with(String text, Duration timeout) {
+    return new Request(
+        version, command, node, group, reason, force, noWait, timeout.toMillis(), on, kv, events, by,
+        forMillis, summary, page, acceptDataLoss, text);
   }
 
   /** The same, asked by this one; null: nobody knows by whom. */
   public Request by(@Nullable String who) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, who, forMillis,
-        summary, page, acceptDataLoss);
+        summary, page, acceptDataLoss, argument);
   }
 
   /** Whether it does no harm to ask it again, of whomever, when no answer came. */

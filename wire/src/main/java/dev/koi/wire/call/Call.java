@@ -125,14 +125,14 @@ public final class Call {
     if (known != null && !known.window.isFresh(header.counter())) {
       return List.of();
     }
-    SecretKey key = known == null ? ring.keyOf(header.hint(), header.start()) : known.key;
+    SecretKey key = ring.keyOf(header.hint(), header.start()); // may change in a rotation
     byte[] plain = key == null ? null : opener.open(datagram, header, key);
     Frame.Addressed opened = plain == null ? null : Frame.read(plain);
     if (key == null || opened == null || !plan.self().node().equals(opened.to())) {
       return List.of();
     }
     DatagramSize size = DatagramSize.acceptedBy(header.counter());
-    Server speaker = known == null ? new Server(header.start(), key, size, from, now) : known;
+    Server speaker = known == null ? new Server(header.start(), size, from, now) : known;
     speaker.window.use(header.counter());
     if (known != null) {
       known.at = from;

@@ -8,7 +8,6 @@ import dev.koi.wire.frame.ReplayWindow;
 import dev.koi.wire.seal.Start;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import javax.crypto.SecretKey;
 
 /** The one start of a daemon that is asked. */
 final class Server {
@@ -17,7 +16,6 @@ final class Server {
   private static final Duration PROOF = Duration.ofMillis(50);
 
   final Start start;
-  final SecretKey key;
   final DatagramSize size;
   final Assembler assembler = new Assembler();
   final Pause pause;
@@ -30,9 +28,8 @@ final class Server {
   private long proven;
   private Moment provenAt;
 
-  Server(Start start, SecretKey key, DatagramSize size, InetSocketAddress at, Moment now) {
+  Server(Start start, DatagramSize size, InetSocketAddress at, Moment now) {
     this.start = start;
-    this.key = key;
     this.size = size;
     this.at = at;
     this.heard = now;

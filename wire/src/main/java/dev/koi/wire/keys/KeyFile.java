@@ -38,9 +38,9 @@ public record KeyFile(List<Key> keys, @Nullable Key pinnedSecret, @Nullable Stri
 
   static final String SERVICE_SECRET_PURPOSE = "koi service secret";
 
-  private static final String DIRECTIVE = ";! ";
+  static final String DIRECTIVE = ";! ";
   private static final String SERVICE_SECRET = "service-secret";
-  private static final String ROTATING_TO = "rotating-to";
+  static final String ROTATING_TO = "rotating-to";
 
   private static final int LARGEST_BYTES = 64 * 1024;
 

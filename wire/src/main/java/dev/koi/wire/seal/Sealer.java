@@ -14,9 +14,9 @@ public final class Sealer {
   public static final int MAX_PLAIN = Header.MAX_DATAGRAM - Header.OVERHEAD;
 
   private final int cluster;
-  private final int hint;
+  private int hint;
   private final Start start;
-  private final SecretKey key;
+  private SecretKey key;
   private final Header.Kind kind;
   private final Gcm gcm;
   private long counter;
@@ -28,9 +28,25 @@ public final class Sealer {
     this.kind = kind;
     counter = kind == Header.Kind.TICKET ? 0 : Header.ACCEPTS_SMALL_FRAGMENTS;
     hint = ring.sealingHint();
-    key =
-        Objects.requireNonNull(
-            kind == Header.Kind.TICKET ? ring.ticketKeyOf(hint, start) : ring.keyOf(hint, start));
+    key = keyOf(ring);
+  }
+
+  private SecretKey keyOf(KeyRing ring) {
+    return Objects.requireNonNull(
+        kind == Header.Kind.TICKET ? ring.ticketKeyOf(hint, start) : ring.keyOf(hint, start));
+  }
+
+  /**
+   * Seals with this ring's first key from now on. The counter goes on, so receivers keep their replay windows
+   * and no nonce is used twice.
+   *
+   * @return whether that is another key than before
+   */
+  public boolean rekey(KeyRing ring) {
+    boolean other = ring.sealingHint() != hint;
+    hint = ring.sealingHint();
+    key = keyOf(ring);
+    return other;
   }
 
   /** Of a node. */

@@ -84,6 +84,7 @@ public final class StoreSide implements MetadataLog {
     if (ledger == null) {
       return;
     }
+    memory.heard(ledger.origin().highWater());
     Ledger.Found found = ledger.found();
     if (found != null) {
       member = new Member(found, self, ports, post, diary, places);
@@ -383,6 +384,10 @@ public final class StoreSide implements MetadataLog {
         known = known.max(peer.card().highWater());
       }
     }
+    UUID left = ledger == null ? null : ledger.origin().left();
+    if (left != null && isLeaving(left, others, now)) {
+      others.removeIf(other -> left.equals(other.seat().home()));
+    }
     List<NodeName> listed = self.configuration().cluster().electors();
     known = known.max(HighWater.ofLevel(LevelPolicy.ofFounders(listed, heard.fresh(now, self.patience()))));
     memory.heard(known);
@@ -409,6 +414,12 @@ public final class StoreSide implements MetadataLog {
         begin(new Ledger.Found(join.cluster(), fresh, Stored.joiner()));
       }
     }
+  }
+
+  /** After {@code koi rejoin}: the old store is joined again only if no other one is heard for a while. */
+  private boolean isLeaving(UUID left, List<Founding.Other> others, Moment now) {
+    return now.isBefore(self.began().plus(LOOKS_EACH))
+        || others.stream().map(other -> other.seat().home()).anyMatch(h -> h != null && !h.equals(left));
   }
 
   private void begin(Ledger.Found blank) {

@@ -1,0 +1,260 @@
+package dev.koi.cli.command;
+
+import dev.koi.cli.command.Manual.Page;
+import dev.koi.cli.command.Manual.Purpose;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.ExitCode;
+import dev.koi.wire.api.MembersView;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.backup.Backup;
+import dev.koi.wire.backup.RecoveryRequest;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.text.BoundedFile;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The commands that replace this node's store. Each leaves a {@link RecoveryRequest} for koinode.
+ */
+abstract class RecoveryCommand implements Callable<Integer>, Documented {
+
+  private static final String OTHERS =
+      "On every other voter that still exists, run `koi rejoin`; no master is elected while one of"
+          + " them runs with the old store.\n"
+          + "New machines join with `koi join-token`; `koi member remove NAME` forgets a lost"
+          + " one.\n"
+          + "A replicated service waits for `koi promote NODE --accept-data-loss`; see `koi"
+          + " status`.";
+
+  final Options options;
+  final World world;
+  final Steps steps;
+
+  private final RecoveryRequest.Kind kind;
+
+  @Option(names = "--yes", description = "Do not ask; needed where there is no terminal.")
+  private boolean yes;
+
+  RecoveryCommand(RecoveryRequest.Kind kind, Options options, World world) {
+    this.kind = kind;
+    this.options = options;
+    this.world = world;
+    this.steps = new Steps(options, world);
+  }
+
+  /**
+   * What is asked for.
+   *
+   * @param question to which the administrator must say yes
+   * @param backup the file's bytes, for a restore
+   * @param next what to do afterwards
+   */
+  @SuppressWarnings("ArrayRecordComponent") // passed on, and never compared
+  record Intent(String question, byte @Nullable [] backup, String next) {}
+
+  /** Checks all that can be checked; changes nothing. */
+  abstract Intent check(Path stateFolder) throws IOException, Steps.Failed;
+
+  @Override
+  public final Integer call() {
+    Reply reply = new Reply("koi " + kind.word(), options, world);
+    try {
+      Configuration configuration = LocalConfiguration.load(options);
+      if (!configuration.cluster().hasStore() || !configuration.node().elector()) {
+        return reply.failed(
+            "this node keeps no store: it needs `elector true` and cluster.electors");
+      }
+      Path folder = Path.of(configuration.node().stateDir());
+      Intent intent = check(folder);
+      options.yes = yes;
+      Response refusal = Consent.refusal(intent.question(), options, world);
+      if (refusal != null) {
+        Steps.message(refusal);
+      }
+      if (!Files.isDirectory(folder)) {
+        Files.createDirectories(folder);
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+      }
+      boolean running = steps.ask(Request.of(Command.LOCAL)).code() == ExitCode.DONE;
+      new RecoveryRequest(kind, Instant.now()).write(folder, intent.backup());
+      String kept =
+          "The earlier store, if any, is kept as " + folder.resolve("store.old-DATE") + ".\n";
+      if (!running) {
+        return reply.done(
+            "Prepared. Start koinode within an hour to carry it out. " + kept + intent.next());
+      }
+      restart(folder);
+      return reply.done("Done. " + kept + intent.next());
+    } catch (IOException e) {
+      return reply.failed(Problems.of(e));
+    } catch (Steps.Failed e) {
+      return e.report(reply);
+    }
+  }
+
+  /** A reload that finds the request stops the node's services and opens the store anew. */
+  private void restart(Path folder) throws IOException, Steps.Failed {
+    steps.progress("stopping this node's services and replacing its store");
+    Response response = steps.ask(Request.of(Command.RECONFIGURE));
+    if (Files.exists(RecoveryRequest.file(folder))) {
+      RecoveryRequest.withdraw(folder);
+      throw new Steps.Failed(
+          response.refusal(),
+          "koinode did not take the request, so it is withdrawn: "
+              + response.message()
+              + "\nnext: stop koinode, run this command again, and start koinode");
+    }
+    Steps.message(response);
+  }
+
+  /**
+   * The names of the members if the store has a leader, asked of this node or else of the others.
+   */
+  final List<String> workingMembers() {
+    steps.progress("checking whether the cluster has a quorum");
+    MembersView view = steps.ask(Request.of(Command.MEMBER_LIST)).members();
+    return view == null
+        ? List.of()
+        : view.members().stream().map(m -> String.valueOf(m.name())).toList();
+  }
+
+  /** {@code koi restore}. */
+  @CommandLine.Command(name = "restore")
+  static final class Restore extends RecoveryCommand {
+
+    @Parameters(paramLabel = "FILE", description = "What 'koi backup' wrote.")
+    private Path file = Path.of("");
+
+    Restore(Options options, World world) {
+      super(RecoveryRequest.Kind.RESTORE, options, world);
+    }
+
+    @Override
+    public Page page() {
+      return new Page(
+          Purpose.STORE,
+          "Begins a new store on this node from a backup. Stop koinode on the other voters first,"
+              + " and run 'koi rejoin' there afterwards. This node's services are restarted, and"
+              + " its earlier store is kept. A damaged backup changes nothing.",
+          "koi restore /var/backups/koi.backup");
+    }
+
+    @Override
+    Intent check(Path stateFolder) throws IOException, Steps.Failed {
+      byte[] bytes;
+      String content;
+      try {
+        bytes = BoundedFile.read(file, Backup.MAX_BYTES);
+        content = BackupCommand.describe(Backup.decode(bytes));
+      } catch (Backup.Unusable | BoundedFile.Refused e) {
+        throw new IOException(
+            file + " cannot be restored: " + e.getMessage() + ". Nothing is changed.", e);
+      }
+      List<String> members = workingMembers();
+      boolean elsewhere =
+          members.size() == 1 && steps.ask(Request.of(Command.LOCAL)).code() != ExitCode.DONE;
+      if (members.size() > 1 || elsewhere) {
+        throw new Steps.Failed(
+            Refusal.NOT_ELIGIBLE,
+            "the cluster is running with a quorum ("
+                + String.join(", ", members)
+                + "), and a restore would begin a second one\n"
+                + "next: stop koinode on the other voters, and run this again");
+      }
+      return new Intent(
+          "Replace the cluster's state by "
+              + content
+              + "? Later changes are lost. Every node that this one"
+              + " cannot reach must be off, or there can be two masters.",
+          bytes,
+          OTHERS);
+    }
+  }
+
+  /** {@code koi force-new-cluster}. */
+  @CommandLine.Command(name = "force-new-cluster")
+  static final class ForceNewCluster extends RecoveryCommand {
+
+    ForceNewCluster(Options options, World world) {
+      super(RecoveryRequest.Kind.FORCE_NEW_CLUSTER, options, world);
+    }
+
+    @Override
+    public Page page() {
+      return new Page(
+          Purpose.STORE,
+          "Makes this node the only voter after the quorum is lost for good. It begins a new store"
+              + " from this node's copy, which may lack the latest writes. The lost machines must"
+              + " be off: if they are only cut off, there will be two clusters and two masters.",
+          "koi force-new-cluster");
+    }
+
+    @Override
+    Intent check(Path stateFolder) throws IOException, Steps.Failed {
+      if (!hasJournal(stateFolder.resolve("store"))) {
+        throw new IOException(
+            "this node has no copy of the store; use another voter, or `koi restore`");
+      }
+      if (!workingMembers().isEmpty()) {
+        throw new Steps.Failed(
+            Refusal.NOT_ELIGIBLE,
+            "the cluster has a quorum, so nothing needs to be forced; `koi member remove` removes a"
+                + " lost voter");
+      }
+      return new Intent(
+          "Make this node the only voter? Every node that it cannot reach must be off and stay off,"
+              + " or there will be two masters.",
+          null,
+          OTHERS);
+    }
+
+    private static boolean hasJournal(Path store) throws IOException {
+      try (DirectoryStream<Path> bases = Files.newDirectoryStream(store, "*.base")) {
+        return bases.iterator().hasNext();
+      } catch (NoSuchFileException _) {
+        return false;
+      }
+    }
+  }
+
+  /** {@code koi rejoin}. */
+  @CommandLine.Command(name = "rejoin")
+  static final class Rejoin extends RecoveryCommand {
+
+    Rejoin(Options options, World world) {
+      super(RecoveryRequest.Kind.REJOIN, options, world);
+    }
+
+    @Override
+    public Page page() {
+      return new Page(
+          Purpose.STORE,
+          "Sets this node's store aside and gets a new copy from the cluster. Run it on the other"
+              + " voters after 'koi restore' or 'koi force-new-cluster', or on one whose store is"
+              + " damaged. The node gets its vote back by itself.",
+          "koi rejoin");
+    }
+
+    @Override
+    Intent check(Path stateFolder) {
+      return new Intent(
+          "Set this node's copy of the store aside, and take the cluster's? Its services are"
+              + " restarted.",
+          null,
+          "`koi member list` shows when this node votes again.");
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package dev.koi.cli.command;
+
+import dev.koi.wire.api.ExitCode;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** For commands that make several requests to the daemon, and say how far they are. */
+final class Steps {
+
+  private final Options options;
+  private final World world;
+
+  Steps(Options options, World world) {
+    this.options = options;
+    this.world = world;
+  }
+
+  /** A request that was refused, or a step that cannot be done. */
+  static final class Failed extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final Refusal refusal;
+
+    Failed(@Nullable Refusal refusal, String text) {
+      super(text);
+      this.refusal = refusal == null ? Refusal.FAILED : refusal;
+    }
+
+    int report(Reply reply) {
+      return reply.refused(refusal, String.valueOf(getMessage()));
+    }
+
+    /** The same with text before and behind it. */
+    Failed within(String before, String behind) {
+      return new Failed(refusal, before + getMessage() + behind);
+    }
+  }
+
+  /** Requests are not traced with {@code -d}: some carry keys. */
+  Response ask(Request request) {
+    Options quiet = new Options();
+    quiet.files.addAll(options.files);
+    PrintStream nowhere =
+        new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+    return new Asking(
+            world.into(nowhere), new QuickLine(request.command(), List.of(), false, quiet))
+        .answer(request);
+  }
+
+  /** The message of an answer that is no refusal. */
+  String order(Request request) throws Failed {
+    return message(ask(request));
+  }
+
+  static String message(Response response) throws Failed {
+    String message = Objects.requireNonNullElse(response.message(), "");
+    if (response.code() != ExitCode.DONE) {
+      throw new Failed(response.refusal(), message);
+    }
+    return message;
+  }
+
+  /** Progress is for people: it goes to standard error, and there is none with {@code -o json}. */
+  void progress(String line) {
+    if (options.format != Options.Format.JSON) {
+      world.err().println(line);
+      world.err().flush();
+    }
+  }
+
+  static void pause(Duration time) throws Failed {
+    try {
+      Thread.sleep(time);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new Failed(Refusal.FAILED, "interrupted");
+    }
+  }
+}

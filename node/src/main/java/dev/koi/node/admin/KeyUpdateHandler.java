@@ -1,0 +1,143 @@
+package dev.koi.node.admin;
+
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Self;
+import dev.koi.node.events.Diary;
+import dev.koi.node.links.Links;
+import dev.koi.node.port.Event;
+import dev.koi.node.port.KeyFiles;
+import dev.koi.node.port.Ports;
+import dev.koi.node.status.Reply;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.keys.BadKeyFile;
+import dev.koi.wire.keys.Key;
+import dev.koi.wire.keys.KeyFile;
+import dev.koi.wire.keys.KeyRotation;
+import dev.koi.wire.seal.KeyRing;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does one step of a key rotation on this node: first in the key file, then in the running links.
+ */
+public final class KeyUpdateHandler implements RequestHandler {
+
+  private final Self self;
+  private final Ports ports;
+  private final Links links;
+  private final Diary diary;
+  private final BooleanSupplier reloading;
+  private @Nullable Saving saving;
+
+  private record Saving(long ticket, KeyFile next, String done, Reply reply) {}
+
+  /** {@code reloading} says whether files were read whose keys may yet replace those of a step. */
+  public KeyUpdateHandler(
+      Self self, Ports ports, Links links, Diary diary, BooleanSupplier reloading) {
+    this.self = self;
+    this.ports = ports;
+    this.links = links;
+    this.diary = diary;
+    this.reloading = reloading;
+  }
+
+  @Override
+  public Set<Command> commands() {
+    return Set.of(Command.KEY_UPDATE);
+  }
+
+  @Override
+  public boolean keepsDeadline() {
+    return false;
+  }
+
+  @Override
+  public void handle(Request request, Moment deadline, Moment now, Reply reply) {
+    String text = self.settings().keys().keyFile();
+    KeyFiles files = ports.files().keyFiles();
+    if (text == null || files == null) {
+      reply.with(
+          Response.refused(
+              Refusal.NOT_ELIGIBLE,
+              "it uses cluster.password; only a key file (cluster.keyfile) can be rotated"));
+    } else if (saving != null || reloading.getAsBoolean()) {
+      reply.again();
+    } else {
+      try {
+        step(Objects.requireNonNullElse(request.argument(), ""), KeyFile.parse(text), files, reply);
+      } catch (BadKeyFile e) {
+        reply.with(Response.refused(Refusal.FAILED, String.valueOf(e.getMessage())));
+      }
+    }
+  }
+
+  private void step(String argument, KeyFile file, KeyFiles files, Reply reply) throws BadKeyFile {
+    String[] words = argument.split(" ", 2);
+    String operand = words.length == 2 ? words[1] : "";
+    KeyFile next;
+    String done;
+    switch (words[0]) {
+      case KeyRotation.SHOW -> {
+        Key pending = KeyRotation.pending(file);
+        reply.with(Response.done(pending == null ? "" : KeyRotation.line(pending)));
+        return;
+      }
+      case KeyRotation.ACCEPT -> {
+        Key key = KeyFile.parse(operand).sealing();
+        next = KeyRotation.accept(file, key);
+        done = "accepting key " + key.id();
+      }
+      case KeyRotation.SEAL -> {
+        next = KeyRotation.seal(file, operand);
+        done = "sending with key " + operand;
+      }
+      case KeyRotation.DROP -> {
+        next = KeyRotation.drop(file, operand);
+        done = "dropped all keys but " + operand;
+      }
+      default -> {
+        reply.with(
+            Response.refused(Refusal.MALFORMED, "key update takes show, accept, seal or drop"));
+        return;
+      }
+    }
+    if (next.equals(file)) {
+      reply.with(Response.done(done));
+    } else {
+      saving = new Saving(ports.entropy().draw(), next, done, reply);
+      files.save(file, next, saving.ticket());
+    }
+  }
+
+  public void saved(Event.FileSaved event) {
+    Saving was = saving;
+    if (was == null || was.ticket() != event.ticket()) {
+      return;
+    }
+    saving = null;
+    if (event.failure() != null) {
+      diary.error("Key rotation failed: " + event.failure());
+      was.reply().with(Response.refused(Refusal.FAILED, event.failure()));
+      return;
+    }
+    KeyRing ring = was.next().ring();
+    self.goBy(self.settings().with(self.configuration(), ring));
+    links.keys(ring);
+    Objects.requireNonNull(ports.files().keyFiles()).taken(ring);
+    diary.info("Key rotation: " + was.done());
+    was.reply().with(Response.done(was.done()));
+  }
+
+  @Override
+  public void close() {
+    if (saving != null) {
+      saving.reply().with(Outcomes.stopping());
+      saving = null;
+    }
+  }
+}

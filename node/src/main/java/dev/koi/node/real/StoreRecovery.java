@@ -1,0 +1,284 @@
+package dev.koi.node.real;
+
+import dev.koi.core.agreed.HighWater;
+import dev.koi.core.join.JoinRecords;
+import dev.koi.core.join.JoinedNode;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.MemberId;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.raft.Ballot;
+import dev.koi.core.raft.Bytes;
+import dev.koi.core.raft.Content;
+import dev.koi.core.raft.Log;
+import dev.koi.core.raft.Members;
+import dev.koi.core.raft.Snapshot;
+import dev.koi.core.raft.Stored;
+import dev.koi.core.recovery.Recovery;
+import dev.koi.node.consensus.ReplicatedState;
+import dev.koi.node.journal.DamagedJournal;
+import dev.koi.node.journal.JournalFolder;
+import dev.koi.node.port.Ledger;
+import dev.koi.wire.backup.Backup;
+import dev.koi.wire.backup.RecoveryRequest;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.Configuration.Endpoint;
+import dev.koi.wire.journal.Note;
+import dev.koi.wire.store.Image;
+import dev.koi.wire.store.SnapshotCodec;
+import dev.koi.wire.text.AtomicFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out a {@link RecoveryRequest} before the journal is opened. The new store is built aside,
+ * and a crash at any moment leaves either the request or a complete new store. The old one is
+ * renamed, never deleted.
+ */
+public final class StoreRecovery {
+
+  private static final String BUILDING = RealLedger.FOLDER + ".building";
+  private static final String READY = RealLedger.FOLDER + ".new";
+
+  /**
+   * In the new store's folder: the highest epoch and the longest wait of the old state, and its
+   * uuid.
+   */
+  private static final String ORIGIN = "origin";
+
+  private static final UUID NO_STORE = new UUID(0, 0);
+  private static final DateTimeFormatter STAMP =
+      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private final Path stateFolder;
+  private final Path store;
+  private final NodeName self;
+  private final Configuration.Cluster cluster;
+  private final Consumer<String> log;
+
+  /** The caller holds the lock of the state folder. */
+  public StoreRecovery(
+      Path stateFolder, NodeName self, Configuration.Cluster cluster, Consumer<String> log) {
+    this.stateFolder = stateFolder;
+    this.store = stateFolder.resolve(RealLedger.FOLDER);
+    this.self = self;
+    this.cluster = cluster;
+    this.log = log;
+  }
+
+  /**
+   * Does nothing without a request.
+   *
+   * @throws IOException if it fails; then the store is as it was, and the request is withdrawn
+   */
+  public void run(Instant now) throws IOException {
+    Path ready = stateFolder.resolve(READY);
+    if (!Files.exists(ready)) {
+      try {
+        prepare(RecoveryRequest.read(stateFolder), now);
+      } catch (IOException | DamagedJournal e) {
+        RecoveryRequest.withdraw(stateFolder);
+        discard(stateFolder.resolve(BUILDING));
+        throw new IOException("the store was not replaced, and is as it was: " + e.getMessage(), e);
+      }
+    }
+    RecoveryRequest.withdraw(stateFolder);
+    if (Files.exists(ready)) {
+      setAside(now);
+      Files.move(ready, store, StandardCopyOption.ATOMIC_MOVE);
+      DurableFolder.sync(stateFolder);
+    }
+  }
+
+  private void prepare(@Nullable RecoveryRequest request, Instant now)
+      throws IOException, DamagedJournal {
+    if (request == null) {
+      return;
+    }
+    if (request.isExpired(now)) {
+      log.accept(
+          "Ignored `koi "
+              + request.kind().word()
+              + "` of "
+              + request.created()
+              + ": it has expired");
+      return;
+    }
+    Path building = stateFolder.resolve(BUILDING);
+    discard(building);
+    Files.createDirectory(
+        building,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    switch (request.kind()) {
+      case RESTORE -> restore(building);
+      case FORCE_NEW_CLUSTER -> force(building);
+      case REJOIN -> writeOrigin(building, HighWater.NONE, formerStore());
+    }
+    Files.move(building, stateFolder.resolve(READY), StandardCopyOption.ATOMIC_MOVE);
+    DurableFolder.sync(stateFolder);
+  }
+
+  private void restore(Path building) throws IOException, DamagedJournal {
+    Backup backup = Backup.decode(Files.readAllBytes(RecoveryRequest.backupFile(stateFolder)));
+    Set<String> addresses =
+        cluster.transport().stream().map(Endpoint::text).collect(Collectors.toSet());
+    List<NodeName> voters =
+        Stream.concat(cluster.electors().stream(), stillPending().stream()).toList();
+    found(
+        building,
+        backup.image(),
+        backup.index(),
+        voters,
+        node -> addresses.contains(node.address()));
+    log.accept(
+        "Restored the backup of "
+            + backup.created()
+            + " as a new store; this node is its only voter");
+  }
+
+  /**
+   * Those who wait for their votes since an earlier recovery, and are no longer listed as electors.
+   */
+  private List<NodeName> stillPending() throws IOException {
+    try {
+      return Files.isDirectory(store)
+          ? new JoinRecords(replay().image().store()).pending()
+          : List.of();
+    } catch (DamagedJournal e) {
+      log.accept("The store that is set aside is damaged: " + e.getMessage());
+      return List.of();
+    }
+  }
+
+  private void force(Path building) throws IOException, DamagedJournal {
+    Replayed own = replay();
+    if (own.last() == 0) {
+      throw new IOException(
+          "this node has no copy of the store; use another node, or `koi restore`");
+    }
+    List<NodeName> voters = own.members().voters().stream().map(MemberId::name).toList();
+    found(building, own.image(), own.last(), voters, _ -> true);
+    log.accept(
+        "Began a new store from this node's log up to entry " + own.last() + ", with one voter");
+  }
+
+  private record Replayed(Image image, long last, Members members) {}
+
+  /**
+   * The whole log counts: its last entries may have been committed without this node learning it.
+   */
+  private Replayed replay() throws IOException, DamagedJournal {
+    Stored stored;
+    try (JournalFolder journal = JournalFolder.open(store)) {
+      stored = journal.stored();
+    }
+    ReplicatedState state = new ReplicatedState();
+    state.restore(stored.snapshot().index(), stored.snapshot().state());
+    Members members = stored.snapshot().head().members();
+    Log entries = stored.log();
+    for (long index = entries.base() + 1; index <= entries.last(); index++) {
+      switch (entries.entry(index).content()) {
+        case Content.Command command -> state.apply(index, command.payload());
+        case Content.Configuration changed -> members = changed.members();
+        case Content.NoOp _ -> {}
+      }
+    }
+    return new Replayed(new Image(state.store(), state.agreed()), entries.last(), members);
+  }
+
+  private void found(
+      Path building, Image old, long last, List<NodeName> voters, Predicate<JoinedNode> isOurs)
+      throws IOException, DamagedJournal {
+    long index = last + Recovery.REVISION_GAP;
+    Recovery.readmit(old.store(), index, voters, isOurs, UUID.randomUUID());
+    Bytes state = SnapshotCodec.encode(new Image(old.store(), Recovery.vacated(old.agreed())));
+    MemberId member = new MemberId(self, UUID.randomUUID());
+    Snapshot.Head head = new Snapshot.Head(index, 1, Members.of(List.of(member)), state.size());
+    try (JournalFolder journal = JournalFolder.open(building)) {
+      journal.begin(
+          new Note.Identity(UUID.randomUUID(), member),
+          new Stored(new Ballot(1, null), new Snapshot(head, state), List.of()));
+      journal.flush();
+    }
+    writeOrigin(building, HighWater.of(old.agreed()), NO_STORE);
+  }
+
+  private UUID formerStore() throws IOException {
+    if (!Files.isDirectory(store)) {
+      return NO_STORE;
+    }
+    try (JournalFolder journal = JournalFolder.open(store)) {
+      Note.Identity identity = journal.identity();
+      return identity == null ? NO_STORE : identity.cluster();
+    } catch (DamagedJournal e) {
+      log.accept("The store that is set aside is damaged: " + e.getMessage());
+      return NO_STORE;
+    }
+  }
+
+  private static void writeOrigin(Path folder, HighWater old, UUID left) throws IOException {
+    String text = old.epoch().number() + " " + old.electorWait().toNanos() + " " + left + "\n";
+    AtomicFile.write(folder.resolve(ORIGIN), text, AtomicFile.PRIVATE);
+  }
+
+  /** What the store in this folder knows of the one that it replaced. */
+  static Ledger.Origin origin(Path folder) throws IOException {
+    Path file = folder.resolve(ORIGIN);
+    if (!Files.exists(file)) {
+      return Ledger.Origin.NONE;
+    }
+    String[] words = Files.readString(file, StandardCharsets.ISO_8859_1).strip().split(" ", -1);
+    try {
+      if (words.length != 3) {
+        throw new IllegalArgumentException("expected an epoch, a time and a uuid");
+      }
+      Epoch epoch = new Epoch(Long.parseLong(words[0]));
+      UUID left = UUID.fromString(words[2]);
+      return new Ledger.Origin(
+          new HighWater(epoch, Duration.ofNanos(Long.parseLong(words[1]))),
+          left.equals(NO_STORE) ? null : left);
+    } catch (IllegalArgumentException e) {
+      throw new IOException(file + " is damaged: " + e.getMessage(), e);
+    }
+  }
+
+  private void setAside(Instant now) throws IOException {
+    if (Files.exists(store)) {
+      String name = RealLedger.FOLDER + ".old-" + STAMP.format(now);
+      Path aside = stateFolder.resolve(name);
+      for (int i = 2; Files.exists(aside); i++) {
+        aside = stateFolder.resolve(name + "-" + i);
+      }
+      Files.move(store, aside, StandardCopyOption.ATOMIC_MOVE);
+      log.accept("The earlier store is kept in " + aside);
+    }
+  }
+
+  /** Removes a new store that was not finished. */
+  private static void discard(Path building) throws IOException {
+    if (Files.exists(building)) {
+      try (Stream<Path> files = Files.list(building)) {
+        for (Path file : files.toList()) {
+          Files.delete(file);
+        }
+      }
+      Files.delete(building);
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** Tests of the backup file. */
+@NullMarked
+package dev.koi.wire.backup;
+
+import org.jspecify.annotations.NullMarked;
