@@ -39,7 +39,8 @@ public record World(
     for (int i = 0; i < columns.length(); i++) {
       number &= Character.isDigit(columns.charAt(i));
     }
-    return number ? Math.max(NARROWEST, Integer.parseInt(columns)) : DEFAULT_WIDTH;
+    int width = number ? Integer.parseInt(columns) : 0; // a serial console reports 0
+    return width == 0 ? DEFAULT_WIDTH : Math.max(NARROWEST, width);
   }
 
   /** How to call koi or koinode from here: as bin/koi was called, by the name alone if PATH finds it. */
