@@ -183,7 +183,7 @@ class QuickStartTest(unittest.TestCase):
         self.assertEqual(1, len(self.holders(others)))
         self.assertIn("DEGRADED", others[0].attempt(status).stdout)
 
-        run("ip", "-n", master.namespace, "address", "delete", f"{VIP}/24", "dev", "lan")
+        run("ip", "-n", master.namespace, "address", "flush", "to", VIP)
         self.network.heal()
         master.boot()
         self.await_success(master, "koi local", status, request)

@@ -14,17 +14,21 @@ ExecStart=/bin/sh -c 'exec </dev/ttyS1 >/dev/ttyS1 2>&1; stty raw -echo; echo sh
 WantedBy=multi-user.target
 """
 
-PATIENCE = 900
+PATIENCE = 1800
 
 
 class VirtualMachine:
-    """One boot, on a processor without AVX and with Intel's watchdog. QEMU ends at a reset or poweroff."""
+    """One boot, on a processor without AVX and with Intel's watchdog. QEMU ends at a reset or poweroff.
+
+    The guest's clock counts instructions and skips idle time, so the host's load does not change the result.
+    """
 
     def __init__(self, root, folder):
         self.folder = folder
         self.log = folder / "console.log"
         kernel = "root=/dev/vda rw console=ttyS0 quiet mitigations=off printk.devkmsg=on iTCO_wdt.nowayout=1"
-        options = """-accel tcg -cpu Westmere -smp 1 -m 1024 -nic none -display none -monitor none -no-reboot
+        options = """-accel tcg -icount shift=0,sleep=off -rtc clock=vm
+            -cpu Westmere -smp 1 -m 1024 -nic none -display none -monitor none -no-reboot
             -machine q35 -global ICH9-LPC.noreboot=false -action watchdog=reset
             -drive file=disk.img,format=raw,if=virtio,cache=unsafe -serial file:console.log
             -serial unix:shell.sock,server,nowait -qmp unix:qmp.sock,server,nowait -S"""

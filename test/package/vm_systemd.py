@@ -9,12 +9,12 @@ import unittest
 from pathlib import Path
 
 import debian
-from debian import eventually, require, run
-from vm import PATIENCE, SHELL_UNIT, VirtualMachine
+from debian import require, run
+from vm import SHELL_UNIT, VirtualMachine
 
 SLOW = True
 
-# Emulation is slow, so the leases are long. The watchdog's time-out is the default.
+# The emulated processor is slow, so the leases are long. The watchdog's time-out is the default.
 SETTINGS = """
 time {
   heartbeat_interval 1s
@@ -53,9 +53,13 @@ sleep 5 # in which systemd would stop both units
 note demote sees $(systemctl is-active app web)
 systemctl stop app && rm -f /run/promoted
 """,
+    "etc/modules-load.d/watchdog.conf": "lpc_ich\niTCO_wdt\n",
     "etc/hostname": "a\n",
     "etc/hosts": "127.0.0.1 localhost a\n",
 }
+
+# They only make the boot longer.
+UNNEEDED_UNITS = "getty.target timers.target systemd-udev-trigger systemd-logind ldconfig e2scrub_reap"
 
 MAIN_PID = "$(systemctl show -P MainPID koinode)"
 
@@ -77,7 +81,8 @@ class SystemdTest(unittest.TestCase):
         shutil.copy(package, root / "koi.deb")
         debian.chroot(
             root,
-            "dpkg --install koi.deb; rm koi.deb; systemctl enable shell; systemctl mask serial-getty@ttyS0"
+            "dpkg --install koi.deb; rm koi.deb; systemctl enable shell; systemd-machine-id-setup"
+            f"; systemctl mask {UNNEEDED_UNITS}"
             "; koi init -f /etc/koi/koi.conf --name a --address a=127.0.0.1",
         )
         with open(root / "etc/koi/koi.conf", "a") as conf:
@@ -95,7 +100,7 @@ class SystemdTest(unittest.TestCase):
         self.until("test -e /dev/watchdog")
 
     def until(self, condition):
-        self.vm.run(f"timeout {PATIENCE - 60} sh -c 'until {condition}; do sleep 2; done'")
+        self.vm.run(f"timeout 300 sh -c 'until {condition}; do sleep 2; done'")
 
     def show(self, name):
         return self.vm.run(f"systemctl show -P {name} koinode").strip()
@@ -105,22 +110,25 @@ class SystemdTest(unittest.TestCase):
 
     def await_master(self):
         self.until("test -e /run/promoted")
-        eventually(lambda: self.show("StatusText") == "Master of default", "the unit says so", PATIENCE)
+        self.until('systemctl show -P StatusText koinode | grep -qx "Master of default"')
         self.vm.run("systemctl is-active app.service; systemctl is-active web.service")
 
     def test_from_start_to_poweroff(self):
         code, said = self.vm.attempt("koi config check")
-        self.assertEqual(1, code, said)
-        self.assertIn("(iTCO_wdt) rejects a timeout of 1 s. Set watchdog.timeout to 5s", said)
+        with self.subTest("config check"):
+            self.assertEqual(1, code, said)
+            self.assertIn("(iTCO_wdt) rejects a timeout of 1 s. Set watchdog.timeout to 5s", said)
 
         pid = self.vm.run(f"systemctl start koinode; kill -USR1 {MAIN_PID}; echo {MAIN_PID}").strip()
         self.vm.run("systemctl reload koinode")
         self.until('journalctl -u koinode | grep -q "rejects a timeout"')
         said = " ".join(self.vm.attempt("koi status -t 2m")[1].split())
-        self.assertIn("the shortest that it accepts is 3 s. Set watchdog.timeout to 3s", said)
+        with self.subTest("status"):
+            self.assertIn("the shortest that it accepts is 3 s. Set watchdog.timeout to 3s", said)
 
-        self.assertIn("SCHED_RR", self.vm.run(f"chrt -p {pid}"))
-        self.assertNotIn("cpu", self.vm.run("cat /sys/fs/cgroup/system.slice/cgroup.subtree_control"))
+        with self.subTest("real-time priority"):
+            self.assertIn("SCHED_RR", self.vm.run(f"chrt -p {pid}"))
+            self.assertNotIn("cpu", self.vm.run("cat /sys/fs/cgroup/system.slice/cgroup.subtree_control"))
 
         self.vm.run("cp /etc/koi/koi.conf /root; echo 'mistake {' >>/etc/koi/koi.conf")
         self.assertNotEqual(0, self.vm.attempt("systemctl reload koinode")[0])
