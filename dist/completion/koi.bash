@@ -32,6 +32,7 @@ _koi_value() {
     --since) echo 'nothing' ;;
     --timeout) echo 'nothing' ;;
     --ttl) echo 'nothing' ;;
+    --without) echo 'nothing' ;;
     -H) echo 'nothing' ;;
     -f) echo 'files' ;;
     -n) echo 'nothing' ;;
@@ -92,6 +93,8 @@ _koi_argument() {
     'koi config set:0') echo 'keys' ;;
     'koi config set:1') echo 'nothing' ;;
     'koi key new:0') echo 'files' ;;
+    'koi backup:0') echo 'files' ;;
+    'koi restore:0') echo 'files' ;;
     'koi token revoke:0') echo 'nothing' ;;
     'koi join:0') echo 'nothing' ;;
     'koi service templates:0') echo 'nothing' ;;
@@ -176,6 +179,11 @@ _koi_options() {
     'koi config set') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi key') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi key new') echo '-c --color -d --debug -f --file -h --help --id -C --no-color -o --output' ;;
+    'koi key rotate') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --without' ;;
+    'koi backup') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi restore') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --yes' ;;
+    'koi force-new-cluster') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --yes' ;;
+    'koi rejoin') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --yes' ;;
     'koi token') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi token create') echo '-c --color -d --debug -f --file --force -h --help -H --host --id --name -C --no-color -o --output -p --port --role --secret -t --timeout --expires --ttl --yes' ;;
     'koi token list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
@@ -194,7 +202,7 @@ _koi_options() {
 
 _koi_words() {
   case $1 in
-    'koi:0') echo 'local status promote demote elect start stop recover confirm-dead failures events maintenance reconfigure noop kv member tree group move replica drain undrain exec upgrade package config key token init join join-token service version help' ;;
+    'koi:0') echo 'local status promote demote elect start stop recover confirm-dead failures events maintenance reconfigure noop kv member tree group move replica drain undrain exec upgrade package config key backup restore force-new-cluster rejoin token init join join-token service version help' ;;
     'koi kv:0') echo 'get list set unset if cas watch export import' ;;
     'koi member:0') echo 'list add remove promote transfer' ;;
     'koi group:0') echo 'list show' ;;
@@ -202,7 +210,7 @@ _koi_words() {
     'koi upgrade:0') echo 'status finalize' ;;
     'koi package:0') echo 'init run start stop status check remove' ;;
     'koi config:0') echo 'check list get set' ;;
-    'koi key:0') echo 'new' ;;
+    'koi key:0') echo 'new rotate' ;;
     'koi token:0') echo 'create list revoke' ;;
     'koi service:0') echo 'templates add list refresh' ;;
   esac
@@ -221,7 +229,7 @@ _koi() {
       continue
     fi
     case "$place $word" in
-      'koi local' | 'koi status' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi start' | 'koi stop' | 'koi recover' | 'koi confirm-dead' | 'koi failures' | 'koi events' | 'koi maintenance' | 'koi reconfigure' | 'koi noop' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi tree' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi replica' | 'koi replica forget' | 'koi drain' | 'koi undrain' | 'koi exec' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi init' | 'koi join' | 'koi join-token' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service list' | 'koi service refresh' | 'koi version')
+      'koi local' | 'koi status' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi start' | 'koi stop' | 'koi recover' | 'koi confirm-dead' | 'koi failures' | 'koi events' | 'koi maintenance' | 'koi reconfigure' | 'koi noop' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi tree' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi replica' | 'koi replica forget' | 'koi drain' | 'koi undrain' | 'koi exec' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi init' | 'koi join' | 'koi join-token' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service list' | 'koi service refresh' | 'koi version')
         place="$place $word"
         continue
         ;;
