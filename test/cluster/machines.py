@@ -198,7 +198,7 @@ class Site:
     def stalls(self, since):
         """Seconds that daemons say they stood still, by places in their logs as marks() gives them."""
         return sum(int(millis) / 1000 for machine in self.machines.values() for millis in re.findall(
-            r"this daemon stood still for (\d+) ms", machine.said(since.get(machine.name, 0))))
+            r"this daemon (?:was paused|stood still) for (\d+) ms", machine.said(since.get(machine.name, 0))))
 
     def marks(self):
         return {machine.name: len(machine.said()) for machine in self.machines.values()}

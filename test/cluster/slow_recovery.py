@@ -66,7 +66,7 @@ class ForceNewCluster(RecoveryCase):
         since = now()
         self.assertIn("Done", self.obeyed(c, "force-new-cluster", "--yes"))
         self.assertEqual("c", self.promoted(since).node)
-        self.assertIn("a lease from before this store may live", c.said())
+        self.assertIn("a lease from before this store may be valid", c.said())
         self.assertGreater(self.epoch("c") >> 32, epoch >> 32)
         self.assertEqual("kept", self.value(c, "site/owner"))
         self.assertTrue(self.kept("c"))

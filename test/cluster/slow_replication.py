@@ -89,7 +89,7 @@ class ReplicationTest(StoreCase):
         self.power_off("c")
 
         self.await_problem("a", "--accept-data-loss")
-        self.await_problem("a", "rows/position failed: exit code 1; it said: cannot read the data")
+        self.await_problem("a", "rows/position failed: exit code 1; last output: cannot read the data")
         self.assertNotEqual(0, self.site["a"].koi("promote", "a").returncode)
         self.assertEqual([], [line for line in self.site.log.lines(since) if line.action == "promote"])
 

@@ -33,7 +33,7 @@ class Rotation(LifecycleCase):
         self.assertEqual({self.key("a")}, {self.key(name) for name in "bc"})
         self.assertNotIn(old.split()[-1], self.key("a"))
         self.assertEqual(0o600, file.stat().st_mode & 0o777)
-        self.assertIn("says what it said before", self.obeyed(self.site[master], "reconfigure"))
+        self.assertIn("the configuration is unchanged", self.obeyed(self.site[master], "reconfigure"))
         self.assertEqual([], [line for line in self.site.log.moves(since) if line.node == master])
 
         self.refused("d", ("join", unused, *CONF), "the key was rotated since")

@@ -118,7 +118,7 @@ class FullDiskTest(StoreCase):
                                     for each in self.problems(other)), "status says so")
         mark = len(full.said())
         self.clear(full)
-        self.eventually(lambda: "there is room" in full.said(mark), "it looks again")
+        self.eventually(lambda: "has disk space again" in full.said(mark), "it looks again")
         self.assertEqual(before, self.whole(self.electors), "as the voter that it was")
         self.assertEqual("so", self.value(full, "kept", stale=True))
         self.assertGreater(self.set(full, "more", "of it"), last)

@@ -47,5 +47,5 @@ class MovesOverByReloadTest(MovesOverTest):
 
     def begin_anew(self, machine):
         before = machine.process.pid
-        self.assertIn("cluster.electors: restarted the inside", self.obeyed(machine, "reconfigure"))
+        self.assertIn("cluster.electors: restarts the services", self.obeyed(machine, "reconfigure"))
         self.assertEqual((before, None), (machine.process.pid, machine.process.poll()))

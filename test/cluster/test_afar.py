@@ -80,7 +80,7 @@ class AfarTest(ClusterCase):
         other = "a" if master != "a" else "b"
         self.obeyed(self.site["x"], "promote", other, "-H", "10.9.0.3")
         self.assertEqual([other], self.site.log.masters())
-        self.assertIn("asked from afar by 10.9.0.4: promote " + other, self.site["c"].said())
+        self.assertIn("remote request from 10.9.0.4: promote " + other, self.site["c"].said())
 
     def test_the_command_line_says_all_where_there_is_no_configuration(self):
         self.settle()

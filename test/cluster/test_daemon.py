@@ -194,27 +194,27 @@ class LogTest(AloneCase):
     def test_a_file_that_was_renamed_is_begun_anew_by_the_next_line(self):
         self.foreground("--log", "file")
         self.say_something()
-        self.eventually(lambda: "read again" in self.text("a.log"), "it is written")
+        self.eventually(lambda: "reloading the" in self.text("a.log"), "it is written")
         (self.machine.folder / "run/a.log").rename(self.machine.folder / "run/a.log.1")
-        before = self.text("a.log.1").count("read again")
+        before = self.text("a.log.1").count("reloading the")
         self.say_something()
-        self.eventually(lambda: "read again" in self.text("a.log"), "a new file is there")
-        total = self.text("a.log.1").count("read again") + self.text("a.log").count("read again")
+        self.eventually(lambda: "reloading the" in self.text("a.log"), "a new file is there")
+        total = self.text("a.log.1").count("reloading the") + self.text("a.log").count("reloading the")
         self.assertEqual(before + 1, total, "nothing is lost or said twice")
 
     def test_a_file_that_was_copied_and_truncated_goes_on_from_its_start(self):
         self.foreground("--log", "file")
         self.say_something()
-        self.eventually(lambda: "read again" in self.text("a.log"), "it is written")
+        self.eventually(lambda: "reloading the" in self.text("a.log"), "it is written")
         os.truncate(self.machine.folder / "run/a.log", 0)
         self.say_something()
-        self.eventually(lambda: "read again" in self.text("a.log"), "it goes on")
+        self.eventually(lambda: "reloading the" in self.text("a.log"), "it goes on")
         self.assertNotIn("\0", self.text("a.log"))
 
     def test_several_places_get_the_same_lines(self):
         self.foreground("--log", "console,file")
-        self.eventually(lambda: "a begins" in self.text("a.log"), "the file has it")
-        self.eventually(lambda: "a begins" in self.machine.said(), "the console has it")
+        self.eventually(lambda: "a is starting" in self.text("a.log"), "the file has it")
+        self.eventually(lambda: "a is starting" in self.machine.said(), "the console has it")
 
     def test_minus_d_logs_more(self):
         self.foreground()
@@ -230,7 +230,7 @@ class LogTest(AloneCase):
         self.machine.configure(alone(node='runner true\n  logfile "/run/koi/other.log"'))
         self.assertIn("node.logfile: in place", self.machine.koi("reconfigure").stdout)
         self.say_something()
-        self.eventually(lambda: "read again" in self.text("other.log"), "it is there")
+        self.eventually(lambda: "reloading the" in self.text("other.log"), "it is there")
 
     @also_quick
     def test_syslog_gets_the_lines_with_their_severity(self):
@@ -242,9 +242,10 @@ class LogTest(AloneCase):
             done = self.daemonize()  # whose log is syslog unless --log says otherwise
             self.assertEqual(0, done.returncode, done.stdout)
             line = syslogd.recv(10_000).decode()
-            while "a begins" not in line:
+            while "a is starting" not in line:
                 line = syslogd.recv(10_000).decode()
-            self.assertRegex(line, rf"^<30>\w\w\w [ \d]\d \d\d:\d\d:\d\d koinode\[{self.pid()}\]: a begins")
+            self.assertRegex(line,
+                             rf"^<30>\w\w\w [ \d]\d \d\d:\d\d:\d\d koinode\[{self.pid()}\]: a is starting")
             self.machine.configure("node {\n  runner true\n}\n")
             self.say_something()
             line = syslogd.recv(10_000).decode()

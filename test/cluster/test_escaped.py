@@ -45,4 +45,4 @@ class EscapedTest(StoreCase):
         successor = self.site.others(master)[0]
         self.obeyed(successor, "promote", successor.name)
         self.assertEqual("", (self.site.folder / "two-masters").read_text(encoding="ascii"))
-        self.assertIn("status says that it is still master", self.site[master].said())
+        self.assertIn("status still reports master", self.site[master].said())

@@ -37,7 +37,7 @@ class ProofTest(StoreCase):
         self.assertEqual(2, other.koi("confirm-dead", master, "--yes").returncode)
         self.assertIn("is free", self.obeyed(other, *words, "--yes"))
         self.promoted(begin, other_than=master)
-        self.assert_proof(other, f"root on {other.name} says that it is down for good: it burnt")
+        self.assert_proof(other, f"root on {other.name} confirmed that it is permanently down: it burnt")
 
     def test_no_person_is_believed_that_says_it_of_a_node_that_is_heard(self):
         master = self.settle()
@@ -53,7 +53,7 @@ class ProofTest(StoreCase):
         self.site[master].order("demote", "takes 0.5")  # what it cleans up first is not waited for
         self.site[master].start()
         self.promoted(begin)
-        self.assert_proof(other, "its machine has booted since")
+        self.assert_proof(other, "its machine has rebooted")
         self.settle()
         self.assertIsNotNone(self.site.log.first("end", "stop", master, begin), "it cleans up all the same")
         self.site[master].order("demote", None)
@@ -65,14 +65,14 @@ class ProofTest(StoreCase):
         cleaned = self.site.log.first("end", "stop", master, begin)
         self.assertIsNotNone(cleaned, "what was left is taken down first")
         self.assertGreater(promoted.seconds, cleaned.seconds)
-        self.assert_proof(other, "its daemon has begun anew since")
+        self.assert_proof(other, "its daemon has restarted")
 
     def test_a_killed_daemon_is_known_to_be_gone_by_its_guards(self):
         master = self.settle()
         begin = now()
         self.site[master].kill_daemon()
         self.promoted(begin, other_than=master)
-        self.assert_proof(self.site.others(master)[0], "its guards have demoted it")
+        self.assert_proof(self.site.others(master)[0], "its guards demoted it")
 
     def test_the_guards_of_a_daemon_that_stands_still_say_that_it_was_them(self):
         master, leader = self.settle_with(master_leads=False)
@@ -80,7 +80,7 @@ class ProofTest(StoreCase):
         self.site[master].process.send_signal(signal.SIGSTOP)
         try:
             self.promoted(begin, other_than=master)
-            self.assert_proof(self.site[leader], "its guards have demoted it")
+            self.assert_proof(self.site[leader], "its guards demoted it")
         finally:
             self.site[master].process.send_signal(signal.SIGCONT)
 

@@ -61,13 +61,13 @@ class ReloadTest(ReloadCase):
                      "time.lease_hard: from the next grant on", "service.demote_timeout: in place",
                      "time.failure_promotion_timeout: in place"):
             self.assertIn(line, said)
-        self.assertNotIn("restarted", said)
+        self.assertNotIn("restarts", said)
         self.assert_is(pid)
         self.assertEqual([], self.site.log.moves(begin))
 
     def test_the_same_file_changes_nothing(self):
         pid, begin = self.begin(), now()
-        self.assertIn("says what it said before", self.reconfigure(alone()))
+        self.assertIn("the configuration is unchanged", self.reconfigure(alone()))
         self.assert_is(pid)
         self.assertEqual([], self.site.log.moves(begin))
 
@@ -88,7 +88,7 @@ class ReloadTest(ReloadCase):
     def test_a_port_restarts_the_inside_in_the_same_process(self):
         pid, begin = self.begin(), now()
         said = self.reconfigure(alone(node="runner true\n  port 42013"))
-        self.assertIn("node.port: restarted the inside", said)
+        self.assertIn("node.port: restarts the services", said)
         self.assertEqual(42013, self.local()["port"])
         self.assert_is(pid)
         self.assertIsNotNone(self.site.log.first("end", "demote", "a", begin), "in good order")
@@ -97,7 +97,7 @@ class ReloadTest(ReloadCase):
         pid, begin = self.begin(), now()
         said = self.reconfigure(configuration(
             "10.9.0.1, 10.9.0.2", node="runner false", cluster="quorum 1", rest=FAST))
-        for line in ("node.runner: restarted the inside", "cluster.transport: restarted the inside"):
+        for line in ("node.runner: restarts the services", "cluster.transport: restarts the services"):
             self.assertIn(line, said)
         self.assertEqual(pid, self.machine.process.pid)
         self.assertIsNotNone(self.site.log.first("end", "stop", "a", begin), "it runs no services now")
@@ -105,11 +105,11 @@ class ReloadTest(ReloadCase):
 
     def test_the_socket_moves_with_a_restart_of_the_inside(self):
         pid = self.begin()
-        self.assertIn("node.run_dir: restarted the inside",
+        self.assertIn("node.run_dir: restarts the services",
                       self.reconfigure_from_before(alone(node="runner true\n  run_dir /run/koi/other")))
         self.assertFalse(self.answers(), "nobody is where it was")
         self.assertEqual(0, self.machine.koi("local").returncode)
-        self.assertIn("node.run_dir: restarted the inside", self.reconfigure_from_before(alone(), "other/"))
+        self.assertIn("node.run_dir: restarts the services", self.reconfigure_from_before(alone(), "other/"))
         self.assert_is(pid)
 
     def reconfigure_from_before(self, text, where=""):
@@ -127,12 +127,12 @@ class ReloadTest(ReloadCase):
     def test_a_restart_that_fails_leaves_the_node_as_it_was(self):
         pid = self.begin()
         changed = alone(node="runner true\n  priority 7\n  loglevel trace", cluster="quorum 0")
-        self.assertNotIn("restarted", self.reconfigure(changed))
+        self.assertNotIn("restarts", self.reconfigure(changed))
         said = self.reconfigure(alone(node="runner true\n  state_dir /etc/koi/koi.conf"), code=1)
         self.assertIn("/etc/koi/koi.conf", said)
-        self.assertIn("the one before goes on", said)
+        self.assertIn("the previous one stays in use", said)
         self.assert_is(pid)
-        self.assertIn("says what it said before", self.reconfigure(changed))
+        self.assertIn("the configuration is unchanged", self.reconfigure(changed))
         self.assertIn("cluster.quorum: in place", self.reconfigure(alone()), "what came in place held on")
 
     def test_force_restart_always_restarts_the_inside(self):
@@ -141,7 +141,7 @@ class ReloadTest(ReloadCase):
         self.reconfigure(forced)
         self.assert_is(pid)
         begin = now()
-        self.assertIn("restarted the inside", self.reconfigure(forced))
+        self.assertIn("restarts the services", self.reconfigure(forced))
         self.assert_is(pid)
         self.assertIsNotNone(self.site.log.first("end", "demote", "a", begin))
 
@@ -175,14 +175,14 @@ class ReloadTest(ReloadCase):
         self.assertIn("cluster.keyfile: in place", self.reconfigure(keyed))
         self.assertEqual([], self.site.log.moves(begin))
         key.write_text(second + first)
-        self.assertIn("cluster.keyfile: restarted the inside", self.reconfigure(keyed))
+        self.assertIn("cluster.keyfile: restarts the services", self.reconfigure(keyed))
         self.assert_is(pid)
 
     def test_the_pid_file_stays_through_a_restart_of_the_inside(self):
         self.assertEqual(0, self.daemonize().returncode)
         pid = self.pid()
         said = self.reconfigure(alone(node="runner true\n  port 42014"))
-        self.assertIn("node.port: restarted the inside", said)
+        self.assertIn("node.port: restarts the services", said)
         self.assertEqual(pid, self.pid())
         self.assertFalse(demo.is_dead(pid))
 
@@ -194,14 +194,14 @@ class ReloadTest(ReloadCase):
         begin = now()
         done = self.machine.koi("reconfigure", "--timeout", "1s")
         self.assertEqual(1, done.returncode, done.stdout)
-        self.assertIn("not done in time; it goes on", done.stdout)
+        self.assertIn("not done in time; it continues", done.stdout)
         self.assertLess(now() - begin, 3.5)
         self.eventually(lambda: (self.machine.ask("local") or {"local": {}})["local"].get("port") == 42016,
                         "it went on")
         self.assert_is(pid)
         self.machine.configure(alone())
         begin = now()
-        self.assertIn("this begins now", self.obeyed(self.machine, "reconfigure", "--no-wait"))
+        self.assertIn("the restart is under way", self.obeyed(self.machine, "reconfigure", "--no-wait"))
         self.assertLess(now() - begin, 3.5)
         self.assert_is(pid)
 
@@ -227,7 +227,7 @@ class NewStateTest(ReloadCase):
         pid = self.begin()
         before = self.local()["uuid"]
         said = self.reconfigure(alone(node="runner true\n  state_dir /run/koi/state"))
-        self.assertIn("node.state_dir: restarted the inside", said)
+        self.assertIn("node.state_dir: restarts the services", said)
         self.assert_is(pid)
         self.assertNotEqual(before, self.local()["uuid"])
 
@@ -253,7 +253,7 @@ class ReloadInAClusterTest(ClusterCase):
         for machine in self.site.machines.values():
             machine.configure(changed)
             said = self.obeyed(machine, "reconfigure")
-            self.assertNotIn("restarted", said)
+            self.assertNotIn("restarts", said)
             for key in ("cluster.quorum", "time.heartbeat_interval"):
                 self.assertIn(f"{key}: in place", said)
         self.assert_nothing_moves(begin, 3)
@@ -282,7 +282,7 @@ class ReloadInAClusterTest(ClusterCase):
         for text in (self.texts(node="runner true\n  increment_port true"), self.texts()):
             other.configure(text)
             said = self.obeyed(self.site[master], "reconfigure", "-H", f"10.9.0.{number}")
-            self.assertIn("this begins now: koi status shows how it goes", said)
+            self.assertIn("the restart is under way: koi status shows its progress", said)
             self.eventually(lambda: other.said().count("the inside begins anew"), "it does")
             self.settle()
 
@@ -293,7 +293,7 @@ class ReloadInAClusterTest(ClusterCase):
         machine.configure(self.texts(node="runner true\n  increment_port true"))
         other = self.site.others(master)[0]
         said = self.obeyed(other, "reconfigure", master)
-        self.assertIn("node.increment_port: restarted the inside", said)
+        self.assertIn("node.increment_port: restarts the services", said)
         self.promoted(begin, other_than=master)
         self.assertEqual(pid, machine.process.pid)
         machine.configure(self.texts())

@@ -94,7 +94,7 @@ class FailoverReadinessTest {
       standby.startDaemon();
       far.pass(Duration.ofMillis(1_500));
     }
-    assertEverywhere(far, Verdict.DEGRADED, "No standby can take over default", "(Live)");
+    assertEverywhere(far, Verdict.DEGRADED, "No standby can take over default", "returned 93");
     far.pass(slow);
     assertEverywhere(far, Verdict.OK);
   }

@@ -167,7 +167,7 @@ class GuardWordsTest {
         .anySatisfy(
             entry -> {
               assertThat(entry.node()).isEqualTo(held.name);
-              assertThat(entry.what()).startsWith("its machine has booted since");
+              assertThat(entry.what()).startsWith("its machine has rebooted");
             });
   }
 
@@ -190,7 +190,7 @@ class GuardWordsTest {
     passUntilHeldByAnother(far, held, far.timeline.now() + Duration.ofSeconds(1).toNanos());
     assertThat(requireNonNull(answer(far, Command.FAILURES).failures()).failures())
         .anySatisfy(
-            entry -> assertThat(entry.what()).contains("says that it is down for good: it burnt"));
+            entry -> assertThat(entry.what()).contains("confirmed that it is permanently down: it burnt"));
     assertThat(confirmDead(far, held.name).message()).contains("holds nothing");
   }
 

@@ -176,7 +176,7 @@ class GuardedTest {
     far.pass(Duration.ofSeconds(6));
     far.ask(Request.about(Command.PROMOTE, mute.name()), far.addresses());
     far.pass(Duration.ofSeconds(3));
-    assertThat(far.said).anyMatch(line -> line.contains("it has not begun to promote"));
+    assertThat(far.said).anyMatch(line -> line.contains("it has not started to promote"));
     assertThat(masters(far)).hasSize(1).doesNotContain(mute);
   }
 

@@ -91,7 +91,7 @@ class HangingDiskTest {
       far.ask(Request.about(Command.PROMOTE, i % 2 == 0 ? "a" : "b"), far.addresses());
       told = unsaved(far);
     }
-    assertThat(told).get().extracting(Problem::next).asString().contains("tried again by itself");
+    assertThat(told).get().extracting(Problem::next).asString().contains("koi keeps trying");
     far.nodes.forEach(node -> node.badDisks(false));
     far.pass(SOON);
     assertThat(unsaved(far)).isEmpty();

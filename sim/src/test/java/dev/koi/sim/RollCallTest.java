@@ -22,7 +22,7 @@ class RollCallTest {
       far.pass(Duration.ofSeconds(3));
       assertThat(far.said)
           .as("seed %d", seed)
-          .anyMatch(line -> line.startsWith(other.name() + " is not heard any more"));
+          .anyMatch(line -> line.startsWith(other.name() + " is not heard: no message for"));
     }
   }
 

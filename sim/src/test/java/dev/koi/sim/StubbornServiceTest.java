@@ -40,7 +40,7 @@ class StubbornServiceTest {
     far.pass(LONG);
     assertThat(far.nodes).noneMatch(node -> node != master && node.scripts().isMaster());
     stubborn.clear();
-    far.pass(Duration.ofMinutes(1)); // it is tried again by itself
+    far.pass(Duration.ofMinutes(1)); // koi keeps trying
     assertThat(far.nodes).anyMatch(node -> node.scripts().isMaster());
   }
 

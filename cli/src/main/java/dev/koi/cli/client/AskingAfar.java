@@ -128,7 +128,7 @@ public final class AskingAfar {
       case Outcome.Silent(InetSocketAddress at) ->
           new Told(unreachable(text(at) + " was asked and did not answer" + last), null);
       case Outcome.BegunAnew(InetSocketAddress at) ->
-          new Told(unreachable(text(at) + " was asked, and its daemon began anew" + last), null);
+          new Told(unreachable(text(at) + " was asked, and its daemon restarted" + last), null);
     };
   }
 

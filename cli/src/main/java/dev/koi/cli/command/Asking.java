@@ -222,7 +222,7 @@ public final class Asking {
     }
     if (options.port != null || options.secret != null || options.cluster != null) {
       return Response.refused(
-          Refusal.MALFORMED, "-p, --secret and --id ask from afar: name the node with -H");
+          Refusal.MALFORMED, "-p, --secret and --id are for remote requests: name the node with -H");
     }
     SocketPlace place;
     try {

@@ -56,7 +56,7 @@ final class CommonOptions {
 
   @Option(
       names = {"-d", "--debug"},
-      description = "Show on standard error what is asked and answered.")
+      description = "Print requests and responses on standard error.")
   void debug(boolean on) {
     flag("-d", on);
   }

@@ -22,7 +22,7 @@ final class Consent {
     }
     if (!world.in().terminal().getAsBoolean()) {
       return Response.refused(
-          Refusal.MALFORMED, "needs --yes where nobody can be asked (" + question + ")");
+          Refusal.MALFORMED, "needs --yes when there is no terminal (" + question + ")");
     }
     world.err().print(question + " [y/N] ");
     world.err().flush();

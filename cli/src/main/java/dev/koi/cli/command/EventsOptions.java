@@ -27,7 +27,7 @@ final class EventsOptions {
 
   @Option(
       names = {"-f", "--follow"},
-      description = "Go on with what happens, until Ctrl-C.")
+      description = "Keep printing new events until Ctrl-C.")
   void follow(boolean on) {
     if (on) {
       options.flag("--follow");

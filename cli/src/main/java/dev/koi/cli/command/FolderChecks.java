@@ -87,7 +87,7 @@ final class FolderChecks {
       }
     } catch (IOException e) {
       if (configuration.groups().named().isEmpty()) {
-        unreadable(key, folder, e, "no service begins on this node");
+        unreadable(key, folder, e, "no service starts on this node");
       } else if (!(e instanceof NoSuchFileException)) {
         unreadable(key, folder, e, "this node cannot run default");
       }

@@ -45,46 +45,46 @@ final class ManualOfStore {
 
   private static void writing(Map<String, Page> pages) {
     page(pages, "koi kv",
-        "Reads and writes the store. Keys and values that a majority of the electors has on disk"
-            + " before a write is said to be done; it needs cluster.electors. A key, VALUE or NEW that"
-            + " begins with a dash stands behind --, unless it is a number.",
+        "Reads and writes the store. A write succeeds once a majority of the electors has it on disk. The"
+            + " store needs cluster.electors. Put -- before a key, VALUE or NEW that starts with a dash,"
+            + " unless it is a number.",
         "koi kv set site/owner a", "koi kv get site/owner");
     page(pages, "koi kv set",
-        "Gives a key a value. A key is a path such as a/b/c, and never a folder too; a value has 32"
-            + " KiB at most. Of what is read from standard input a newline at the end does not count.",
+        "Sets the value of a key. A key is a path such as a/b/c, and never a folder too; a value has 32"
+            + " KiB at most. A trailing newline on standard input is dropped.",
         "koi kv set site/owner a",
-        "koi kv set site/motd - < motd.txt  # what a file says",
-        "koi kv set -- site/offset --5  # what begins with a dash");
+        "koi kv set site/motd - < motd.txt  # the contents of a file",
+        "koi kv set -- site/offset --5  # a value that starts with a dash");
     page(pages, "koi kv unset",
-        "Removes a key. The folders that only it kept go too.",
+        "Removes a key. Folders that become empty are removed too.",
         "koi kv unset site/owner");
     page(pages, "koi kv if",
-        "Gives a key a value if the one that it has compares so. Of several that race one wins. The"
-            + " operators are those of test(1); what compares numbers does not hold unless both are whole"
-            + " numbers.",
+        "Sets a key if its current value meets a condition. The test and the write are atomic. The"
+            + " operators are those of test(1); a numeric comparison is false unless both sides are"
+            + " integers.",
         "koi kv if site/owner = a set b  # hand over, unless somebody else has",
         "koi kv if site/tick -lt 10 set 10");
     page(pages, "koi kv cas",
-        "Gives a key a value if nobody wrote it since. REVISION is that of the write that was read;"
+        "Sets a key if its revision is unchanged. REVISION is the one that 'koi kv get -o json' returned;"
             + " 0: the key must not exist.",
-        "koi kv cas site/lock 0 \"$HOSTNAME\"  # who is first has it",
+        "koi kv cas site/lock 0 \"$HOSTNAME\"  # the first writer gets the lock",
         "koi kv cas site/lock 4711 --unset");
     page(pages, "koi kv import",
-        "Sets what an export says. Other keys stay as they are. Up to 56 KiB happen as a whole or not"
-            + " at all; what is more is split into parts of that kind, in the order of the keys. Keys below"
+        "Imports the output of 'koi kv export'. Other keys stay as they are. Up to 56 KiB is written"
+            + " atomically; more is split into atomic parts, in key order. Keys below"
             + " koi/ are left out. Asks first on a terminal; elsewhere --yes is needed.",
         "koi kv import --yes site.json",
         "koi -H 10.1.0.1 kv export site | koi kv import --yes  # from another cluster");
     page(pages, "koi noop",
-        "Has the members agree on nothing. It shows that they can: it is done once a majority has it"
-            + " on disk.",
+        "Commits an empty entry to check that the store accepts writes. It succeeds once a majority has the"
+            + " entry on disk.",
         "koi noop");
   }
 
   private static void reading(Map<String, Page> pages) {
     page(pages, "koi kv get",
-        "Prints the value of a key. It is the latest one, whichever node is asked; without a quorum"
-            + " there is none but with --stale.",
+        "Prints the value of a key. It is the latest one, whichever node is asked; without a quorum only"
+            + " --stale works.",
         "koi kv get site/owner",
         "koi kv get site/owner -o json | jq .revision  # for koi kv cas",
         "koi kv get --stale site/owner  # also when cut off");
@@ -95,8 +95,8 @@ final class ManualOfStore {
     page(pages, "koi kv watch",
         "Prints what is at and below a key, then each change. One a line: the key, a blank, the"
             + " value, in which newline, return, tab and backslash are \\n, \\r, \\t, \\\\ and other control"
-            + " characters \\uXXXX; behind a key that was removed stands \\gone. Of several changes of a key"
-            + " in quick succession the last is shown for certain. It goes on until Ctrl-C, also while there"
+            + " characters \\uXXXX; a removed key is followed by \\gone. Of several changes of a key"
+            + " in quick succession at least the last is shown. It goes on until Ctrl-C, also while there"
             + " is no leader.",
         "koi kv watch site",
         "koi kv watch site -o json | jq -c '[.key, .value]'  # value null: removed");
@@ -109,24 +109,24 @@ final class ManualOfStore {
 
   private static void members(Map<String, Page> pages) {
     page(pages, "koi member",
-        "Shows and changes who keeps the store. One member at a time is added or removed, while"
-            + " everything goes on.",
+        "Lists and changes the members of the store. Members are added or removed one at a time, without"
+            + " downtime.",
         "koi member list");
     page(pages, "koi member list",
-        "Shows the members that keep the store. Leader, voters and learners, how far each of them is,"
-            + " and when it was heard.",
-        "koi member list", "koi member list -w  # look again every second");
+        "Shows the members that keep the store. Lists the leader, voters and learners, each with its log"
+            + " position and last contact.",
+        "koi member list", "koi member list -w  # refresh every second");
     page(pages, "koi member add",
-        "Makes a node a member. It begins as a learner, which gets everything and has no vote.",
+        "Adds a node to the store. It starts as a learner, which replicates the store and has no vote.",
         "koi member add d");
     page(pages, "koi member remove",
-        "Makes a node a member no more. Asks first on a terminal; elsewhere --yes is needed.",
+        "Removes a node from the store. Asks first on a terminal; elsewhere --yes is needed.",
         "koi member remove c --yes");
     page(pages, "koi member promote",
-        "Makes a learner a voter. It waits until the learner has everything, or --timeout is over.",
+        "Makes a learner a voter. It waits until the learner has caught up, or --timeout is over.",
         "koi member promote d");
     page(pages, "koi member transfer",
-        "Has another member lead. That one, or the one that is best placed.",
+        "Transfers the leadership to another member. Without NODE koi picks the best placed one.",
         "koi member transfer b");
   }
 

@@ -30,7 +30,7 @@ final class SomeOptions {
       some.flag("Return as soon as the order is accepted.", "--no-wait");
     }
     if (before || (command != null && Manual.keepsTheReason(command))) {
-      some.text("Why; the log and 'koi events' tell it.", "--reason", "TEXT");
+      some.text("The reason, which the log and 'koi events' show.", "--reason", "TEXT");
     }
     String ofGroup = command == null ? null : Manual.groupOption(command);
     if (ofGroup != null) {
@@ -44,13 +44,13 @@ final class SomeOptions {
     }
     if (Manual.isWatchable(path)) {
       some.flag(
-          "Look again every second until Ctrl-C. On a terminal it is redrawn; elsewhere each change is"
+          "Refresh every second until Ctrl-C. On a terminal it is redrawn; elsewhere each change is"
               + " printed.",
           "-w", "--watch");
     }
     if (command != null && Manual.canBeStale(command)) {
       some.flag(
-          "Take what the asked node knows, however old: also without a quorum. How old it is goes to"
+          "Read the node's local copy, which may be outdated; works without a quorum. Its age goes to"
               + " standard error.",
           "--stale");
     }

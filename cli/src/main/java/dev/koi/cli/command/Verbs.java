@@ -130,8 +130,8 @@ final class Verbs {
         case "VALUE" ->
             command == Command.KV_IF
                 ? "What the key's value is compared with."
-                : "What the key shall be; - reads it from standard input.";
-        case "NEW" -> "What the key shall be; - reads it from standard input.";
+                : "The new value; - reads it from standard input.";
+        case "NEW" -> "The new value; - reads it from standard input.";
         case "OP" -> "= != < > compare texts, -eq -ne -lt -le -gt -ge whole numbers.";
         case "REVISION" -> "Of the key's latest write ('koi kv get KEY -o json'); 0: there is no such key.";
         case "FILE" -> "What 'koi kv export' wrote (default: standard input).";

@@ -18,7 +18,7 @@ public final class StoreText {
 
   /** How old what was read is. */
   public static String age(@Nullable Long millis) {
-    return millis == null ? "nobody knows how old this is" : "as of " + Ages.text(millis) + " ago";
+    return millis == null ? "the age of this answer is unknown" : "as of " + Ages.text(millis) + " ago";
   }
 
   private static String escaped(String value) {

@@ -41,7 +41,7 @@ class ArgumentsTest {
     wrong("takes NEW or --unset, one of them", "kv", "cas", "a", "1", "b", "--unset");
     wrong("between two slashes of a key stands a name", "kv", "get", "a//b");
     wrong("value must have at most 32 KiB", "kv", "set", "a", "x".repeat(32 * 1024 + 1));
-    wrong("needs --yes where nobody can be asked", "member", "remove", "c");
+    wrong("needs --yes when there is no terminal", "member", "remove", "c");
     wrong("-f follows here, as with tail; the configuration is --file a/koi.conf",
         "events", "-f", "a/koi.conf");
   }
@@ -59,8 +59,8 @@ class ArgumentsTest {
 
   @Test
   void whatIsAskedFromAfarMustSayWhom() {
-    wrong("-p, --secret and --id ask from afar: name the node with -H", "status", "-p", "42012");
-    wrong("-p, --secret and --id ask from afar: name the node with -H", "elect", "--secret=x");
+    wrong("-p, --secret and --id are for remote requests: name the node with -H", "status", "-p", "42012");
+    wrong("-p, --secret and --id are for remote requests: name the node with -H", "elect", "--secret=x");
     wrong("-p is a port from 1 to 65535, not '0'", "status", "-H", "b", "-p", "0");
     wrong("--id is a positive number, not 'x'", "status", "-H", "b", "--id", "x");
     String[] rest = {"-p", "42012", "--id", "13", "--secret", "x", "status"};

@@ -242,7 +242,7 @@ class FilesTest {
     assertThat(run.code()).isZero();
     assertThat(run.out())
         .containsPattern("\\Q" + file + "\\E:\\d+:1: warning: service.folder: ")
-        .contains(why + ": no service begins on this node\n", "profile normal");
+        .contains(why + ": no service starts on this node\n", "profile normal");
   }
 
   @Test

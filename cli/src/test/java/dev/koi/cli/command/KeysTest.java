@@ -67,7 +67,7 @@ class KeysTest {
     Files.delete(folder.resolve("koi.sock"));
     try (FakeDaemon _ = new FakeDaemon(folder, List.of(VALUE))) {
       assertThat(Run.koi("kv", "get", "--stale", "a", "-f", conf).err())
-          .isEqualTo("koi kv get: nobody knows how old this is\n");
+          .isEqualTo("koi kv get: the age of this answer is unknown\n");
     }
   }
 
@@ -82,7 +82,7 @@ class KeysTest {
               new Run(
                   0,
                   "{\"key\":\"a\",\"value\":\"1\"}\n",
-                  "koi kv export: nobody knows how old this is\nkoi kv export: it guesses\n"));
+                  "koi kv export: the age of this answer is unknown\nkoi kv export: it guesses\n"));
     }
   }
 
@@ -184,7 +184,7 @@ class KeysTest {
     Path file = Files.writeString(folder.resolve("all.json"), data);
     Run nobody = Run.fed(data, false, "kv", "import", "-f", conf);
     assertThat(nobody.code()).isEqualTo(2);
-    assertThat(nobody.err()).contains("needs --yes where nobody can be asked (import 1 key");
+    assertThat(nobody.err()).contains("needs --yes when there is no terminal (import 1 key");
     Run no = Run.fed("\n", true, "kv", "import", file.toString(), "-f", conf);
     assertThat(no).isEqualTo(
         new Run(1, "", "import 1 key over what is there? [y/N] koi kv import: nothing is changed\n"));

@@ -17,7 +17,8 @@ class EventsTextTest {
   private static final List<EventView> NIGHT =
       List.of(
           event("2026-11-19T22:58:01.002Z", "a", "promoted", "default: master after 212 ms, epoch 3"),
-          event("2026-11-20T03:12:04.120Z", "b", "daemon-gone", "the daemon of a is gone: its guard says so"),
+          event("2026-11-20T03:12:04.120Z", "b", "daemon-gone",
+              "the daemon of a is gone: its guard reported the exit"),
           event("2026-11-20T03:12:04.131Z", "b", "leader", "leads term 5: 2 of 3 votes"),
           event(
               "2026-11-20T03:12:04.133Z",
@@ -33,7 +34,7 @@ class EventsTextTest {
               "2026-11-20T03:12:04.209Z",
               "c",
               "script-failed",
-              "disk promote failed: exit code 3; it said: mount: /dev/sdb1 is already mounted on /srv"));
+              "disk promote failed: exit code 3; last output: mount: /dev/sdb1 is already mounted on /srv"));
 
   @Test
   void aFailoverIsReadInOneLook() throws Exception {

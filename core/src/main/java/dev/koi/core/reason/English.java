@@ -41,14 +41,14 @@ public final class English {
     return switch (fitness) {
       case Fitness.Fit _ -> "ready";
       case Fitness.FailedLately f ->
-          "failed " + millis(f.ago()) + " ago, so it comes last until " + millis(f.forgottenAfter());
+          "failed " + millis(f.ago()) + " ago, so it is chosen last for up to " + millis(f.forgottenAfter());
       case Fitness.NotTaken n ->
-          "did not take its last grant, " + millis(n.ago()) + " ago, so it comes last until "
+          "did not take its last grant, " + millis(n.ago()) + " ago, so it is chosen last for up to "
               + millis(n.forgottenAfter());
-      case Fitness.GuardsLate _ -> "its guards are late, so it comes last";
-      case Fitness.Lacks l -> "it lacks " + l.service() + ", which others have, so they come first";
-      case Fitness.CannotDemote _ -> "a script that would demote it cannot be run, so others come first";
-      case Fitness.ClockApart _ -> "its clock runs at another rate than the leader's, by 2 % or more";
+      case Fitness.GuardsLate _ -> "its guards are late, so it is chosen last";
+      case Fitness.Lacks l -> "it lacks " + l.service() + ", which others have, so they are chosen first";
+      case Fitness.CannotDemote _ -> "its demote or stop script cannot be run, so it is chosen last";
+      case Fitness.ClockApart _ -> "its clock rate differs from the leader's by 2 % or more";
       case Fitness.ClassTooWeak c ->
           "its koi.conf asks for class " + c.asked().word() + ", and the leader's for "
               + c.offered().word();
@@ -56,9 +56,9 @@ public final class English {
       case Fitness.NoRunner _ -> "not a runner";
       case Fitness.NotHeard _ -> "not heard";
       case Fitness.NoReport _ -> "has not reported its services";
-      case Fitness.NotReady n -> "its services are not ready (" + n.state() + ")";
+      case Fitness.NotReady n -> notReady(n.state());
       case Fitness.StillHolds h -> "holds epoch " + h.epoch();
-      case Fitness.BeingFenced _ -> "a fence agent is at work on it, and may turn it off yet";
+      case Fitness.BeingFenced _ -> "a fence agent is running and may still power it off";
       case Fitness.NoEcho _ -> "does not hear this leader";
       case Fitness.NotListed _ -> "not listed in the group's runners";
       case Fitness.Stopped s ->
@@ -71,11 +71,17 @@ public final class English {
     };
   }
 
+  private static String notReady(String state) {
+    return state.equals("Live")
+        ? "a service is not ready to be promoted: it is starting or stopping, or its status returned 93"
+        : "its services are not ready (state " + state + ")";
+  }
+
   private static String need(GroupClass kind) {
     return switch (kind) {
       case GRACEFUL -> "nothing is needed";
       case CRASH_ONLY -> "its guards have no cgroup v2";
-      case WATCHDOG -> "its guards feed no watchdog device of that time-out";
+      case WATCHDOG -> "its guards have no watchdog device with the required timeout";
       case FENCE -> "no agent can fence it";
     };
   }
@@ -95,12 +101,12 @@ public final class English {
     return switch (proof) {
       case Proof.Demoted _ -> "it has demoted";
       case Proof.Stopped _ -> "it has demoted, and its daemon stops cleanly";
-      case Proof.TakenDown _ -> "its guards have demoted it in its daemon's place";
-      case Proof.Rebooted _ -> "its machine has booted since";
-      case Proof.Restarted _ -> "its daemon has begun anew since, and has cleaned up";
+      case Proof.TakenDown _ -> "its guards demoted it without the daemon";
+      case Proof.Rebooted _ -> "its machine has rebooted";
+      case Proof.Restarted _ -> "its daemon has restarted and cleaned up";
       case Proof.Fenced _ -> "it was fenced";
       case Proof.ConfirmedDead c ->
-          c.by() + " says that it is down for good" + (c.reason().isEmpty() ? "" : ": " + c.reason());
+          c.by() + " confirmed that it is permanently down" + (c.reason().isEmpty() ? "" : ": " + c.reason());
     };
   }
 
@@ -110,15 +116,16 @@ public final class English {
       case Obstacle.Maintenance _ -> "maintenance (koi maintenance off ends it)";
       case Obstacle.NoQuorum q ->
           "only " + q.followers() + " of " + q.needed() + " needed electors follow";
-      case Obstacle.Settling s -> "nodes are given " + millis(s.remaining()) + " more to appear";
+      case Obstacle.Settling s -> "waiting up to " + millis(s.remaining()) + " for more nodes to appear";
       case Obstacle.PromisesStand p ->
-          "an earlier lease may live: " + p.free() + " of " + p.needed() + " needed electors are free";
+          "an earlier lease may still be valid: " + p.free() + " of " + p.needed()
+              + " needed electors have released it";
       case Obstacle.LeaseBefore l ->
-          "a lease from before this store may live for " + millis(l.remaining()) + " more";
+          "a lease from before this store may be valid for " + millis(l.remaining()) + " more";
       case Obstacle.HeldBefore h ->
           name(h.node()) + " holds epoch " + h.epoch() + ", which this store did not grant";
       case Obstacle.PromotedElsewhere e ->
-          name(e.node()) + " may still be promoted, though it has no lease: it is demoted first";
+          name(e.node()) + " may still be promoted without a lease, and must be demoted first";
       case Obstacle.OtherMode o ->
           "elector " + name(o.node()) + " runs without a store: list the electors in its"
               + " cluster.electors too, and restart it";
@@ -139,7 +146,7 @@ public final class English {
   private String bully(BullyReason reason) {
     return switch (reason) {
       case BullyReason.WasPaused p ->
-          "listening again: this daemon stood still for " + millis(p.gap());
+          "listening again: this daemon was paused for " + millis(p.gap());
       case BullyReason.HeardLeader h -> "following " + name(h.leader()) + ": it leads";
       case BullyReason.LeaderVouchedFor v ->
           "following " + name(v.leader()) + ": " + name(v.witness()) + " hears it";
@@ -148,20 +155,21 @@ public final class English {
       case BullyReason.LeaderSilent l ->
           "lost leader " + name(l.leader()) + ": silent for " + millis(l.silence());
       case BullyReason.LeaderGaveUp g ->
-          "lost leader " + name(g.leader()) + ": it does not lead any more";
+          "lost leader " + name(g.leader()) + ": it stepped down";
       case BullyReason.LeaderDeaf d ->
           "lost leader " + name(d.leader()) + ": it has no quorum and does not hear this node";
       case BullyReason.StoreBeside s ->
-          "electing nobody: " + name(s.member()) + " belongs to a store, and this elector to none; write"
+          "not electing a leader: " + name(s.member())
+              + " belongs to a store, and this elector to none; write"
               + " cluster.electors here as on the others, and restart it";
       case BullyReason.BetterCandidate b -> "listening: candidate " + name(b.other()) + " ranks higher";
       case BullyReason.Unopposed u -> "leading: unopposed for " + millis(u.claimed());
       case BullyReason.BetterLeader b ->
-          "following " + name(b.other()) + ": of two leaders it comes first";
+          "following " + name(b.other()) + ": it ranks higher of two leaders";
       case BullyReason.LeaderGone g ->
           name(g.successor()) + " leads: the daemon of " + name(g.leader()) + " is gone";
       case BullyReason.Named n ->
-          name(n.successor()) + " leads: " + name(n.by()) + " stopped and named it";
+          name(n.successor()) + " leads: " + name(n.by()) + " stopped and named it as successor";
     };
   }
 
@@ -170,21 +178,21 @@ public final class English {
       case ElectorReason.Granted g ->
           "epoch " + g.epoch() + " granted to " + name(g.to()) + ": " + preference(g.because());
       case ElectorReason.Adopted a ->
-          "epoch " + a.epoch() + " adopted: " + name(a.from()) + " has it from the leader before";
+          "epoch " + a.epoch() + " adopted: " + name(a.from()) + " holds it from the previous leader";
       case ElectorReason.Released r ->
           "epoch " + r.epoch()
               + (r.proof() instanceof Proof.Demoted ? " released by " : " is free, no wait for ")
               + name(r.by()) + ": " + of(r.proof());
       case ElectorReason.Unconfirmed u ->
-          "time does not end epoch " + u.epoch() + " any more: " + name(u.by())
+          "failover is blocked, epoch " + u.epoch() + " cannot expire: " + name(u.by())
               + " may still be promoted, its demotion is not confirmed";
       case ElectorReason.Fencing f ->
-          name(f.holder()) + " is fenced: it may still be promoted under epoch " + f.epoch();
+          "fencing " + name(f.holder()) + ": it may still be promoted under epoch " + f.epoch();
       case ElectorReason.Silent s ->
-          "epoch " + s.epoch() + " lapsed: " + name(s.holder()) + " was silent for "
-              + millis(s.silence()) + ", more than W " + millis(s.bound());
+          "epoch " + s.epoch() + " expired: no lease renewal from " + name(s.holder()) + " for "
+              + millis(s.silence()) + " (limit " + millis(s.bound()) + ")";
       case ElectorReason.NeverTaken n ->
-          "epoch " + n.epoch() + " withdrawn: " + name(n.holder()) + " never asked to keep it";
+          "epoch " + n.epoch() + " withdrawn: " + name(n.holder()) + " never renewed the lease";
       case ElectorReason.NeverConfirmed n ->
           "epoch " + n.epoch() + " withdrawn: no quorum ever confirmed it for " + name(n.holder());
       case ElectorReason.Recalled r ->
@@ -196,9 +204,9 @@ public final class English {
           "epoch " + r.epoch() + " recalled from " + name(r.holder()) + ": " + relocation(r.why());
       case ElectorReason.MaintenanceExpired _ -> "maintenance ended: the time given with --for is over";
       case ElectorReason.OrdersDropped _ -> "manual mode and pending move dropped: the group was removed";
-      case ElectorReason.TargetReached t -> name(t.target()) + " holds it, as ordered";
+      case ElectorReason.TargetReached t -> name(t.target()) + " holds the lease, as requested";
       case ElectorReason.TargetUnfit t ->
-          "order forgotten: " + name(t.target()) + " cannot be master: " + of(t.why());
+          "move cancelled: " + name(t.target()) + " cannot be master: " + of(t.why());
       case ElectorReason.ReplicaGranted g -> ReplicationWords.granted(g);
       case ElectorReason.LossAccepted l ->
           "data loss accepted: " + name(l.to()) + " may lack acknowledged writes; "
@@ -214,12 +222,12 @@ public final class English {
 
   private String recall(ElectorReason.Recalled recalled) {
     return switch (recalled.why()) {
-      case MANUAL -> "nobody shall be master";
-      case IDLE -> "it has not begun to promote, and another node can";
+      case MANUAL -> "manual mode was requested";
+      case IDLE -> "it has not started to promote, and another node is ready";
       case MOVE ->
           recalled.target() == null
-              ? "another node shall be master"
-              : name(recalled.target()) + " shall be master";
+              ? "a move to another node was requested"
+              : "a move to " + name(recalled.target()) + " was requested";
     };
   }
 
@@ -241,11 +249,11 @@ public final class English {
       case LONGEST_UP -> "ready, and up the longest";
       case PREFERRED -> "ready, and preferred";
       case FEWEST_MASTERS -> "ready, and master of the fewest groups";
-      case NOBODY_ELSE -> "it failed lately, but nobody else is left";
-      case NOBODY_TAKES -> "it did not take its last grant, but nobody else is left";
+      case NOBODY_ELSE -> "it failed recently, but is the only candidate";
+      case NOBODY_TAKES -> "it did not take its last grant, but is the only candidate";
       case ALL_LATE -> "its guards are late, but so are those of all others";
-      case ALL_CANNOT_DEMOTE -> "a script that would demote it cannot be run, but nobody else is left";
-      case ALL_LACK -> "it lacks a service that others have, but nobody else is left";
+      case ALL_CANNOT_DEMOTE -> "its demote or stop script cannot be run, but there is no better candidate";
+      case ALL_LACK -> "it lacks a service that others have, but there is no better candidate";
     };
   }
 

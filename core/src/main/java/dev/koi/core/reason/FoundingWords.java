@@ -16,8 +16,8 @@ final class FoundingWords {
       case FoundingReason.Joining j ->
           "joining store " + j.cluster() + " as a learner: this node's own is empty";
       case FoundingReason.Missing m ->
-          "the store is founded once all listed electors are heard, and run with"
-              + " cluster.electors: " + list(m.names()) + (m.names().size() == 1 ? " is" : " are")
+          "the store is founded once all listed electors are running with cluster.electors set: "
+              + list(m.names()) + (m.names().size() == 1 ? " is" : " are")
               + " missing";
       case FoundingReason.NotYetAgreed n ->
           "the store is founded once all electors list the same: elector " + n.other()

@@ -12,12 +12,12 @@ final class NodeWords {
 
   static String say(NodeReason reason, Function<NodeId, String> names) {
     return switch (reason) {
-      case NodeReason.Begins b -> b.name() + " begins, node " + b.node();
+      case NodeReason.Begins b -> b.name() + " is starting, node " + b.node();
       case NodeReason.Stops s -> "stopping: " + s.why();
       case NodeReason.DaemonGone g ->
-          "the daemon of " + names.apply(g.node()) + " is gone: its guard says so";
+          "the daemon of " + names.apply(g.node()) + " is gone: its guard reported the exit";
       case NodeReason.Silent s ->
-          names.apply(s.node()) + " is not heard any more, since " + time(s.silence());
+          names.apply(s.node()) + " is not heard: no message for " + time(s.silence());
       case NodeReason.HeardAgain h ->
           names.apply(h.node()) + " is heard again, after " + time(h.silence());
       case NodeReason.MaintenanceExpired m ->
@@ -26,15 +26,16 @@ final class NodeWords {
           "order " + o.order()
               + (o.by() == null ? "" : ", by " + o.by())
               + (o.why() == null ? "" : ": " + o.why());
-      case NodeReason.Rereads r -> "the configuration is read again: " + r.why();
+      case NodeReason.Rereads r -> "reloading the configuration: " + r.why();
       case NodeReason.Reloaded r -> r.what();
-      case NodeReason.NotReloaded _ -> "the configuration has mistakes: nothing is changed";
+      case NodeReason.NotReloaded _ ->
+          "the configuration has errors: nothing is changed; run `koi config check`";
       case NodeReason.StateUnsaved s ->
-          "the state cannot be saved, so no epoch is taken here: " + s.why();
+          "the state cannot be saved, so this node cannot become master: " + s.why();
       case NodeReason.StoreFull f ->
-          "the disk of the store is full: " + f.why() + "\nnext: make room; it is looked for every "
+          "the disk of the store is full: " + f.why() + "\nnext: free disk space; koi checks again every "
               + time(f.looksEach());
-      case NodeReason.RoomAgain _ -> "there is room for the store again: this elector goes on";
+      case NodeReason.RoomAgain _ -> "the store has disk space again: this elector resumes";
     };
   }
 
@@ -44,11 +45,13 @@ final class NodeWords {
       case HolderReason.IsMaster m -> "master after " + time(m.after()) + ", epoch " + m.epoch();
       case HolderReason.Demotes d -> "demoting, epoch " + d.epoch() + ": " + why(d.why());
       case HolderReason.HasDemoted d -> "demoted after " + time(d.after()) + ", epoch " + d.epoch();
-      case HolderReason.Revoked r -> "epoch " + r.epoch() + " revoked, " + r.current() + " is in force";
+      case HolderReason.Revoked r ->
+          "lease revoked: the leader had already ended epoch " + r.epoch()
+              + (r.current().equals(r.epoch()) ? "" : "; the latest epoch is " + r.current());
       case HolderReason.GuardsDemoted g ->
-          "the guards have demoted it for certain, epoch " + g.epoch();
+          "the guards have confirmed the demotion, epoch " + g.epoch();
       case HolderReason.GuardsFailed g ->
-          "the guards could not demote it for certain, epoch " + g.epoch() + "; they try again";
+          "the guards could not confirm the demotion, epoch " + g.epoch() + "; they try again";
     };
   }
 
@@ -56,9 +59,9 @@ final class NodeWords {
     return switch (why) {
       case RECALLED -> "the leader asked for it";
       case UNFIT -> "its services failed, or cannot be promoted";
-      case STOPPING -> "it stops";
-      case LAPSED -> "nobody confirmed the lease in time";
-      case REVOKED -> "another epoch is in force";
+      case STOPPING -> "this node is stopping";
+      case LAPSED -> "the lease was not renewed in time";
+      case REVOKED -> "the leader revoked the lease";
     };
   }
 

@@ -19,10 +19,10 @@ final class RaftWords {
           "asks for an election: no leader for " + millis(n.silence());
       case RaftReason.NobodyLeads n ->
           "asks for an election: leader " + name(n.lost()) + " was silent for " + millis(n.silence());
-      case RaftReason.Stands s -> "stands in term " + s.term() + ": a majority would vote for it";
-      case RaftReason.Bidden b -> "stands in term " + b.term() + ": " + name(b.by()) + " hands over";
+      case RaftReason.Stands s -> "candidate in term " + s.term() + ": a majority would vote for it";
+      case RaftReason.Bidden b -> "candidate in term " + b.term() + ": " + name(b.by()) + " hands over";
       case RaftReason.Succeeds s ->
-          "stands in term " + s.term() + ": the daemon of leader " + name(s.lost()) + " is gone";
+          "candidate in term " + s.term() + ": the daemon of leader " + name(s.lost()) + " is gone";
       case RaftReason.Won w ->
           "leads term " + w.term() + ": " + w.votes() + " of " + w.voters() + " votes";
       case RaftReason.Follows f -> "follows " + name(f.leader()) + " in term " + f.term();
@@ -31,13 +31,14 @@ final class RaftWords {
       case RaftReason.VoteRefused v ->
           "no vote for " + name(v.to()) + " in term " + v.term() + ": " + objection(v.objection());
       case RaftReason.QuorumLost q ->
-          "leads no more: no majority was heard for " + millis(q.silence());
+          "steps down as leader: no majority was heard for " + millis(q.silence());
       case RaftReason.Diverged d ->
           "voids " + d.voided() + (d.voided() == 1 ? " entry" : " entries") + " after "
               + d.after() + ": " + name(d.leader()) + " has others";
       case RaftReason.Forgot f ->
           name(f.member()) + " lost entries after " + f.has() + ", and had said that all through "
-              + f.acknowledged() + " are on its disk: it was set back to an earlier state, or its disk lies";
+              + f.acknowledged() + " are on its disk: it was restored to an earlier state, or its disk"
+              + " loses synced writes";
       case RaftReason.SnapshotBegun s ->
           "sends " + name(s.to()) + " the snapshot of " + s.index() + ", " + s.bytes() + " bytes";
       case RaftReason.SnapshotInstalled s ->
@@ -45,10 +46,10 @@ final class RaftWords {
       case RaftReason.MembersChanged s -> "members at " + s.index() + ": " + shape(s.voters(), s.learners());
       case RaftReason.MembersVoided s ->
           "members as at " + s.index() + " again: " + shape(s.voters(), s.learners());
-      case RaftReason.Removed _ -> "leads no more: it is no voter any more";
+      case RaftReason.Removed _ -> "steps down as leader: it is no longer a voter";
       case RaftReason.HandsOver h -> "hands over to " + name(h.to());
-      case RaftReason.HandoverFailed h -> "leads on: " + name(h.to()) + " did not take over";
-      case RaftReason.DiskFailed d -> "takes part no more: nothing can be saved: " + d.why();
+      case RaftReason.HandoverFailed h -> "remains leader: " + name(h.to()) + " did not take over";
+      case RaftReason.DiskFailed d -> "stops taking part in the store: cannot write to disk: " + d.why();
     };
   }
 
@@ -60,14 +61,14 @@ final class RaftWords {
       case Refusal.HandingOver h -> "about to hand over to " + name(h.to());
       case Refusal.TooLarge t -> t.bytes() + " bytes, " + t.limit() + " at most";
       case Refusal.ChangeUnderWay c -> "the change of members at " + c.index() + " is not agreed yet";
-      case Refusal.NothingAgreed _ -> "this leader has not had anything agreed yet";
+      case Refusal.NothingAgreed _ -> "this leader has not committed an entry yet";
       case Refusal.AlreadyMember a -> name(a.member()) + " is a member already";
       case Refusal.NotMember n -> name(n.member()) + " is not a member";
       case Refusal.NotLearner n -> name(n.member()) + " is not a learner";
       case Refusal.NoSuccessor n when n.member() == null -> "no other voter is heard";
       case Refusal.NoSuccessor n -> name(n.member()) + " cannot take over";
       case Refusal.NotCaughtUp n -> name(n.member()) + " is " + n.behind() + " entries behind, or silent";
-      case Refusal.LastVoter _ -> "nobody would be left to vote";
+      case Refusal.LastVoter _ -> "no voter would be left";
       case Refusal.QuorumAtRisk q ->
           "only " + q.heard() + " of the then " + q.needed() + " needed voters are heard";
       case Refusal.HandoverTimedOut h -> name(h.to()) + " did not take over in time";

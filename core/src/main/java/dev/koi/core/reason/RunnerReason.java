@@ -120,23 +120,23 @@ public sealed interface RunnerReason extends Reason {
 
   /** Why a script is run. */
   enum Why {
-    TO_START("the group shall run"),
-    FIRST_STATUS("does it run?"),
-    STATUS_DUE("its time has come"),
+    TO_START("the group is starting"),
+    FIRST_STATUS("checking whether it is running"),
+    STATUS_DUE("periodic check"),
     TO_PROMOTE("this node is master"),
     TO_DEMOTE("this node is not master any more"),
     LEASE_LOST("the lease is lost"),
     GAVE_UP("the group gives up being master"),
-    WITHOUT_LEASE("it says that it is master, and has no lease"),
+    WITHOUT_LEASE("it reports master, but has no lease"),
     SUSPECTED("it may have been promoted in maintenance, and has no lease"),
-    TO_STOP("the group shall stop"),
-    VANISHED("it vanished from the folder"),
+    TO_STOP("the group is stopping"),
+    VANISHED("it was removed from the folder"),
     DISABLED("a service is disabled"),
     GROUP_FAILED("the group failed"),
-    TO_CONFIRM("is it demoted?"),
+    TO_CONFIRM("confirming the demotion"),
     NOT_CONFIRMED("its demotion is not confirmed"),
-    CUT("the group was cut"),
-    CLEAN_UP("the run before did not end cleanly"),
+    CUT("the group's processes were killed"),
+    CLEAN_UP("the previous run did not end cleanly"),
     TO_RECOVER("stop failed the last time");
 
     private final String words;
@@ -152,9 +152,9 @@ public sealed interface RunnerReason extends Reason {
 
   /** What proves a demotion (SAFETY R5, G4). */
   enum Proof {
-    DEMOTED("demote succeeded, status agrees, and no process of promote lives"),
-    STOPPED("stop succeeded, status does not say master, and no process of promote lives"),
-    KILLED("there is no stop: its processes are dead, and status does not say master"),
+    DEMOTED("demote succeeded, status agrees, and promote left no process"),
+    STOPPED("stop succeeded, status does not report master, and promote left no process"),
+    KILLED("there is no stop script: its processes are dead, and status does not report master"),
     SAYS_SO("its processes are dead, and status says that it is not master");
 
     private final String words;
@@ -176,8 +176,8 @@ public sealed interface RunnerReason extends Reason {
     DEMOTE_REPLACED("demote succeeded, but was added after promote or edited while it ran"),
     STATUS_VANISHED("the status script that was there at promote is gone"),
     STATUS_UNFIT("status does not confirm it"),
-    STILL_MASTER("status says that it is still master"),
-    PROCESS_LIVES("a process that promote began still lives"),
+    STILL_MASTER("status still reports master"),
+    PROCESS_LIVES("a process started by promote is still running"),
     STOP_FAILED("stop failed");
 
     private final String words;

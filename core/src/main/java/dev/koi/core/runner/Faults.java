@@ -17,7 +17,7 @@ final class Faults {
   static ServiceRun scriptFailed(
       Turn turn, ServiceRun service, Action action, ScriptOutcome outcome, @Nullable String line) {
     turn.say(new RunnerReason.ScriptFailed(service.name(), action, outcome, line));
-    String said = line == null ? "" : "; it said: " + line;
+    String said = line == null ? "" : "; last output: " + line;
     boolean critical =
         service.spec().adapter() != null
             && (action == Action.STATUS || action == Action.PROMOTE)

@@ -264,7 +264,7 @@ public record LeaseHolder(
       return new Goal.Rest("maintenance is on");
     }
     if (intent.awaitsLeader()) {
-      return new Goal.Rest("a leader would know whether the cluster is in maintenance");
+      return new Goal.Rest("waiting for a leader, because the cluster may be in maintenance");
     }
     if (guards.killingRemains() != null) {
       return new Goal.HandsOff(guards.killingRemains());

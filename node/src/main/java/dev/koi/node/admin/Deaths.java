@@ -70,7 +70,7 @@ final class Deaths {
               name + " is heard by " + cluster.nameOf(h.elector())
                   + ": it is not down, but cut off from the leader");
       case Verdict.TooEarly t ->
-          refused("its lease may live for " + millis(t.remaining()) + " more: try again then");
+          refused("its lease may be valid for " + millis(t.remaining()) + " more: try again then");
     };
   }
 

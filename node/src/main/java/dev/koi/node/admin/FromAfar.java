@@ -102,16 +102,16 @@ public final class FromAfar implements Replies {
     }
     String word = request.command().word();
     if (!request.command().access().allows(Asker.KEY_HOLDER)) {
-      refuse(call, Refusal.NOT_ALLOWED, word + " cannot be asked from afar: run koi on the node");
+      refuse(call, Refusal.NOT_ALLOWED, word + " is not allowed over the network: run koi on the node");
       return;
     }
     if (given.size() >= MOST_QUESTIONS) {
-      refuse(call, Refusal.OVERLOADED, "too many questions at once");
+      refuse(call, Refusal.OVERLOADED, "too many requests at once");
       return;
     }
     if (request.command().changesTheCluster()) {
       String node = request.node() == null ? "" : " " + request.node();
-      diary.info("asked from afar by " + from.getAddress().getHostAddress() + ": " + word + node);
+      diary.info("remote request from " + from.getAddress().getHostAddress() + ": " + word + node);
     }
     lastConnection--;
     given.put(call, new Given(!request.mayBeRepeated(), null, now.get()));

@@ -150,7 +150,7 @@ final class KeyWrites {
       case KEY_OR_FOLDER -> "\nnext: choose another name, or unset what is there (koi kv list)";
       case FALSE ->
           request.command() == dev.koi.wire.api.Command.KV_CAS
-              ? "\nnext: read it again (koi kv get KEY -o json) and decide anew"
+              ? "\nnext: read it again (koi kv get KEY -o json) and retry"
               : "";
       case NO_KEY, ALREADY, TOO_LONG -> "";
     };

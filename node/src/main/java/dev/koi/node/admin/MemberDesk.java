@@ -278,7 +278,7 @@ final class MemberDesk {
               + " need not run services (a witness: docs/guide.md)");
     } else if (voters % 2 == 0) {
       warnings.add(
-          voters + " voters stand no more losses than " + (voters - 1) + ": add one, or remove one");
+          voters + " voters tolerate no more failures than " + (voters - 1) + ": add one, or remove one");
     }
     return warnings;
   }

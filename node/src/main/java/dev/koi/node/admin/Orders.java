@@ -130,7 +130,7 @@ public final class Orders implements RequestHandler {
         pending.remove(order);
         order
             .answer()
-            .accept(Response.refused(Refusal.SUPERSEDED, "a later order took this one's place"));
+            .accept(Response.refused(Refusal.SUPERSEDED, "a later command replaced this one"));
       }
     }
   }

@@ -9,12 +9,12 @@ public final class Outcomes {
   private Outcomes() {}
 
   public static Response stopping() {
-    return Response.refused(Refusal.STOPPING, "this node stops meanwhile; koi status shows how far it is");
+    return Response.refused(Refusal.STOPPING, "this node is stopping; koi status shows the progress");
   }
 
   public static Response notInTime() {
     return Response.refused(
-        Refusal.NOT_IN_TIME, "not done in time; it goes on (koi status shows how far it is)");
+        Refusal.NOT_IN_TIME, "not done in time; it continues (koi status shows the progress)");
   }
 
   static Response noQuorum() {

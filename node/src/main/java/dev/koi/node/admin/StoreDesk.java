@@ -55,7 +55,7 @@ final class StoreDesk implements RequestHandler {
   /** Not refused: what was passed on may be done, and asked again of another node, it is done once. */
   static Response stopping() {
     return Response.refused(
-        Refusal.UNREACHABLE, "this node stops meanwhile: ask another one; a write may be done yet");
+        Refusal.UNREACHABLE, "this node is stopping: ask another one; a write may be done yet");
   }
 
   @Override

@@ -235,7 +235,7 @@ public final class Controller {
     impasse = step.next();
     if (step.leader() != null) {
       diary.info(
-          step.leader().card().name() + " shall lead: nobody can be master while this node does");
+          step.leader().card().name() + " takes over as leader: no node can be master while this node leads");
       agreement.letLead(step.leader());
     }
   }

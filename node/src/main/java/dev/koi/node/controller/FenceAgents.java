@@ -94,13 +94,13 @@ public final class FenceAgents {
         case Output.HandOver(var to) -> {
           diary.info(
               to.card().name()
-                  + " shall lead: its fence agent may succeed where this one does not");
+                  + " takes over as leader: its fence agent may succeed where this one does not");
           election.agreement().letLead(to);
         }
         case Output.Retry(GroupName group, Failure why) -> {
           String what =
               why instanceof Failure.Unkillable
-                  ? "hangs, and another is begun"
+                  ? "hangs, and another is started"
                   : "failed, and is called again";
           diary.warn(group + ": the fence agent " + what + ": " + describe(why));
         }
@@ -114,7 +114,7 @@ public final class FenceAgents {
       throw new IllegalStateException("no fence agent is configured: " + launch);
     }
     String agent = FenceLaunch.describe(fence, launch.name());
-    diary.info(launch.group() + ": the fence agent begins for " + launch.name() + ": " + agent);
+    diary.info(launch.group() + ": running the fence agent for " + launch.name() + ": " + agent);
     Map<String, String> environment =
         Map.of(
             "KOI_FENCE_NODE", launch.name().text(),
@@ -129,7 +129,7 @@ public final class FenceAgents {
       case Failure.NoAgent f ->
           "this leader has no fence agent for " + f.node() + " in its koi.conf";
       case Failure.TooManyAgents f -> f.hanging() + " fence agents hang";
-      case Failure.Unkillable _ -> "it outlives SIGKILL, as what waits for a hung disk does";
+      case Failure.Unkillable _ -> "it survived SIGKILL; it may be blocked on disk I/O";
       case Failure.AgentFailed f -> f.ending();
     };
   }

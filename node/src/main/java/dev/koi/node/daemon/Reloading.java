@@ -151,7 +151,7 @@ public final class Reloading {
     if (taking != null) {
       tell(leaving, stopping());
       taking = null;
-      diary.warn("the changed configuration is not taken up: this daemon ends");
+      diary.warn("the changed configuration is not applied: this daemon is stopping");
     }
   }
 
@@ -175,7 +175,7 @@ public final class Reloading {
         mistakes.lines().forEach(diary::error);
         diary.note(new NodeReason.NotReloaded());
         String text =
-            "the configuration has mistakes, nothing is changed:\n" + String.join("\n", mistakes.lines());
+            "the configuration has errors, nothing is changed:\n" + String.join("\n", mistakes.lines());
         tell(taken(event.ticket()), Response.refused(Refusal.FAILED, text));
         yield null;
       }
@@ -238,7 +238,8 @@ public final class Reloading {
       taking = new Taking(fresh, text);
       for (Waiting one : taken(read)) {
         if (one.owed() == null) {
-          one.answer().accept(Response.done(text + "\nthis begins now: koi status shows how it goes"));
+          one.answer().accept(Response.done(text
+              + "\nthe restart is under way: koi status shows its progress"));
         } else {
           leaving.add(one);
         }
@@ -280,7 +281,7 @@ public final class Reloading {
       said.add("  node.force_restart: " + OnReload.RESTART.words());
     }
     if (said.isEmpty()) {
-      return self.settings().name() + ": the configuration says what it said before";
+      return self.settings().name() + ": the configuration is unchanged";
     }
     return self.settings().name() + ": the configuration is reloaded\n" + String.join("\n", said);
   }
@@ -307,6 +308,6 @@ public final class Reloading {
 
   public static Response stopping() {
     return Response.refused(
-        Refusal.STOPPING, "this node stops meanwhile; koi status shows how far it is");
+        Refusal.STOPPING, "this node is stopping; koi status shows the progress");
   }
 }

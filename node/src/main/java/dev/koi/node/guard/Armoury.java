@@ -163,7 +163,7 @@ final class Armoury implements Watchman.Events {
   private void arm(Watchman guard, Slot slot, Epoch epoch) {
     if (guard.isLostForGood()) {
       slot.arming[guard.index] = false;
-      tell(slot, g -> new GuardWord.Refused(guard.index, g, epoch, "this guard cannot be begun"));
+      tell(slot, g -> new GuardWord.Refused(guard.index, g, epoch, "this guard cannot be started"));
     } else {
       guard.send(Frame.toGuard('A', slot.number, epoch.number()));
       if (slot.cut) { // which whoever arms it again has forgotten

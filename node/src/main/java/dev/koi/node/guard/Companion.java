@@ -87,7 +87,7 @@ public final class Companion {
       process = builder.start();
     } catch (IOException e) {
       throw new IOException(
-          "the " + plan.name + " " + plan.binary + " cannot be begun: " + e.getMessage(), e);
+          "the " + plan.name + " " + plan.binary + " cannot be started: " + e.getMessage(), e);
     }
     Companion companion = new Companion(process, complaints, listener);
     try {

@@ -132,7 +132,8 @@ public final class RealGuards implements Guards, AutoCloseable {
       legacy = legacy.orUnconfirmed(held);
     }
     if (!settings.last.after(legacy.last()).equals(settings.last)) {
-      log.accept("the watchdog device of the run before is fed on: else it would reset this machine");
+      log.accept("still feeding the watchdog device of the previous run, which would otherwise reset this"
+          + " machine");
     }
     RealGuards guards = new RealGuards(settings, legacy, inbox);
     try {
@@ -141,7 +142,7 @@ public final class RealGuards implements Guards, AutoCloseable {
       }
       // One that comes later is as good; but the launcher needs to know what kind of process trees there are.
       if (!guards.hellos.await(HELLO_SECONDS, TimeUnit.SECONDS)) {
-        log.accept("a guard has not begun within " + HELLO_SECONDS + " s");
+        log.accept("a guard has not started within " + HELLO_SECONDS + " s");
       }
     } catch (IOException | InterruptedException e) {
       guards.close();

@@ -95,7 +95,7 @@ public final class Watchmen {
 
   private static String describeLack(String line) {
     String optional = OptionalPrivilege.describeGuardLine(line);
-    return optional == null ? "the guards do without " + line : optional;
+    return optional == null ? "the guards could not set up " + line : optional;
   }
 
   private void log(GuardWord.Said said) {
@@ -160,6 +160,6 @@ public final class Watchmen {
     if (guards == null || read(guards, now).complete()) {
       return null;
     }
-    return lost == null ? "a guard is not there, or late" : "a guard cannot be begun: " + lost;
+    return lost == null ? "a guard is missing or late" : "a guard cannot be started: " + lost;
   }
 }

@@ -188,7 +188,7 @@ public final class RealLedger implements Ledger, AutoCloseable {
               } catch (FullDisk e) {
                 word = new Word.Full(0, String.valueOf(e.getMessage()));
               } catch (IOException e) {
-                word = new Word.Failed(0, "the store cannot be begun in " + folder + ": " + e.getMessage());
+                word = new Word.Failed(0, "the store cannot be created in " + folder + ": " + e.getMessage());
               }
               inbox.accept(new Event.Kept(word));
             });

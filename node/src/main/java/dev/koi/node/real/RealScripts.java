@@ -361,7 +361,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
       launcher = next;
       missing = "";
     } catch (IOException | OutOfMemoryError e) { // without a free process there is no thread either
-      missing = "; none can be begun in its place yet: " + e.getMessage();
+      missing = "; a replacement cannot be started yet: " + e.getMessage();
     }
   }
 }

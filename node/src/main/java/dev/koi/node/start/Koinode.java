@@ -19,7 +19,7 @@ public final class Koinode {
   private static final int FAILED = 1;
 
   private static final String NOT_AHEAD =
-      "normal priority: where the machine is busy this daemon may be late, and be taken for dead"
+      "normal priority: on a busy machine this daemon may miss lease renewals"
           + " (real-time takes root, CAP_SYS_NICE or an rtprio limit of 1, and no KOI_PRIORITY=normal)";
 
   private final Options options;
@@ -60,7 +60,7 @@ public final class Koinode {
   }
 
   private int serve() throws CannotStart, IOException {
-    Signals.onReload(() -> mailbox.accept(new Event.Reload("told by a signal")));
+    Signals.onReload(() -> mailbox.accept(new Event.Reload("received a signal")));
     Thread hook = new Thread(this::stopAndWait, "koi-stop");
     Reader reader = new Reader(options);
     Reread.Fresh plan = read(reader);
@@ -124,7 +124,7 @@ public final class Koinode {
       }
       case Reread.Mistakes bad -> {
         bad.lines().forEach(System.err::println);
-        throw new CannotStart("the configuration has mistakes (koi config check shows what follows)");
+        throw new CannotStart("the configuration has errors (koi config check lists them)");
       }
     };
   }
@@ -138,7 +138,7 @@ public final class Koinode {
     if (gone.getCount() == 0) {
       return; // it ended by itself, and its exit code stands
     }
-    mailbox.accept(new Event.Stop("told by a signal"));
+    mailbox.accept(new Event.Stop("received a signal"));
     try {
       gone.await();
     } catch (InterruptedException e) {

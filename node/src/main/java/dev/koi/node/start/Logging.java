@@ -77,7 +77,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
 
     /** A finding for each place that does not take the log's lines. */
     List<Finding> findings() {
-      String next = "check node.logfile, the free space of its disk, and syslog; each line is tried anew";
+      String next = "check node.logfile, the free space of its disk, and syslog; koi tries again with each"
+          + " line";
       return spool.failures().stream()
           .map(why -> new Finding("The log cannot be written (" + why + "): its lines are lost", next, false))
           .toList();

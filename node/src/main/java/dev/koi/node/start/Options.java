@@ -66,13 +66,13 @@ record Options(
         -v, --version     print the version and exit
         -h, --help        print this and exit
 
-      SIGINT, SIGTERM and SIGHUP (unless ignored, as under nohup and --daemonize): demote, stop, say
-      farewell, exit 0. SIGUSR1: read the configuration again, as 'koi reconfigure' does.
+      SIGINT, SIGTERM and SIGHUP (unless ignored, as under nohup and --daemonize): demote, stop, notify
+      the other nodes, exit 0. SIGUSR1: read the configuration again, as 'koi reconfigure' does.
 
       KOI_PRIORITY in the environment: realtime (the default: SCHED_RR, priority 2, where that is allowed),
       so that a busy machine does not make the daemon late; or normal. Services never get it.
 
-      Exit codes: 0 ended in good order; 1 cannot start, or ended by a broken invariant; 2 usage.
+      Exit codes: 0 stopped cleanly; 1 cannot start, or stopped by an internal error; 2 usage.
 
       Example: koi init && koi config check && koinode -f koi.conf
       """;

@@ -105,7 +105,8 @@ final class Residence {
       files.goBy(fresh);
       restart.text().lines().forEach(line -> journal.say(Level.INFO, line));
     } catch (CannotStart | IOException e) {
-      String why = "the changed configuration cannot be taken up, the one before goes on: " + words(e);
+      String why = "the changed configuration cannot be applied, so the previous one stays in use: "
+          + words(e);
       journal.say(Level.ERROR, why);
       answer = Response.refused(Refusal.FAILED, why);
       house = House.raise(old, before.socket(), outside);

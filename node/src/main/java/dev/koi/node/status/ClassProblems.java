@@ -52,17 +52,17 @@ final class ClassProblems {
               "never master: its koi.conf asks for class " + asked.word() + ", and that of "
                   + cluster.self().settings().name() + " for " + lease.kind().word(),
               peer.card().name().text(),
-              "write the same class on every node: whichever leads grants its own"));
+              "set the same class on every node: the leader's setting applies"));
     } else if (!peer.guards().keep(lease)) {
       String needs =
           lease.kind() == GroupClass.WATCHDOG
-              ? "a watchdog device, and its guards feed none of that time-out"
+              ? "a watchdog device, and its guards have none with the required timeout"
               : "cgroup v2, and its guards have none";
       problems.add(
           ProblemList.problem(
               "never master: class " + lease.kind().word() + " needs " + needs,
               peer.card().name().text(),
-              "run 'koi config check' there; the log there says why too"));
+              "run 'koi config check' on that node, or see its log"));
     }
   }
 
@@ -99,9 +99,9 @@ final class ClassProblems {
     if (peer.guards().late()) {
       problems.add(
           ProblemList.problem(
-              "its guards were late in the last minute: it comes last when a master is chosen",
+              "its guards were late in the last minute: it is chosen last as master",
               peer.card().name().text(),
-              "see what keeps its processors, or its hypervisor's"));
+              "check the CPU load on that machine and on its hypervisor"));
     }
   }
 
@@ -117,8 +117,8 @@ final class ClassProblems {
                     group + " is held by " + TimingText.of(holder.timing()) + ", and koi.conf here says "
                         + TimingText.of(here),
                     cluster.self().settings().name().text(),
-                    "nothing if it was changed just now: it counts from the next grant on; else write the"
-                        + " same on every node"));
+                    "a recent change applies from the next grant; otherwise set the same values on every"
+                        + " node"));
           }
         });
   }

@@ -61,7 +61,7 @@ final class OwnProblems {
     if (disk != null) {
       degrade(
           "the state cannot be saved: " + disk,
-          "mend the disk: it is tried again by itself, and until then this node takes no epoch");
+          "repair the disk; koi keeps trying, and until then this node cannot become master");
     }
     String out = faults.storeFailure();
     if (out != null) {
@@ -73,7 +73,7 @@ final class OwnProblems {
     for (String unread : faults.folderFailures()) {
       degrade(
           unread,
-          "mend it, or service.folder; until then services that are known go on, and no other begins");
+          "fix the folder or service.folder; until then known services keep running, and no new one starts");
     }
   }
 
@@ -81,9 +81,9 @@ final class OwnProblems {
     faults.unresolvedHosts().forEach(
         (host, why) -> add(
             "cluster.transport: " + host + " cannot be resolved: " + why,
-            "mend the name or the name server; it is tried again every 30 s"));
+            "fix the name or the name server; koi retries every 30 s"));
     for (String complaint : faults.multicastFailures()) {
-      add("multicast: " + complaint, "see 'ip address' there; it is tried again by itself");
+      add("multicast: " + complaint, "see 'ip address' there; koi keeps trying");
     }
     for (String failure : faults.sendFailures()) {
       add(failure, "check this node's firewall, routes and net.core.wmem_max; koi keeps trying");
@@ -101,7 +101,7 @@ final class OwnProblems {
     }
     for (String lack : faults.guardLacks()) {
       if (OptionalPrivilege.describeGuardLine(lack) == null) {
-        add("its guards do without " + lack, "run `koi config check` there");
+        add("its guards could not set up " + lack, "run `koi config check` there");
       }
     }
   }

@@ -73,7 +73,8 @@ final class ProblemList {
     Situation at = cluster.situation(now);
     if (at == null) {
       if (!cluster.hearsLeader(now) && cluster.foundingWait() == null) {
-        problems.add(problem("no leader is heard", null, "see whether the other electors run"));
+        problems.add(problem("no leader is heard", null,
+            "check that koinode is running on the other electors"));
       }
       return;
     }
@@ -117,8 +118,8 @@ final class ProblemList {
     return switch (obstacle) {
       case Obstacle.NoCandidate _ ->
           "see the list of candidates; 'koi start NODE' if it was stopped, 'koi recover NODE' if it failed";
-      case Obstacle.NoQuorum _ -> "start koinode on the other electors, or mend the network between";
-      case Obstacle.PromisesStand _ -> "nothing for some seconds; then start the electors that are not heard";
+      case Obstacle.NoQuorum _ -> "start koinode on the other electors, or repair the network between them";
+      case Obstacle.PromisesStand _ -> "wait a few seconds, then start the electors that are not heard";
       case Obstacle.Manual _, Obstacle.Maintenance _, Obstacle.Settling _, Obstacle.LeaseBefore _ -> null;
       case Obstacle.PromotedElsewhere _, Obstacle.HeldBefore _ -> null;
       case Obstacle.NotDeclared _, Obstacle.GroupMaintenance _, Obstacle.NotRun _ -> null;
@@ -143,7 +144,7 @@ final class ProblemList {
             problem(
                 "just started: this elector does not count for a lease yet",
                 name.text(),
-                "it does within seconds; until then stop no other elector"));
+                "wait a few seconds before you stop another elector"));
       }
     }
     names.forEach(
@@ -163,13 +164,13 @@ final class ProblemList {
           "an earlier node of this name is not heard",
           name,
           since,
-          "nothing if its state was lost or its disk replaced: it is forgotten in half an hour");
+          "no action is needed if its state was lost or its disk replaced: it is forgotten in 30 minutes");
     }
     return cluster.isGone(peer.id())
-        ? new Problem("its koinode has ended, its machine runs", name, since,
+        ? new Problem("its koinode has exited, but its machine is up", name, since,
             "start koinode there; the log there says why it ended")
         : new Problem("not heard", name, since,
-            "see whether its machine and its koinode run, and the network between");
+            "check its machine, its koinode and the network to it");
   }
 
   /** It is silent, and another one that is heard goes by its name: it begins anew, with an empty state. */
@@ -192,7 +193,7 @@ final class ProblemList {
             String node = cluster.nameOf(holder.node()).text();
             problems.add(
                 problem(
-                    "holder unconfirmed: " + name + " may still be promoted there, so nobody else gets it",
+                    "holder unconfirmed: " + name + " may still be promoted there, so failover is blocked",
                     node,
                     "start koinode there, or 'koi recover " + node
                         + "' if it runs: the demotion is tried again; else reboot the machine; if it will"
@@ -201,7 +202,7 @@ final class ProblemList {
             String node = cluster.nameOf(holder.node()).text();
             problems.add(
                 problem(
-                    name + " was held there when maintenance began, so nobody else gets it",
+                    name + " was master there when maintenance started, so failover is blocked",
                     node,
                     "start koinode there; if the machine will never come back: " + confirm(node)));
           }
@@ -212,12 +213,13 @@ final class ProblemList {
     String node = cluster.nameOf(holder.node()).text();
     String failure = cluster.fenceFailure(group);
     return problem(
-        "it is being fenced, and nobody else gets " + group + " before that is done"
+        "it is being fenced; failover of " + group + " waits for the fence agent"
             + (failure == null ? "" : "; the agent failed: " + failure),
         node,
         failure == null
-            ? "nothing: the leader's log says how far it is"
-            : "mend the agent (section fence of koi.conf), it is called again; or turn the machine off: "
+            ? "wait; the leader's log shows the progress"
+            : "fix the agent (section fence of koi.conf), which koi retries; or power the machine off and"
+                + " run "
                 + confirm(node));
   }
 
@@ -265,7 +267,7 @@ final class ProblemList {
     if (2 * Math.max(1, quorum) <= electors) {
       problems.add(
           problem(
-              "two masters are possible while nodes are cut apart: quorum " + quorum + " of "
+              "two masters are possible during a network partition: quorum " + quorum + " of "
                   + electors + " electors",
               null,
               "set cluster.quorum to " + (electors / 2 + 1) + " everywhere"));

@@ -41,9 +41,9 @@ final class ServiceProblems {
       if (Groups.isStarting(cluster.agreed(), peer, now) && peer.isFresh(now, cluster.self().patience())) {
         problems.add(
             ProblemList.problem(
-                "just started: it has not told of its services yet",
+                "just started: it has not reported its services yet",
                 node,
-                "nothing; if it lasts, see the log there"));
+                "wait; if it lasts, see the log there"));
       }
       for (GroupReport group : Groups.reports(peer)) {
         if (!groups.contains(group.group())) {
@@ -56,8 +56,8 @@ final class ServiceProblems {
         if (!group.has(ServiceProblem.Impact.BLOCKS_FAILOVER)) {
           leftover(problems, peer, group);
         } else if (!running(group).isEmpty()) {
-          String text = "it tries again to demote " + group.group() + running(group);
-          problems.add(ProblemList.problem(text, node, "nothing while the script runs"));
+          String text = "retrying the demotion of " + group.group() + running(group);
+          problems.add(ProblemList.problem(text, node, "wait for the script to finish"));
         }
         if (at != null && candidates != null) {
           idle(problems, node, group, at);
@@ -77,7 +77,7 @@ final class ServiceProblems {
           ProblemList.problem(
               group.group() + " may still be promoted: its demotion is not confirmed",
               node,
-              "look at its demote and stop scripts; they are tried again"));
+              "fix its demote and stop scripts; koi keeps retrying them"));
     }
     if (cluster.agreed().maintenance(group.group(), peer.id())) {
       return;
@@ -85,18 +85,18 @@ final class ServiceProblems {
     if (group.stray() && group.held() == null) {
       problems.add(
           ProblemList.problem(
-              group.group() + " may still be promoted there, though it has no lease: it is demoted,"
-                  + " and nobody else promotes anything before" + running(group),
+              group.group() + " may still be promoted there without a lease: failover is blocked until it"
+                  + " is demoted" + running(group),
               node,
-              "nothing; if it lasts, look at its status, demote and stop scripts, and at what cannot be"
-                  + " removed: its log says so"));
+              "wait; if it lasts, see the log there, fix the status, demote or stop script, then run `koi"
+                  + " recover NODE`"));
     } else if (group.cleaning()) {
       problems.add(
           ProblemList.problem(
-              "it cleans up " + group.group() + ": what may be left from before is demoted first"
+              "cleaning up " + group.group() + ": services left from the previous run are demoted first"
                   + running(group),
               node,
-              "nothing; if it lasts, look at its demote and stop scripts"));
+              "wait; if it lasts, check its demote and stop scripts"));
     }
   }
 
@@ -118,9 +118,9 @@ final class ServiceProblems {
       problems.add(
           ProblemList.problem(
               group.group() + " was granted to it " + idle.toSeconds()
-                  + " s ago, and it has not begun to promote",
+                  + " s ago, and it has not started to promote",
               node,
-              "see the log there: its answers may come too late; 'koi promote' gives it to another"));
+              "see the log there: lease renewals may be too slow; 'koi promote NODE' moves the group"));
     }
   }
 
@@ -149,7 +149,7 @@ final class ServiceProblems {
       problems.add(
           ProblemList.problem(
               group.held() == null
-                  ? "it lacks " + what + ": they come first when a master is chosen"
+                  ? "it lacks " + what + ": they are chosen first as master"
                   : "it is master without " + what,
               peer.card().name().text(),
               "put the same services into "
@@ -165,15 +165,15 @@ final class ServiceProblems {
           ProblemList.problem(
               GroupNames.prefix(group.group()) + service.name() + " failed" + message,
               node,
-              "mend the cause, then 'koi recover " + node + GroupNames.option(group.group())
-                  + "': by itself it is tried only service.auto_recover times"));
+              "fix the cause, then run 'koi recover " + node + GroupNames.option(group.group())
+                  + "': koi retries only service.auto_recover times"));
     } else if (group.held() != null && service.action() == Action.DEMOTE) {
       problems.add(
           ProblemList.problem(
               group.group() + " waits for the demote of " + service.name()
-                  + ": nobody else is promoted before it has ended",
+                  + ": no other node is promoted until it ends",
               node,
-              "nothing; after service.demote_timeout it is killed, and stop runs"));
+              "wait; after service.demote_timeout it is killed, and stop runs"));
     }
   }
 }

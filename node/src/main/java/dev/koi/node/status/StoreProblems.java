@@ -77,7 +77,7 @@ final class StoreProblems {
           "put it into cluster.electors on every node, or give it 'elector false'";
       case FoundingReason.TwoClusters _ ->
           "two clusters were made one, or share a key: give one another cluster.id, or empty its stores";
-      case FoundingReason.Founded _, FoundingReason.Joining _ -> "it is done in a moment";
+      case FoundingReason.Founded _, FoundingReason.Joining _ -> "wait a few seconds";
     };
   }
 
@@ -91,7 +91,7 @@ final class StoreProblems {
                   + words(voters),
               cluster.self().settings().name().text(),
               null,
-              "koi member list shows who counts; write the same into koi.conf"));
+              "koi member list shows the voters; list the same nodes in koi.conf"));
     }
   }
 
@@ -102,7 +102,7 @@ final class StoreProblems {
       if (cluster.heard().named(name).isEmpty()) {
         problems.add(
             new Problem(
-                "not heard: a member that votes",
+                "not heard: a voting member of the store",
                 name,
                 null,
                 "see whether it runs; if it is gone for good, koi member remove " + name));
@@ -119,7 +119,7 @@ final class StoreProblems {
                 "it takes no part in the store, and is heard",
                 peer.card().name().text(),
                 null,
-                "see its log: a full disk is the usual cause, a failed one the other"));
+                "see its log: its disk is probably full or has failed"));
       }
     }
   }

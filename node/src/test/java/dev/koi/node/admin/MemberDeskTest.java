@@ -12,7 +12,7 @@ final class MemberDeskTest {
     assertThat(MemberDesk.warnings(1)).singleElement().asString().contains("its loss stops failover");
     assertThat(MemberDesk.warnings(2)).singleElement().asString().contains("of either", "witness");
     assertThat(MemberDesk.warnings(3)).isEmpty();
-    assertThat(MemberDesk.warnings(4)).singleElement().asString().contains("no more losses than 3");
+    assertThat(MemberDesk.warnings(4)).singleElement().asString().contains("no more failures than 3");
     assertThat(MemberDesk.warnings(5)).isEmpty();
   }
 }

@@ -49,7 +49,7 @@ class LastMeansTest {
       bench.guards.close();
       assertThat(isFed(file)).isTrue();
       try (RealGuards next = RealGuards.begin(Bench.settings(runDir), bench.inbox, bench.log::add)) {
-        assertThat(bench.log).singleElement().asString().startsWith("the watchdog device of the run before");
+        assertThat(bench.log).singleElement().asString().contains("watchdog device of the previous run");
         Bench.eventually("it is fed", () -> safeguards(bench, next).device() != null);
         assertThat(isFed(file)).isTrue();
       }

@@ -285,7 +285,7 @@ class RealGuardsTest {
     var settings = Bench.settings(missing, other, LastMeans.NONE);
     assertThatThrownBy(() -> RealGuards.begin(settings, bench.inbox, bench.log::add))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("the guard-0 " + missing + " cannot be begun");
+        .hasMessageContaining("the guard-0 " + missing + " cannot be started");
   }
 
   @Test
@@ -295,7 +295,7 @@ class RealGuardsTest {
     Files.setPosixFilePermissions(dies, PosixFilePermissions.fromString("rwxr-xr-x"));
     var settings = new RealGuards.Settings(dies, other, "bench", Bench.OWN, Map.of(), LastMeans.NONE);
     try (RealGuards guards = RealGuards.begin(settings, bench.inbox, bench.log::add)) {
-      assertThat(bench.log).containsExactly("a guard has not begun within 5 s");
+      assertThat(bench.log).containsExactly("a guard has not started within 5 s");
       // Each at 0, 0, 0.1, 0.3, 0.7, 1.5, 3.1 s and after 6 s: at most seven lives in five seconds.
       assertThat(Files.readAllLines(other.resolve("lives"))).hasSizeBetween(4, 16);
       assertThat(guards.watch(bench.clock.now()).complete()).isFalse();
@@ -313,10 +313,10 @@ class RealGuardsTest {
       Files.delete(copy);
       ProcessHandle.of(Cells.open(other).get(Cells.Vital.PID.of(1))).orElseThrow().destroyForcibly();
       String why = bench.word(GuardWord.Lost.class, GuardWord.Lost::forGood).why();
-      assertThat(why).contains(copy.toString(), "cannot be begun");
+      assertThat(why).contains(copy.toString(), "cannot be started");
       guards.arm(bench.handover(FIRST, bench.clock.now()));
       assertThat(bench.word(GuardWord.Refused.class, r -> r.guard() == 1).why())
-          .isEqualTo("this guard cannot be begun");
+          .isEqualTo("this guard cannot be started");
       guards.disarm(GROUP, FIRST);
       bench.disarmed(1, FIRST);
       bench.disarmed(0, FIRST);

@@ -116,7 +116,7 @@ class RealScriptsTest extends ScriptsContractTest {
     RealScripts.Home home = new RealScripts.Home(missing, folder);
     assertThatThrownBy(() -> new RealScripts(home, null, inbox, (_, _) -> {}))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("the launcher " + missing + " cannot be begun");
+        .hasMessageContaining("the launcher " + missing + " cannot be started");
   }
 
   @Test
@@ -169,8 +169,10 @@ class RealScriptsTest extends ScriptsContractTest {
     awaitReady();
     Files.delete(binary);
     killLauncher();
-    assertThat(inbox.await(Event.LauncherLost.class).why()).contains("none can be begun", "koi-guard");
-    assertThat(run("exit 0").ending().toString()).contains("the launcher is gone; none can be begun");
+    assertThat(inbox.await(Event.LauncherLost.class).why()).contains("a replacement cannot be started",
+        "koi-guard");
+    assertThat(run("exit 0").ending().toString()).contains("the launcher is gone; a replacement cannot be"
+        + " started");
     assertThat(alive(1)).as("nobody can say that it is gone").containsExactly(1L);
     Files.createSymbolicLink(binary, GuardBinary.PATH);
     awaitLauncher();

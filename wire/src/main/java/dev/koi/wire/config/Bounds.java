@@ -83,7 +83,7 @@ public final class Bounds {
       lines.add(
           WARNING
               + "node.guard is off: a killed daemon counts as a silent node, and what its services run"
-              + " is ended by nobody: two masters are possible then, whatever the quorum");
+              + " is never demoted: two masters are possible then, whatever the quorum");
       return;
     }
     boolean scripts = lease.kind() != GroupClass.CRASH_ONLY;
@@ -118,8 +118,8 @@ public final class Bounds {
     Duration bound = lease.demoteBound();
     lines.add(
         String.format(
-            "`demote` may take %s on a living lease (service.demote_timeout), and %s on a lost one,"
-                + " all services of the node together (lease_hard - lease_soft)",
+            "`demote` may take %s while the lease is valid (service.demote_timeout), and %s after it is"
+                + " lost, all services of the node together (lease_hard - lease_soft)",
             text(timeout), text(bound)));
     // Of a crash-only group nothing is lost by that.
     if (bound.compareTo(timeout) < 0 && lease.kind() != GroupClass.CRASH_ONLY) {
@@ -136,14 +136,14 @@ public final class Bounds {
     if (guards.device() != null) {
       lines.add(
           String.format(
-              "a machine that cannot demote, or whose guards stand still: reset by %s within %s of its last"
+              "a machine that cannot demote, or whose guards are stalled: reset by %s within %s of its last"
                   + " lease",
               guards.device().path(), text(lease.hard().plus(guards.device().kind().reset()))));
     }
     if (guards.reboot()) {
       lines.add(
           String.format(
-              "a machine that cannot demote for certain reboots, %s after its last lease"
+              "a machine that cannot confirm a demotion reboots, %s after its last lease"
                   + " (node.last_resort)",
               text(lease.hard().plus(lease.budget()))));
     }
@@ -190,7 +190,7 @@ public final class Bounds {
     } else if (cluster.quorum() == 0) {
       lines.add(
           WARNING
-              + "no quorum: two masters are possible while nodes are cut apart (cluster.quorum)");
+              + "no quorum: two masters are possible during a network partition (cluster.quorum)");
     } else {
       lines.add(
           String.format(

@@ -73,7 +73,7 @@ final class Checks {
     Written password = values.written(ClusterSettings.PASSWORD);
     if (values.isWritten(ClusterSettings.KEYFILE)) {
       if (password != null) {
-        problems.warning(password.keyAt(), "cluster.password is ignored: cluster.keyfile beats it");
+        problems.warning(password.keyAt(), "cluster.password is ignored: cluster.keyfile overrides it");
       }
       return;
     }
@@ -81,8 +81,8 @@ final class Checks {
       if (complete && !values.isWritten(ClusterSettings.PASSWORD)) {
         problems.error(
             origin,
-            "cluster.password or cluster.keyfile is missing: who may speak to this node?"
-                + " 'koi key new' makes a key file");
+            "cluster.password or cluster.keyfile is missing: nodes need a shared secret; 'koi key new'"
+                + " makes a key file");
       }
     } else if (password.value().equals(WELL_KNOWN_PASSWORD)) {
       problems.error(
@@ -100,7 +100,7 @@ final class Checks {
       String file = password.valueAt().file();
       problems.warning(
           password.valueAt(),
-          "cluster.password can be read by everyone on this machine, who could then order the cluster:"
+          "cluster.password can be read by everyone on this machine, who could then control the cluster:"
               + " chmod o= " + file + ", and choose another one");
     }
   }
@@ -188,7 +188,7 @@ final class Checks {
     } else if (nodes > 1 && 2L * quorum <= nodes) {
       problems.warning(
           at,
-          "two masters are possible while nodes are cut apart: a cluster.quorum of "
+          "two masters are possible during a network partition: a cluster.quorum of "
               + Math.max(quorum, 0)
               + " is not more than half of the "
               + nodes
@@ -196,7 +196,7 @@ final class Checks {
     } else if (anyNumber && quorum < 2) {
       problems.warning(
           at,
-          "two masters are possible while nodes are cut apart: a cluster.quorum of "
+          "two masters are possible during a network partition: a cluster.quorum of "
               + Math.max(quorum, 0)
               + " is not more than half of two nodes, and multicast finds any number");
     }
@@ -275,8 +275,7 @@ final class Checks {
             + " say how fast");
     warnOnce(
         written(values, Effect.LATER),
-        ": accepted, and changes nothing in this version, which is without the part that it speaks"
-            + " of");
+        ": accepted, and changes nothing in this version, which does not have that feature");
   }
 
   private static List<Written> written(Values values, Effect effect) {

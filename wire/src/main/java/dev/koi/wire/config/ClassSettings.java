@@ -15,7 +15,7 @@ final class ClassSettings {
           "group.class",
           new Kind.Choice<>(classes()),
           "graceful; with `time.profile watchdog` watchdog",
-          "What ends every effect of its services for certain: their `demote` (graceful), the end of"
+          "What guarantees that its services have stopped: their `demote` (graceful), the end of"
               + " their processes (crash-only), the machine's reset by its watchdog device, a fence.");
 
   static final Setting<List<Leftover>> LEFTOVERS =
@@ -25,7 +25,7 @@ final class ClassSettings {
           "",
           "What `promote` leaves outside its processes: addresses (`10.0.0.9`), mounts (`/srv/data`),"
               + " systemd units (`nginx.service`). koi removes what is still there after a demote, and in"
-              + " a cut before any script runs; only then another node begins.");
+              + " a cut before any script runs; only then does another node promote.");
 
   static final Setting<String> DEVICE =
       Setting.of(

@@ -36,7 +36,7 @@ final class ClusterSettings {
           "cluster.keyfile",
           new Kind.Place("file"),
           "none",
-          "A file made by `koi key new`, mode 0600; beats the password.");
+          "A file made by `koi key new`, mode 0600; overrides the password.");
 
   static final Setting<List<Address>> TRANSPORT =
       Setting.of(

@@ -30,7 +30,7 @@ final class NodeSettings {
           "node.maintenance",
           new Kind.Flag(),
           "false",
-          "Whether a new cluster begins in maintenance. A node that has run before ignores it: `koi"
+          "Whether a new cluster starts in maintenance. A node that has run before ignores it: `koi"
               + " maintenance on`.")
           .atStartOnly();
 
@@ -59,7 +59,7 @@ final class NodeSettings {
           "node.force_restart",
           new Kind.Flag(),
           "false",
-          "Whether a reload of the configuration always restarts the node's inside.")
+          "Whether a reload of the configuration always restarts the services and moves the master.")
           .inPlace();
 
   static final Setting<Integer> PRIORITY =
@@ -101,14 +101,14 @@ final class NodeSettings {
           new Kind.Switch(),
           "on",
           "Whether two processes beside the daemon end its services when the lease ends or the daemon"
-              + " dies; off is said in status.");
+              + " dies; status warns when it is off.");
 
   static final Setting<Boolean> REBOOTS =
       Setting.of(
           "node.last_resort",
           new Kind.Choice<>(lastResorts()),
           "none",
-          "What the guards do with a machine on which a group cannot be demoted for certain within"
+          "What the guards do with a machine on which a demotion is not confirmed within"
               + " lease_hard + guard_budget.");
 
   static final List<Setting<?>> ALL =

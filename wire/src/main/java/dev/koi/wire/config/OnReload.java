@@ -7,7 +7,7 @@ public enum OnReload {
   /** A lease keeps the values that it was granted with (SAFETY, Words). */
   NEXT_GRANT("from the next grant on"),
   /** The node demotes, hands over, stops, and begins anew in the same process. */
-  RESTART("restarted the inside"),
+  RESTART("restarts the services and moves the master"),
   /** It says how a daemon begins, and means nothing to one that runs. */
   AT_START("counts only when a daemon starts"),
   /** Accepted, and changes nothing in this version. */

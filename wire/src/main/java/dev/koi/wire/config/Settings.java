@@ -35,17 +35,17 @@ final class Settings {
           Map.entry("node", "This node."),
           Map.entry("cluster", "What all nodes have in common."),
           Map.entry("service", "The services of this node and their scripts."),
-          Map.entry("time", "How fast things go."),
+          Map.entry("time", "Lease, heartbeat and recovery times."),
           Map.entry(
               GROUP,
-              "`group NAME { ... }`: services that share one master. `group default` speaks of the"
-                  + " services in service.folder. A reload changes a named group without restarting the"
-                  + " inside, whatever the last column says: see Groups below."),
+              "`group NAME { ... }`: services that share one master. `group default` configures the"
+                  + " services in service.folder. A reload changes a named group without restarting other"
+                  + " groups, whatever the last column says: see Groups below."),
           Map.entry("package", "Failover packages: [packages](packages.md)."),
           Map.entry("store", "The replicated store of a cluster with `cluster.electors`."),
           Map.entry("api", "HTTP: the API, health checks, metrics and the dashboard."),
           Map.entry("notify", "Hooks and webhooks that are told of events: [monitoring](monitoring.md)."),
-          Map.entry("fence", "Who turns a machine off whose group has `class fence`."),
+          Map.entry("fence", "Agents that power off a machine whose group has `class fence`."),
           Map.entry("watchdog", "The watchdog device."));
 
   private Settings() {}

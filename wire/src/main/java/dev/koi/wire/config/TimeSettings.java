@@ -20,8 +20,9 @@ final class TimeSettings {
           "normal",
           "Values that were chosen together for the lease and the heartbeat. A change to or from"
               + " `watchdog` also changes the group's `class`, unless that is written, and so restarts the"
-              + " inside. With `cluster.electors` the profile's election_timeout counts only once the"
-              + " daemon or its inside has started anew.")
+              + " services and moves the master. With `cluster.electors` the profile's election_timeout"
+              + " counts only once the"
+              + " daemon has restarted, or a reload has restarted the services.")
           .fromNextGrant();
 
   static final Setting<Duration> HEARTBEAT =
@@ -29,7 +30,7 @@ final class TimeSettings {
               "time.heartbeat_interval",
               new Kind.Span(Duration.ofMillis(5), Duration.ofHours(1)),
               "of the profile",
-              "How often a node says that it is there. Written by the original's name: lowered to"
+              "How often a node sends a heartbeat. Written by the original's name: lowered to"
                   + " the profile's when longer.")
           .alsoCalled("cluster_update_interval")
           .inPlace();
@@ -56,12 +57,13 @@ final class TimeSettings {
           "time.lease_hard",
           LEASE,
           "of the profile",
-          "What still runs this long after the last answer is cut; longer than lease_soft.")
+          "Processes that still run this long after the last answer are killed; longer than lease_soft.")
           .fromNextGrant();
 
   static final Setting<Duration> BUDGET =
       Setting.optional(
-          "time.guard_budget", LEASE, "of the profile", "How long such a cut may take.")
+          "time.guard_budget", LEASE, "of the profile",
+              "How long the guards may take to kill them and clean up.")
           .fromNextGrant();
 
   static final Setting<Duration> ELECTION =
@@ -113,7 +115,7 @@ final class TimeSettings {
           "time.failure_promotion_timeout",
           WAIT,
           "60s",
-          "A node that failed is not chosen this long, unless nobody else is left.")
+          "A node that failed is not chosen this long, unless it is the only candidate.")
           .inPlace();
 
   static final List<Setting<?>> ALL =

@@ -16,7 +16,7 @@ class BoundsTest {
         .contains("it also led: within 2616ms + `promote` (400ms to elect a leader)")
         .anyMatch(line -> line.startsWith("a lost leader goes unnoticed"))
         .anyMatch(
-            line -> line.contains("30s on a living lease") && line.contains("800ms on a lost one"))
+            line -> line.contains("30s while the lease") && line.contains("800ms after it is lost"))
         .anyMatch(line -> line.startsWith("warning: a `demote` that needs more than 800ms"));
   }
 

@@ -65,7 +65,7 @@ class ReferenceTest {
     return switch (setting.reload()) {
       case IN_PLACE -> "in place";
       case NEXT_GRANT -> "from the next grant on";
-      case RESTART -> "restarts the inside";
+      case RESTART -> "restarts the services and moves the master";
       case AT_START -> "only at start";
       case NOTHING -> "–";
     };
