@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import tempfile
 import urllib.request
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -109,9 +110,19 @@ class PatroniSite:
 
     def power_on(self) -> None:
         self.network.heal()
-        for name in ADDRESSES.keys() - self.processes.keys():
-            commands = (self.etcd(name), ["patroni", "patroni.yml"])
-            self.processes[name] = [self.spawn(name, command) for command in commands]
+        names = ADDRESSES.keys() - self.processes.keys()
+        for name in names:
+            self.processes[name] = [self.spawn(name, self.etcd(name))]
+        for name in names:
+            await_that(partial(self.etcd_is_ready, name), PATIENCE, f"etcd on {name} is ready", 0.1)
+            self.processes[name].append(self.spawn(name, ["patroni", "patroni.yml"]))
+
+    def etcd_is_ready(self, name: str) -> bool:
+        """Patroni ends with an error if it meets an etcd that has not decided on its version."""
+        try:
+            return b"not_decided" not in self.request(name, "/version", port=2379)
+        except OSError:
+            return False  # it is still starting
 
     def power_off(self, name: str) -> None:
         self.network.unplug(name, "lan")
@@ -119,12 +130,12 @@ class PatroniSite:
         for process in self.processes.pop(name):
             process.wait()
 
-    def request(self, name: str, path: str, body: dict[str, str] | None = None) -> bytes:
+    def request(self, name: str, path: str, body: dict[str, str] | None = None, port: int = 8008) -> bytes:
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         data = None if body is None else json.dumps(body).encode()
         with (
             network_namespace(self.client),
-            opener.open(f"http://{ADDRESSES[name]}:8008{path}", data, 60) as reply,
+            opener.open(f"http://{ADDRESSES[name]}:{port}{path}", data, 60) as reply,
         ):
             return bytes(reply.read())
 

@@ -468,7 +468,8 @@ def main():
     if arguments.postgres:
         for number in (signal.SIGTERM, signal.SIGHUP):
             signal.signal(number, interrupt)
-        return postgres_demo.run("profile fast" if has_real_time_priority() else TOLERANT_TIMES)
+        tolerant = f"{TOLERANT_TIMES}\n  election_timeout 1s"  # its nodes keep a store
+        return postgres_demo.run("profile fast" if has_real_time_priority() else tolerant)
     return stop(arguments.stop) if arguments.stop else run(arguments.keep)
 
 
