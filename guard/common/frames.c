@@ -23,6 +23,7 @@ static bool deaf;      /* nobody reads what we say */
 bool waiting;
 int kill_looks;
 int null_device;
+bool keeps_descriptors;
 
 size_t room(void) { return deaf ? BUFFER : BUFFER - out_length; }
 
@@ -92,7 +93,7 @@ int begin(const char *folder) {
   /* The terminal's Ctrl-C is for the daemon. EPERM: leads a group, so it is in one of its own. */
   if (setsid() < 0 && errno != EPERM) die("make a session");
   must(prctl(PR_SET_CHILD_SUBREAPER, 1), "become a subreaper");
-  must((int) syscall(SYS_close_range, 3u, ~0u, 0u), "close descriptors");
+  if (!keeps_descriptors) must((int) syscall(SYS_close_range, 3u, ~0u, 0u), "close descriptors");
   must(chdir("/"), "enter /");
   must(fcntl(STDOUT_FILENO, F_SETFL, O_NONBLOCK), "use standard output");
   null_device = must(open("/dev/null", O_RDWR | O_CLOEXEC), "open /dev/null");

@@ -17,6 +17,7 @@ extern size_t out_length;
 extern bool in_closed; /* the daemon is gone, or closed its end */
 extern bool waiting;   /* a request is held back */
 extern int kill_looks; /* the launcher's, left; 0: no kill is under way */
+extern bool keeps_descriptors; /* set before `begin`: those above 2 are not closed */
 extern int null_device;
 
 size_t room(void);

@@ -6,7 +6,9 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -302,11 +304,62 @@ static void terminate(const struct launch *l) {
 }
 
 static bool adopt(uint64_t id, const unsigned char *body) {
+  EACH(kept) {
+    bool unnamed = kept->id == 0 && kept->leader != 0; /* since an upgrade */
+    if (unnamed && kept->leader == (pid_t) number(body)) return kept->id = id, true;
+  }
   struct launch *l = take_place(id, true);
   if (l == NULL) return false;
   l->leader = (pid_t) number(body);
   l->ended = l->told = l->adopted = true;
   return l->leader > 1;
+}
+
+/* ---- Upgrade (README, Handover) ---- */
+
+static const char state_variable[] = "KOI_LAUNCHER_STATE";
+
+/* The process stays, so it remains the subreaper of all services and the reader of their output. Only the
+   program is replaced. The next one finds a line with the ticket, and one for each session. */
+static void upgrade(uint64_t ticket, char *program) {
+  int state = memfd_create("koi-launcher", 0);
+  bool written = state >= 0 && dprintf(state, "1 %llu\n", (unsigned long long) ticket) > 0;
+  EACH(l) {
+    if (l->leader == 0) continue;
+    terminate(l); /* only checks and watchers run, and nobody waits for them any more */
+    l->id = 0;
+    written = written && (l->output < 0 || fcntl(l->output, F_SETFD, 0) == 0);
+    written = written
+        && dprintf(state, "%d %d %d %d %d\n", l->leader, l->output, l->ended, l->empty, l->adopted) > 0;
+  }
+  char text[16];
+  snprintf(text, sizeof text, "%d", state);
+  if (run_argument[0] != '/') errno = EINVAL; /* the folder that it is relative to was left */
+  else if (written && lseek(state, 0, SEEK_SET) == 0 && setenv(state_variable, text, 1) == 0) {
+    execv(program, (char *[]){program, "launcher", (char *) run_argument, NULL});
+  }
+  const char *why = strerror(errno);
+  unsetenv(state_variable);
+  if (state >= 0) close(state);
+  put('U', ticket, why, strlen(why));
+}
+
+static void resume(int descriptor) {
+  unsigned long long ticket = 0;
+  FILE *state = fdopen(descriptor, "r");
+  if (state == NULL) die("open the state of the launcher before");
+  errno = EINVAL;
+  if (fscanf(state, "1 %llu", &ticket) != 1) die("read the state of the launcher before");
+  int leader, output, ended, empty, adopted;
+  while (fscanf(state, "%d %d %d %d %d", &leader, &output, &ended, &empty, &adopted) == 5) {
+    if (used == LAUNCHES) die("keep all launches of the launcher before");
+    if (output >= 0) must(fcntl(output, F_SETFD, FD_CLOEXEC), "keep a script's output");
+    launches[used++] = (struct launch){.leader = leader, .output = output, .ended = ended, .told = ended,
+        .empty = empty, .adopted = adopted};
+  }
+  fclose(state);
+  unsetenv(state_variable);
+  put('U', ticket, NULL, 0);
 }
 
 /* A launch in a tree, or who is left of one. */
@@ -346,20 +399,24 @@ static bool serve_launcher(char kind, uint64_t id, unsigned char *body, size_t l
     case 'K': return length % 8 == 0 && (doom(body, length / 8), true);
     case 'S': return length % 8 == 0 && (survey(id, body, length / 8), true);
     case 'A': return length == 4 && adopt(id, body);
+    case 'U': return length > 1 && body[length - 1] == 0 && (upgrade(id, (char *) body), true);
     default: return false;
   }
 }
 
 int live(const char *folder) {
   static struct pollfd polls[3 + LAUNCHES];
+  const char *state = getenv(state_variable);
+  keeps_descriptors = state != NULL;
   int signals = begin(folder);
-  must(let_daemon_pass(), "let the daemon pass");
+  if (state == NULL) must(let_daemon_pass(), "let the daemon pass");
   struct rlimit files;
   must(getrlimit(RLIMIT_NOFILE, &files), "read the limit on open files");
   capacity = files.rlim_cur >= LAUNCHES + OWN_DESCRIPTORS ? LAUNCHES : (int) files.rlim_cur - OWN_DESCRIPTORS;
   failures = memory(LAUNCHES * sizeof *failures);
   tails = memory(LAUNCHES * sizeof *tails);
   if (failures == NULL || tails == NULL) die("share memory");
+  if (state != NULL) resume(atoi(state));
   for (;;) {
     reap(end_launch);
     go_on_killing();

@@ -265,6 +265,7 @@ final class Life implements SimProcess.Parent, Daemon {
           Event.Reload _,
           Event.PackageRead _,
           Event.FileSaved _,
+          Event.Successor _,
           Event.Stop _ ->
           scene.trace().say(node.name(), () -> "<- " + event);
       case Event.Reread r ->
@@ -295,6 +296,7 @@ final class Life implements SimProcess.Parent, Daemon {
       case Event.Reread r -> r.ticket();
       case Event.PackageRead r -> r.ticket();
       case Event.FileSaved f -> f.ticket();
+      case Event.Successor s -> s.ticket();
       case Event.Stop s -> s.why().hashCode();
     };
   }

@@ -95,7 +95,7 @@ final class Setup {
         1);
   }
 
-  private static Configuration.Time time(Profile profile) {
+  static Configuration.Time time(Profile profile) {
     return new Configuration.Time(
         profile.name(),
         profile.lease(),

@@ -155,7 +155,9 @@ record Shape(
     /** Several groups with guards, which are moved, changed and removed; some worlds are upgraded. */
     GROUPS,
     /** Clients write to a replicated service, whose replicas lag, diverge and lose their data. */
-    REPLICAS;
+    REPLICAS,
+    /** Daemons hand over to successors that come in time, late and never. */
+    HANDOVERS;
 
     /** As people write it. */
     String word() {
@@ -185,6 +187,7 @@ record Shape(
       case AMBUSHES -> Edge.steered(Edge.Plot.AMBUSHES, chance);
       case GROUPS -> groups(chance);
       case REPLICAS -> ReplicaShape.draw(chance);
+      case HANDOVERS -> HandoverPlay.shape(chance);
     };
   }
 

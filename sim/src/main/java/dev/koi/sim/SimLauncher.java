@@ -1,5 +1,6 @@
 package dev.koi.sim;
 
+import dev.koi.core.handover.Session;
 import dev.koi.core.message.Action;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
@@ -8,6 +9,7 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +90,7 @@ final class SimLauncher implements Scripts {
 
   private void answer(Set<Long> asked, long ticket) {
     Set<Long> alive = new TreeSet<>();
-    scripts.of(life, asked).forEach(process -> alive.add(process.order().launch()));
+    scripts.of(life, asked).forEach(process -> alive.add(process.launch()));
     life.deliver(new Event.Surveyed(ticket, alive));
   }
 
@@ -107,6 +109,16 @@ final class SimLauncher implements Scripts {
           .timeline()
           .after(chance.micros(20, 500), () -> life.deliver(new Event.Left(ticket, anyone)));
     });
+  }
+
+  @Override
+  public @Nullable SortedMap<Long, Session> sessions() {
+    return busyUntil >= scene.now() ? null : scripts.sessions(life);
+  }
+
+  @Override
+  public void adopt(long id, Session session) {
+    scripts.adopt(life, id, session);
   }
 
   private static boolean isIn(Place place, Epoch epoch) {

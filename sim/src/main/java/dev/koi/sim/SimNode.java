@@ -7,13 +7,16 @@ import dev.koi.node.base.Settings;
 import dev.koi.node.daemon.Inspection;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Folders;
+import dev.koi.node.port.Handovers;
 import dev.koi.node.port.Journal;
+import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Replies;
 import dev.koi.node.port.Scripts;
 import dev.koi.sim.guard.GuardHouse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -41,6 +44,13 @@ final class SimNode {
   private @Nullable Boot boot;
   private @Nullable Life life;
   private boolean watched;
+  private @Nullable SimHandovers handovers;
+
+  /** What becomes of a successor that is started from now on. */
+  SimHandovers.Fate successor = SimHandovers.Fate.PROMPT;
+
+  /** How often a daemon has ended for a successor. */
+  int handedOver;
 
   /** What a daemon that begins from now on is told of the services folder, instead of what is in it. */
   Event.@Nullable Look folder;
@@ -127,6 +137,10 @@ final class SimNode {
 
   /** Begins a run of the daemon, on a machine that has power and no daemon yet. */
   void startDaemon() {
+    startDaemon(null);
+  }
+
+  private void startDaemon(@Nullable String takeoverFailure) {
     if (boot == null || life != null) {
       return;
     }
@@ -134,12 +148,46 @@ final class SimNode {
     gaveUp = false;
     Life fresh = new Life(scene, this, chance.fork());
     life = fresh;
+    handovers = new SimHandovers(scene, this, fresh, null, takeoverFailure);
     GuardHouse guards = boot.guards;
     if (guards == null) {
       begin(fresh, null);
     } else {
       guards.begin(fresh, watch -> begin(fresh, watch));
     }
+  }
+
+  /** Unless another daemon has run since, or the machine has crashed. */
+  private void takeOver(SimHandovers from, Boot then, Handovers.Predecessor predecessor) {
+    if (!from.equals(handovers) || !then.equals(boot) || then.guards == null) {
+      return;
+    }
+    Life fresh = new Life(scene, this, chance.fork());
+    GuardHouse.Watch watch = then.guards.takeOver(fresh);
+    if (watch == null) {
+      startDaemon("a lease expired before the new daemon was ready");
+      return;
+    }
+    note("successor takes over");
+    life = fresh;
+    handovers = new SimHandovers(scene, this, fresh, predecessor, null);
+    begin(fresh, watch);
+  }
+
+  /** Whether the daemon that has just ended did so for a successor, which is then on its way. */
+  private boolean awaitSuccessor() {
+    SimHandovers from = Objects.requireNonNull(handovers);
+    Handovers.Predecessor predecessor = from.handedOver();
+    if (predecessor == null) {
+      return false;
+    }
+    handedOver++;
+    Boot then = booted();
+    Duration gap = successor.gap();
+    if (gap != null) {
+      scene.timeline().after(gap.toNanos(), () -> takeOver(from, then, predecessor));
+    }
+    return true;
   }
 
   private void begin(Life fresh, GuardHouse.@Nullable Watch watch) {
@@ -161,7 +209,9 @@ final class SimNode {
             watch == null ? null : watch.guards(),
             replies(),
             new SimFiles(scene, fresh, this),
-            journal());
+            journal(),
+            Measurements.NONE,
+            Objects.requireNonNull(handovers));
     fresh.begin(maker, settings(installation.loaded()), ports);
     review();
   }
@@ -333,14 +383,15 @@ final class SimNode {
   void daemonEnded(Life which) {
     if (life == which) {
       note("daemon ended");
-      gaveUp = !which.isStoppingFor(Duration.ZERO);
+      boolean succeeded = awaitSuccessor();
+      gaveUp = !succeeded && !which.isStoppingFor(Duration.ZERO);
       rested = isInMaintenance();
       which.die();
       life = null;
       disk.cut();
       ledger.cut();
       onGuards(GuardHouse::daemonGone);
-      if (gaveUp) {
+      if (gaveUp || succeeded) {
         review(); // of one that was asked to stop all must be down
       }
     }

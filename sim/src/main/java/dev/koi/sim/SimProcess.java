@@ -17,8 +17,15 @@ final class SimProcess {
   private boolean hasChildren;
   private boolean isDoomed;
 
+  /** Who may survey and kill its session, and by which id; a successor takes that over. */
+  private Parent owner;
+
+  private long launch;
+
   SimProcess(Order order, Habits.Behaviour behaviour) {
     this.order = order;
+    this.owner = order.parent;
+    this.launch = order.launch;
     this.behaviour = behaviour;
     // What start and promote bring up stays behind as a child, however the script itself ends.
     hasChildren = order.action == Action.START || order.action == Action.PROMOTE;
@@ -52,6 +59,20 @@ final class SimProcess {
 
   Order order() {
     return order;
+  }
+
+  boolean isOwnedBy(Parent parent) {
+    return owner.equals(parent);
+  }
+
+  /** As its owner knows it. */
+  long launch() {
+    return launch;
+  }
+
+  void adopt(Parent successor, long id) {
+    owner = successor;
+    launch = id;
   }
 
   SimService service() {

@@ -1,5 +1,6 @@
 package dev.koi.sim;
 
+import dev.koi.core.handover.Session;
 import dev.koi.core.message.Action;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
@@ -14,6 +15,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -43,6 +46,11 @@ final class SimScripts {
   private final @Nullable SimLeftover leftover;
   private @Nullable SimReplica replica;
   private long boots;
+  private long changes;
+
+  /** The sessions that a daemon has named last, by their numbers less one. */
+  private List<SimProcess> named = List.of();
+
   private @Nullable Ambush ambush;
 
   SimScripts(Scene scene, int node, Installation installation, Chance chance) {
@@ -250,6 +258,8 @@ final class SimScripts {
       behaviour = replica.begins(order.variables(), behaviour);
     }
     SimProcess process = new SimProcess(order, behaviour);
+    String word = order.variables().get("KOI_ACTION");
+    changes += "status".equals(word) || "monitor".equals(order.variables().get("KOI_POSITION")) ? 0 : 1;
     scene.trace().fold(node, "launch", order.launch() * 31 + label.hashCode());
     scene.trace().say(name, () -> "script " + label + " begins, epoch " + order.epoch() + ", "
         + process.behaviour());
@@ -368,9 +378,33 @@ final class SimScripts {
   /** Those of a parent's that have someone left in their sessions. */
   List<SimProcess> of(SimProcess.Parent parent, Set<Long> launches) {
     return processes.stream()
-        .filter(p -> p.order().parent().equals(parent) && launches.contains(p.order().launch()))
+        .filter(p -> p.isOwnedBy(parent) && launches.contains(p.launch()))
         .filter(SimProcess::isSessionAlive)
         .toList();
+  }
+
+  /** How many scripts were begun that are no checks. */
+  long changes() {
+    return changes;
+  }
+
+  /** A daemon's sessions, by launch. */
+  SortedMap<Long, Session> sessions(SimProcess.Parent parent) {
+    named = processes.stream().filter(p -> p.isOwnedBy(parent) && p.isSessionAlive()).toList();
+    SortedMap<Long, Session> sessions = new TreeMap<>();
+    for (int i = 0; i < named.size(); i++) {
+      sessions.put(named.get(i).launch(), new Session(i + 1, named.get(i).action().word()));
+    }
+    return sessions;
+  }
+
+  /** A successor takes one of them; a check that still runs is ended, as the real launcher does. */
+  void adopt(SimProcess.Parent successor, long id, Session session) {
+    SimProcess process = named.get(session.number() - 1);
+    process.adopt(successor, id);
+    if (process.runs()) {
+      terminate(successor, id);
+    }
   }
 
   // Trees.

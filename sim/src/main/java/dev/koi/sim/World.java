@@ -26,6 +26,16 @@ final class World {
       Program.Maker maker,
       @Nullable PrintStream reader,
       @Nullable Set<String> only) {
+    this(shape, Shape.Scenario.GENERAL, chance, maker, reader, only);
+  }
+
+  private World(
+      Shape shape,
+      Shape.Scenario scenario,
+      Chance chance,
+      Program.Maker maker,
+      @Nullable PrintStream reader,
+      @Nullable Set<String> only) {
     Timeline timeline = new Timeline();
     Oracle oracle = new Oracle(shape.hasMajorities(), shape.bounded(), shape.guarded());
     scene = new Scene(shape, timeline, new Trace(timeline, reader), new Tally(), oracle);
@@ -39,6 +49,10 @@ final class World {
     Edge edge = shape.edge();
     Stage stage = new Stage(scene, nodes, network, faults);
     Shape.Groups groups = shape.groups();
+    if (scenario == Shape.Scenario.HANDOVERS) {
+      play = new HandoverPlay(scene, stage, chance.fork());
+      return;
+    }
     if (shape.isReplicated()) {
       play = new ReplicaSeasons(scene, stage, chaos, chance.fork());
       return;
@@ -78,7 +92,7 @@ final class World {
     if (reader != null) {
       reader.println(shape);
     }
-    return new World(shape, chance, Program::daemon, reader, only);
+    return new World(shape, scenario, chance, Program::daemon, reader, only);
   }
 
   /** Runs until this much virtual time has passed, or the first violation. */

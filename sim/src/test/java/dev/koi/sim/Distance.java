@@ -382,7 +382,9 @@ final class Distance {
             ports.guards(),
             ports.replies(),
             ports.files(),
-            listen(ports.journal()));
+            listen(ports.journal()),
+            ports.measurements(),
+            ports.handovers());
     return Program.daemon(contains ? contained(written) : written, gives.apply(here, listened));
   }
 

@@ -66,6 +66,11 @@ record FullFolder(Guards real, SimNode node, boolean says) implements Guards {
   }
 
   @Override
+  public void awaitSuccessor() {
+    real.awaitSuccessor();
+  }
+
+  @Override
   public void end() {
     real.end();
   }

@@ -73,7 +73,7 @@ final class GroupCluster {
     return "group " + name + " {\nprofile fast\n" + String.join("\n", lines) + "\n}\n";
   }
 
-  private static Settings withGroups(Settings s, String sections) {
+  static Settings withGroups(Settings s, String sections) {
     Loaded loaded =
         Loader.parse("koi.conf", "cluster {\npassword \"simulated cluster\"\n}\n" + sections);
     Configuration parsed =
@@ -103,7 +103,9 @@ final class GroupCluster {
         p.guards(),
         replies::put,
         p.files(),
-        p.journal());
+        p.journal(),
+        p.measurements(),
+        p.handovers());
   }
 
   /** The simulated wall clock jumps all the time, and timed maintenance ends by it. */

@@ -64,6 +64,7 @@ public final class FullLine {
     commands.put("drain", () -> new GroupCommands.Drain(options, world));
     commands.put("undrain", () -> new GroupCommands.Undrain(options, world));
     commands.put("exec", () -> new CommandLine(new ExecCommand(options, world)).setStopAtPositional(true));
+    commands.put("handover", () -> new HandoverCommand(options, world));
     commands.put("upgrade", () -> UpgradeCommands.upgrade(options, world));
     commands.put("package", () -> PackageCommands.packages(options, world));
     commands.put("config", () -> new CommandLine(new Verbs.Parent())
@@ -113,7 +114,7 @@ public final class FullLine {
     Ansi ansi = world.likesColour() ? Ansi.ON : Ansi.OFF;
     koi.setColorScheme(CommandLine.Help.defaultColorScheme(ansi));
     koi.setOverwrittenOptionsAllowed(true);
-    koi.setUsageHelpWidth(Math.min(100, world.width()));
+    koi.setUsageHelpWidth(Math.clamp(world.width(), 55, 100)); // picocli refuses less
     koi.setParameterExceptionHandler((e, _) -> Complaint.print(e));
     describe(koi, "koi", options);
     HelpText.arrange(koi);

@@ -251,7 +251,7 @@ final class Manual {
 
   /** Whether the daemon tells why it was given. */
   static boolean keepsTheReason(Command command) {
-    return isDoneLater(command) && command != Command.RECONFIGURE;
+    return isDoneLater(command) && command != Command.RECONFIGURE && command != Command.HANDOVER;
   }
 
   /** What --group means for it, null if it takes none. */

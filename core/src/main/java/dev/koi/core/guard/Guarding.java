@@ -256,4 +256,9 @@ public record Guarding(
   private Guarding latched() {
     return new Guarding(stage, epoch, ended.max(epoch), first, second, swept);
   }
+
+  /** Of a successor, whose guards have both armed its predecessor's epoch (SAFETY G7). */
+  public Guarding resumed(Epoch held) {
+    return new Guarding(Stage.ARMED, held, ended, Answer.NONE, Answer.NONE, null);
+  }
 }

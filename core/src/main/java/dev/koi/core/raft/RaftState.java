@@ -133,6 +133,13 @@ public record RaftState(
             <= commit;
   }
 
+  /** The same with the election time-out over. It changes when this member stands, and nothing else. */
+  public RaftState withElectionAt(Moment now) {
+    return new RaftState(
+        ballot, log, snapshot, commit, configurations, role, timers.election(now), disk, objected, incoming,
+        now);
+  }
+
   /** The members in force, agreed or not. */
   public Members members() {
     return configurations.latest();

@@ -1,5 +1,6 @@
 package dev.koi.core.replica;
 
+import dev.koi.core.handover.ReplicaSnapshot;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.Message;
 import dev.koi.core.name.Epoch;
@@ -189,5 +190,20 @@ final class MasterRole {
                     to, new Message.PositionReply(request.group(), request.nonce(), position))));
     answering.clear();
     return replies;
+  }
+
+  /** Of a successor, whose predecessor had promoted the service and applied this assignment. */
+  static MasterRole resume(Epoch epoch, LocalData data, long assignment) {
+    MasterRole role = new MasterRole(epoch, data);
+    role.begun = true;
+    role.promoted = true;
+    role.inForce = assignment;
+    return role;
+  }
+
+  /** Null unless it is promoted and enforces the latest assignment. */
+  ReplicaSnapshot.@Nullable Master snapshot() {
+    boolean settled = promoted && refusal == null && pendingSync() == null;
+    return settled && inForce != null ? new ReplicaSnapshot.Master(inForce) : null;
   }
 }

@@ -1,6 +1,8 @@
 package dev.koi.core.replica;
 
 import dev.koi.core.agreed.GroupState;
+import dev.koi.core.handover.HandoverObstacle;
+import dev.koi.core.handover.ReplicaSnapshot;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.Epoch;
@@ -596,5 +598,42 @@ public final class ReplicaRunner {
     return failures.values().stream()
         .map(text -> new ServiceProblem(ServiceProblem.Impact.DEGRADED, text, advice))
         .toList();
+  }
+
+  // Handover (SAFETY G7).
+
+  /** Why it cannot be handed over now; null if it can. A monitoring call is no obstacle. */
+  public @Nullable HandoverObstacle handoverObstacle() {
+    ReplicaTask task = slot.task();
+    if (task != null && !(task instanceof ReplicaTask.Monitor)) {
+      return HandoverObstacle.busy("`" + task.action().word() + "` of " + group + " is running");
+    }
+    return master != null && master.snapshot() == null
+        ? HandoverObstacle.busy(group + " is changing its master or its synchronous standbys")
+        : null;
+  }
+
+  /** Its role; null if a runner that has run nothing yet would do the same. */
+  public @Nullable ReplicaSnapshot snapshot() {
+    if (master != null) {
+      return master.snapshot();
+    }
+    return following == null
+        ? null
+        : new ReplicaSnapshot.Standby(following.epoch(), following.master());
+  }
+
+  /**
+   * Continues in a predecessor's role, before the first step.
+   *
+   * @param held the epoch of the lease, {@link Epoch#NONE} without one
+   */
+  public void resume(ReplicaSnapshot role, Epoch held) {
+    switch (role) {
+      case ReplicaSnapshot.Master(long assignment) ->
+          master = MasterRole.resume(held, data, assignment);
+      case ReplicaSnapshot.Standby(Epoch epoch, Replica followed) ->
+          following = new ReplicaTask.Follow(epoch, followed, null);
+    }
   }
 }

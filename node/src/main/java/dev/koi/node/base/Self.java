@@ -5,6 +5,7 @@ import dev.koi.core.bully.BullySettings;
 import dev.koi.core.elector.Backing;
 import dev.koi.core.elector.ElectorSettings;
 import dev.koi.core.event.Told;
+import dev.koi.core.handover.HandoverState;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.message.Card;
 import dev.koi.core.name.Incarnation;
@@ -23,6 +24,8 @@ public final class Self {
   private final Incarnation incarnation;
   private final Moment began;
   private final boolean heir;
+  private final long process;
+  private final @Nullable HandoverState predecessor;
   private Settings settings;
 
   /**
@@ -32,6 +35,27 @@ public final class Self {
    *     node is a runner whatever its file says by now
    */
   public Self(Settings settings, Incarnation incarnation, Moment began, boolean heir) {
+    this(settings, incarnation, began, heir, incarnation.start(), null);
+  }
+
+  /**
+   * A successor, which continues its predecessor's incarnation (SAFETY G7).
+   *
+   * @param process freshly drawn
+   */
+  public Self(Settings settings, HandoverState predecessor, Moment began, long process) {
+    this(settings, predecessor.incarnation(), began, false, process, predecessor);
+  }
+
+  private Self(
+      Settings settings,
+      Incarnation incarnation,
+      Moment began,
+      boolean heir,
+      long process,
+      @Nullable HandoverState predecessor) {
+    this.process = process;
+    this.predecessor = predecessor;
     this.settings = settings;
     this.incarnation = incarnation;
     this.began = began;
@@ -49,6 +73,21 @@ public final class Self {
 
   public Incarnation incarnation() {
     return incarnation;
+  }
+
+  /** A random number of this process alone: an answer to an earlier one must never count (SAFETY E3). */
+  public long process() {
+    return process;
+  }
+
+  /** The numbers that the incarnation has used before this process; null if it began with it. */
+  public HandoverState.@Nullable Counters counted() {
+    return predecessor == null ? null : predecessor.counters();
+  }
+
+  /** Of the incarnation: other nodes compare its growth with their clocks. */
+  public Duration uptime(Moment now) {
+    return predecessor == null ? now.since(began) : predecessor.uptime().plus(now.since(predecessor.at()));
   }
 
   public Moment began() {
@@ -103,7 +142,7 @@ public final class Self {
         isRunner(),
         configuration().node().priority(),
         settings.version(),
-        now.since(began),
+        uptime(now),
         settings.machine(),
         highWater,
         settings.supportedLevel());

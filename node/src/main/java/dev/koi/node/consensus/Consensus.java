@@ -86,6 +86,11 @@ public final class Consensus<R> {
 
   // What happens.
 
+  /** It stands with the next flush; see {@link RaftState#withElectionAt}. */
+  public void standAt(Moment now) {
+    state = state.withElectionAt(now);
+  }
+
   public void received(Envelope envelope, Moment now) {
     step(new RaftInput.Received(envelope), now);
   }

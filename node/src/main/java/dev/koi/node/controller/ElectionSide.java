@@ -97,6 +97,11 @@ public final class ElectionSide {
     return controller.term();
   }
 
+  /** The number of this node's latest heartbeat. */
+  public long pulse() {
+    return heartbeats.pulse();
+  }
+
   public IdentityTracker identities() {
     return peers.identities();
   }

@@ -2,6 +2,7 @@ package dev.koi.node.daemon;
 
 import dev.koi.core.agreed.DurableState;
 import dev.koi.core.event.What;
+import dev.koi.core.handover.HandoverState;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.PromiseBook;
@@ -51,7 +52,9 @@ import dev.koi.node.links.Question;
 import dev.koi.node.membership.Neighbourhood;
 import dev.koi.node.port.Doze;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Guards;
 import dev.koi.node.port.Handler;
+import dev.koi.node.port.Handovers;
 import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Reread;
@@ -66,6 +69,7 @@ import dev.koi.node.runner.Reporting;
 import dev.koi.node.state.Before;
 import dev.koi.node.state.EarlierRun;
 import dev.koi.node.state.Memory;
+import dev.koi.node.state.Takeover;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.EventList;
 import dev.koi.node.status.FailureList;
@@ -123,6 +127,7 @@ public final class Daemon implements Handler {
   private final Onlooker onlooker;
 
   private final Departure departure;
+  private final HandoverHandler handover;
   private boolean begun;
   private boolean failed;
 
@@ -147,9 +152,8 @@ public final class Daemon implements Handler {
     this.ports = ports;
     Moment now = ports.clock().now();
     DurableState loaded = EarlierRun.load(settings, ports);
-    Incarnation me =
-        new Incarnation(new NodeId(loaded.nodeId()), settings.boot(), ports.entropy().draw());
-    this.self = new Self(settings, me, now, EarlierRun.lives(loaded, settings.boot(), ports.guards()));
+    this.self = self(settings, ports, loaded, now);
+    Incarnation me = self.incarnation();
     this.links =
         new Links(
             new LinkSettings(
@@ -160,6 +164,10 @@ public final class Daemon implements Handler {
             ports.entropy());
     this.post = new Post(self.id(), links, ports.datagrams());
     Chronicle chronicle = new Chronicle(self.teller(), ports.clock());
+    HandoverState.Counters counted = self.counted();
+    if (counted != null) {
+      chronicle.resume(counted.event(), counted.knownEvents());
+    }
     this.diary = new Diary(ports.journal(), this::nameOf, happening -> record(happening, chronicle));
     Duration renew = settings.configuration().time().lease().renew();
     this.memory = new Memory(ports.disk(), me, renew, loaded);
@@ -210,6 +218,13 @@ public final class Daemon implements Handler {
     counter.register(keys);
     counter.register(new KeyPlanHandler(cluster, store::member, links));
     counter.register(backups);
+    HandoverSource source =
+        new HandoverSource(
+            self, ports, memory, election, store, runner, watchmen, () -> counters(chronicle),
+            () -> departure.hasBegun() || reloading.isBusy());
+    this.handover = new HandoverHandler(source, ports.handovers(), diary);
+    counter.register(handover);
+    counter.register(new TakeoverResult(self, ports.handovers(), election, runner, diary));
     this.telling = new Telling(self, post, chronicle);
     this.onlooker = new Onlooker(self, diary, runner::givingUp, election);
     Mail.Sides sides =
@@ -217,11 +232,40 @@ public final class Daemon implements Handler {
     this.mail = new Mail(self, post, store, leases, sides);
   }
 
+  private static Self self(Settings settings, Ports ports, DurableState loaded, Moment now)
+      throws IOException {
+    long drawn = ports.entropy().draw();
+    Handovers.Predecessor predecessor = ports.handovers().predecessor();
+    if (predecessor != null) {
+      Takeover.verify(predecessor.state(), loaded, settings.boot());
+      return new Self(settings, predecessor.state(), now, drawn);
+    }
+    Incarnation me = new Incarnation(new NodeId(loaded.nodeId()), settings.boot(), drawn);
+    return new Self(settings, me, now, EarlierRun.lives(loaded, settings.boot(), ports.guards()));
+  }
+
+  private HandoverState.Counters counters(Chronicle chronicle) {
+    return new HandoverState.Counters(
+        election.pulse(),
+        reporting.sequence(),
+        reporting.transfers(),
+        chronicle.numbered(),
+        chronicle.count(chronicle.all().size()));
+  }
+
   /** Takes up its state. It speaks to no one before that is on disk. */
   public void start() {
     memory.markClean(false);
     memory.flush(ports.clock().now());
     runner.start();
+    Handovers.Predecessor predecessor = ports.handovers().predecessor();
+    if (predecessor != null) {
+      Moment now = ports.clock().now();
+      begun = true; // its predecessor has saved all that it says
+      runner.resume(predecessor, now);
+      onlooker.resume(reporting.current(runner, now), now);
+      duties = now;
+    }
   }
 
   @Override
@@ -259,6 +303,18 @@ public final class Daemon implements Handler {
     }
     duties = news || mail.heardOthers() || !isOfStore(event) ? null : duties;
     memory.flush(now);
+    if (begun && !deferred) {
+      handOver(now);
+    }
+  }
+
+  private void handOver(Moment now) {
+    handover.advance(now);
+    Guards guards = ports.guards();
+    if (handover.hasCommitted() && guards != null) {
+      guards.awaitSuccessor();
+      counter.leave();
+    }
   }
 
   @Override
@@ -290,7 +346,7 @@ public final class Daemon implements Handler {
 
   @Override
   public boolean hasEnded() {
-    return departure.hasEnded() || failed;
+    return departure.hasEnded() || failed || handover.hasCommitted();
   }
 
   /** Whether its state is on disk, so that it has begun to speak. */
@@ -387,6 +443,7 @@ public final class Daemon implements Handler {
       case Event.Reload r -> reloading.signalled(r.why());
       case Event.Reread r -> reloaded(reloading.reread(r, now), now);
       case Event.PackageRead r -> declarer.scriptRead(r);
+      case Event.Successor s -> handover.heard(s, now);
       case Event.Stop s -> {
         reloading.giveUp();
         departure.begin(s.why(), now);

@@ -39,6 +39,10 @@ final class Departure {
     return left;
   }
 
+  boolean hasBegun() {
+    return by != null;
+  }
+
   boolean hasEnded() {
     return ended;
   }

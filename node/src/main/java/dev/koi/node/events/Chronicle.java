@@ -37,6 +37,9 @@ public final class Chronicle {
   /** How many were known before the first that is kept. */
   private long forgotten;
 
+  /** The number of a predecessor's last event; 0 without one. */
+  private long resumedAt;
+
   private final Map<NodeId, Known> known = new HashMap<>();
 
   /** How much of what a run of a node tells is known. */
@@ -47,9 +50,20 @@ public final class Chronicle {
     this.clock = clock;
   }
 
+  /** Before anything has happened: continues a predecessor's numbers, which others have seen. */
+  public void resume(long event, long knownEvents) {
+    resumedAt = event;
+    forgotten = knownEvents;
+  }
+
+  /** The last number that this incarnation has given to an event. */
+  public long numbered() {
+    return Math.max(last(), resumedAt);
+  }
+
   /** It happened here, just now. */
   public void add(Happening happening) {
-    Told told = new Told(self, last() + 1, dated(clock.now()), Duration.ZERO, happening);
+    Told told = new Told(self, numbered() + 1, dated(clock.now()), Duration.ZERO, happening);
     own.add(told);
     if (own.size() > MOST_OF_ONE) {
       own.removeFirst();

@@ -1,15 +1,18 @@
 package dev.koi.node.guard;
 
+import dev.koi.core.handover.GroupSnapshot;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.node.guard.Cells.Head;
 import dev.koi.node.port.GuardWord;
+import dev.koi.node.port.Guards;
 import dev.koi.node.port.Guards.Datagram;
 import dev.koi.node.port.Guards.Handover;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -56,6 +59,30 @@ final class Armoury implements Watchman.Events {
 
   void guards(List<Watchman> both) {
     guards = List.copyOf(both);
+  }
+
+  /**
+   * Before a guard begins: takes what a predecessor armed. The files beside the cells stay as it wrote them.
+   */
+  void inherit(SortedMap<GroupName, GroupSnapshot.HeldLease> leases) {
+    Guards.Duties unread = new Guards.Duties(List.of(), List.of(), List.of());
+    leases.forEach(
+        (group, lease) -> {
+          Slot slot = slots[seats.of(group)];
+          boolean crashOnly = cells.get(slot.number, Cells.Word.CLASS) == 0;
+          Duration retry = Duration.ofNanos(cells.get(slot.number, Cells.Word.RETRY));
+          slot.group = group;
+          slot.inherit(
+              new Load.OfGroup(
+                  new Handover(
+                      group, lease.epoch(), lease.timing(), lease.answered(), crashOnly, retry, unread)));
+          highest = Math.max(highest, slot.number);
+        });
+    long own = cells.get(Seats.NONE, Cells.Word.EPOCH);
+    if (own != 0) {
+      Duration electorWait = Duration.ofNanos(cells.get(Seats.NONE, Cells.Word.W));
+      slots[Seats.NONE].inherit(new Load.OfNode(new Epoch(own), List.of(), electorWait));
+    }
   }
 
   /** From any thread. */

@@ -35,6 +35,7 @@ final class Cells {
     DAEMON(8),
     K(16),
     END(24),
+    HANDOVER(32),
     FEED(40),
     TIMEOUT(48),
     LAUNCHER(56),

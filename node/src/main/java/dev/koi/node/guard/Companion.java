@@ -4,6 +4,7 @@ import dev.koi.node.real.UserLocale;
 import dev.koi.node.systemd.Systemd;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -49,6 +50,9 @@ public final class Companion {
     }
   }
 
+  /** The path by which bin/koinode was started. Scripts do not inherit it. */
+  public static final String PROGRAM_VARIABLE = "KOI_STARTED_AS";
+
   /** Never written: it ends the writer. */
   private static final Frame END = new Frame('.', 0, new byte[0]);
 
@@ -57,13 +61,27 @@ public final class Companion {
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
   private static final int MOST_DOUBLINGS = 6;
 
-  private final Process process;
+  /** Null if it is a predecessor's child. */
+  private final @Nullable Process child;
+
+  private final ProcessHandle process;
+  private final OutputStream input;
+  private final InputStream output;
   private final Path complaints;
   private final Listener listener;
   private final LinkedBlockingQueue<Frame> requests = new LinkedBlockingQueue<>();
 
-  private Companion(Process process, Path complaints, Listener listener) {
+  private Companion(
+      @Nullable Process child,
+      ProcessHandle process,
+      OutputStream input,
+      InputStream output,
+      Path complaints,
+      Listener listener) {
+    this.child = child;
     this.process = process;
+    this.input = input;
+    this.output = output;
     this.complaints = complaints;
     this.listener = listener;
   }
@@ -81,6 +99,7 @@ public final class Companion {
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(complaints.toFile());
     UserLocale.restore(builder.environment());
     builder.environment().remove(Systemd.SOCKET_VARIABLE);
+    builder.environment().remove(PROGRAM_VARIABLE);
     builder.environment().putAll(plan.environment);
     Process process;
     try {
@@ -89,16 +108,32 @@ public final class Companion {
       throw new IOException(
           "the " + plan.name + " " + plan.binary + " cannot be started: " + e.getMessage(), e);
     }
-    Companion companion = new Companion(process, complaints, listener);
+    Companion companion =
+        new Companion(
+            process, process.toHandle(), process.getOutputStream(), process.getInputStream(), complaints,
+            listener);
     try {
-      Thread.ofPlatform().name("koi-" + plan.name + "-out").daemon().start(companion::write);
-      Thread.ofPlatform().name("koi-" + plan.name + "-in").daemon().start(companion::read);
+      companion.talk(plan);
     } catch (OutOfMemoryError e) { // no thread can be begun: the process must not be left behind at each try
       companion.close();
       process.destroyForcibly();
       throw e;
     }
     return companion;
+  }
+
+  /** Goes on talking with the launcher of a predecessor. */
+  public static Companion keep(Plan plan, LauncherPipes pipes, Listener listener) {
+    Path complaints = plan.runDir.resolve(plan.name + ".log");
+    Companion companion =
+        new Companion(null, pipes.process, pipes.requests, pipes.reports, complaints, listener);
+    companion.talk(plan);
+    return companion;
+  }
+
+  private void talk(Plan plan) {
+    Thread.ofPlatform().name("koi-" + plan.name + "-out").daemon().start(this::write);
+    Thread.ofPlatform().name("koi-" + plan.name + "-in").daemon().start(this::read);
   }
 
   /** How long the next one waits after so many that died too soon, or could not be begun. */
@@ -123,16 +158,22 @@ public final class Companion {
 
   /** Ends it the hard way. */
   void kill() {
-    process.destroyForcibly();
+    if (child == null) {
+      process.destroyForcibly();
+    } else {
+      child.destroyForcibly();
+    }
   }
 
   /** Whether it is over within this time. */
   boolean awaitEnd(long millis) throws InterruptedException {
-    return process.waitFor(millis, TimeUnit.MILLISECONDS);
+    return child == null
+        ? Exits.await(List.of(process), Duration.ofMillis(millis))
+        : child.waitFor(millis, TimeUnit.MILLISECONDS);
   }
 
   private void write() {
-    try (OutputStream out = process.getOutputStream()) {
+    try (OutputStream out = input) {
       for (Frame frame = requests.take(); frame.kind() != END.kind(); frame = requests.take()) {
         frame.writeTo(out);
         if (requests.isEmpty()) {
@@ -149,7 +190,7 @@ public final class Companion {
 
   private void read() {
     String why = "it ended";
-    try (DataInputStream in = new DataInputStream(process.getInputStream())) {
+    try (DataInputStream in = new DataInputStream(output)) {
       for (@Nullable Frame frame = Frame.readFrom(in); frame != null; frame = Frame.readFrom(in)) {
         if (!listener.heard(frame)) {
           throw new IOException("a frame of kind " + (int) frame.kind() + " that makes no sense");
@@ -165,8 +206,9 @@ public final class Companion {
   private String howItEnded() {
     try {
       String said = Files.readString(complaints, StandardCharsets.UTF_8).strip();
-      boolean over = process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS);
-      return (over ? ", exit code " + process.exitValue() : "") + (said.isEmpty() ? "" : ": " + said);
+      boolean over = child != null && child.waitFor(EXIT_SECONDS, TimeUnit.SECONDS);
+      String code = over && child != null ? ", exit code " + child.exitValue() : "";
+      return code + (said.isEmpty() ? "" : ": " + said);
     } catch (IOException e) {
       return ", " + complaints + " cannot be read: " + e;
     } catch (InterruptedException _) {

@@ -65,6 +65,27 @@ final class EarlierGuards {
     }
   }
 
+  /** Those that a predecessor left at work (SAFETY G7). */
+  static EarlierGuards of(Path runDir, Cells cells, Sound before) {
+    EarlierGuards found = new EarlierGuards(runDir, cells);
+    found.find(before);
+    return found;
+  }
+
+  private void find(Sound before) {
+    for (int guard = 0; guard < before.pids().size(); guard++) {
+      String which = String.valueOf(guard);
+      ProcessHandle.of(before.pids().get(guard)).map(p -> new Guard(p, which)).ifPresent(guards::add);
+    }
+  }
+
+  /** Kills them, now that others hold their cells. Returns whether they are gone. */
+  boolean kill() throws InterruptedException {
+    List<ProcessHandle> living = guards.stream().filter(this::lives).map(Guard::process).toList();
+    living.forEach(ProcessHandle::destroyForcibly);
+    return Exits.await(living, PATIENCE);
+  }
+
   private static Legacy unreadable(Path runDir, String why, Duration cut, Consumer<String> log)
       throws InterruptedException {
     StrayGuards strays = new StrayGuards(runDir, log);
@@ -82,10 +103,7 @@ final class EarlierGuards {
 
   private Legacy settle(Sound before, Consumer<String> log) throws InterruptedException {
     before.complaints().forEach(c -> log.accept(runDir.resolve(Cells.FILE) + " of the run before: " + c));
-    for (int guard = 0; guard < before.pids().size(); guard++) {
-      String which = String.valueOf(guard);
-      ProcessHandle.of(before.pids().get(guard)).map(p -> new Guard(p, which)).ifPresent(guards::add);
-    }
+    find(before);
     LastMeans last = last();
     if (guards.stream().anyMatch(this::lives)) {
       awaitSettled(before.longestCut());
@@ -147,7 +165,7 @@ final class EarlierGuards {
   }
 
   /** The watchdog device that one of them has fed lately; its path stands on the command line alone. */
-  private LastMeans last() {
+  LastMeans last() {
     for (Guard guard : cells.get(Head.FED) == 0 ? List.<Guard>of() : guards) {
       List<String> words = words(guard);
       int at = words.indexOf("device");

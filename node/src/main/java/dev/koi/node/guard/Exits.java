@@ -18,7 +18,7 @@ import java.util.Collection;
  * that nobody has asked yet how it ended; {@link ProcessHandle#onExit} would look every 300 ms, and rarer.
  */
 @SuppressWarnings("restricted") // Java has no pidfd
-final class Exits {
+public final class Exits {
 
   /** The same on every architecture; glibc has a function for it only since 2.36. */
   private static final long PIDFD_OPEN = 434;
@@ -38,7 +38,8 @@ final class Exits {
   private Exits() {}
 
   /** Whether all of them have ended within this time. */
-  static boolean await(Collection<ProcessHandle> those, Duration atMost) throws InterruptedException {
+  public static boolean await(Collection<ProcessHandle> those, Duration atMost)
+      throws InterruptedException {
     long end = System.nanoTime() + atMost.toNanos();
     for (ProcessHandle process : those) {
       if (!await(process, end)) {

@@ -1,5 +1,6 @@
 package dev.koi.node.guard;
 
+import dev.koi.core.handover.GroupSnapshot;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.lease.Watchdog;
 import dev.koi.core.name.Epoch;
@@ -75,12 +76,12 @@ public final class RealGuards implements Guards, AutoCloseable {
   private final CountDownLatch hellos = new CountDownLatch(GUARDS);
   private volatile boolean ended;
 
-  private RealGuards(Settings settings, Legacy legacy, Consumer<Event> inbox) throws IOException {
+  private RealGuards(Settings settings, Legacy legacy, Cells cells, Consumer<Event> inbox) {
     this.inbox = inbox;
     this.earlier = legacy.groups();
     LastMeans last = settings.last.after(legacy.last());
     this.device = last.device() == null ? null : last.device().kind();
-    this.cells = Cells.create(settings.runDir, legacy.cells(settings));
+    this.cells = cells;
     if (device != null) {
       cells.set(Head.TIMEOUT, device.timeout().toSeconds());
       cells.set(Head.FEED, Watchdog.FEED.toNanos());
@@ -135,7 +136,8 @@ public final class RealGuards implements Guards, AutoCloseable {
       log.accept("still feeding the watchdog device of the previous run, which would otherwise reset this"
           + " machine");
     }
-    RealGuards guards = new RealGuards(settings, legacy, inbox);
+    Cells cells = Cells.create(settings.runDir, legacy.cells(settings));
+    RealGuards guards = new RealGuards(settings, legacy, cells, inbox);
     try {
       for (Watchman guard : guards.guards) {
         guard.begin();
@@ -149,6 +151,93 @@ public final class RealGuards implements Guards, AutoCloseable {
       throw e;
     }
     return guards;
+  }
+
+  /**
+   * Returns if this version can take over the cells of the running daemon.
+   *
+   * @throws IOException if not
+   */
+  public static void checkTakeover(Path runDir) throws IOException, InterruptedException {
+    read(Cells.open(runDir));
+    Exits.await(List.of(ProcessHandle.current()), Duration.ZERO); // links it while there is time
+  }
+
+  private static EarlierCells.Sound read(Cells cells) throws IOException {
+    if (EarlierCells.parse(cells.copy()) instanceof EarlierCells.Sound sound
+        && sound.complaints().isEmpty()) {
+      return sound;
+    }
+    throw new IOException("the guards' cells cannot be read by this version");
+  }
+
+  /**
+   * Replaces the guards of a predecessor with two that hold the same epochs and deadlines (SAFETY G7).
+   *
+   * @throws IOException if they do not, or have begun to end one. Then the guards go on as after a crash
+   */
+  public static RealGuards takeOver(
+      Settings settings, SortedMap<GroupName, GroupSnapshot.HeldLease> leases, Consumer<Event> inbox)
+      throws IOException, InterruptedException {
+    Cells cells = Cells.open(settings.runDir);
+    EarlierCells.Sound before = read(cells);
+    requireArmed(before, leases);
+    EarlierGuards old = EarlierGuards.of(settings.runDir, cells, before);
+    Legacy legacy = new Legacy(before.trees(), EarlierGuards.earlier(before, before), old.last());
+    RealGuards guards = new RealGuards(settings, legacy, cells, inbox);
+    guards.armoury.inherit(leases);
+    cells.set(Head.DAEMON, ProcessHandle.current().pid());
+    try {
+      for (Watchman guard : guards.guards) {
+        guard.begin();
+      }
+      if (!guards.hellos.await(HELLO_SECONDS, TimeUnit.SECONDS) || !old.kill()) {
+        throw new IOException("the guards were not replaced in time");
+      }
+      // Only now: the old guards would take this for the death of their daemon, and could move a phase.
+      cells.set(Head.HANDOVER, 0);
+      requireArmed(read(cells), leases);
+      for (GroupName group : leases.keySet()) {
+        Slot slot = guards.armoury.slot(guards.seats.find(group));
+        if (!slot.isArmedBy(0) || !slot.isArmedBy(1)) {
+          throw new IOException("a new guard has not armed " + group);
+        }
+      }
+    } catch (IOException | InterruptedException e) {
+      guards.abandon();
+      guards.close();
+      throw e;
+    }
+    return guards;
+  }
+
+  private static void requireArmed(
+      EarlierCells.Sound cells, SortedMap<GroupName, GroupSnapshot.HeldLease> leases) throws IOException {
+    SortedMap<GroupName, Epoch> armed = new TreeMap<>();
+    for (EarlierCells.OfGroup cell : cells.groups()) {
+      if (cell.armed() && !cell.inherited()) {
+        if (cell.phase() != null) {
+          throw new IOException("the lease of " + cell.group() + " expired before the new daemon was ready");
+        }
+        armed.put(cell.group(), cell.epoch());
+      }
+    }
+    SortedMap<GroupName, Epoch> handed = new TreeMap<>();
+    leases.forEach((group, lease) -> handed.put(group, lease.epoch()));
+    if (!armed.equals(handed)) {
+      throw new IOException("the guards hold " + armed + ", and the old daemon handed over " + handed);
+    }
+  }
+
+  /** A takeover has failed: the guards take this daemon for dead, and demote. */
+  public void abandon() {
+    cells.set(Head.DAEMON, 0);
+    cells.set(Head.HANDOVER, 0);
+  }
+
+  @Override
+  public void awaitSuccessor() {
+    cells.set(Head.HANDOVER, 1);
   }
 
   /** Which cell is whose, for the launcher's sake. */

@@ -78,6 +78,12 @@ final class Slot {
     told = PhaseWord.ARMED;
   }
 
+  /** Takes a cell that a predecessor filled, and leaves its words as they are. */
+  synchronized void inherit(Load what) {
+    held = what;
+    told = PhaseWord.ARMED;
+  }
+
   /** Nobody has it armed any more. */
   synchronized void empty() {
     held = null;

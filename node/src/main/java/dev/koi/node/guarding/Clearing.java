@@ -83,6 +83,16 @@ final class Clearing {
         : Stream.concat(settings.leftovers().stream(), ofServices.stream()).distinct().toList();
   }
 
+  /** What may be there now, also what the files name no more. */
+  List<String> expected() {
+    return removal.left().stream().map(Leftover::name).toList();
+  }
+
+  /** Takes what a predecessor {@link #expected}. */
+  void resume(List<String> names) {
+    removal = Removal.of(names.stream().map(Leftover::named).toList());
+  }
+
   /** Something may be promoted from now on. */
   void expect() {
     inherited = false;

@@ -4,6 +4,7 @@ import dev.koi.core.guard.Demand;
 import dev.koi.core.guard.Guarding;
 import dev.koi.core.guard.Remains;
 import dev.koi.core.guard.Wish;
+import dev.koi.core.handover.GroupSnapshot;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.name.Epoch;
@@ -26,6 +27,7 @@ import dev.koi.node.port.Scripts;
 import dev.koi.node.state.Before;
 import dev.koi.node.state.EarlierRun;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,9 @@ public final class GuardSide {
   /** An earlier run left an epoch, and the guards were not yet told that its demotion is confirmed. */
   private boolean inheritedUnconfirmed;
 
+  /** t0 of a predecessor's lease; null without one. */
+  private @Nullable Moment resumedAt;
+
   /** What was handed over last. */
   private record Handed(RunnerState services, long sealing) {}
 
@@ -90,6 +95,28 @@ public final class GuardSide {
     this.refusals = new Refusals(diary, group);
     this.sweep = new Sweep(scripts, group);
     this.terms = new Terms(watchmen, diary, group, settings.lease());
+  }
+
+  /** Continues a predecessor's group, whose epoch both guards have armed (SAFETY G7). */
+  public void resume(GroupSnapshot snapshot) {
+    clearing.resume(snapshot.leftovers());
+    GroupSnapshot.HeldLease lease = snapshot.lease();
+    if (lease != null) {
+      guarding = guarding.resumed(lease.epoch());
+      resumedAt = lease.answered();
+    }
+  }
+
+  /** Whether both guards hold exactly this lease, or without one nothing, and nothing is left to clean up. */
+  public boolean canHandOver(@Nullable RunnerLease lease) {
+    return lease == null
+        ? isFree() && !inheritedUnconfirmed
+        : guarding.holds(lease.epoch()) && remains.areGone() && !inheritedUnconfirmed && !clearing.isBusy();
+  }
+
+  /** The leftovers that may be on this machine. */
+  public List<String> leftovers() {
+    return clearing.expected();
   }
 
   /** The configuration has changed. */
@@ -345,6 +372,8 @@ public final class GuardSide {
             || refusals.isDue(guarding, now)
             || before.sealing() != sealed.revision()
             || !services.needsTheSameDuties(before.services());
+    // Before its first answer a successor may know no elector, and would replace the tickets with none.
+    afresh &= resumedAt == null || tenure.lease() == null || !resumedAt.equals(tenure.lease().answered());
     Wish wish = Wish.of(tenure, services.releasable() || services.awaitsSweep(), afresh, now);
     RunnerLease lease = tenure.lease();
     clear(wish, lease, services, now);

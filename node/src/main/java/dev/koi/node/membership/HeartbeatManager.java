@@ -1,5 +1,6 @@
 package dev.koi.node.membership;
 
+import dev.koi.core.handover.HandoverState;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.Message.Heartbeat;
@@ -40,7 +41,8 @@ public final class HeartbeatManager {
     this.peers = peers;
     this.pulses = new Pulses(self.heartbeat(), self.began());
     this.sentAt = self.began().minus(self.heartbeat());
-    this.pulse = self.incarnation().start() & PULSE_RANGE;
+    HandoverState.Counters counted = self.counted();
+    this.pulse = counted == null ? self.incarnation().start() & PULSE_RANGE : counted.pulse();
   }
 
   /** Keeps a whole heartbeat, to which later pulses refer. */

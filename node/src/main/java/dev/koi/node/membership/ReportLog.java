@@ -31,6 +31,11 @@ public final class ReportLog {
   /** Includes the groups that are no longer reported. */
   private final SortedMap<GroupName, Long> changedAt = new TreeMap<>();
 
+  /** Before the first update: continues behind a predecessor's last sequence number. */
+  public void resume(long sequence) {
+    latest = new Report(sequence + 1, List.of(), Safeguards.NONE);
+  }
+
   public Report latest() {
     return latest;
   }

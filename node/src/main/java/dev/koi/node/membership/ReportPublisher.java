@@ -61,6 +61,16 @@ public final class ReportPublisher {
     this.sender = sender;
   }
 
+  /** Before anything is sent: continues behind a predecessor's last transfer. */
+  public void resume(long transfer) {
+    transfers = transfer;
+  }
+
+  /** The number of the latest transfer. */
+  public long transfers() {
+    return transfers;
+  }
+
   /** Sends what is due. Whatever is not acknowledged is repeated after {@code retry}. */
   public void send(List<Peer> electors, Duration retry, Moment now) {
     for (Peer peer : electors) {

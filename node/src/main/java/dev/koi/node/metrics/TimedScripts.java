@@ -1,5 +1,6 @@
 package dev.koi.node.metrics;
 
+import dev.koi.core.handover.Session;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.node.port.Measurements;
@@ -8,6 +9,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /** Measures how long the scripts of services run. Only the event loop calls it. */
 public final class TimedScripts implements Scripts {
@@ -41,6 +44,16 @@ public final class TimedScripts implements Scripts {
       measurements.record(
           new Measurements.ScriptRun(run.group(), run.service(), run.action(), took));
     }
+  }
+
+  @Override
+  public @Nullable SortedMap<Long, Session> sessions() {
+    return scripts.sessions();
+  }
+
+  @Override
+  public void adopt(long id, Session session) {
+    scripts.adopt(id, session);
   }
 
   @Override

@@ -153,6 +153,9 @@ public sealed interface Event {
   /** A file beside the configuration is on disk, or else {@code failure} says why not. */
   record FileSaved(long ticket, @Nullable String failure) implements Event {}
 
+  /** The successor of {@link Handovers#start} is ready, or else {@code failure} says why not. */
+  record Successor(long ticket, @Nullable String failure) implements Event {}
+
   /** Stop in good order: demote, stop, say farewell. */
   record Stop(String why) implements Event {}
 }

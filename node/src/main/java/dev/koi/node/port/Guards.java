@@ -55,6 +55,9 @@ public interface Guards {
   /** How they are. Reads a few words of shared memory; may be asked in every turn of the loop. */
   Watch watch(Moment now);
 
+  /** This daemon is about to end for a successor: at that death they act at Lsoft (SAFETY G7). */
+  void awaitSuccessor();
+
   /** This daemon ends in good order; nothing is armed. They end too. */
   void end();
 

@@ -21,15 +21,16 @@ public record Ports(
     Replies replies,
     ConfigFiles files,
     Journal journal,
-    Measurements measurements) {
+    Measurements measurements,
+    Handovers handovers) {
 
-  /** Without metrics. */
+  /** Without metrics, predecessor or successor. */
   public Ports(
       Clock clock, Entropy entropy, Datagrams datagrams, Names names, Disk disk, @Nullable Ledger ledger,
       Scripts scripts, Folders folders, @Nullable Guards guards, Replies replies, ConfigFiles files,
       Journal journal) {
     this(
         clock, entropy, datagrams, names, disk, ledger, scripts, folders, guards, replies, files, journal,
-        Measurements.NONE);
+        Measurements.NONE, Handovers.NONE);
   }
 }

@@ -1,10 +1,12 @@
 package dev.koi.node.port;
 
+import dev.koi.core.handover.Session;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the services' scripts, each in a session of its own. */
@@ -36,6 +38,19 @@ public interface Scripts {
    * @param kill kill them too (SIGKILL), which takes effect soon: ask again
    */
   void left(GroupName group, Epoch epoch, boolean kill, long ticket);
+
+  /**
+   * A new map of the launches of which a process may live; null while a session is not known, as for a moment
+   * after a launch. Always null where scripts cannot outlive this daemon in a successor's care.
+   */
+  default @Nullable SortedMap<Long, Session> sessions() {
+    return null;
+  }
+
+  /** Makes a session of the predecessor's {@link #sessions} a launch that has ended. */
+  default void adopt(long id, Session session) {
+    throw new IllegalStateException("these scripts have no predecessor");
+  }
 
   /**
    * Where a script runs (SAFETY G2).

@@ -50,7 +50,8 @@ public final class RealFolders implements Folders, AutoCloseable {
           group, ServiceWatch.begin(watcher, script.folder(), script::scan, this::rescan, inbox));
       return;
     }
-    RealScripts.Home home = guard == null ? null : new RealScripts.Home(guard, Path.of(source.runDir()));
+    RealScripts.Home home =
+        guard == null ? null : new RealScripts.Home(guard, Path.of(source.runDir()));
     ServiceFolder folder =
         new ServiceFolder(group, Path.of(source.folder()), Path.of(source.workingDir()), home);
     watches.put(
@@ -61,6 +62,11 @@ public final class RealFolders implements Folders, AutoCloseable {
   public void readPackage(long ticket, GroupName group, String folder, Set<NodeName> nodes) {
     PackageScanner script = new PackageScanner(group, Path.of(folder), guard);
     Thread.ofVirtual().name("koi-package").start(() -> inbox.accept(script.read(ticket, nodes)));
+  }
+
+  /** Reads a package's control script once. It blocks. */
+  public static Event.Look scanPackage(GroupName group, Path folder, Path guard) {
+    return new PackageScanner(group, folder, guard).scan();
   }
 
   private Duration rescan() {

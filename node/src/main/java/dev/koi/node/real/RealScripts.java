@@ -1,10 +1,12 @@
 package dev.koi.node.real;
 
+import dev.koi.core.handover.Session;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
 import dev.koi.node.guard.Companion;
 import dev.koi.node.guard.Frame;
+import dev.koi.node.guard.LauncherPipes;
 import dev.koi.node.guard.Seats;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -44,6 +47,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
 
   /** A launch of which something may be left. */
   private static final class Launched {
+    final String label;
     final ScriptLog.Output lines;
 
     /** 0: not known to have begun. */
@@ -54,7 +58,8 @@ public final class RealScripts implements Scripts, AutoCloseable {
     /** Its launcher died before it told whether it began: a survey must never find it gone. */
     boolean untraceable;
 
-    Launched(ScriptLog.Output lines) {
+    Launched(String label, ScriptLog.Output lines) {
+      this.label = label;
       this.lines = lines;
     }
   }
@@ -93,13 +98,33 @@ public final class RealScripts implements Scripts, AutoCloseable {
   public RealScripts(
       Home home, @Nullable Seats seats, Consumer<Event> inbox, BiConsumer<String, String> log)
       throws IOException {
+    this(home, seats, null, inbox, log);
+  }
+
+  /**
+   * The same for a successor.
+   *
+   * @param kept the predecessor's launcher, which becomes this version's program; null: a new one is begun
+   */
+  public RealScripts(
+      Home home,
+      @Nullable Seats seats,
+      @Nullable LauncherPipes kept,
+      Consumer<Event> inbox,
+      BiConsumer<String, String> log)
+      throws IOException {
     List<String> command = List.of("launcher", home.runDir.toString());
     this.plan = new Companion.Plan(home.guardBinary, home.runDir, "launcher", command, Map.of());
     this.seats = seats;
     this.inbox = inbox;
     this.log = log;
     this.scriptLog = new ScriptLog(log, System::nanoTime);
-    this.launcher = Companion.begin(plan, listener());
+    String failure = kept == null ? null : kept.upgrade(home.guardBinary, new RealEntropy().draw());
+    if (failure != null) {
+      log.accept("launcher", "it keeps its old version, since it cannot execute the new one: " + failure);
+    }
+    this.launcher =
+        kept == null ? Companion.begin(plan, listener()) : Companion.keep(plan, kept, listener());
   }
 
   private Companion.Listener listener() {
@@ -137,7 +162,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
       notBegun(launch.id(), String.valueOf(e.getMessage()));
       return;
     }
-    launched.put(launch.id(), new Launched(scriptLog.open(launch.label())));
+    launched.put(launch.id(), new Launched(launch.label(), scriptLog.open(launch.label())));
     launcher.send(launch.reserved() ? frame.reserved() : frame);
   }
 
@@ -185,6 +210,25 @@ public final class RealScripts implements Scripts, AutoCloseable {
     }
     surveys.put(ticket, asked);
     launcher.send(Frame.survey(asked, ticket));
+  }
+
+  @Override
+  public synchronized @Nullable SortedMap<Long, Session> sessions() {
+    if (launcher == null || launched.values().stream().anyMatch(l -> l.session == 0)) {
+      return null;
+    }
+    SortedMap<Long, Session> sessions = new TreeMap<>();
+    launched.forEach((id, l) -> sessions.put(id, new Session(l.session, l.label)));
+    return sessions;
+  }
+
+  @Override
+  public synchronized void adopt(long id, Session session) {
+    Launched kept = new Launched(session.label(), scriptLog.open(session.label()));
+    kept.session = session.number();
+    kept.running = false;
+    launched.put(id, kept);
+    send(Frame.adopt(id, session.number()));
   }
 
   /** The launcher's process, or empty while there is none. For people and tests. */

@@ -8,6 +8,9 @@ import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Marks;
 import dev.koi.core.guard.Remains;
+import dev.koi.core.handover.GroupSnapshot;
+import dev.koi.core.handover.HandoverObstacle;
+import dev.koi.core.handover.Session;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.RunnerLease;
@@ -28,8 +31,10 @@ import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.guarding.Watchmen;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Folders;
 import dev.koi.node.port.GuardWord;
 import dev.koi.node.port.Guards;
+import dev.koi.node.port.Handovers;
 import dev.koi.node.port.Ports;
 import dev.koi.node.state.Before;
 import dev.koi.node.state.EarlierRun;
@@ -47,6 +52,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,6 +129,12 @@ public final class GroupSupervisor {
     this.claims = new ServiceClaims(self, reports);
     this.running = self.began();
     this.polled = self.began();
+    Handovers.Predecessor predecessor = ports.handovers().predecessor();
+    if (predecessor != null) {
+      this.assignments = assignments(predecessor.state().agreed().spec());
+      addResumed(predecessor);
+      return;
+    }
     this.assignments = assignments(ClusterSpec.INITIAL);
     recover(GroupName.DEFAULT, loaded);
     SortedSet<GroupName> recorded = new TreeSet<>(EarlierRun.groups(loaded));
@@ -136,6 +148,79 @@ public final class GroupSupervisor {
     if (self.isRunner()) {
       recorded.forEach(group -> recover(group, loaded));
     }
+  }
+
+  private void addResumed(Handovers.Predecessor predecessor) {
+    Moment now = self.began();
+    add(assignments.ofDefault(), Before.CLEAN, Remains.NONE, now);
+    for (GroupSnapshot snapshot : predecessor.state().groups()) {
+      GroupName group = snapshot.group();
+      GroupAssignment named = GroupAssignments.isNamed(group) ? assignments.ofNamed(group) : null;
+      GroupWorker worker =
+          named == null ? workers.get(group) : add(named, Before.CLEAN, Remains.NONE, now);
+      Folders.Source source = worker == null ? null : worker.assignment().source();
+      if (worker == null || source == null || !source.folder().equals(snapshot.folder().path())) {
+        throw new IllegalStateException(
+            "group " + group + " is configured otherwise than in the old daemon");
+      }
+      Event.Found found = predecessor.folders().get(group);
+      worker.resume(snapshot, found == null ? List.of() : found.services(), now);
+    }
+    long id = 0;
+    for (Session session : predecessor.state().otherSessions()) {
+      ports.scripts().adopt(--id, session); // only so that its output is still logged
+    }
+  }
+
+  /**
+   * In place of {@link #begin} in a successor. The workers go by the predecessor's last orders
+   * until a leader is heard: without orders they would stop their services.
+   */
+  public void resume(Handovers.Predecessor predecessor, Moment now) {
+    Agreed state = predecessor.state().agreed();
+    agreed = state;
+    reassign(state.spec());
+    distribute(state, now);
+    predecessor
+        .folders()
+        .values()
+        .forEach(
+            found ->
+                look(
+                    new Event.Found(found.group(), found.services(), List.of(), found.problems()),
+                    now));
+  }
+
+  /** Why the groups cannot be handed over now; null if they can. One that lasts is named first. */
+  public @Nullable HandoverObstacle handoverObstacle(Moment now) {
+    HandoverObstacle passing =
+        dirty.isEmpty() ? null : HandoverObstacle.busy("the groups keep changing");
+    for (GroupWorker worker : workers.values()) {
+      HandoverObstacle obstacle = worker.handoverObstacle(now);
+      if (obstacle != null && !obstacle.passing()) {
+        return obstacle;
+      }
+      passing = obstacle == null ? passing : obstacle;
+    }
+    return passing;
+  }
+
+  /** Whether a status or a monitoring call runs. */
+  public boolean isChecking() {
+    return workers.values().stream().anyMatch(GroupWorker::isChecking);
+  }
+
+  /** See {@link GroupWorker#snapshot}. */
+  public List<GroupSnapshot> snapshot(Function<Long, @Nullable Session> take) {
+    return workers.values().stream()
+        .flatMap(worker -> Stream.ofNullable(worker.snapshot(take)))
+        .toList();
+  }
+
+  /** The group's lease; null if none is held. */
+  public @Nullable RunnerLease lease(GroupName group) {
+    GroupWorker worker = workers.get(group);
+    return worker == null ? null : worker.lease();
   }
 
   private void recover(GroupName group, DurableState loaded) {
@@ -340,6 +425,11 @@ public final class GroupSupervisor {
     GroupState of = state.group(group);
     Holder holder = of.holder();
     NodeName master = holder == null ? null : names.apply(holder.node());
+    if (holder != null
+        && holder.name() != null
+        && names.apply(holder.node()).text().equals(holder.node().toString())) {
+      master = holder.name(); // a successor has heard nobody yet
+    }
     GroupWorker.Orders orders =
         new GroupWorker.Orders(
             of, master, state.wish(group, self.id()), quorate ? maintained : null, state.level());

@@ -6,6 +6,9 @@ import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Traces;
 import dev.koi.core.agreed.Wish;
 import dev.koi.core.guard.Remains;
+import dev.koi.core.handover.GroupSnapshot;
+import dev.koi.core.handover.HandoverObstacle;
+import dev.koi.core.handover.Session;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.message.GroupDigests;
@@ -23,6 +26,7 @@ import dev.koi.core.replication.DataRecord;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.runner.Goal;
 import dev.koi.core.runner.GroupRunner;
+import dev.koi.core.runner.RunnerHandover;
 import dev.koi.core.runner.RunnerInput;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.RunnerStep;
@@ -51,6 +55,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -678,6 +683,86 @@ final class GroupWorker {
     send(holder.renew(nonce, leader, electors, now), now);
   }
 
+  // Handover (SAFETY G7).
+
+  /** Why the group cannot be handed over now; null if it can. */
+  @Nullable HandoverObstacle handoverObstacle(Moment now) {
+    RunnerLease lease = holder.lease();
+    if (maintained || (lease != null && lease.isDisarmed())) {
+      return HandoverObstacle.lasting(group + " is in maintenance", "end the maintenance first");
+    }
+    if (!self.isRunner() || isAbsent()) {
+      return null;
+    }
+    HandoverObstacle obstacle = replica().handoverObstacle();
+    if (obstacle == null) {
+      obstacle = RunnerHandover.obstacle(group, services, lease == null ? null : lease.epoch());
+    }
+    Tenure tenure = holder.tenure();
+    boolean keeps =
+        lease == null
+            ? holder.isFree() && (orders == null || !orders.state().isHeldBy(self.id()))
+            : tenure.standing(now) == Tenure.Standing.MASTER && holder.inherited() == null;
+    boolean steady =
+        keeps
+            && withdrawal == null
+            && tenure.marks().equals(tenure.durable())
+            && guards.canHandOver(lease);
+    return obstacle != null || steady
+        ? obstacle
+        : HandoverObstacle.busy(group + " is changing its master");
+  }
+
+  /** Whether a status or a monitoring call runs. */
+  boolean isChecking() {
+    return RunnerHandover.isChecking(services) || !replica().isIdle();
+  }
+
+  /**
+   * Without a {@link #handoverObstacle}: what a successor continues with; null if nothing of it is
+   * here.
+   *
+   * @param take removes and returns the session of a launch
+   */
+  @Nullable GroupSnapshot snapshot(Function<Long, @Nullable Session> take) {
+    Folders.Source source = assignment.source();
+    RunnerLease lease = holder.lease();
+    if (source == null || !self.isRunner() || isAbsent()) {
+      return null;
+    }
+    GroupSnapshot.HeldLease held =
+        lease == null
+            ? null
+            : new GroupSnapshot.HeldLease(
+                lease.epoch(),
+                lease.timing(),
+                Objects.requireNonNull(lease.answered()),
+                lease.arming());
+    return new GroupSnapshot(
+        group,
+        new GroupSnapshot.Folder(source.type(), source.folder(), source.workingDir()),
+        held,
+        RunnerHandover.snapshot(services, id -> take.apply(WorkerScripts.global(serial, id))),
+        guards.leftovers(),
+        replica().snapshot());
+  }
+
+  /** Continues what a predecessor handed over, before any other input. */
+  void resume(GroupSnapshot snapshot, List<ServiceSpec> found, Moment now) {
+    RunnerHandover.Resumed resumed = RunnerHandover.resume(snapshot, found);
+    services = resumed.state();
+    resumed.adopted().forEach(launching.scripts()::adopt);
+    recorded = !snapshot.services().isEmpty();
+    guards.resume(snapshot);
+    GroupSnapshot.HeldLease lease = snapshot.lease();
+    if (lease != null) {
+      holder = LeaseHolder.begin(holder.tenure().withLease(lease.resume(now)), null, now);
+    }
+    if (snapshot.replica() != null) {
+      replica().resume(snapshot.replica(), lease == null ? Epoch.NONE : lease.epoch());
+    }
+  }
+
   // What others ask.
 
   /**
@@ -720,7 +805,8 @@ final class GroupWorker {
       return null;
     }
     ReplicaReport replica = report.replica();
-    boolean current = replica == null || (orders != null && replica.follows(orders.state().epoch()));
+    boolean current =
+        replica == null || (orders != null && replica.follows(orders.state().epoch()));
     return current ? LeaseView.STANDBY : null;
   }
 

@@ -79,7 +79,7 @@ final class ReplicaWorker {
     this.diary = diary;
     this.launching = launching;
     Replica replica = new Replica(self.id(), self.settings().name());
-    this.runner = new ReplicaRunner(group, replica, memory.data(group), self.incarnation().start());
+    this.runner = new ReplicaRunner(group, replica, memory.data(group), self.process());
   }
 
   ReplicaRunner runner() {

@@ -1,5 +1,6 @@
 package dev.koi.node.runner;
 
+import dev.koi.core.handover.HandoverState;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Message.Report;
 import dev.koi.core.message.Message.ReportSeen;
@@ -29,6 +30,11 @@ public final class Reporting {
   public Reporting(Self self, Post post, Watchmen watchmen) {
     this.watchmen = watchmen;
     this.publisher = new ReportPublisher(self.incarnation(), log, post::toBehindLeases);
+    HandoverState.Counters counted = self.counted();
+    if (counted != null) {
+      log.resume(counted.report());
+      publisher.resume(counted.transfer());
+    }
   }
 
   /** The report as of now; a new number if anything in it changed. */
@@ -39,6 +45,10 @@ public final class Reporting {
   /** The node's own problems go with the next report; no elector decides by them. */
   public void health(NodeHealth health) {
     log.update(health);
+  }
+
+  public long transfers() {
+    return publisher.transfers();
   }
 
   public long sequence() {

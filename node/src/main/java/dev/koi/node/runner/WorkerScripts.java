@@ -1,5 +1,6 @@
 package dev.koi.node.runner;
 
+import dev.koi.core.handover.Session;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.node.port.Scripts;
@@ -32,6 +33,11 @@ record WorkerScripts(Scripts launcher, GroupName group, long serial) implements 
   }
 
   private long global(long id) {
+    return global(serial, id);
+  }
+
+  /** The id that the launcher knows. */
+  static long global(long serial, long id) {
     return Math.multiplyExact(serial, FOREIGN << 1) + id;
   }
 
@@ -54,6 +60,11 @@ record WorkerScripts(Scripts launcher, GroupName group, long serial) implements 
             label,
             l.place(),
             l.reserved()));
+  }
+
+  @Override
+  public void adopt(long id, Session session) {
+    launcher.adopt(global(id), session);
   }
 
   @Override

@@ -14,7 +14,6 @@ import dev.koi.node.guard.Seats;
 import dev.koi.node.journal.DamagedJournal;
 import dev.koi.node.log.Words;
 import dev.koi.node.metrics.TimedScripts;
-import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Doze;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Handler;
@@ -49,6 +48,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -66,12 +66,14 @@ final class House implements AutoCloseable {
   private final UnixSocketServer socket;
   private final UdpDatagrams datagrams;
   private final Daemon daemon;
+  private final RealHandovers handovers;
   private final Measurements measurements;
   private final TimedScripts scripts;
   private final @Nullable Systemd systemd;
 
   // The socket's server makes run_dir and locks it, so it comes before all that works in there.
-  private House(Reread.Fresh plan, @Nullable UnixSocketServer kept, Outside outside)
+  private House(
+      Reread.Fresh plan, @Nullable UnixSocketServer kept, Outside outside, RealHandovers.Origin origin)
       throws CannotStart, IOException {
     Configuration.Node node = plan.configuration().node();
     journal = outside.journal();
@@ -81,6 +83,8 @@ final class House implements AutoCloseable {
     Path guard = guard(node.guards().on());
     Path runDir = Path.of(node.runDir());
     UnixSocketServer door = kept;
+    Handoff from = origin.from();
+    RealGuards guards = null;
     try {
       RealDisk disk = doors.opened(disk(node.stateDir()));
       RealLedger ledger = keepsStore(plan) ? doors.opened(ledger(plan, Path.of(node.stateDir()))) : null;
@@ -89,10 +93,15 @@ final class House implements AutoCloseable {
       datagrams = doors.opened(UdpDatagrams.open(udp(node, addresses), loop));
       RealFolders folders = doors.opened(new RealFolders(RESCAN, guard, loop));
       // Last: it ends the guards of the run before, which may still try to demote. Nothing should fail after.
-      RealGuards guards =
-          guard != null && node.guards().on() ? doors.opened(guards(plan, guard, disk)) : null;
-      scripts =
-          new TimedScripts(scripts(guard, runDir, guards == null ? null : guards.seats()), measurements);
+      guards = guard != null && node.guards().on() ? doors.opened(guards(plan, guard, disk, from)) : null;
+      Scripts launcher = scripts(guard, runDir, guards == null ? null : guards.seats(), from);
+      scripts = new TimedScripts(launcher, measurements);
+      handovers =
+          new RealHandovers(
+              origin,
+              outside.files(),
+              loop,
+              () -> launcher instanceof RealScripts real ? real.launcherPid() : OptionalLong.empty());
       Transport transport = transport(node.port(), addresses);
       Ports ports =
           new Ports(
@@ -108,7 +117,8 @@ final class House implements AutoCloseable {
               outside.mailbox().requests().before(door),
               outside.files(),
               journal,
-              measurements);
+              measurements,
+              handovers);
       Settings settings =
           new Settings(
               plan.configuration(),
@@ -121,6 +131,9 @@ final class House implements AutoCloseable {
       daemon = new Daemon(settings, ports);
       socket = door;
     } catch (CannotStart | IOException | RuntimeException e) {
+      if (from != null && guards != null) {
+        guards.abandon();
+      }
       try (UnixSocketServer _ = kept == null ? door : null) {
         doors.close();
       } catch (IOException more) {
@@ -140,7 +153,7 @@ final class House implements AutoCloseable {
 
   /** What a house shares with those before and after it in the same process. */
   record Outside(
-      Mailbox mailbox, ConfigFiles files, Journal journal, @Nullable Systemd systemd,
+      Mailbox mailbox, Rereading files, Journal journal, @Nullable Systemd systemd,
       Measurements measurements) {}
 
   /**
@@ -148,9 +161,10 @@ final class House implements AutoCloseable {
    *
    * @param socket of the house before, null if a new one is to be opened
    */
-  static House raise(Reread.Fresh plan, @Nullable UnixSocketServer socket, Outside outside)
+  static House raise(
+      Reread.Fresh plan, @Nullable UnixSocketServer socket, Outside outside, RealHandovers.Origin origin)
       throws CannotStart, IOException {
-    return new House(plan, socket, outside);
+    return new House(plan, socket, outside, origin);
   }
 
   void post(Event event) {
@@ -166,6 +180,7 @@ final class House implements AutoCloseable {
   @Nullable Restart run(Runnable begun) throws IOException, InterruptedException {
     daemon.start();
     loop.run(told(begun), datagrams);
+    handovers.exitIfCommitted(systemd);
     if (daemon.hasFailed()) {
       throw new IOException("node.state_dir: the state cannot be saved; the log says why");
     }
@@ -265,7 +280,8 @@ final class House implements AutoCloseable {
     return ledger;
   }
 
-  private RealGuards guards(Reread.Fresh plan, Path binary, RealDisk disk) throws IOException {
+  private RealGuards guards(Reread.Fresh plan, Path binary, RealDisk disk, @Nullable Handoff from)
+      throws IOException {
     RealEntropy entropy = new RealEntropy();
     // Of this run and those after it in the same boot, which is how long process trees last.
     String node = new UUID(entropy.draw(), entropy.draw()).toString();
@@ -276,6 +292,9 @@ final class House implements AutoCloseable {
     RealGuards.Settings settings =
         new RealGuards.Settings(binary, runDir, node, lease, Map.of(), last);
     try {
+      if (from != null) {
+        return RealGuards.takeOver(settings, from.predecessor().state().leases(), loop);
+      }
       var held = EarlierRun.heldUnderLeases(disk, BootId.read());
       return RealGuards.begin(settings, held, loop, text -> journal.say(Level.WARN, text));
     } catch (InterruptedException e) {
@@ -292,12 +311,15 @@ final class House implements AutoCloseable {
     }
   }
 
-  private Scripts scripts(@Nullable Path guard, Path runDir, @Nullable Seats seats) throws IOException {
+  private Scripts scripts(@Nullable Path guard, Path runDir, @Nullable Seats seats, @Nullable Handoff from)
+      throws IOException {
     if (guard == null) {
       journal.say(Level.WARN, "koi-guard is missing: this daemon begins the scripts by itself");
       return doors.opened(new JvmScripts(loop, this::said));
     }
-    return doors.opened(new RealScripts(new RealScripts.Home(guard, runDir), seats, loop, this::said));
+    RealScripts.Home home = new RealScripts.Home(guard, runDir);
+    return doors.opened(
+        new RealScripts(home, seats, from == null ? null : from.launcher(), loop, this::said));
   }
 
   private void said(String label, String line) {

@@ -9,6 +9,9 @@ import dev.koi.node.real.RealJournal;
 import dev.koi.node.systemd.Systemd;
 import dev.koi.wire.api.Program;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -29,28 +32,39 @@ public final class Koinode {
   /** Read by the shutdown hook, once it is gone. */
   private final AtomicInteger code = new AtomicInteger(FAILED);
 
-  private Koinode(Options options) {
+  /** Its own, without those that make it a successor. */
+  private final List<String> arguments;
+
+  /** The socket of the daemon that it replaces; null unless it is a successor. */
+  private final @Nullable Path predecessor;
+
+  private Koinode(Options options, List<String> arguments, @Nullable Path predecessor) {
+    this.arguments = arguments;
+    this.predecessor = predecessor;
     this.options = options;
   }
 
   /** Runs a node until it is told to stop. */
-  public static int run(String[] arguments) {
+  public static int run(String[] all) {
+    boolean succeeds = all.length >= 2 && all[0].equals(HandoverChannel.OPTION);
+    String[] arguments = succeeds ? Arrays.copyOfRange(all, 2, all.length) : all;
     return switch (Options.parse(arguments, Program.VERSION)) {
       case Options.Parsed.Say say -> {
         (say.exitCode() == 0 ? System.out : System.err).print(say.text());
         yield say.exitCode();
       }
-      case Options.Parsed.Run run -> run(run.options());
+      case Options.Parsed.Run run ->
+          run(run.options(), List.of(arguments), succeeds ? Path.of(all[1]) : null);
     };
   }
 
-  private static int run(Options options) {
+  private static int run(Options options, List<String> arguments, @Nullable Path predecessor) {
     try {
       if (options.train()) {
         return Training.run();
       }
-      boolean isCalled = options.pidFile() != null && !Background.isDaemon();
-      return isCalled ? Background.begin() : new Koinode(options).serve();
+      boolean isCalled = options.pidFile() != null && !Background.isDaemon() && predecessor == null;
+      return isCalled ? Background.begin() : new Koinode(options, arguments, predecessor).serve();
     } catch (CannotStart e) {
       System.err.println("koinode: " + e.getMessage());
     } catch (IOException e) {
@@ -85,9 +99,16 @@ public final class Koinode {
       if (Priority.read() == Priority.NORMAL) {
         journal.say(Journal.Level.INFO, NOT_AHEAD);
       }
+      Handoff from =
+          predecessor == null
+              ? null
+              : Handoff.await(predecessor, plan, () -> Rehearsal.run(log, journal));
+      long replaced = from == null ? 0 : from.pid();
       try (Rereading files = new Rereading(reader, plan, mailbox, journal, log);
-          @Nullable PidFile pidFile = options.pidFile() == null ? null : PidFile.take(options.pidFile())) {
-        runDaemon(files, journal, pidFile != null);
+          @Nullable PidFile pidFile =
+              options.pidFile() == null ? null : PidFile.take(options.pidFile(), replaced)) {
+        var origin = new RealHandovers.Origin(arguments, from, null);
+        runDaemon(files, journal, pidFile != null && from == null, origin);
       } catch (CannotStart | IOException e) {
         // Standard error has it too; but that of a daemon nobody reads any more once it runs.
         if (!options.log().contains(Options.Log.CONSOLE)) {
@@ -98,12 +119,13 @@ public final class Koinode {
     }
   }
 
-  private void runDaemon(Rereading files, Journal journal, boolean background)
+  private void runDaemon(Rereading files, Journal journal, boolean background, RealHandovers.Origin origin)
       throws CannotStart, IOException, InterruptedException {
     try (@Nullable Systemd systemd = Systemd.connect(journal, () -> files.current().configuration())) {
       String outcome = "Failed; see `journalctl -u koinode`";
       try {
-        new Residence(mailbox, files, journal, systemd).live(background ? Background::ready : () -> {});
+        new Residence(mailbox, files, journal, systemd, origin)
+            .live(background ? Background::ready : () -> {});
         outcome = "Stopped";
       } catch (CannotStart | IOException e) {
         outcome = "Failed: " + Residence.words(e);

@@ -37,6 +37,11 @@ final class PidFile implements AutoCloseable {
 
   /** Writes this process's id. */
   static PidFile take(Path path) throws CannotStart {
+    return take(path, 0);
+  }
+
+  /** The same in place of a predecessor, which has ended but may not have been reaped. */
+  static PidFile take(Path path, long predecessor) throws CannotStart {
     Path file = path.toAbsolutePath();
     FileChannel channel = null;
     if (Files.exists(file) && !Files.isRegularFile(file) && !file.equals(Path.of("/dev/null"))) {
@@ -50,7 +55,7 @@ final class PidFile implements AutoCloseable {
       @Nullable FileLock lock = channel.tryLock();
       String before = content(channel);
       String owner = lock == null ? "a koinode that just starts" : owner(before, written);
-      if (owner != null) {
+      if (owner != null && !(lock != null && before.equals(Long.toString(predecessor)))) {
         channel.close();
         throw new CannotStart("the pid file " + file + " is that of " + owner + ", which runs");
       }

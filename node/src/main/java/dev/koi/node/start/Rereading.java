@@ -154,6 +154,12 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
         });
   }
 
+  /** What the files say now. It blocks. */
+  Reread readNow() {
+    recovering = isRecoveryRequested();
+    return reader.read();
+  }
+
   /** By what the node goes now. */
   Reread.Fresh current() {
     return current;

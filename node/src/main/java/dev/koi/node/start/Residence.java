@@ -34,8 +34,19 @@ final class Residence {
   private final Journal journal;
   private final Mailbox mailbox;
   private final MeasurementQueue measurements = new MeasurementQueue();
+  private final RealHandovers.Origin origin;
 
   Residence(Mailbox mailbox, Rereading files, Journal journal, @Nullable Systemd systemd) {
+    this(mailbox, files, journal, systemd, RealHandovers.Origin.PLAIN);
+  }
+
+  Residence(
+      Mailbox mailbox,
+      Rereading files,
+      Journal journal,
+      @Nullable Systemd systemd,
+      RealHandovers.Origin origin) {
+    this.origin = origin;
     this.mailbox = mailbox;
     this.files = files;
     this.journal = journal;
@@ -48,7 +59,7 @@ final class Residence {
    * @param ready is run once the node runs
    */
   void live(Runnable ready) throws CannotStart, IOException, InterruptedException {
-    House house = House.raise(files.current(), null, outside);
+    House house = first();
     try (HttpService http = new HttpService(mailbox.requests(), measurements, journal);
         Notifier notifier = new Notifier(mailbox.requests(), journal)) {
       Restart restart =
@@ -68,6 +79,21 @@ final class Residence {
     } finally {
       house.close();
       house.socket().close();
+    }
+  }
+
+  /** A successor that cannot take over everything takes over nothing (SAFETY G7). */
+  private House first() throws CannotStart, IOException {
+    Handoff from = origin.from();
+    if (from == null) {
+      return House.raise(files.current(), null, outside, origin);
+    }
+    try {
+      return House.raise(files.current(), null, outside, origin);
+    } catch (CannotStart | IOException | RuntimeException e) {
+      journal.say(Level.ERROR, "Cannot take over, so this daemon starts as after a crash: " + words(e));
+      from.launcher().close();
+      return House.raise(files.current(), null, outside, origin.after(words(e)));
     }
   }
 
@@ -101,7 +127,7 @@ final class Residence {
     Response answer = Response.done(restart.text());
     House house;
     try {
-      house = House.raise(fresh, socketFor(fresh, before), outside);
+      house = House.raise(fresh, socketFor(fresh, before), outside, origin.after(null));
       files.goBy(fresh);
       restart.text().lines().forEach(line -> journal.say(Level.INFO, line));
     } catch (CannotStart | IOException e) {
@@ -109,7 +135,7 @@ final class Residence {
           + words(e);
       journal.say(Level.ERROR, why);
       answer = Response.refused(Refusal.FAILED, why);
-      house = House.raise(old, before.socket(), outside);
+      house = House.raise(old, before.socket(), outside, origin.after(null));
     }
     tell(house, before.socket(), restart.owed(), answer);
     return house;

@@ -1,6 +1,7 @@
 package dev.koi.node.start;
 
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Journal;
 import dev.koi.node.port.Reread;
 import dev.koi.node.real.RealJournal;
 import dev.koi.wire.api.ApiJson;
@@ -26,6 +27,7 @@ final class Trainee {
 
   private final Path home;
   private final Options options;
+  private final Journal journal;
   private final Mailbox mailbox = new Mailbox();
   private CompletableFuture<Void> life = CompletableFuture.completedFuture(null);
 
@@ -35,6 +37,12 @@ final class Trainee {
    * @param home its folder, which has its name and in it its {@code koi.conf}
    */
   Trainee(Path home) {
+    this(home, new RealJournal("koi"));
+  }
+
+  /** The same with another log. */
+  Trainee(Path home, Journal journal) {
+    this.journal = journal;
     this.home = home;
     List<Path> files = List.of(home.resolve("koi.conf"));
     this.options =
@@ -56,7 +64,6 @@ final class Trainee {
 
   private void live(Logging.Open log, Runnable ready) {
     Reader reader = new Reader(options);
-    RealJournal journal = new RealJournal("koi");
     try (Rereading files = new Rereading(reader, plan(reader), mailbox, journal, log)) {
       new Residence(mailbox, files, journal, null).live(ready);
     } catch (CannotStart | IOException | InterruptedException e) {
@@ -75,13 +82,17 @@ final class Trainee {
 
   /** Returns when it is master. */
   void promote() throws IOException {
+    System.out.println(ask(Request.about(Command.PROMOTE, home.getFileName().toString())));
+  }
+
+  /** The line that it answers. */
+  String ask(Request request) throws IOException {
     var place = UnixDomainSocketAddress.of(home.resolve("run/koi.sock"));
-    Request request = Request.about(Command.PROMOTE, home.getFileName().toString());
     try (SocketChannel socket = SocketChannel.open(place);
         BufferedReader answers =
             new BufferedReader(Channels.newReader(socket, StandardCharsets.UTF_8))) {
       socket.write(StandardCharsets.UTF_8.encode(ApiJson.write(request) + "\n"));
-      System.out.println(answers.readLine());
+      return String.valueOf(answers.readLine());
     }
   }
 

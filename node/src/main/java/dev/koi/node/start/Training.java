@@ -115,7 +115,7 @@ final class Training {
   }
 
   /** Different ones, since all are taken before the first is given back. */
-  private static List<Integer> freePorts(int count) throws IOException {
+  static List<Integer> freePorts(int count) throws IOException {
     List<DatagramSocket> probes = new ArrayList<>();
     try {
       for (int i = 0; i < count; i++) {
@@ -127,7 +127,7 @@ final class Training {
     }
   }
 
-  private static void remove(Path folder) throws IOException {
+  static void remove(Path folder) throws IOException {
     try (Stream<Path> all = Files.walk(folder)) {
       for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(path);

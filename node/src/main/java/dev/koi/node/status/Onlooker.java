@@ -53,6 +53,16 @@ public final class Onlooker {
     }
   }
 
+  /** A successor's masters were promoted long ago: that is no news. */
+  public void resume(Report own, Moment now) {
+    for (GroupReport group : own.groups()) {
+      Course course = Course.step(group.group(), null, new Course.Hold(group.held(), null), now).next();
+      if (course != null) {
+        courses.put(group.group(), course);
+      }
+    }
+  }
+
   private void follow(List<GroupReport> groups, Moment now) {
     followed = groups;
     demoting = false;

@@ -84,6 +84,14 @@ public final class Systemd implements AutoCloseable {
     state.running(reloading);
   }
 
+  /**
+   * This process is about to end, and the unit stays active with that one. Waits until it is sent.
+   */
+  public void replacedBy(long pid) {
+    notifier.execute(() -> send("MAINPID=" + pid));
+    close();
+  }
+
   /** The process ends, for this reason. */
   public void ended(String text) {
     state.ended(text);

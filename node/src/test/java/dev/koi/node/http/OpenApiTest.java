@@ -16,7 +16,8 @@ class OpenApiTest {
   private static final Path FILE = Path.of("src/main/resources/dev/koi/node/http/openapi.json");
 
   /** These handle secrets or files of one machine, and stay on the local socket. */
-  private static final List<String> NOT_OVER_HTTP = List.of("key plan", "key update", "backup read");
+  private static final List<String> NOT_OVER_HTTP =
+      List.of("key plan", "key update", "backup read", "handover", "handover status");
 
   @Test
   void theFileMatchesTheRoutesAndTheirViews() throws IOException {

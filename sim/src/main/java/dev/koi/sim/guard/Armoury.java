@@ -186,6 +186,20 @@ final class Armoury implements Guards {
     return new Watch(silent, Duration.ofNanos(late), complete, true, null);
   }
 
+  @Override
+  public void awaitSuccessor() {
+    board.awaitsSuccessor = true;
+  }
+
+  /** Takes the cells that a predecessor armed. */
+  void inherit() {
+    for (Cell cell : board.cells.values()) {
+      if (cell.isArmed()) {
+        slot(cell.group).held = cell.what;
+      }
+    }
+  }
+
   /** An end with something armed is none: then the guards go on, and act when this daemon is gone. */
   @Override
   public void end() {

@@ -33,6 +33,9 @@ final class Board {
 
   boolean isDaemonGone;
 
+  /** At the daemon's death the guards act at Lsoft (SAFETY G7). */
+  boolean awaitsSuccessor;
+
   Board(Duration budget) {
     this.budget = budget;
   }

@@ -93,6 +93,10 @@ final class Guard {
     return board.isDaemonGone;
   }
 
+  boolean awaitsSuccessor() {
+    return board.awaitsSuccessor;
+  }
+
   /** The other one is dead, or late. */
   boolean isPeerLost() {
     return isPeerLost;
@@ -166,7 +170,7 @@ final class Guard {
   }
 
   private Duration tellOfDeath(Duration wake) {
-    if (!board.isDaemonGone) {
+    if (!board.isDaemonGone || board.awaitsSuccessor) {
       return wake;
     }
     if (board.teller == null || isPeerLost) {

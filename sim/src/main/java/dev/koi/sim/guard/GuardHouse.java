@@ -54,6 +54,26 @@ public final class GuardHouse {
     daemon.work(() -> awaitSettled(new Succession(daemon, then, before, cut, began)));
   }
 
+  /**
+   * Replaces the guards of a predecessor with two that go on with the same cells (SAFETY G7).
+   *
+   * @return null if they have begun to end an epoch: then the daemon must {@link #begin} as after a crash
+   */
+  public @Nullable Watch takeOver(Daemon daemon) {
+    Board kept = board;
+    if (kept.cells.values().stream().anyMatch(cell -> cell.isArmed() && cell.phase != null)) {
+      return null;
+    }
+    guards().forEach(Guard::kill);
+    kept.isDaemonGone = false;
+    kept.awaitsSuccessor = false;
+    Armoury mine = new Armoury(kept, around, daemon, earlier(kept));
+    armoury = mine;
+    mine.inherit();
+    mine.sentries().forEach(Sentry::begin);
+    return new Watch(mine, place -> kept.refusal(place, now()));
+  }
+
   private record Succession(
       Daemon daemon, Consumer<Watch> then, List<Earlier> before, Duration cut, Moment began) {}
 

@@ -129,7 +129,8 @@ final class Vigil {
 
   /** What time and the daemon's death demand. */
   private void end(Handover mine, Duration elapsed) {
-    boolean gone = guard.isDaemonGone();
+    boolean waits = guard.awaitsSuccessor() && elapsed.compareTo(mine.timing().soft()) < 0;
+    boolean gone = guard.isDaemonGone() && !waits;
     boolean due = forced || elapsed.compareTo(mine.timing().hard()) >= 0 || (gone && mine.crashOnly());
     if (due && (cell.phase == null || cell.phase == GuardPhase.DEMOTING)) {
       move(cell.phase, GuardPhase.CUTTING);

@@ -16,6 +16,7 @@ final class LeaseMistakes {
   private static final String STORED = "edge-stored";
   private static final String INSTANTS = "instants";
   private static final String AMBUSHES = "ambushes";
+  private static final String HANDOVERS = "handovers";
 
   static final List<Mutant> ALL =
       List.of(
@@ -150,7 +151,33 @@ final class LeaseMistakes {
                       "concern(event, now) : concern(inbound, now); read = now;"),
                   new Edit(
                       "mail.delivered(delivery, now)",
-                      "mail.delivered(delivery, read == null ? now : read)"))));
+                      "mail.delivered(delivery, read == null ? now : read)"))),
+          of(
+              "successor-counts-from-now",
+              HANDOVERS,
+              NODE + "runner/GroupWorker.java",
+              "holder = LeaseHolder.begin(holder.tenure().withLease(lease.resume(now)), null, now);",
+              "RunnerLease fresh = new GroupSnapshot.HeldLease(lease.epoch(), lease.timing(), now, 0)"
+                  + ".resume(now); guards.renewed(fresh);"
+                  + " holder = LeaseHolder.begin(holder.tenure().withLease(fresh), null, now);"),
+          of(
+              "successor-forgets-the-promotion",
+              HANDOVERS,
+              CORE + "runner/RunnerHandover.java",
+              "switch (snapshot.state()) {",
+              "switch (ServiceSnapshot.State.READY) {"),
+          of(
+              "successor-numbers-pulses-anew",
+              HANDOVERS,
+              NODE + "membership/HeartbeatManager.java",
+              "counted == null ?",
+              "true ?"),
+          of(
+              "successor-starts-without-orders",
+              HANDOVERS,
+              NODE + "runner/GroupSupervisor.java",
+              "Agreed state = predecessor.state().agreed();",
+              "Agreed state = predecessor.state().agreed(); if (state != null) { return; }"));
 
   private LeaseMistakes() {}
 

@@ -118,6 +118,10 @@ public enum Command {
   KEY_PLAN("key plan", "", "the nodes of a key rotation", AnsweredBy.LEADER, Access.ORDER),
   KEY_UPDATE("key update", "", "one step of a key rotation on one node", AnsweredBy.NODE, Access.ORDER),
   BACKUP_READ("backup read", "", "a piece of a backup", AnsweredBy.LEADER, Access.READ),
+  HANDOVER(
+      "handover", "", "replace this daemon and keep its masters", AnsweredBy.NODE, Access.ORDER),
+  HANDOVER_STATUS(
+      "handover status", "", "how this daemon's takeover went", AnsweredBy.NODE, Access.READ),
   PACKAGE_INIT("package init", "NAME", "declare a package as a group", AnsweredBy.NODE, Access.ORDER),
   PACKAGE_RUN(
       "package run", "NAME", "make this node a candidate for a package", AnsweredBy.LEADER, Access.ORDER),
@@ -206,6 +210,7 @@ public enum Command {
   /** Whether daemons of feature level 1 know it. */
   public boolean existsAtLevel1() {
     return switch (this) {
+      case HANDOVER, HANDOVER_STATUS -> false;
       case REPLICA_FORGET, KEY_PLAN, KEY_UPDATE, BACKUP_READ -> false;
       case GROUP_LIST, GROUP_SHOW, MOVE, DRAIN, UNDRAIN, UPGRADE_STATUS, UPGRADE_FINALIZE, PACKAGE_INIT,
           PACKAGE_RUN, PACKAGE_STOP, PACKAGE_STATUS, PACKAGE_CHECK, PACKAGE_REMOVE ->

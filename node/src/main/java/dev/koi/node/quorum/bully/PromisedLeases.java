@@ -74,7 +74,7 @@ public final class PromisedLeases implements Confirmer {
     this.memory = memory;
     this.book = book;
     this.reminded = self.began();
-    this.rounds = Rounds.none(self.incarnation().start() & 0x3fff_ffff_0000_0000L);
+    this.rounds = Rounds.none(self.process() & 0x3fff_ffff_0000_0000L);
   }
 
   @Override

@@ -137,6 +137,9 @@ public final class Member implements World {
     this.consensus = Consensus.begin(parts, found.stored(), latest);
     this.writes = new GroupCommit<>(consensus, PENDING_BYTES, latest);
     this.replacement = new Replacement(self, diary);
+    if (self.counted() != null && isOnlyVoter()) {
+      consensus.standAt(latest); // after a handover leases wait for it, and there is no leader to hear
+    }
   }
 
   private static Consensus.Limits limits(Self self) {
@@ -174,6 +177,11 @@ public final class Member implements World {
 
   public RaftState raft() {
     return consensus.state();
+  }
+
+  /** Whether it is a majority by itself. */
+  public boolean isOnlyVoter() {
+    return raft().members().voters().size() == 1 && raft().members().isVoter(id);
   }
 
   /** It leads, and may act (SAFETY E2). */
@@ -238,7 +246,7 @@ public final class Member implements World {
   }
 
   private Consumer<Fate<Outcome>> timed(Consumer<Fate<Outcome>> then) {
-    if (measurements == Measurements.NONE) {
+    if (measurements.equals(Measurements.NONE)) {
       return then;
     }
     Moment proposed = clock.now();
