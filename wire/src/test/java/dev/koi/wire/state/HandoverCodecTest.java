@@ -89,7 +89,6 @@ class HandoverCodecTest {
   /** The file is never rewritten. It also pins the digest of a service's settings. */
   @Test
   void readsVersion1() throws IOException, DamagedState {
-    if (!Files.exists(GOLDEN)) Files.write(GOLDEN, HandoverCodec.encode(state()));
     assertThat(HandoverCodec.decode(Files.readAllBytes(GOLDEN))).isEqualTo(state());
   }
 
