@@ -6,6 +6,7 @@ import dev.koi.cli.client.Pages;
 import dev.koi.cli.client.RemoteOptions;
 import dev.koi.cli.client.SocketPlace;
 import dev.koi.cli.render.EventsText;
+import dev.koi.cli.render.FailoversText;
 import dev.koi.cli.render.FailuresText;
 import dev.koi.cli.render.GroupsText;
 import dev.koi.cli.render.LocalText;
@@ -13,9 +14,11 @@ import dev.koi.cli.render.Look;
 import dev.koi.cli.render.MembersText;
 import dev.koi.cli.render.PackagesText;
 import dev.koi.cli.render.Part;
+import dev.koi.cli.render.SimulationText;
 import dev.koi.cli.render.StatusText;
 import dev.koi.cli.render.TreeText;
 import dev.koi.cli.render.UpgradeText;
+import dev.koi.cli.render.WhyText;
 import dev.koi.cli.render.Words;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
@@ -132,7 +135,8 @@ public final class Asking {
               needsOnlySummary(),
               null,
               options.acceptDataLoss,
-              null));
+              null,
+              options.explain));
     } catch (IllegalArgumentException e) {
       return Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage()));
     }
@@ -323,6 +327,13 @@ public final class Asking {
       world.out().print(PackagesText.check(packages, look()));
     } else if (packages != null) {
       world.out().print(PackagesText.status(packages, options.group != null, look()));
+    } else if (response.failovers() != null) {
+      boolean detailed = options.explain != null;
+      world.out().print(FailoversText.render(response.failovers(), detailed, ZoneId.systemDefault(), look()));
+    } else if (response.why() != null) {
+      world.out().print(WhyText.render(response.why(), look()));
+    } else if (response.simulate() != null) {
+      world.out().print(SimulationText.render(response.simulate(), look()));
     } else if (upgrade != null) {
       world.out().print(UpgradeText.render(upgrade, look()));
     } else if (local != null) {
@@ -346,6 +357,15 @@ public final class Asking {
     }
     if (response.packages() != null) {
       return ApiJson.write(response.packages());
+    }
+    if (response.failovers() != null) {
+      return ApiJson.write(response.failovers());
+    }
+    if (response.why() != null) {
+      return ApiJson.write(response.why());
+    }
+    if (response.simulate() != null) {
+      return ApiJson.write(response.simulate());
     }
     if (response.upgrade() != null) {
       return ApiJson.write(response.upgrade());

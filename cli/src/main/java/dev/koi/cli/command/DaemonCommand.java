@@ -1,6 +1,7 @@
 package dev.koi.cli.command;
 
 import dev.koi.wire.api.Command;
+import dev.koi.wire.api.ExplainRequest;
 import dev.koi.wire.api.Response;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -37,6 +38,15 @@ abstract class DaemonCommand implements Callable<Integer>, Documented {
     return null;
   }
 
+  /**
+   * The parameters of failovers and simulate, null if none.
+   *
+   * @throws IllegalArgumentException if the arguments make none; the message is for the user
+   */
+  @Nullable ExplainRequest explain() {
+    return null;
+  }
+
   /** What a person at a terminal has to confirm first, null if nothing. Scripts are not asked. */
   @Nullable String confirmation() {
     return null;
@@ -53,6 +63,11 @@ abstract class DaemonCommand implements Callable<Integer>, Documented {
     String complaint = line.complaint();
     if (complaint != null) {
       throw new ParameterException(spec.commandLine(), complaint);
+    }
+    try {
+      options.explain = explain();
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }
     options.group = group();
     Asking asking = new Asking(world, line);

@@ -58,6 +58,9 @@ public final class FullLine {
     commands.put("kv", () -> family("kv ", options, world));
     commands.put("member", () -> family("member ", options, world));
     commands.put("tree", () -> asking(Command.STATUS, true, options, world));
+    commands.put("why", () -> new ExplainCommands.Why(options, world));
+    commands.put("failovers", () -> new ExplainCommands.Failovers(options, world));
+    commands.put("simulate", () -> new ExplainCommands.Simulate(options, world));
     commands.put("group", () -> GroupCommands.groups(options, world));
     commands.put("move", () -> new GroupCommands.Move(options, world));
     commands.put("replica", () -> ReplicaCommands.replicas(options, world));

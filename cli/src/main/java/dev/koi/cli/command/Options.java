@@ -1,6 +1,7 @@
 package dev.koi.cli.command;
 
 import dev.koi.wire.api.EventsRequest;
+import dev.koi.wire.api.ExplainRequest;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.config.Durations;
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ final class Options {
   boolean yes;
   boolean force;
   boolean acceptDataLoss;
+  @Nullable ExplainRequest explain;
   boolean watch;
   boolean stale;
   boolean unset;

@@ -60,6 +60,8 @@ final class RequestParameters {
     if (command == Command.EVENTS) {
       nested.put("last", EventsRequest.USUAL);
       fields.put("events", nested);
+    } else if (isExplanation()) {
+      fields.put("explain", nested);
     } else if (command.isAboutKeys()) {
       fields.put("kv", nested);
     }
@@ -67,7 +69,14 @@ final class RequestParameters {
     return ApiJson.request(new String(JsonObjects.write(fields), StandardCharsets.UTF_8));
   }
 
+  private boolean isExplanation() {
+    return route.command() == Command.FAILOVERS || route.command() == Command.SIMULATE;
+  }
+
   private boolean isNested(String name) {
+    if (isExplanation()) {
+      return name.equals("last") || name.equals("action");
+    }
     return route.command() == Command.EVENTS
         ? OF_EVENTS.contains(name)
         : route.command().isAboutKeys() && !name.equals("timeoutMillis");

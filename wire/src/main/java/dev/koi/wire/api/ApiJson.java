@@ -188,6 +188,21 @@ public final class ApiJson {
     return JSON.type(Object.class).map();
   }
 
+  /** What {@code koi failovers -o json} prints. */
+  public static String write(FailoversView view) {
+    return toJson(JSON.type(FailoversView.class), view);
+  }
+
+  /** What {@code koi why -o json} prints. */
+  public static String write(WhyView view) {
+    return toJson(JSON.type(WhyView.class), view);
+  }
+
+  /** What {@code koi simulate -o json} prints. */
+  public static String write(SimulationView view) {
+    return toJson(JSON.type(SimulationView.class), view);
+  }
+
   /** What {@code koi upgrade status -o json} prints. */
   public static String write(UpgradeView view) {
     return toJson(JSON.type(UpgradeView.class), view);

@@ -98,6 +98,9 @@ public enum Command {
   GROUP_LIST("group list", "", "the groups and their masters", AnsweredBy.ANY_NODE, Access.READ),
   GROUP_SHOW(
       "group show", "GROUP", "a group's settings, master and candidates", AnsweredBy.ANY_NODE, Access.READ),
+  WHY("why", "[GROUP]", "why a group has its master, or none", AnsweredBy.ANY_NODE, Access.READ),
+  FAILOVERS("failovers", "[N]", "the latest changes of master", AnsweredBy.ANY_NODE, Access.READ),
+  SIMULATE("simulate", "", "what a failure or an order would move", AnsweredBy.LEADER, Access.READ),
   MOVE("move", "GROUP NODE", "move a group's master to a node, once", AnsweredBy.LEADER, Access.ORDER),
   DRAIN("drain", "NODE", "move all groups off a node and give it none", AnsweredBy.LEADER, Access.ORDER),
   UNDRAIN("undrain", "NODE", "let a drained node take groups again", AnsweredBy.LEADER, Access.ORDER),
@@ -212,6 +215,7 @@ public enum Command {
     return switch (this) {
       case HANDOVER, HANDOVER_STATUS -> false;
       case REPLICA_FORGET, KEY_PLAN, KEY_UPDATE, BACKUP_READ -> false;
+      case WHY, FAILOVERS, SIMULATE -> false;
       case GROUP_LIST, GROUP_SHOW, MOVE, DRAIN, UNDRAIN, UPGRADE_STATUS, UPGRADE_FINALIZE, PACKAGE_INIT,
           PACKAGE_RUN, PACKAGE_STOP, PACKAGE_STATUS, PACKAGE_CHECK, PACKAGE_REMOVE ->
           false;

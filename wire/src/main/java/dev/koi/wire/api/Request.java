@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param page the {@link PageView#next} of an answer to the same request; null: the answer from its start
  * @param acceptDataLoss for promote, move and elect: the next master may lack acknowledged writes
  * @param argument of a {@link Command#isStep step}; null for all other commands
+ * @param explain for failovers and simulate; null for all others
  */
 @Json
 public record Request(
@@ -47,7 +48,8 @@ public record Request(
     boolean summary,
     @Nullable String page,
     boolean acceptDataLoss,
-    @Nullable String argument) {
+    @Nullable String argument,
+    @Nullable ExplainRequest explain) {
 
   public static final int VERSION = 1;
   public static final int SCOPED_VERSION = 2;
@@ -110,6 +112,7 @@ public record Request(
     if (events != null && command != Command.EVENTS) {
       throw new IllegalArgumentException(command.word() + " takes no events");
     }
+    ExplainRequest.check(command, explain, node != null, group != null);
     if (by != null && by.length() > LONGEST_REASON) {
       throw new IllegalArgumentException("by must have at most " + LONGEST_REASON + " characters");
     }
@@ -142,14 +145,14 @@ public record Request(
       @Nullable String page) {
     this(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, page, false, null);
+        summary, page, false, null, null);
   }
 
   /** The same with {@code --accept-data-loss}. */
   public Request acceptingDataLoss() {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, page, true, argument);
+        summary, page, true, argument, explain);
   }
 
   /** A request without a duration, for the whole answer. */
@@ -189,6 +192,14 @@ public record Request(
     return new Request(VERSION, command, node, group, null, false, false, 0, null, null, null, null);
   }
 
+  /** A request for failovers or a simulation. */
+  public static Request ofExplain(
+      Command command, @Nullable String group, @Nullable String node, ExplainRequest explain) {
+    return new Request(
+        VERSION, command, node, group, null, false, false, 0, null, null, null, null, 0, false, null, false,
+        null, explain);
+  }
+
   /** Maintenance of one group or one node; a duration of zero has no end. */
   public static Request maintenance(
       boolean on, @Nullable String group, @Nullable String node, Duration duration) {
@@ -201,14 +212,14 @@ public record Request(
   public Request summarized() {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        true, page, acceptDataLoss, argument);
+        true, page, acceptDataLoss, argument, explain);
   }
 
   /** The same, asking for a further page of its answer. */
   public Request atPage(String next) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, next, acceptDataLoss, argument);
+        summary, next, acceptDataLoss, argument, explain);
   }
 
   /** The command about nothing in particular, waiting as long as the daemon thinks right. */
@@ -226,7 +237,7 @@ public record Request(
   public Request aboutNode(String named) {
     return new Request(
         version, command, named, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, page, acceptDataLoss, argument);
+        summary, page, acceptDataLoss, argument, explain);
   }
 
   /** Maintenance on or off. */
@@ -249,21 +260,21 @@ public record Request(
   public Request with(KvRequest words) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, words, events, by, forMillis,
-        summary, page, acceptDataLoss, argument);
+        summary, page, acceptDataLoss, argument, explain);
   }
 
   /** The same step with its argument, and how long it may take; zero: the daemon's own bound. */
   public Request with(String text, Duration timeout) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeout.toMillis(), on, kv, events, by,
-        forMillis, summary, page, acceptDataLoss, text);
+        forMillis, summary, page, acceptDataLoss, text, explain);
   }
 
   /** The same, asked by this one; null: nobody knows by whom. */
   public Request by(@Nullable String who) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, who, forMillis,
-        summary, page, acceptDataLoss, argument);
+        summary, page, acceptDataLoss, argument, explain);
   }
 
   /** Whether it does no harm to ask it again, of whomever, when no answer came. */

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param upgrade the answer to {@link Command#UPGRADE_STATUS}
  * @param packages the answer to {@link Command#PACKAGE_STATUS} and {@link Command#PACKAGE_CHECK}
  * @param page part of an answer that does not fit into one message; see {@link AnswerPages}
+ * @param failovers the answer to {@link Command#FAILOVERS}
+ * @param why the answer to {@link Command#WHY}
+ * @param simulate the answer to {@link Command#SIMULATE}
  */
 @Json
 public record Response(
@@ -39,7 +42,10 @@ public record Response(
     @Nullable GroupsView groups,
     @Nullable UpgradeView upgrade,
     @Nullable PackagesView packages,
-    @Nullable PageView page) {
+    @Nullable PageView page,
+    @Nullable FailoversView failovers,
+    @Nullable WhyView why,
+    @Nullable SimulationView simulate) {
 
   /**
    * A line that says something.
@@ -58,6 +64,9 @@ public record Response(
             && events == null
             && groups == null
             && upgrade == null
+            && failovers == null
+            && why == null
+            && simulate == null
             && packages == null;
     if (message == null && noView) {
       throw new IllegalArgumentException("message is missing, and there is no view");
@@ -65,6 +74,28 @@ public record Response(
     if (refusal != null && code == ExitCode.DONE) {
       throw new IllegalArgumentException("code is 0 though the request was refused");
     }
+  }
+
+  /** A line without an explanation. */
+  public Response(
+      int version,
+      int code,
+      @Nullable String message,
+      @Nullable Refusal refusal,
+      boolean more,
+      @Nullable StatusView status,
+      @Nullable LocalView local,
+      @Nullable FailuresView failures,
+      @Nullable KvView kv,
+      @Nullable MembersView members,
+      @Nullable EventsView events,
+      @Nullable GroupsView groups,
+      @Nullable UpgradeView upgrade,
+      @Nullable PackagesView packages,
+      @Nullable PageView page) {
+    this(
+        version, code, message, refusal, more, status, local, failures, kv, members, events, groups, upgrade,
+        packages, page, null, null, null);
   }
 
   /** A line without the views of feature level 2. */
@@ -83,6 +114,25 @@ public record Response(
     this(
         version, code, message, refusal, more, status, local, failures, kv, members, events, null, null, null,
         null);
+  }
+
+  public static Response failovers(FailoversView view) {
+    return explanation(view, null, null);
+  }
+
+  public static Response why(WhyView view) {
+    return explanation(null, view, null);
+  }
+
+  public static Response simulate(SimulationView view) {
+    return explanation(null, null, view);
+  }
+
+  private static Response explanation(
+      @Nullable FailoversView failovers, @Nullable WhyView why, @Nullable SimulationView simulate) {
+    return new Response(
+        Request.VERSION, ExitCode.DONE, null, null, false, null, null, null, null, null, null, null, null,
+        null, null, failovers, why, simulate);
   }
 
   public static Response groups(GroupsView view) {

@@ -1,0 +1,61 @@
+package dev.koi.wire.api;
+
+import io.avaje.jsonb.Json;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why each group has its master, or none: {@code koi why -o json}.
+ *
+ * @param version of this format: {@value #VERSION}
+ */
+@Json
+public record WhyView(int version, List<Group> groups) {
+
+  public static final int VERSION = 1;
+
+  public WhyView {
+    Checks.version(version, VERSION);
+    groups = Checks.list(groups, "groups");
+  }
+
+  /**
+   * One group.
+   *
+   * @param master null if no node is promoted, or if that is not known for want of a leader
+   */
+  @Json
+  public record Group(
+      String group, @Nullable String master, String why, List<Node> nodes, List<Blocker> blockers) {
+
+    public Group {
+      Checks.present(group, "group");
+      Checks.present(why, "why");
+      nodes = Checks.list(nodes, "nodes");
+      blockers = Checks.list(blockers, "blockers");
+    }
+  }
+
+  /** Whether a node is or could become the group's master. */
+  @Json
+  public record Node(String node, boolean eligible, String reason) {
+
+    public Node {
+      Checks.present(node, "node");
+      Checks.present(reason, "reason");
+    }
+  }
+
+  /**
+   * What prevents a promotion now, or would in a failover.
+   *
+   * @param next what clears it; null if it ends by itself
+   */
+  @Json
+  public record Blocker(String text, @Nullable String next) {
+
+    public Blocker {
+      Checks.present(text, "text");
+    }
+  }
+}
