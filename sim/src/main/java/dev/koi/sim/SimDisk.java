@@ -2,11 +2,13 @@ package dev.koi.sim;
 
 import dev.koi.node.port.Disk;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.HistoryFile;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ final class SimDisk {
   private final Chance chance;
   private final Map<String, byte[]> durable = new TreeMap<>();
   private final Deque<Save> underWay = new ArrayDeque<>();
+  private byte @Nullable [] history;
   private long busyUntil;
   private boolean slow;
   private boolean bad;
@@ -42,6 +45,26 @@ final class SimDisk {
       @Override
       public void save(String name, byte[] content, long ticket) {
         begin(new Save(name, content.clone(), ticket, life));
+      }
+
+      @Override
+      public HistoryFile history() {
+        return new HistoryFile() {
+          @Override
+          public byte @Nullable [] read() {
+            return history;
+          }
+
+          @Override
+          public void replace(Supplier<byte[]> content) {
+            history = content.get();
+          }
+
+          @Override
+          public @Nullable String failure() {
+            return null;
+          }
+        };
       }
     };
   }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param took how long what ended with it had taken, null if nothing did
  * @param why a sentence, made where it happened: what its reason knows is known there alone
  */
-public record Happening(String what, Subject subject, @Nullable Duration took, String why) {
+public record Happening(
+    String what, Subject subject, @Nullable Duration took, String why, EventDetail detail) {
 
   /** Of a sentence that ends with what a script said. */
   static final int LONGEST = 500;
@@ -24,6 +25,15 @@ public record Happening(String what, Subject subject, @Nullable Duration took, S
       int end = Character.isHighSurrogate(why.charAt(LONGEST - 4)) ? LONGEST - 4 : LONGEST - 3;
       why = why.substring(0, end) + "...";
     }
+  }
+
+  /** One without details. */
+  public Happening(String what, Subject subject, @Nullable Duration took, String why) {
+    this(what, subject, took, why, EventDetail.NONE);
+  }
+
+  public Happening with(EventDetail next) {
+    return new Happening(what, subject, took, why, next);
   }
 
   /** What it is about; each null if it is about none. */

@@ -2,6 +2,7 @@ package dev.koi.core.message;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.failover.Failover;
 import dev.koi.core.lease.Arming;
 import dev.koi.core.lease.Safeguards;
 import dev.koi.core.lease.Timing;
@@ -193,6 +194,27 @@ public sealed interface Message {
 
   /** Of what that run of yours told I know all up to this number. */
   record NewsSeen(long start, long last) implements Message {}
+
+  /**
+   * An elector asks another for the failovers that it lacks, in the order of their ids.
+   *
+   * @param after the last id of the previous reply; empty at first
+   * @param known the digests of the entries that it has
+   */
+  record HistoryRequest(String after, List<Long> known) implements Message {
+
+    public HistoryRequest {
+      known = List.copyOf(known);
+    }
+  }
+
+  /** The next entries behind {@code after}; none if there are no more. */
+  record HistoryReply(String after, List<Failover> entries) implements Message {
+
+    public HistoryReply {
+      entries = List.copyOf(entries);
+    }
+  }
 
   /**
    * The holder asks to keep its lease (SAFETY R2). Every one has a fresh nonce.

@@ -455,7 +455,7 @@ public final class RequestRouter {
       case RECONFIGURE, PACKAGE_INIT, KEY_UPDATE ->
           request.node() == null || self.id().equals(named(request));
       case HANDOVER, HANDOVER_STATUS -> request.node() == null || self.id().equals(named(request));
-      case EVENTS -> self.isElector(); // everyone tells it
+      case EVENTS, FAILOVERS -> self.isElector(); // everyone tells it
       default ->
           request.command().changesTheCluster() ? cluster.isQuorateLeader(now) : cluster.leads();
     };

@@ -18,6 +18,7 @@ import dev.koi.node.admin.AnswerPager;
 import dev.koi.node.admin.BackupHandler;
 import dev.koi.node.admin.DeclarationServer;
 import dev.koi.node.admin.EventsHandler;
+import dev.koi.node.admin.ExplainHandler;
 import dev.koi.node.admin.FromAfar;
 import dev.koi.node.admin.GroupDeclarer;
 import dev.koi.node.admin.JoinService;
@@ -41,6 +42,8 @@ import dev.koi.node.controller.FenceAgents;
 import dev.koi.node.controller.Leases;
 import dev.koi.node.events.Chronicle;
 import dev.koi.node.events.Diary;
+import dev.koi.node.events.FailoverRecorder;
+import dev.koi.node.events.HistorySync;
 import dev.koi.node.events.Telling;
 import dev.koi.node.guarding.Sealed;
 import dev.koi.node.guarding.Watchmen;
@@ -124,6 +127,7 @@ public final class Daemon implements Handler {
   private final RequestRouter counter;
   private final Mail mail;
   private final Telling telling;
+  private final HistorySync historySync;
   private final Onlooker onlooker;
 
   private final Departure departure;
@@ -169,6 +173,11 @@ public final class Daemon implements Handler {
       chronicle.resume(counted.event(), counted.knownEvents());
     }
     this.diary = new Diary(ports.journal(), this::nameOf, happening -> record(happening, chronicle));
+    FailoverRecorder failovers = new FailoverRecorder(ports.disk().history(), diary::warn);
+    if (self.isElector()) {
+      chronicle.observe(failovers::add);
+    }
+    this.historySync = new HistorySync(self, post, failovers);
     Duration renew = settings.configuration().time().lease().renew();
     this.memory = new Memory(ports.disk(), me, renew, loaded);
     Duration mute = EarlierRun.mute(loaded, self.electorWait());
@@ -207,6 +216,7 @@ public final class Daemon implements Handler {
     StatusBuilder status = new StatusBuilder(cluster, ports.clock(), health);
     counter.register(new StatusHandler(status, new FailureList(cluster)));
     counter.register(new LocalHandler(cluster, status, runner::leaseView));
+    counter.register(new ExplainHandler(cluster, ports.clock(), failovers));
     counter.register(new EventsHandler(new EventList(cluster, chronicle)));
     counter.register(new Orders(cluster, election, diary));
     counter.register(new PackageInitHandler(declarer));
@@ -229,7 +239,7 @@ public final class Daemon implements Handler {
     this.onlooker = new Onlooker(self, diary, runner::givingUp, election);
     Mail.Sides sides =
         new Mail.Sides(election, runner, reporting, counter, declarer, declarations, chronicle, telling);
-    this.mail = new Mail(self, post, store, leases, sides);
+    this.mail = new Mail(self, post, store, leases, historySync, sides);
   }
 
   private static Self self(Settings settings, Ports ports, DurableState loaded, Moment now)
@@ -558,7 +568,9 @@ public final class Daemon implements Handler {
     health.step(now);
     reporting.send(electors(now), self.heartbeat(), now);
     onlooker.step(reporting.current(runner, now), now);
-    telling.step(electors(now), now);
+    List<Peer> electors = electors(now);
+    telling.step(electors, now);
+    historySync.step(electors, now);
     watchmen.step();
     counter.step(now);
     joins.step(now);
@@ -582,7 +594,7 @@ public final class Daemon implements Handler {
   }
 
   private void record(Happening happening, Chronicle chronicle) {
-    chronicle.add(happening);
+    chronicle.add(diary.scripts().attachedTo(happening, ports.clock()));
     if (happening.what().equals(What.LEADER.word()) && happening.subject().node() == null) {
       ports.measurements().record(new Measurements.Election());
     }

@@ -17,6 +17,7 @@ import dev.koi.node.base.Self;
 import dev.koi.node.controller.ElectionSide;
 import dev.koi.node.controller.Leases;
 import dev.koi.node.events.Chronicle;
+import dev.koi.node.events.HistorySync;
 import dev.koi.node.events.Telling;
 import dev.koi.node.links.Delivery;
 import dev.koi.node.quorum.raft.StoreSide;
@@ -45,13 +46,15 @@ final class Mail {
   private final DeclarationServer declarations;
   private final Chronicle chronicle;
   private final Telling telling;
+  private final HistorySync history;
   private boolean others;
 
-  Mail(Self self, Post post, StoreSide store, Leases leases, Sides sides) {
+  Mail(Self self, Post post, StoreSide store, Leases leases, HistorySync history, Sides sides) {
     this.self = self;
     this.post = post;
     this.store = store;
     this.leases = leases;
+    this.history = history;
     this.election = sides.election();
     this.runner = sides.runner();
     this.reporting = sides.reporting();
@@ -177,6 +180,14 @@ final class Mail {
       }
       case Message.NewsSeen s -> {
         telling.seen(from, s, now);
+        news = false;
+      }
+      case Message.HistoryRequest r -> {
+        history.requested(from, r, now);
+        news = false;
+      }
+      case Message.HistoryReply r -> {
+        history.replied(from, r, now);
         news = false;
       }
       case Message.Renew r -> {

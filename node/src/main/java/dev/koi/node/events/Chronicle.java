@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,9 @@ public final class Chronicle {
 
   /** In one message: with the longest sentences that is a sixth of what fits. */
   static final int MOST_AT_ONCE = 16;
+
+  /** In one message, so that it fits with the longest outputs. */
+  private static final int MOST_SCRIPTS = 2 * ScriptRuns.MOST_OF_ONE_EVENT;
 
   private final Told.Teller self;
   private final Clock clock;
@@ -41,6 +45,8 @@ public final class Chronicle {
   private long resumedAt;
 
   private final Map<NodeId, Known> known = new HashMap<>();
+
+  private Consumer<Told> observer = _ -> {};
 
   /** How much of what a run of a node tells is known. */
   private record Known(long start, long last, @Nullable Moment at) {}
@@ -59,6 +65,11 @@ public final class Chronicle {
   /** The last number that this incarnation has given to an event. */
   public long numbered() {
     return Math.max(last(), resumedAt);
+  }
+
+  /** The observer gets each event as it becomes known. */
+  public void observe(Consumer<Told> next) {
+    observer = next;
   }
 
   /** It happened here, just now. */
@@ -81,8 +92,14 @@ public final class Chronicle {
     Moment now = clock.now(); // not that of the event at hand, which may have made some of it
     List<Told> next =
         own.stream().filter(told -> told.number() > number).limit(MOST_AT_ONCE).toList();
-    List<News.Item> items =
-        next.stream().map(told -> new News.Item(now.since(told.at()), told.happening())).toList();
+    List<News.Item> items = new ArrayList<>();
+    int scripts = 0;
+    for (Told told : next) {
+      scripts += told.happening().detail().scripts().size();
+      if (scripts <= MOST_SCRIPTS) {
+        items.add(new News.Item(now.since(told.at()), told.happening()));
+      }
+    }
     return new News(self.start(), next.getFirst().number(), items);
   }
 
@@ -135,6 +152,7 @@ public final class Chronicle {
   }
 
   private void keep(Told told) {
+    observer.accept(told);
     all.add(told);
     NodeId node = told.by().node();
     long ofOne = all.stream().filter(t -> t.by().node().equals(node)).count();

@@ -1,6 +1,7 @@
 package dev.koi.node.events;
 
 import dev.koi.core.event.Noteworthy;
+import dev.koi.core.failover.EventDetails;
 import dev.koi.core.message.Happening;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
@@ -31,6 +32,7 @@ public final class Diary {
   private final Consumer<Happening> story;
   private final Map<GroupName, Class<?>> waitingFor = new HashMap<>();
   private final Set<RaftReason.VoteRefused> objections = new HashSet<>();
+  private final ScriptRuns scripts = new ScriptRuns();
   private @Nullable Duration silence;
 
   /** Into the journal; what is noteworthy is part of the story too. */
@@ -38,6 +40,11 @@ public final class Diary {
     this.journal = journal;
     this.names = names;
     this.story = story;
+  }
+
+  /** Where the workers note their scripts. */
+  public ScriptRuns scripts() {
+    return scripts;
   }
 
   public void note(Reason reason) {
@@ -62,7 +69,7 @@ public final class Diary {
     journal.say(LogLevels.of(reason), named ? group + ": " + text : text);
     Happening happening = Noteworthy.of(reason, group, names);
     if (happening != null) {
-      story.accept(happening);
+      story.accept(happening.with(EventDetails.of(reason)));
     }
   }
 

@@ -21,4 +21,9 @@ public interface Disk {
    * @param ticket names this call in the event
    */
   void save(String name, byte[] content, long ticket);
+
+  /** The file of the failovers in the same folder. */
+  default HistoryFile history() {
+    return HistoryFile.NONE;
+  }
 }

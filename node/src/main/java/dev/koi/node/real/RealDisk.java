@@ -2,6 +2,7 @@ package dev.koi.node.real;
 
 import dev.koi.node.port.Disk;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.HistoryFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ public final class RealDisk implements Disk, AutoCloseable {
   private final Path folder;
   private final FolderLock lock;
   private final Consumer<Event> inbox;
+  private final RealHistoryFile history;
 
   /** What was written to. Of the writer alone, until it has ended. */
   private final Map<Path, VersionFile> files = new HashMap<>();
@@ -37,6 +39,12 @@ public final class RealDisk implements Disk, AutoCloseable {
     this.folder = folder;
     this.inbox = inbox;
     this.lock = FolderLock.take(folder);
+    this.history = new RealHistoryFile(folder);
+  }
+
+  @Override
+  public HistoryFile history() {
+    return history;
   }
 
   @Override
@@ -72,6 +80,7 @@ public final class RealDisk implements Disk, AutoCloseable {
   public void close() throws IOException {
     writer.shutdown();
     try {
+      history.close();
       if (!writer.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
         throw new IOException("the disk of " + folder + " did not finish within " + CLOSE_SECONDS + " s");
       }

@@ -158,7 +158,7 @@ final class GroupWorker {
     Scripts scripts = new WorkerScripts(ports.scripts(), group, serial);
     this.guards =
         new GuardSide(group, assignment.guarded(), watchmen, scripts, diary, before, remains);
-    this.launching = new Launching(scripts, ports.guards() != null, guards, group);
+    this.launching = new Launching(scripts, ports.guards() != null, guards, group, diary.scripts());
     this.hasGuards = ports.guards() != null;
     this.watchers = new ServiceWatchers(scripts);
     this.replication = new ReplicaWorker(self, group, post, memory, diary, launching);
@@ -382,6 +382,7 @@ final class GroupWorker {
       return;
     }
     if (!guards.removed(end, now)) {
+      diary.scripts().ended(group, end.launch(), end.report(), now);
       replica().ended(end.launch(), end.report(), now);
       feed(new RunnerInput.Ended(end.launch(), end.report()), now);
     }

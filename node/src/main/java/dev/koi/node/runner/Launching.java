@@ -14,6 +14,7 @@ import dev.koi.core.service.ReplicaAction;
 import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.tenure.Tenure;
 import dev.koi.core.time.Moment;
+import dev.koi.node.events.ScriptRuns;
 import dev.koi.node.guarding.GuardSide;
 import dev.koi.node.port.Scripts;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Does what the runner of a group has decided: scripts begin in their trees, and are told of the lease. */
-record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName group) {
+record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName group, ScriptRuns runs) {
 
   /** With {@code fence}, a package's promote calls the script's {@code fence} before its {@code start}. */
   void act(
@@ -57,7 +58,7 @@ record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName g
       ReplicaRunner replica,
       Moment now) {
     boolean confirms =
-        l.reason() instanceof RunnerReason.Runs runs && runs.why() == RunnerReason.Why.TO_CONFIRM;
+        l.reason() instanceof RunnerReason.Runs run && run.why() == RunnerReason.Why.TO_CONFIRM;
     if (confirms) {
       guards.peek(); // the launcher obeys in order, so its answer need not be waited for
     }
@@ -73,6 +74,9 @@ record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName g
     }
     if (fence && l.action() == Action.PROMOTE) {
       environment.put("KOI_PACKAGE_FENCE", "1"); // read by guard/service/package.c
+    }
+    if (l.action() != Action.STATUS) {
+      runs.began(group, l.id(), l.service(), l.action().word(), now);
     }
     Scripts.Place place = place(l.action(), tenure);
     boolean takesDown = confirms || l.action() == Action.DEMOTE || l.action() == Action.STOP;

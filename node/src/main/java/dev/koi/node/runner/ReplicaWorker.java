@@ -181,6 +181,9 @@ final class ReplicaWorker {
       }
       environment.put("KOI_MASTER_ADDRESS", address);
     }
+    if (vacant) {
+      diary.scripts().began(group, launch.id(), service.name(), action.word(), now);
+    }
     launching.launch(launch.id(), service, action, environment, at.tenure());
   }
 

@@ -26,7 +26,8 @@ public final class ReplicaProblems {
     return problems;
   }
 
-  private static Problem problem(GroupName group, Risk risk) {
+  /** The text and the next step of a risk. */
+  public static Problem problem(GroupName group, Risk risk) {
     String restore = "bring a standby back, or wait until it has caught up";
     return switch (risk) {
       case Risk.StandbyUnusable r ->

@@ -1,5 +1,6 @@
 package dev.koi.wire.datagram;
 
+import dev.koi.core.message.EventDetail;
 import dev.koi.core.message.Happening;
 import dev.koi.core.message.Message.News;
 import dev.koi.core.name.Epoch;
@@ -41,6 +42,21 @@ final class NewsFields {
     if (happening.took() != null) {
       b.setTookNanos(Fields.nanos(happening.took()));
     }
+    EventDetail detail = happening.detail();
+    b.setCode(detail.code())
+        .setSilenceNanos(Fields.nanos(detail.silence()))
+        .setBy(HistoryCodec.orEmpty(detail.by()))
+        .setReason(HistoryCodec.orEmpty(detail.reason()));
+    for (EventDetail.ScriptRun run : detail.scripts()) {
+      b.addScripts(
+          NewsProto.ScriptRun.newBuilder()
+              .setService(run.service())
+              .setAction(run.action())
+              .setBeganAgoNanos(Fields.nanos(run.beganAgo()))
+              .setTookNanos(Fields.nanos(run.took()))
+              .setFailed(run.failed())
+              .setOutput(HistoryCodec.orEmpty(run.output())));
+    }
     return b.build();
   }
 
@@ -56,7 +72,23 @@ final class NewsFields {
             p.getWhat(),
             subject,
             p.hasTookNanos() ? Fields.duration(p.getTookNanos()) : null,
-            p.getWhy());
+            p.getWhy(),
+            new EventDetail(
+                p.getCode(),
+                Fields.duration(p.getSilenceNanos()),
+                HistoryCodec.orNull(p.getBy()),
+                HistoryCodec.orNull(p.getReason()),
+                p.getScriptsList().stream().map(NewsFields::script).toList()));
     return new News.Item(Fields.duration(p.getAgeNanos()), happening);
+  }
+
+  private static EventDetail.ScriptRun script(NewsProto.ScriptRun p) {
+    return new EventDetail.ScriptRun(
+        p.getService(),
+        p.getAction(),
+        Fields.duration(p.getBeganAgoNanos()),
+        Fields.duration(p.getTookNanos()),
+        p.getFailed(),
+        HistoryCodec.orNull(p.getOutput()));
   }
 }

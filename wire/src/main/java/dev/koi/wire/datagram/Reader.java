@@ -50,6 +50,8 @@ final class Reader {
       case NEWS -> NewsFields.news(envelope.getNews());
       case NEWS_SEEN ->
           new Message.NewsSeen(envelope.getNewsSeen().getStart(), envelope.getNewsSeen().getLast());
+      case HISTORY_REQUEST -> HistoryCodec.read(envelope.getHistoryRequest());
+      case HISTORY_REPLY -> HistoryCodec.read(envelope.getHistoryReply());
       case RENEW -> renew(envelope.getRenew());
       case LEASE -> lease(envelope.getLease());
       case RENEWAL_BATCH -> RenewalFields.read(envelope.getRenewalBatch());

@@ -39,6 +39,8 @@ final class Writer {
       case Message.News m -> b.setNews(NewsFields.news(m));
       case Message.NewsSeen m ->
           b.setNewsSeen(NewsProto.NewsSeen.newBuilder().setStart(m.start()).setLast(m.last()));
+      case Message.HistoryRequest m -> b.setHistoryRequest(HistoryCodec.write(m));
+      case Message.HistoryReply m -> b.setHistoryReply(HistoryCodec.write(m));
       case Message.Renew m -> b.setRenew(renew(m));
       case Message.Lease m -> b.setLease(lease(m));
       case Message.RenewalBatch m -> b.setRenewalBatch(RenewalFields.write(m));

@@ -9,6 +9,7 @@ import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Proof;
 import dev.koi.core.agreed.Recall;
 import dev.koi.core.agreed.Wish;
+import dev.koi.core.failover.Failover;
 import dev.koi.core.lease.Arming;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Profile;
@@ -42,6 +43,7 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.raft.Bytes;
 import dev.koi.core.replication.Position;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -111,6 +113,15 @@ final class Samples {
     all.put("heartbeat-wishes", heartbeat(new Claim.Listening(), wished(), List.of()));
     all.put("report-seen", new Message.ReportSeen(42));
     all.put("news", news());
+    all.put("history-request", new Message.HistoryRequest("db-3", List.of(7L, -1L)));
+    var end = new Failover.End("b", new Epoch(5), Duration.ofMillis(80));
+    var step =
+        new Failover.Step("promote", "b", "pg", Duration.ofMillis(9), Duration.ofMillis(70), true, "x");
+    var failover =
+        new Failover(
+            new GroupName("db"), new Epoch(4), "a", Instant.ofEpochMilli(1_000), "move", true, "Moved.",
+            "root on a", "kernel", end, List.of(step), 6);
+    all.put("history-reply", new Message.HistoryReply("db-3", List.of(failover)));
     all.put("news-seen", new Message.NewsSeen(0x5a5aL, 12));
     ofLeases(all);
     ofDeltas(all);

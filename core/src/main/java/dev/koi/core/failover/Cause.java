@@ -1,0 +1,54 @@
+package dev.koi.core.failover;
+
+import org.jspecify.annotations.Nullable;
+
+/** Why a master was replaced. The words are part of the JSON and of the metrics. */
+public enum Cause {
+  NODE_LOST("node-lost", false, "%s stopped renewing its lease: it crashed, hung or was cut off"),
+  DAEMON_LOST("daemon-lost", false, "The daemon on %s died or hung while its machine kept running"),
+  LEASE_LOST(
+      "lease-lost", false, "%s demoted itself because no quorum confirmed its lease in time"),
+  SERVICE_FAILED("service-failed", false, "A service failed on %s"),
+  GUARDS_LATE("guards-late", false, "The guards on %s ran late, and those of another node did not"),
+  UNKNOWN("unknown", false, "%s gave the group up; its log says why"),
+  MOVE("move", true, "The group was moved away from %s by an order"),
+  DRAIN("drain", true, "%s was drained"),
+  DEMOTE("demote", true, "%s was demoted by an order"),
+  STOP("stop", true, "The daemon or the services on %s were stopped"),
+  FAILBACK("failback", true, "The group returned from %s to a node that it prefers"),
+  SETTINGS("settings", true, "The group's settings changed, so %s had to give it up");
+
+  private final String word;
+  private final boolean planned;
+  private final String sentence;
+
+  Cause(String word, boolean planned, String sentence) {
+    this.word = word;
+    this.planned = planned;
+    this.sentence = sentence;
+  }
+
+  /** Null if there is none of this word. */
+  static @Nullable Cause named(String word) {
+    for (Cause cause : values()) {
+      if (cause.word.equals(word)) {
+        return cause;
+      }
+    }
+    return null;
+  }
+
+  public String word() {
+    return word;
+  }
+
+  /** Whether an order or a setting is the cause, and no fault. */
+  public boolean planned() {
+    return planned;
+  }
+
+  /** Without a full stop. */
+  String sentence(String oldMaster) {
+    return sentence.replace("%s", oldMaster);
+  }
+}

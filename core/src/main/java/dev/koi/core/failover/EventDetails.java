@@ -1,0 +1,77 @@
+package dev.koi.core.failover;
+
+import dev.koi.core.agreed.Proof;
+import dev.koi.core.message.EventDetail;
+import dev.koi.core.reason.ElectorReason;
+import dev.koi.core.reason.ElectorReason.Relocation;
+import dev.koi.core.reason.HolderReason;
+import dev.koi.core.reason.NodeReason;
+import dev.koi.core.reason.Reason;
+import java.time.Duration;
+import java.util.List;
+
+/** Takes from a reason what {@link FailoverAssembly} needs. */
+public final class EventDetails {
+
+  // The codes that are no cause.
+  static final String REMOVED = "removed";
+  static final String FENCING = "fencing";
+  static final String REPLICA = "replica";
+
+  private EventDetails() {}
+
+  public static EventDetail of(Reason reason) {
+    if (reason instanceof NodeReason.Ordered order) {
+      return new EventDetail(order.order(), Duration.ZERO, order.by(), order.why(), List.of());
+    }
+    if (reason instanceof NodeReason.Silent silent) {
+      return EventDetail.of("", silent.silence());
+    }
+    if (reason instanceof ElectorReason.Silent silent) {
+      return EventDetail.of(Cause.NODE_LOST.word(), silent.silence());
+    }
+    return EventDetail.of(code(reason), Duration.ZERO);
+  }
+
+  private static String code(Reason reason) {
+    if (reason instanceof ElectorReason.Recalled recalled) {
+      return switch (recalled.why()) {
+        case MOVE -> Cause.MOVE.word();
+        case MANUAL -> Cause.DEMOTE.word();
+        case IDLE -> "";
+      };
+    }
+    if (reason instanceof ElectorReason.Relocated relocated) {
+      return switch (relocated.why()) {
+        case Relocation.Removed _ -> REMOVED;
+        case Relocation.Drained _ -> Cause.DRAIN.word();
+        case Relocation.Failback _ -> Cause.FAILBACK.word();
+        case Relocation.ScopeChanged _, Relocation.Replicated _, Relocation.NotARunner _ ->
+            Cause.SETTINGS.word();
+      };
+    }
+    if (reason instanceof ElectorReason.Released released) {
+      return switch (released.proof()) {
+        case Proof.Demoted _ -> "";
+        case Proof.Stopped _ -> Cause.STOP.word();
+        case Proof.TakenDown _, Proof.Restarted _ -> Cause.DAEMON_LOST.word();
+        case Proof.Rebooted _, Proof.Fenced _, Proof.ConfirmedDead _ -> Cause.NODE_LOST.word();
+      };
+    }
+    if (reason instanceof HolderReason.Demotes demotes) {
+      return switch (demotes.why()) {
+        case RECALLED -> "";
+        case UNFIT -> Cause.SERVICE_FAILED.word();
+        case STOPPING -> Cause.STOP.word();
+        case LAPSED, REVOKED -> Cause.LEASE_LOST.word();
+      };
+    }
+    if (reason instanceof ElectorReason.GuardsLate) {
+      return Cause.GUARDS_LATE.word();
+    }
+    if (reason instanceof ElectorReason.Fencing) {
+      return FENCING;
+    }
+    return reason instanceof ElectorReason.ReplicaGranted ? REPLICA : "";
+  }
+}

@@ -1,0 +1,87 @@
+package dev.koi.core.failover;
+
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One change of master: from the end of an epoch to the next promotion.
+ *
+ * @param ended the epoch of the old master
+ * @param cause the word of a {@link Cause}; another version may know more
+ * @param by who gave the order that caused it, and {@code reason} why
+ * @param end null while the group has no master
+ * @param evidence from how many events it was assembled
+ */
+public record Failover(
+    GroupName group,
+    Epoch ended,
+    String from,
+    Instant began,
+    String cause,
+    boolean planned,
+    String why,
+    @Nullable String by,
+    @Nullable String reason,
+    @Nullable End end,
+    List<Step> steps,
+    int evidence) {
+
+  /** With the limits on texts, an entry fits into one message. */
+  static final int MOST_STEPS = 32;
+
+  public Failover {
+    List<Step> kept = new ArrayList<>(steps);
+    if (kept.size() > MOST_STEPS) {
+      kept.subList(MOST_STEPS / 2, kept.size() - MOST_STEPS / 2).clear();
+    }
+    steps = List.copyOf(kept);
+  }
+
+  /** The new master, and for how long there was none. */
+  public record End(String to, Epoch epoch, Duration outage) {}
+
+  /**
+   * A phase, or a script if it names a service.
+   *
+   * @param start since the failover began
+   */
+  public record Step(
+      String name,
+      @Nullable String node,
+      @Nullable String service,
+      Duration start,
+      Duration took,
+      boolean failed,
+      @Nullable String output) {}
+
+  /** The same on every node. */
+  public String id() {
+    return group + "-" + ended;
+  }
+
+  /**
+   * Of two versions of one failover, whether this one is to be kept. A node that missed the next
+   * promotion takes a later one for the end, so the earlier end is right.
+   */
+  boolean isBetterThan(Failover other) {
+    End its = other.end;
+    if (end == null || its == null) {
+      return end != null || (its == null && evidence > other.evidence);
+    }
+    return end.epoch().equals(its.epoch())
+        ? evidence > other.evidence
+        : its.epoch().isAfter(end.epoch());
+  }
+
+  /** Equal for the versions of which neither is better. */
+  public long digest() {
+    long name = group.text().hashCode() * 0x9E3779B97F4A7C15L;
+    return ((name + ended.number()) * 1_000_003 + (end == null ? 0 : end.epoch().number())) * 1_009
+        + evidence;
+  }
+}

@@ -1,0 +1,329 @@
+package dev.koi.core.failover;
+
+import static dev.koi.core.failover.RecentEvents.epochOf;
+import static dev.koi.core.failover.RecentEvents.nodeOf;
+import static dev.koi.core.failover.RecentEvents.textOf;
+
+import dev.koi.core.event.Told;
+import dev.koi.core.event.What;
+import dev.koi.core.message.EventDetail;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes failovers of events. A failover begins with the end of an epoch that had a master, and ends
+ * with the next promotion; grants that led to none are steps of it. Any event may be missing.
+ */
+public final class FailoverAssembly {
+
+  /** How long before the end of an epoch its cause is looked for. */
+  private static final Duration LOOK_BACK = Duration.ofMinutes(1);
+
+  /** A daemon's end or a failed script leads to a demotion within this time. */
+  private static final Duration AT_ONCE = Duration.ofSeconds(5);
+
+  private static final What[] ENDINGS = {
+    What.RECALLED,
+    What.DEMOTING,
+    What.DEMOTED,
+    What.RELEASED,
+    What.LAPSED,
+    What.UNCONFIRMED,
+    What.CUT
+  };
+
+  private final GroupName group;
+  private final RecentEvents events;
+  private final RecentEvents cluster;
+  private final Epoch epoch;
+  private final RecentEvents ending;
+  private final Told first;
+  private final String from;
+
+  private FailoverAssembly(
+      GroupName group, RecentEvents events, RecentEvents cluster, Epoch epoch) {
+    this.group = group;
+    this.events = events;
+    this.cluster = cluster;
+    this.epoch = epoch;
+    this.ending = events.in(epoch).of(ENDINGS);
+    this.first = Objects.requireNonNull(ending.first());
+    this.from = nodeOf(first);
+  }
+
+  /**
+   * The failovers that the events show, and those of {@code known} that they complete.
+   *
+   * @param ofGroup the latest events of the group, in any order
+   * @param ofCluster the latest events that name no group, and orders
+   * @param known the group's entries in the history
+   */
+  public static List<Failover> of(
+      GroupName group, List<Told> ofGroup, List<Told> ofCluster, List<Failover> known) {
+    RecentEvents events = RecentEvents.sorted(ofGroup);
+    RecentEvents cluster = RecentEvents.sorted(ofCluster);
+    SortedSet<Epoch> ended = new TreeSet<>();
+    events.of(ENDINGS).all().forEach(told -> ended.add(epochOf(told)));
+    ended.remove(Epoch.NONE);
+    List<Failover> found = new ArrayList<>();
+    for (Epoch epoch : ended) {
+      RecentEvents own = events.in(epoch);
+      if (hadMaster(own) && own.coded(EventDetails.REMOVED).first() == null) {
+        found.add(new FailoverAssembly(group, events, cluster, epoch).assemble());
+      }
+    }
+    for (Failover open : known) {
+      Told promoted = open.end() == null ? nextPromotion(events, open.ended()) : null;
+      if (promoted != null
+          && (!ended.contains(open.ended()) || !hadMaster(events.in(open.ended())))) {
+        found.add(completed(open, events, promoted));
+      }
+    }
+    return found;
+  }
+
+  /** Why the epoch was granted to its holder; null if that is not on record. */
+  public static @Nullable String grantOf(Epoch epoch, List<Told> ofGroup, List<Failover> known) {
+    Told granted = new RecentEvents(ofGroup).in(epoch).of(What.GRANTED).first();
+    if (granted != null) {
+      return textOf(granted);
+    }
+    String text = null;
+    for (Failover failover : known) {
+      if (failover.end() != null && failover.end().epoch().equals(epoch)) {
+        for (Failover.Step step : failover.steps()) {
+          text = step.name().equals(FailoverSteps.GRANT) ? step.output() : text;
+        }
+      }
+    }
+    return text;
+  }
+
+  /** An epoch whose beginning is not known is taken to have had one. */
+  private static boolean hadMaster(RecentEvents own) {
+    if (own.of(What.PROMOTED).first() != null) {
+      return true;
+    }
+    Told granted = own.of(What.GRANTED).first();
+    boolean brief =
+        granted != null
+            && own.of(ENDINGS).between(granted.at(), granted.at().plus(LOOK_BACK)).first() != null;
+    return !brief && own.of(What.PROMOTING, What.WITHDRAWN).first() == null;
+  }
+
+  private static @Nullable Told nextPromotion(RecentEvents events, Epoch after) {
+    Told next = null;
+    for (Told told : events.of(What.PROMOTED).all()) {
+      if (epochOf(told).isAfter(after) && (next == null || epochOf(next).isAfter(epochOf(told)))) {
+        next = told;
+      }
+    }
+    return next;
+  }
+
+  /** It began before this daemon did, so only the time of day relates the two. */
+  private static Failover completed(Failover open, RecentEvents events, Told promoted) {
+    Duration outage = atLeastZero(Duration.between(open.began(), promoted.when().date()));
+    FailoverSteps steps = new FailoverSteps(promoted.at().minus(outage));
+    steps.attempt(events.in(epochOf(promoted)));
+    steps.scripts(events.in(epochOf(promoted)).of(What.PROMOTED));
+    List<Failover.Step> all = new ArrayList<>(open.steps());
+    all.addAll(steps.sorted());
+    Failover.End end = new Failover.End(nodeOf(promoted), epochOf(promoted), outage);
+    return new Failover(
+        open.group(),
+        open.ended(),
+        open.from(),
+        open.began(),
+        open.cause(),
+        open.planned(),
+        open.why(),
+        open.by(),
+        open.reason(),
+        end,
+        all,
+        open.evidence());
+  }
+
+  private Failover assemble() {
+    Told promoted = nextPromotion(events, epoch);
+    Moment until = promoted == null ? null : promoted.at();
+    Told over = ending.of(What.RELEASED, What.LAPSED).first();
+    Told fault = fault();
+    Cause cause = cause(over, fault);
+    Moment began = began(cause, fault);
+    RecentEvents attempts =
+        events.where(
+            told ->
+                epochOf(told).isAfter(epoch) && (promoted == null || isOnTheWayTo(told, promoted)));
+
+    FailoverSteps steps = new FailoverSteps(began);
+    RecentEvents meanwhile = cluster.between(began, until);
+    Told noticed =
+        meanwhile.of(What.SILENT, What.LEADER_LOST, What.DAEMON_GONE).about(from).first();
+    steps.loss(from, cause, noticed, cause == Cause.SERVICE_FAILED ? fault : null, ending);
+    steps.election(meanwhile);
+    steps.succession(over, attempts, events.between(began, until));
+    steps.scripts(
+        events.where(
+            told -> until == null || !until.isBefore(told.at()) || ending.all().contains(told)));
+
+    Told order = cause.planned() ? order(cause) : null;
+    EventDetail ordered = order == null ? EventDetail.NONE : order.happening().detail();
+    String why =
+        cause.sentence(from)
+            + (cause == Cause.SERVICE_FAILED && fault != null ? ": " + textOf(fault) : "")
+            + (order == null ? "" : " (koi " + ordered.code() + ")")
+            + (ending.coded(Cause.LEASE_LOST.word()).first() != null && cause == Cause.NODE_LOST
+                ? ". It was running, but reached no quorum and demoted itself."
+                : ".");
+    Failover.End end = null;
+    if (promoted != null) {
+      Told demoting = ending.of(What.DEMOTING).first();
+      boolean served = demoting != null && over != null && demoting.at().isBefore(over.at());
+      Moment lost = served && demoting != null && fault == null ? demoting.at() : began;
+      end =
+          new Failover.End(
+              nodeOf(promoted), epochOf(promoted), atLeastZero(promoted.at().since(lost)));
+    }
+    Instant date =
+        first.when().date().minus(first.at().since(began)).truncatedTo(ChronoUnit.MILLIS);
+    List<Failover.Step> all = steps.sorted();
+    int evidence =
+        ending.all().size() + attempts.all().size() + all.size() + (order == null ? 0 : 1);
+    return new Failover(
+        group,
+        epoch,
+        from,
+        date,
+        cause.word(),
+        cause.planned(),
+        why,
+        ordered.by(),
+        ordered.reason(),
+        end,
+        all,
+        evidence);
+  }
+
+  private static boolean isOnTheWayTo(Told told, Told promoted) {
+    return epochOf(promoted).isAfter(epochOf(told))
+        || (epochOf(promoted).equals(epochOf(told))
+            && new RecentEvents(List.of(told))
+                    .of(What.GRANTED, What.PROMOTING, What.PROMOTED)
+                    .first()
+                != null);
+  }
+
+  /** The failure of a service that made the old master give up; null if there was none. */
+  private @Nullable Told fault() {
+    Told demoting = ending.of(What.DEMOTING).first();
+    if (demoting != null
+        && !demoting.happening().detail().code().equals(Cause.SERVICE_FAILED.word())) {
+      return null;
+    }
+    Moment at = (demoting == null ? first : demoting).at();
+    Told promoted = events.in(epoch).of(What.PROMOTED).first();
+    Moment since = promoted == null ? at.minus(AT_ONCE) : at.minus(AT_ONCE).max(promoted.at());
+    return events.toldBy(from).of(What.SCRIPT_FAILED, What.SERVICE).between(since, at).last();
+  }
+
+  private Cause cause(@Nullable Told over, @Nullable Told fault) {
+    Cause earliest = null;
+    for (Told told : ending.all()) {
+      earliest = earliest == null ? Cause.named(told.happening().detail().code()) : earliest;
+    }
+    if (earliest == Cause.SERVICE_FAILED) {
+      return earliest;
+    }
+    Cause ofEnd = over == null ? null : Cause.named(over.happening().detail().code());
+    if (ending.of(What.LAPSED).first() != null || ofEnd == Cause.NODE_LOST) {
+      return Cause.NODE_LOST;
+    }
+    if (ofEnd == Cause.DAEMON_LOST) {
+      return ofEnd;
+    }
+    if (earliest != null) {
+      return earliest;
+    }
+    if (ending.coded(EventDetails.FENCING).first() != null) {
+      return Cause.NODE_LOST;
+    }
+    if (ending.of(What.RECALLED).first() != null) {
+      return Cause.MOVE; // told by a leader of feature level 1
+    }
+    return fault == null ? Cause.UNKNOWN : Cause.SERVICE_FAILED;
+  }
+
+  /** The earliest sign of the cause. Of a lost node that is the last time it was heard. */
+  private Moment began(Cause cause, @Nullable Told fault) {
+    Moment began = fault != null && cause == Cause.SERVICE_FAILED ? fault.at() : first.at();
+    RecentEvents before = cluster.about(from).between(first.at().minus(LOOK_BACK), first.at());
+    Told gone = before.of(What.DAEMON_GONE).last();
+    Told sign = ending.of(What.LAPSED).first();
+    if (cause == Cause.DAEMON_LOST && gone != null) {
+      sign = before.of(What.DAEMON_GONE).between(gone.at().minus(AT_ONCE), null).first(); // several tell it
+    } else if (sign == null && (cause == Cause.NODE_LOST || cause == Cause.DAEMON_LOST)) {
+      sign = before.of(What.SILENT, What.LEADER_LOST).last();
+    }
+    return sign == null ? began : began.min(sign.at().minus(sign.happening().detail().silence()));
+  }
+
+  /** The latest order that can have caused it. A drain stays in force, so it may be old. */
+  private @Nullable Told order(Cause cause) {
+    // The leader notes an order after it has proposed the change.
+    Moment until = first.at().plus(Duration.ofMillis(100));
+    Duration age = cause == Cause.DRAIN ? Duration.ofDays(365) : LOOK_BACK;
+    return cluster
+        .of(What.ORDER)
+        .between(until.minus(age), until)
+        .where(told -> leadsTo(cause, told))
+        .last();
+  }
+
+  private boolean leadsTo(Cause cause, Told order) {
+    List<String> words = List.of(order.happening().detail().code().split(" ", -1));
+    String verb = words.getFirst();
+    String object = words.size() > 1 ? words.get(1) : "";
+    int option = words.indexOf("--group");
+    String scope = option >= 0 && option + 1 < words.size() ? words.get(option + 1) : null;
+    boolean ofGroup = group.text().equals(scope == null ? GroupName.DEFAULT.text() : scope);
+    boolean ofNode =
+        object.equals(from)
+            || events.toldBy(from).all().stream()
+                .anyMatch(t -> t.by().node().toString().equals(object));
+    return switch (cause) {
+      case MOVE ->
+          verb.equals("move") ? object.equals(group.text()) : verb.equals("promote") && ofGroup;
+      case DEMOTE -> verb.equals("demote") && ofGroup;
+      case DRAIN -> verb.equals("drain") && ofNode;
+      case STOP ->
+          verb.equals("package")
+              ? object.equals("stop") && words.contains(group.text())
+              : verb.equals("stop") && ofNode && (scope == null || ofGroup);
+      case FAILBACK,
+          SETTINGS,
+          NODE_LOST,
+          DAEMON_LOST,
+          LEASE_LOST,
+          SERVICE_FAILED,
+          GUARDS_LATE,
+          UNKNOWN ->
+          false;
+    };
+  }
+
+  static Duration atLeastZero(Duration duration) {
+    return duration.isNegative() ? Duration.ZERO : duration;
+  }
+}

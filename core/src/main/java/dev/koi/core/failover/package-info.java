@@ -1,0 +1,5 @@
+/** The history of failovers, assembled from the events of all nodes. */
+@NullMarked
+package dev.koi.core.failover;
+
+import org.jspecify.annotations.NullMarked;

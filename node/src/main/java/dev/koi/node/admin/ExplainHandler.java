@@ -1,0 +1,68 @@
+package dev.koi.node.admin;
+
+import dev.koi.core.elector.Situation;
+import dev.koi.core.time.Moment;
+import dev.koi.node.events.FailoverRecorder;
+import dev.koi.node.port.Clock;
+import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.FailoverList;
+import dev.koi.node.status.Reply;
+import dev.koi.node.status.WhyBuilder;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Answers {@code koi why}, {@code koi failovers} and {@code koi simulate}. */
+public final class ExplainHandler implements RequestHandler {
+
+  private final ClusterView cluster;
+  private final FailoverRecorder recorder;
+  private final WhyBuilder why;
+
+  public ExplainHandler(ClusterView cluster, Clock clock, FailoverRecorder recorder) {
+    this.cluster = cluster;
+    this.recorder = recorder;
+    this.why = new WhyBuilder(cluster, clock, recorder);
+  }
+
+  @Override
+  public Set<Command> commands() {
+    return Set.of(Command.WHY, Command.FAILOVERS, Command.SIMULATE);
+  }
+
+  @Override
+  public void handle(Request request, Moment deadline, Moment now, Reply reply) {
+    Response response = withoutLeader(request, now);
+    if (response == null) {
+      reply.again();
+    } else {
+      reply.with(response);
+    }
+  }
+
+  @Override
+  public @Nullable Response withoutLeader(Request request, Moment now) {
+    if (request.command() == Command.WHY) {
+      return why.response(request.group(), now);
+    }
+    if (request.command() == Command.FAILOVERS) {
+      return cluster.self().isElector()
+          ? new FailoverList(cluster, recorder).response(request)
+          : null;
+    }
+    Situation at = cluster.situation(now);
+    return at == null ? null : new Simulation(cluster, at).response(request);
+  }
+
+  @Override
+  public void step(Moment now) {
+    recorder.step(now);
+  }
+
+  @Override
+  public void close() {
+    recorder.save();
+  }
+}

@@ -1,0 +1,329 @@
+package dev.koi.node.admin;
+
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.elector.Candidates;
+import dev.koi.core.elector.Forecast;
+import dev.koi.core.elector.GroupReplicas;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.lease.GroupClass;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.MemberId;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.reason.ElectorReason;
+import dev.koi.core.reason.ElectorReason.Obstacle;
+import dev.koi.core.reason.ElectorReason.Preference;
+import dev.koi.core.reason.English;
+import dev.koi.core.replication.Risk;
+import dev.koi.core.status.Groups;
+import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.GroupNames;
+import dev.koi.node.status.ReplicaProblems;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.ExplainRequest;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.api.SimulationView;
+import dev.koi.wire.api.SimulationView.Move;
+import dev.koi.wire.api.StatusView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One {@code koi simulate} on the leader: plans an order as if it were given, and words the {@link
+ * Forecast}.
+ */
+final class Simulation {
+
+  private final ClusterView cluster;
+  private final Situation at;
+  private final List<Move> moves = new ArrayList<>();
+
+  /** Each text has {@code %s} where its groups go. */
+  private final Map<String, List<GroupName>> ofGroups = new LinkedHashMap<>();
+
+  private final List<String> warnings = new ArrayList<>();
+
+  Simulation(ClusterView cluster, Situation at) {
+    this.cluster = cluster;
+    this.at = at;
+  }
+
+  Response response(Request request) {
+    if (!cluster.isQuorateLeader(at.now())) {
+      return Response.refused(
+          Refusal.NO_QUORUM,
+          "The leader has no quorum, so nothing would move; `koi why` says what helps.");
+    }
+    String action = Objects.requireNonNull(request.explain()).action();
+    if (ExplainRequest.KILL.equals(action)) {
+      Peer peer = at.heard().named(Objects.requireNonNull(request.node())).orElse(null);
+      return peer == null
+          ? Response.refused(
+              Refusal.UNKNOWN_NODE, "no node " + request.node() + " is known in this cluster")
+          : kill(peer);
+    }
+    Request order =
+        ExplainRequest.MAINTENANCE.equals(action)
+            ? Request.maintenance(true, request.group(), request.node(), Duration.ZERO)
+            : request.group() == null
+                ? Request.about(Command.DRAIN, request.node())
+                : Request.ofGroup(Command.MOVE, request.group(), request.node());
+    return switch (new Plans(cluster).plan(order, at)) {
+      case Plan.Refused(Response answer) ->
+          answer.refusal() == Refusal.UNKNOWN_NODE || answer.refusal() == Refusal.UNKNOWN_GROUP
+              ? answer
+              : view(
+                  (answer.refusal() == null ? "" : "The order would be refused: ")
+                      + answer.message());
+      case Plan.Accepted plan ->
+          order.command() == Command.MAINTENANCE ? maintenance(plan) : order(order, plan);
+    };
+  }
+
+  private Response kill(Peer peer) {
+    NodeName name = peer.card().name();
+    int spare = peer.card().elector() ? spareElectors(name) : 1;
+    if (spare < 0) {
+      for (GroupName group : Groups.inUse(at.agreed(), at.heard())) {
+        Holder holder = at.agreed().group(group).holder();
+        if (holder != null) {
+          boolean stays = at.agreed().maintenance(group) && !holder.node().equals(peer.id());
+          String why =
+              stays ? "it is in maintenance" : "no lease is renewed or granted without a quorum";
+          moves.add(new Move(group.text(), masterOf(group), null, stays, why));
+        }
+      }
+      warnings.add("The quorum would be lost until an elector returns.");
+      return view("If " + name + " failed, the cluster would lose its quorum: " + count() + ".");
+    }
+    if (spare == 0) {
+      warnings.add("The quorum would hold, but not survive the loss of another elector.");
+    }
+    if (peer.id().equals(cluster.self().id())) {
+      warnings.add(name + " is the leader, so another one would be elected first.");
+    }
+    Forecast forecast = Forecast.ofLoss(at, peer.id());
+    forecast.outcomes().forEach((group, outcome) -> add(group, outcome, forecast.after(), true));
+    standbys(peer, forecast);
+    return view("If " + name + " failed, " + count() + ".");
+  }
+
+  /** How many more electors could fail after this one; negative if the quorum is lost. */
+  private int spareElectors(NodeName lost) {
+    List<NodeName> left =
+        at.heard().freshElectors(at.now(), cluster.self().patience()).stream()
+            .map(peer -> peer.card().name())
+            .filter(name -> !name.equals(lost))
+            .toList();
+    ClusterView.StoreMember member = cluster.storeMember();
+    if (member == null) {
+      return left.size() - Math.max(1, cluster.quorumSize());
+    }
+    var members = member.raft().members();
+    long voters = members.voters().stream().map(MemberId::name).filter(left::contains).count();
+    return (int) voters - members.majority();
+  }
+
+  /** What the loss of a standby means to the groups that keep their master. */
+  private void standbys(Peer lost, Forecast forecast) {
+    Candidates before = new Candidates(at);
+    Candidates after = new Candidates(forecast.after());
+    for (GroupName group : Groups.inUse(at.agreed(), at.heard())) {
+      if (forecast.outcomes().containsKey(group) || at.agreed().group(group).holder() == null) {
+        continue;
+      }
+      if (Candidates.mayServe(before.fitness(lost, group))
+          && at.heard().peers().keySet().stream()
+              .noneMatch(
+                  id ->
+                      Candidates.mayServe(
+                          after.fitness(forecast.after().heard().peer(id), group)))) {
+        warn(group, "No standby would be left for %s.");
+      }
+      List<Risk> known = risks(group, at);
+      for (Risk risk : risks(group, forecast.after())) {
+        if (!known.contains(risk)) {
+          StatusView.Problem problem = ReplicaProblems.problem(group, risk);
+          String node = problem.node() == null ? "" : "on " + problem.node() + ": ";
+          warnings.add("Until the replica set has adapted: " + node + problem.text() + ".");
+        }
+      }
+    }
+  }
+
+  private static List<Risk> risks(GroupName group, Situation situation) {
+    GroupReplicas replicas = GroupReplicas.of(group, situation);
+    return replicas == null ? List.of() : replicas.risks();
+  }
+
+  private Response order(Request order, Plan.Accepted plan) {
+    List<GroupName> groups = new ArrayList<>();
+    if (plan.group() != null) {
+      groups.add(plan.group());
+    } else {
+      plan.nodes().forEach(node -> groups.addAll(Forecast.heldBy(at, node)));
+    }
+    Forecast forecast = Forecast.ofOrder(at, plan.changes(), groups);
+    forecast.outcomes().forEach((group, outcome) -> add(group, outcome, forecast.after(), false));
+    return view(
+        order.command() == Command.DRAIN
+            ? "If " + order.node() + " were drained, " + count() + "."
+            : "If " + order.group() + " were moved to " + order.node() + ", " + count() + ".");
+  }
+
+  private Response maintenance(Plan.Accepted plan) {
+    var after = at.agreed().replay(plan.changes());
+    for (GroupName group : Groups.inUse(at.agreed(), at.heard())) {
+      if (after.maintenance(group)) {
+        boolean held = after.group(group).holder() != null;
+        String why =
+            held
+                ? "its services stay as they are, unchecked"
+                : "no master is elected in maintenance";
+        moves.add(new Move(group.text(), masterOf(group), null, held, why));
+        warn(group, "Until `koi maintenance off`, there would be no failover of %s.");
+      }
+    }
+    return view(
+        "In maintenance nothing would move, and no script of the affected groups and nodes would"
+            + " run.");
+  }
+
+  private void add(GroupName group, Forecast.Outcome outcome, Situation after, boolean killed) {
+    String from = masterOf(group);
+    GroupState state = at.agreed().group(group);
+    switch (outcome) {
+      case Forecast.Granted granted -> {
+        boolean back = state.isHeldBy(granted.to());
+        String text = English.of(granted.why(), this::name);
+        String why = text.substring(text.indexOf(": ", text.indexOf(" granted to ")) + 2);
+        moves.add(new Move(group.text(), from, back ? null : name(granted.to()), back, why));
+        caveats(group, granted, killed);
+      }
+      case Forecast.Vacant(Obstacle obstacle) -> {
+        moves.add(new Move(group.text(), from, null, false, English.of(obstacle, this::name)));
+        if (obstacle instanceof Obstacle.DataAtRisk risk) {
+          warnings.add(
+              group
+                  + " would wait for a replica: "
+                  + ReplicaProblems.advice(group, risk.blocker())
+                  + ".");
+        } else {
+          warn(group, "No master would be left for %s.");
+        }
+      }
+      case Forecast.Kept _ -> {
+        moves.add(new Move(group.text(), from, null, !killed, whyKept(group, after, killed)));
+        if (killed) {
+          warn(group, "No master would be left for %s.");
+        }
+      }
+    }
+  }
+
+  private void caveats(GroupName group, Forecast.Granted granted, boolean killed) {
+    Holder holder = at.agreed().group(group).holder();
+    if (killed && holder != null && holder.timing().kind() == GroupClass.FENCE) {
+      warn(group, "The node would have to be fenced before %s can move.");
+    }
+    if (granted.why() instanceof ElectorReason.Granted g) {
+      boolean byLoad =
+          g.because() == Preference.FEWEST_MASTERS || g.because() == Preference.LONGEST_UP;
+      if (byLoad && holder != null && isBalanced(holder.node())) {
+        warn(group, "The targets of %s depend on the order in which the groups become free.");
+      }
+    } else if (killed) {
+      warn(
+          group,
+          "For %s the positions at the time of the failure decide; these are the last ones seen.");
+    } else {
+      warn(
+          group,
+          "For %s this assumes that the standbys catch up; a move is undone if its target does"
+              + " not.");
+    }
+    GroupSpec spec = at.agreed().spec().group(group);
+    if (granted.why() instanceof ElectorReason.Granted g
+        && g.because() == Preference.NAMED
+        && spec != null
+        && spec.failback() != null
+        && !spec.prefer().isEmpty()
+        && !spec.prefer().getFirst().equals(cluster.nameOf(granted.to()))) {
+      warn(group, "Failback would later return %s to a preferred node.");
+    }
+  }
+
+  private boolean isBalanced(NodeId from) {
+    return Forecast.heldBy(at, from).size() > 1;
+  }
+
+  private String whyKept(GroupName group, Situation after, boolean killed) {
+    GroupState state = at.agreed().group(group);
+    if (at.agreed().maintenance(group)) {
+      return "the group is in maintenance, and does not move";
+    }
+    if (killed || state.unconfirmed()) {
+      return "its lease does not end by time: the node must return, or `koi confirm-dead` must be"
+          + " given";
+    }
+    if (state.holder() != null
+        && !after.agreed().spec().drained().contains(state.holder().node())) {
+      return "it is there already";
+    }
+    if (state.replicas() != null && state.replicas().required() == 0) {
+      return "acknowledged writes may be on the master alone";
+    }
+    return "no other node can take it; `koi why " + group + "` says why";
+  }
+
+  private String count() {
+    long moved = moves.stream().filter(move -> move.to() != null).count();
+    long stay = moves.stream().filter(Move::stays).count();
+    long lost = moves.size() - moved - stay;
+    List<String> parts = new ArrayList<>();
+    if (moved > 0) {
+      parts.add(groups(moved) + " would move");
+    }
+    if (stay > 0) {
+      parts.add(groups(stay) + " would stay");
+    }
+    if (lost > 0) {
+      parts.add(groups(lost) + " would have no master");
+    }
+    return parts.isEmpty() ? "no group would move" : String.join(" and ", parts);
+  }
+
+  private static String groups(long count) {
+    return count == 1 ? "1 group" : count + " groups";
+  }
+
+  private void warn(GroupName group, String text) {
+    ofGroups.computeIfAbsent(text, _ -> new ArrayList<>()).add(group);
+  }
+
+  private Response view(String summary) {
+    List<String> all = new ArrayList<>();
+    ofGroups.forEach((text, groups) -> all.add(text.formatted(GroupNames.list(groups))));
+    all.addAll(warnings);
+    return Response.simulate(new SimulationView(SimulationView.VERSION, summary, moves, all));
+  }
+
+  private @Nullable String masterOf(GroupName group) {
+    Holder holder = at.agreed().group(group).holder();
+    return holder == null ? null : name(holder.node());
+  }
+
+  private String name(NodeId node) {
+    return cluster.nameOf(node).text();
+  }
+}

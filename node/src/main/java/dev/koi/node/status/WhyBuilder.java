@@ -1,0 +1,245 @@
+package dev.koi.node.status;
+
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.elector.Candidates;
+import dev.koi.core.elector.Elector;
+import dev.koi.core.elector.GroupReplicas;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Heard;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Held;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.reason.ElectorReason.Obstacle;
+import dev.koi.core.reason.English;
+import dev.koi.core.status.Groups;
+import dev.koi.core.time.Moment;
+import dev.koi.node.events.FailoverRecorder;
+import dev.koi.node.port.Clock;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.api.StatusView.Problem;
+import dev.koi.wire.api.WhyView;
+import dev.koi.wire.api.WhyView.Blocker;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Answers {@code koi why}. */
+public final class WhyBuilder {
+
+  private final ClusterView cluster;
+  private final ProblemList problems;
+  private final FailoverRecorder recorder;
+
+  public WhyBuilder(ClusterView cluster, Clock clock, FailoverRecorder recorder) {
+    this.cluster = cluster;
+    this.problems = new ProblemList(cluster, clock);
+    this.recorder = recorder;
+  }
+
+  /** About one group, or all if it is null. */
+  public Response response(@Nullable String group, Moment now) {
+    Situation at = cluster.situation(now);
+    Response unknown = at == null ? null : GroupNames.unknown(cluster, group);
+    if (unknown != null) {
+      return unknown;
+    }
+    SortedSet<GroupName> names = new TreeSet<>();
+    if (group != null) {
+      names.add(new GroupName(group));
+    } else {
+      names.addAll(Groups.inUse(cluster.agreed(), cluster.heard()));
+    }
+    if (at == null && names.isEmpty()) {
+      names.add(GroupName.DEFAULT);
+    }
+    List<WhyView.Group> groups =
+        names.stream()
+            .map(name -> at == null ? withoutLeader(name, now) : explain(name, at))
+            .toList();
+    return Response.why(new WhyView(WhyView.VERSION, groups));
+  }
+
+  private WhyView.Group withoutLeader(GroupName name, Moment now) {
+    String self = cluster.self().settings().name().text();
+    if (cluster.leader() != null && cluster.hearsLeader(now)) {
+      String leader = cluster.nameOf(cluster.leader()).text();
+      Blocker blocker =
+          new Blocker(
+              "The leader did not answer in time", "ask again, or run `koi why` on " + leader);
+      return new WhyView.Group(
+          name.text(),
+          null,
+          "Only the leader, " + leader + ", can tell.",
+          List.of(),
+          List.of(blocker));
+    }
+    List<NodeName> heard =
+        cluster.heard().freshElectors(now, cluster.self().patience()).stream()
+            .map(peer -> peer.card().name())
+            .sorted()
+            .toList();
+    Blocker blocker =
+        new Blocker(
+            "No leader: %s hears these electors: %s"
+                .formatted(self, heard.isEmpty() ? "none" : GroupNames.list(heard)),
+            "start koinode on the other electors, or repair the network to them; `koi status` lists"
+                + " them");
+    String why =
+        "%s hears no leader. Without one no node is promoted, and a master demotes when its lease ends."
+                .formatted(self)
+            + " If only this node is cut off, the others may have a master.";
+    return new WhyView.Group(name.text(), null, why, List.of(), List.of(blocker));
+  }
+
+  private WhyView.Group explain(GroupName name, Situation at) {
+    GroupState state = at.agreed().group(name);
+    Holder holder = state.holder();
+    Held.Phase phase = phase(name, at);
+    List<WhyView.Node> nodes = nodes(name, at, phase);
+    List<Blocker> blockers = new ArrayList<>();
+    if (!cluster.isQuorateLeader(at.now())) {
+      blockers.add(
+          new Blocker(
+              "The leader has no quorum, so it renews and grants no lease",
+              "start koinode on the other electors, or repair the network to them"));
+    }
+    problems
+        .ofGroups(new TreeSet<>(List.of(name)), at.now())
+        .forEach(p -> blockers.add(blocker(p)));
+    if (holder == null) {
+      Obstacle obstacle = Elector.obstacle(at, name);
+      String why =
+          obstacle == null
+              ? "No master: one is being chosen."
+              : "No master: " + English.of(obstacle, id -> cluster.nameOf(id).text()) + ".";
+      String next = obstacle == null ? null : command(name, obstacle);
+      if (next != null) {
+        blockers.replaceAll(
+            b -> b.text().contains(" no master: ") ? new Blocker(b.text(), next) : b);
+      }
+      return new WhyView.Group(name.text(), null, why, nodes, blockers);
+    }
+    String node = cluster.nameOf(holder.node()).text();
+    if (at.agreed().maintenance(name) && !at.agreed().spec().groupMaintenance().containsKey(name)) {
+      String scope = at.agreed().maintenance() ? "" : " --node " + node;
+      blockers.add(
+          new Blocker(
+              "In maintenance: the group does not fail over",
+              "run `koi maintenance off" + scope + "`"));
+    }
+    GroupReplicas replicas = GroupReplicas.of(name, at);
+    if (replicas != null) {
+      replicas.risks().forEach(risk -> blockers.add(blocker(ReplicaProblems.problem(name, risk))));
+    }
+    if (nodes.stream().noneMatch(other -> other.eligible() && !other.node().equals(node))) {
+      blockers.add(
+          new Blocker(
+              "No other node could take over if " + node + " failed",
+              "make a standby eligible; the list of nodes says what each one lacks"));
+    }
+    String master = phase == Held.Phase.PROMOTED ? node : null;
+    return new WhyView.Group(name.text(), master, held(name, state, node, phase), nodes, blockers);
+  }
+
+  private String held(GroupName name, GroupState state, String node, Held.@Nullable Phase phase) {
+    String now =
+        switch (phase) {
+          case null -> "No master is known: %s holds the lease, but does not report it.";
+          case GRANTED, PROMOTING -> "No master yet: %s is being promoted.";
+          case PROMOTED -> "%s is master.";
+          case DEMOTING -> "No master: %s is being demoted.";
+          case UNCONFIRMED -> "No master: the demotion of %s is not confirmed.";
+        };
+    String grant = recorder.grantOf(name, state.epoch());
+    return now.formatted(node)
+        + (grant == null
+            ? " Its grant is older than the events that the leader knows."
+            : " The group was " + grant + ".");
+  }
+
+  /** Null if there is no holder, or it is silent or does not say that it holds the epoch. */
+  private static Held.@Nullable Phase phase(GroupName name, Situation at) {
+    GroupState state = at.agreed().group(name);
+    Peer peer = state.holder() == null ? null : at.heard().peer(state.holder().incarnation());
+    boolean heard =
+        peer != null && peer.isFresh(at.now(), Heard.patience(at.settings().heartbeat()));
+    GroupReport report = peer != null && heard ? peer.group(name) : null;
+    Held held = report == null ? null : report.held();
+    return held != null && held.epoch().equals(state.epoch()) ? held.phase() : null;
+  }
+
+  private List<WhyView.Node> nodes(GroupName name, Situation at, Held.@Nullable Phase phase) {
+    GroupState state = at.agreed().group(name);
+    GroupSpec spec = at.agreed().spec().group(name);
+    Candidates candidates = new Candidates(at);
+    List<WhyView.Node> nodes = new ArrayList<>();
+    for (Peer peer : at.heard().peers().values()) {
+      if (problems.isReplaced(peer, at.now())) {
+        continue;
+      }
+      String node = peer.card().name().text();
+      Fitness fitness = candidates.fitness(peer, name);
+      if (state.isHeldBy(peer.id()) && phase != null) {
+        boolean master = phase == Held.Phase.PROMOTED;
+        nodes.add(
+            new WhyView.Node(node, master, master ? "it is the master" : "it holds the lease"));
+      } else if (fitness instanceof Fitness.NoReport
+          && !Groups.isStarting(at.agreed(), peer, at.now())) {
+        nodes.add(new WhyView.Node(node, false, "it does not have this group"));
+      } else {
+        String more =
+            state.holder() != null && Candidates.mayServe(fitness) ? standby(name, spec, peer) : "";
+        nodes.add(new WhyView.Node(node, Candidates.mayServe(fitness), English.of(fitness) + more));
+      }
+    }
+    for (NodeName listed : spec == null ? List.<NodeName>of() : spec.runners()) {
+      if (at.heard().named(listed.text()).isEmpty()) {
+        nodes.add(new WhyView.Node(listed.text(), false, English.of(new Fitness.NotHeard())));
+      }
+    }
+    nodes.sort(Comparator.comparing(WhyView.Node::node));
+    return nodes;
+  }
+
+  /** Why an eligible node is not the master. */
+  private String standby(GroupName name, @Nullable GroupSpec spec, Peer peer) {
+    Holder holder = cluster.agreed().group(name).holder();
+    int own = spec == null ? -1 : spec.prefer().indexOf(peer.card().name());
+    int ofHolder =
+        spec == null || holder == null ? -1 : spec.prefer().indexOf(cluster.nameOf(holder.node()));
+    if (spec == null || own < 0 || (ofHolder >= 0 && ofHolder < own)) {
+      return "; a working master is not replaced";
+    }
+    return spec.failback() == null
+        ? "; preferred, but failback is off (koi move %s %s moves it)"
+            .formatted(name, peer.card().name())
+        : "; preferred, so the group returns to it after the failback delay";
+  }
+
+  /** The command for the obstacles that status names only within its text; null for the others. */
+  private static @Nullable String command(GroupName name, Obstacle obstacle) {
+    if (obstacle instanceof Obstacle.Manual) {
+      return "run `koi elect" + GroupNames.option(name) + "`";
+    }
+    if (obstacle instanceof Obstacle.Maintenance) {
+      return "run `koi maintenance off`";
+    }
+    if (obstacle instanceof Obstacle.GroupMaintenance) {
+      return "run `koi maintenance off --group " + name + "`";
+    }
+    return obstacle instanceof Obstacle.NotRun ? "run `koi package run " + name + "`" : null;
+  }
+
+  private static Blocker blocker(Problem problem) {
+    return new Blocker(
+        (problem.node() == null ? "" : problem.node() + ": ") + problem.text(), problem.next());
+  }
+}

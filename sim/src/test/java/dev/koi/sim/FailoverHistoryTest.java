@@ -1,0 +1,147 @@
+package dev.koi.sim;
+
+import static dev.koi.sim.GroupCluster.section;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.ExplainRequest;
+import dev.koi.wire.api.FailoversView.Failover;
+import dev.koi.wire.api.FailoversView.Step;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.WhyView;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** {@code koi failovers} and {@code koi why} on whole daemons. */
+class FailoverHistoryTest {
+
+  private final GroupCluster cluster = new GroupCluster(section("web", "prefer \"a, b, c\""));
+
+  @Test
+  void eachCauseIsExplainedWithItsSteps() {
+    cluster.settle();
+    assertThat(failovers("a")).as("the first master replaces none").isEmpty();
+
+    cluster.order(Request.ofGroup(Command.MOVE, "web", "c").by("alice"));
+    cluster.world.pass(Duration.ofMillis(50));
+    Failover move = failovers("b").getFirst();
+    assertThat(move)
+        .extracting(Failover::cause, Failover::planned, Failover::from, Failover::to, Failover::by)
+        .containsExactly("move", true, "a", "c", "alice on a");
+    assertThat(move.steps())
+        .extracting(Step::name, Step::node, Step::service)
+        .containsSubsequence(
+            tuple("demotion", "a", null),
+            tuple("demote", "a", "s"),
+            tuple("grant", "c", null),
+            tuple("promotion", "c", null),
+            tuple("promote", "c", "s"));
+
+    cluster.node("c").crash();
+    cluster.settle();
+    Failover crash = failovers("a").getFirst();
+    assertThat(crash)
+        .extracting(Failover::cause, Failover::planned, Failover::to, Failover::by)
+        .containsExactly("node-lost", false, "a", null);
+    assertThat(crash.steps())
+        .extracting(Step::name)
+        .containsSubsequence("detection", "lease wait", "grant", "promotion");
+    assertThat(crash.steps())
+        .allMatch(step -> step.startMillis() + step.durationMillis() <= crash.outageMillis());
+    assertThat(failovers("b")).hasSize(2);
+  }
+
+  @Test
+  void aFailedServiceAndAFailedPromotionAreOneFailover() {
+    ScriptFaults onA = ScriptFaults.on(cluster, "a");
+    ScriptFaults onB = ScriptFaults.on(cluster, "b");
+    cluster.move("web", "a");
+    int before = failovers("c").size();
+
+    onB.failing = "/promote";
+    onA.failing = "/status";
+    cluster.world.pass(Duration.ofSeconds(15));
+
+    assertThat(failovers("c")).hasSize(before + 1);
+    Failover failover = failovers("c").getFirst();
+    assertThat(failover.cause()).isEqualTo("service-failed");
+    assertThat(failover.why()).contains("s status failed");
+    assertThat(failover.to()).isEqualTo("c");
+    assertThat(failover.steps())
+        .extracting(Step::name, Step::node, Step::failed, Step::output)
+        .contains(tuple("promote", "b", true, "exit code 1"));
+  }
+
+  @Test
+  void theHistorySurvivesTheRestartOfAllAndReachesANodeThatWasDown() {
+    cluster.settle();
+    cluster.node("c").crash();
+    cluster.settle();
+    cluster.move("web", "b");
+    cluster.order(Request.ofGroup(Command.DEMOTE, "web", null));
+    cluster.settle();
+    List<Failover> known = failovers("a");
+    assertThat(known)
+        .extracting(Failover::cause, Failover::to)
+        .containsExactly(tuple("demote", null), tuple("move", "b"));
+
+    List.of("a", "b").forEach(node -> cluster.node(node).crash());
+    List.of("a", "b", "c").forEach(this::start);
+    assertThat(failovers("a")).isEqualTo(known);
+    assertThat(failovers("c"))
+        .extracting(Failover::id)
+        .containsExactly(known.get(0).id(), known.get(1).id());
+
+    cluster.order(Request.ofGroup(Command.ELECT, "web", null));
+    cluster.settle();
+    assertThat(failovers("c")).hasSize(2).allMatch(f -> f.to() != null && f.outageMillis() != null);
+  }
+
+  @Test
+  void whyNamesTheReasonTheOthersAndWhatClearsABlocker() {
+    cluster.settle();
+    cluster.move("web", "b");
+    cluster.order(Request.about(Command.DRAIN, "c"));
+    WhyView.Group web = why();
+    assertThat(web.why()).isEqualTo("b is master. The group was granted to b: it was named.");
+    assertThat(web.nodes())
+        .extracting(WhyView.Node::eligible, WhyView.Node::reason)
+        .containsExactly(
+            tuple(true, "ready; preferred, but failback is off (koi move web a moves it)"),
+            tuple(true, "it is the master"),
+            tuple(false, "drained (koi undrain ends it)"));
+    assertThat(web.blockers()).isEmpty();
+
+    cluster.order(Request.ofGroup(Command.DEMOTE, "web", null));
+    assertThat(why().master()).isNull();
+    assertThat(why().blockers())
+        .extracting(WhyView.Blocker::next)
+        .containsExactly("run `koi elect --group web`");
+
+    List.of("b", "c").forEach(node -> cluster.node(node).crash());
+    cluster.settle();
+    assertThat(why().why()).contains("a hears no leader");
+    assertThat(why().blockers().getFirst().next()).contains("start koinode");
+  }
+
+  private void start(String node) {
+    cluster.node(node).powerOn();
+    cluster.node(node).startDaemon();
+    cluster.settle();
+  }
+
+  private WhyView.Group why() {
+    return requireNonNull(cluster.ask(Request.ofGroup(Command.WHY, "web", null)).why())
+        .groups()
+        .getFirst();
+  }
+
+  private List<Failover> failovers(String node) {
+    Request request =
+        Request.ofExplain(Command.FAILOVERS, "web", null, new ExplainRequest(10, null));
+    return requireNonNull(cluster.await(cluster.send(node, request)).failovers()).failovers();
+  }
+}
