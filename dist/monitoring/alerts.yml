@@ -36,8 +36,11 @@ groups:
       - alert: KoiFrequentFailovers
         expr: |
           max by (job, group) (
-            sum by (job, instance, group) (increase(koi_failovers_total{planned="false"}[30m]))
-          ) > 2.5
+            sum by (job, instance, group) (
+              koi_failovers_total{planned="false"}
+              - (koi_failovers_total offset 30m or koi_failovers_total * 0)
+            )
+          ) >= 3
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.group }} failed over three times or more in 30 minutes"

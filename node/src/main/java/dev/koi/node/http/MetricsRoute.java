@@ -3,6 +3,8 @@ package dev.koi.node.http;
 import dev.koi.node.metrics.MeasurementQueue;
 import dev.koi.node.metrics.Metrics;
 import dev.koi.wire.api.Command;
+import dev.koi.wire.api.ExplainRequest;
+import dev.koi.wire.api.FailoversView;
 import dev.koi.wire.api.LeaseView;
 import dev.koi.wire.api.LocalView;
 import dev.koi.wire.api.Request;
@@ -22,10 +24,16 @@ final class MetricsRoute {
   private static final Duration LIMIT = Duration.ofSeconds(3);
   private static final long DRAIN_SECONDS = 1;
 
+  /** A failover may reach the history this much later than the status. */
+  private static final Duration HISTORY_DELAY = Duration.ofSeconds(5);
+
   private final DaemonClient daemon;
   private final MeasurementQueue measurements;
   private final Metrics metrics = new Metrics();
   private final SharedRounds<String, HttpAnswer.Whole> scrapes;
+  private List<String> counted = List.of();
+  private Instant readHistoryUntil = Instant.MIN;
+  private boolean historyIsCounted;
 
   MetricsRoute(
       DaemonClient daemon, MeasurementQueue measurements, ScheduledExecutorService thread) {
@@ -48,7 +56,32 @@ final class MetricsRoute {
     CompletableFuture<DaemonAnswer> own = daemon.ask(Request.of(Command.LOCAL), LIMIT);
     return daemon
         .ask(Request.of(Command.STATUS).summarized(), LIMIT)
-        .thenCompose(status -> own.thenCompose(local -> complete(status, local)));
+        .thenCompose(status -> countFailovers(status).thenCompose(_ -> own).thenCompose(local -> complete(status, local)));
+  }
+
+  /** The history is large, so it is read only when an epoch or a master has changed. */
+  private CompletableFuture<?> countFailovers(DaemonAnswer answer) {
+    StatusView status = answer.response().status();
+    List<String> masters =
+        status == null ? counted : status.groups().stream().map(g -> g.epoch() + " " + g.phase()).toList();
+    if (!masters.equals(counted)) {
+      counted = masters;
+      readHistoryUntil = Instant.now().plus(HISTORY_DELAY);
+    } else if (historyIsCounted) {
+      return CompletableFuture.completedFuture(answer);
+    }
+    boolean last = Instant.now().isAfter(readHistoryUntil);
+    ExplainRequest which = new ExplainRequest(Math.min(ExplainRequest.MOST, 50 + masters.size()), null);
+    return daemon
+        .ask(Request.ofExplain(Command.FAILOVERS, null, null, which), LIMIT)
+        .thenAccept(
+            reply -> {
+              FailoversView history = reply.response().failovers();
+              historyIsCounted = last && history != null;
+              if (history != null) {
+                metrics.record(history);
+              }
+            });
   }
 
   private CompletableFuture<HttpAnswer.Whole> complete(DaemonAnswer answer, DaemonAnswer own) {

@@ -1,6 +1,8 @@
 package dev.koi.node.metrics;
 
 import dev.koi.node.port.Measurements;
+import dev.koi.wire.api.ExplainRequest;
+import dev.koi.wire.api.FailoversView;
 import dev.koi.wire.api.LeaseView;
 import dev.koi.wire.api.StatusView;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -13,7 +15,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 
 /** The counters and histograms of this process, and the text of a scrape. */
 public final class Metrics {
@@ -45,6 +49,28 @@ public final class Metrics {
       histogram("koi_fsync_duration_seconds", "Flushes of this node's journal.", DISK_BUCKETS);
   private final Counter elections =
       counter("koi_elections_total", "Elections that this node has won.");
+  private final Counter failovers =
+      counter("koi_failovers_total", "Changes of master since this daemon started.", "group", "cause", "planned");
+  private final Counter outages =
+      counter("koi_failover_outage_seconds_total", "The time without a master in those changes.", "group");
+  private final SequencedSet<String> countedFailovers = new LinkedHashSet<>();
+  private final Instant started = Instant.now();
+
+  /** Counts each failover of the history once, when it has ended. */
+  public void record(FailoversView history) {
+    for (FailoversView.Failover failover : history.failovers().reversed()) {
+      Long millis = failover.outageMillis();
+      if (millis != null
+          && failover.began().plusMillis(millis).isAfter(started)
+          && countedFailovers.add(failover.id())) {
+        failovers.labelValues(failover.group(), failover.cause(), Boolean.toString(failover.planned())).inc();
+        outages.labelValues(failover.group()).inc(Math.max(0, millis) / 1e3);
+      }
+    }
+    while (countedFailovers.size() > 2 * ExplainRequest.MOST) {
+      countedFailovers.removeFirst();
+    }
+  }
 
   public void record(Measurements.Measurement measurement) {
     switch (measurement) {
@@ -60,6 +86,7 @@ public final class Metrics {
 
   /** In the Prometheus text format. */
   public byte[] text(String node, StatusView status, List<LeaseView> leases, Instant now) {
+    status.groups().forEach(group -> outages.initLabelValues(group.name()));
     MetricSnapshots.Builder all = MetricSnapshots.builder();
     registry.scrape().forEach(all::metricSnapshot);
     new StateGauges(node, status, leases, now).snapshots().forEach(all::metricSnapshot);

@@ -29,7 +29,12 @@ function entry(failover, newest) {
     "details",
     (opened.get(failover.id) ?? newest) ? { open: "" } : {},
     summary,
-    element("p", {}, ...message(failover.why), failover.by && ` Ordered by ${failover.by}.`),
+    element(
+      "p",
+      {},
+      ...message(failover.why),
+      failover.by && ` Ordered by ${failover.by}${failover.reason ? `: ${failover.reason}` : "."}`,
+    ),
     timeline(failover.steps),
   );
   summary.addEventListener("click", () => opened.set(failover.id, !details.hasAttribute("open")));

@@ -68,6 +68,7 @@ interface Failover {
   outageMillis: number | null;
   why: string;
   by: string | null;
+  reason: string | null;
   steps: Step[];
 }
 interface ClusterEvent {
