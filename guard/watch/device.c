@@ -25,8 +25,13 @@ static int device = -1;
 static const char *unfit(void) { return NULL; }
 /* RUN_DIR/timeouts has the least and the most that it accepts; RUN_DIR/timeout gets what is set. */
 static int timeout_now = 30;
-static int get_timeout(void) { return timeout_now; }
-static int set_timeout(int seconds) {
+static bool counts_twice(void) { /* RUN_DIR/twice says so */
+  char path[PATH_MAX + 16];
+  snprintf(path, sizeof path, "%s/twice", run_dir);
+  return access(path, F_OK) == 0;
+}
+static int get_countdown(void) { return timeout_now; }
+static int set_countdown(int seconds) {
   char path[PATH_MAX + 16], text[32] = "";
   int least = 0, most = INT_MAX;
   snprintf(path, sizeof path, "%s/timeouts", run_dir);
@@ -57,14 +62,33 @@ static const char *unfit(void) {
   if (file >= 0) close(file);
   return !known ? "nobody says whether it has nowayout" : said == '1' ? NULL : "it is without nowayout";
 }
-/* Both return the timeout in force, or -1. To set it feeds the device. */
-static int get_timeout(void) {
+/* Intel's TCO timer can reset the machine only when it expires for the second time. */
+static bool counts_twice(void) {
+  struct watchdog_info info = {0};
+  if (ioctl(device, WDIOC_GETSUPPORT, &info) != 0) return false;
+  return strncmp((const char *) info.identity, "iTCO_wdt", sizeof info.identity) == 0;
+}
+/* Both return the driver's timeout in force, or -1. To set it feeds the device. */
+static int get_countdown(void) {
   int seconds = 0;
   return ioctl(device, WDIOC_GETTIMEOUT, &seconds) == 0 ? seconds : -1;
 }
-static int set_timeout(int seconds) { return ioctl(device, WDIOC_SETTIMEOUT, &seconds) == 0 ? seconds : -1; }
+static int set_countdown(int seconds) {
+  return ioctl(device, WDIOC_SETTIMEOUT, &seconds) == 0 ? seconds : -1;
+}
 static int open_device(void) { return open(device_path, O_WRONLY | O_NONBLOCK | O_CLOEXEC); }
 #endif
+
+/* Both return the time from the last feeding to the reset, or -1. */
+static int get_timeout(void) {
+  int seconds = get_countdown();
+  return seconds > 0 && counts_twice() ? 2 * seconds : seconds;
+}
+static int set_timeout(int seconds) {
+  if (!counts_twice()) return set_countdown(seconds);
+  int half = seconds < 2 ? -1 : set_countdown(seconds / 2);
+  return half < 0 ? -1 : 2 * half;
+}
 
 void complain(const char *trouble) {
   static char last[256];

@@ -40,6 +40,12 @@ class WatchdogTimeoutTest(GuardCase):
         self.assertIn(b"rejects a timeout of 1 s; the shortest that it accepts is 3 s", said[0])
         self.assertEqual((1, "30"), (self.board.get("slow"), self.timeout.read_text()))
 
+    def test_a_device_that_counts_twice_gets_half_of_the_timeout(self):
+        (self.folder / "twice").touch()
+        self.begin_with(15)
+        self.eventually(lambda: self.timeout.exists() and self.timeout.read_text() == "7", "it is set")
+        self.assertEqual(0, self.board.get("slow"))
+
     def test_after_a_clean_stop_it_leaves_only_at_the_final_shutdown_with_the_longest_timeout(self):
         self.begin_with(5)
         self.board.set("end", 1)

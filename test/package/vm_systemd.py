@@ -117,14 +117,14 @@ class SystemdTest(unittest.TestCase):
         code, said = self.vm.attempt("koi config check")
         with self.subTest("config check"):
             self.assertEqual(1, code, said)
-            self.assertIn("(iTCO_wdt) rejects a timeout of 1 s. Set watchdog.timeout to 5s", said)
+            self.assertIn("(iTCO_wdt) rejects a timeout of 1 s. Set watchdog.timeout to 10s", said)
 
         pid = self.vm.run(f"systemctl start koinode; kill -USR1 {MAIN_PID}; echo {MAIN_PID}").strip()
         self.vm.run("systemctl reload koinode")
         self.until('journalctl -u koinode | grep -q "rejects a timeout"')
         said = " ".join(self.vm.attempt("koi status -t 2m")[1].split())
         with self.subTest("status"):
-            self.assertIn("the shortest that it accepts is 3 s. Set watchdog.timeout to 3s", said)
+            self.assertIn("the shortest that it accepts is 6 s. Set watchdog.timeout to 6s", said)
 
         with self.subTest("real-time priority"):
             self.assertIn("SCHED_RR", self.vm.run(f"chrt -p {pid}"))

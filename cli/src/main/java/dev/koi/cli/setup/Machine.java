@@ -71,16 +71,19 @@ public record Machine(Path root) {
         : root.resolve("sys/dev/char/" + (number >> 8 & 0xfff) + ":" + (number & 0xff));
   }
 
-  /** Intel's driver does not publish its minimum, which is 3 to 5 s, depending on the chipset. */
+  /**
+   * Intel's driver does not publish its minimum, which is 3 to 5 s, depending on the chipset. Its timer
+   * counts twice before a reset, so the guards give it half of the timeout.
+   */
   private static @Nullable String rejectedTimeout(Path device, Path folder, long timeout) throws IOException {
     boolean intel = attribute(folder, "identity").equals("iTCO_wdt");
     String published = attribute(folder, "min_timeout");
-    long least = Math.max(published.matches("\\d{1,9}") ? Long.parseLong(published) : 0, intel ? 3 : 0);
+    long least = Math.max(published.matches("\\d{1,9}") ? Long.parseLong(published) : 0, intel ? 6 : 0);
     if (timeout >= least) {
       return null;
     }
     return "%s%s rejects a timeout of %d s. Set watchdog.timeout to %ds or more on every node"
-        .formatted(device, intel ? " (iTCO_wdt)" : "", timeout, Math.max(least, intel ? 5 : 0));
+        .formatted(device, intel ? " (iTCO_wdt)" : "", timeout, Math.max(least, intel ? 10 : 0));
   }
 
   /** Empty if this kernel does not have it. */

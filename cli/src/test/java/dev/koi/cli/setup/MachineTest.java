@@ -45,13 +45,13 @@ class MachineTest {
     write("sys/dev/char/1:3/identity", "iTCO_wdt\n");
     write("sys/dev/char/1:3/min_timeout", "0\n");
     assertThat(watchdog(Path.of("/dev/null")))
-        .endsWith("(iTCO_wdt) rejects a timeout of 1 s. Set watchdog.timeout to 5s or more on every node");
-    String longer = "group default { class watchdog }\nwatchdog { device /dev/null\ntimeout 5s }";
+        .endsWith("(iTCO_wdt) rejects a timeout of 1 s. Set watchdog.timeout to 10s or more on every node");
+    String longer = "group default { class watchdog }\nwatchdog { device /dev/null\ntimeout 6s }";
     assertThat(lacks(longer)).isNull();
     write("sys/dev/char/1:3/identity", "other\n");
     assertThat(watchdog(Path.of("/dev/null"))).isNull();
     write("sys/dev/char/1:3/min_timeout", "10\n");
-    assertThat(lacks(longer)).contains("rejects a timeout of 5 s. Set watchdog.timeout to 10s");
+    assertThat(lacks(longer)).contains("rejects a timeout of 6 s. Set watchdog.timeout to 10s");
   }
 
   private @Nullable String watchdog(Path device) {
