@@ -16,7 +16,7 @@ public interface Scripts {
   String LAUNCHER = "/proc/self/exe";
 
   /** As a label: the script's output is not logged. Its last lines are still reported. */
-  String UNLOGGED = "";
+  String UNLOGGED = "unlogged";
 
   /** Begins a script; exactly one {@link Event.Ended} of this id follows. */
   void launch(Launch launch);
