@@ -50,6 +50,7 @@ class BulkTest(StoreCase):
         table = run("ip", "netns", "exec", self.site.network.middle, "nft", "list", "table", "bridge", "mtu")
         return int(re.search(r"packets (\d+)", table)[1])
 
+    @slow
     def test_large_values_are_written_and_read_on_every_node_and_from_afar(self):
         self.settle()
         since = now()

@@ -6,7 +6,7 @@ import subprocess
 import sys
 import unittest
 
-from case import LONG_LEASE, PATIENCE, ClusterCase
+from case import LONG_LEASE, PATIENCE, ClusterCase, slow
 from machines import ROOT
 
 sys.path.insert(0, str(ROOT / "chaos"))
@@ -115,6 +115,7 @@ class ExecTest(ClusterCase):
         process.send_signal(signal.SIGTERM)
         self.assertEqual(9, process.wait(PATIENCE))
 
+    @slow
     def test_a_cgroup_that_it_makes_belongs_to_the_daemons_user(self):
         master = self.master()
         group = next((cgroups.mounted() / self.cgroup.name / master.name).glob("koi-*/default"))
@@ -163,6 +164,7 @@ class ExecTest(ClusterCase):
         self.assert_ended_before_next_promotion(epoch)
 
 
+@slow
 class WithoutCgroupsTest(ClusterCase):
     """`ip netns exec` hides cgroup v2."""
 

@@ -11,7 +11,7 @@ import time
 import unittest
 from pathlib import Path
 
-from case import LONG_LEASE, PATIENCE, PAUSE
+from case import LONG_LEASE, PATIENCE, PAUSE, slow
 from machines import ROOT
 
 MISSING = "xx_XX.UTF-8"
@@ -127,6 +127,7 @@ class LocaleTest(NodeCase):
         self.assertIn(b"argument 2 is not valid UTF-8", done.stderr)
 
 
+@slow
 class BackupTest(NodeCase):
     def test_a_full_store_with_wide_characters_is_restored(self):
         self.start()

@@ -121,6 +121,7 @@ class ScriptFilesTest(ClusterCase):
         self.master.kill_daemon()
         self.await_failover()
 
+    @slow
     def test_a_hung_check_and_an_ignored_entry_are_named(self):
         services = self.standby.folder / "etc/services"
         write(services / "postgres.sh", "#!/bin/sh\n")
@@ -131,6 +132,7 @@ class ScriptFilesTest(ClusterCase):
         self.await_problem(self.standby, "probe/status hangs")
         self.assertIn("postgres.sh is ignored", self.obeyed(self.standby, "config", "check"))
 
+    @slow
     def test_a_check_that_floods_and_says_stopped_is_slowed_down_and_fills_no_log(self):
         before = len(self.master.said())
         write(self.services / "loud/status", "#!/bin/sh\nyes | head -c 3000000\nexit 92\n")

@@ -3,7 +3,7 @@
 import itertools
 import threading
 
-from case import SLOW_TIER, also_quick, timing
+from case import SLOW_TIER, also_quick, timing, slow
 from store_case import FAST, StoreCase
 
 SLOW = True
@@ -37,6 +37,7 @@ class WordsTest(StoreCase):
         self.eventually(lambda: all(m.ask("local") for m in (a, b, c)) and self.leader(), "all, and a leader")
         self.same_answers((a, b, c))
 
+    @slow
     def test_who_watches_without_a_pause_leaves_room_for_the_orders_of_others(self):
         self.settle()
         self.set(self.site["a"], "changes", "often")
@@ -86,6 +87,7 @@ class Writer(threading.Thread):
         self.join()
 
 
+@slow
 class MembersTest(StoreCase):
     names = ("a", "b", "c", "d")
     rest = ""  # profile fast gives a handover 0.3 s, and beside the writer's JVMs that may be too short

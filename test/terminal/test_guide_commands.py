@@ -17,7 +17,7 @@ sys.path.insert(0, str(ROOT / "dist/demo"))
 sys.path.insert(0, str(ROOT / "test/cluster"))
 
 import cluster as demo  # noqa: E402 (found by the lines above)
-from case import LONG_LEASE, SLOW_TIER, also_quick  # noqa: E402
+from case import LONG_LEASE, SLOW_TIER, also_quick, slow  # noqa: E402
 from machines import LATE_GUARDS  # noqa: E402
 
 SLOW = True
@@ -82,6 +82,7 @@ class GuideCommandsTest(unittest.TestCase):
                               text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False,
                               stdin=subprocess.DEVNULL, timeout=120)
 
+    @slow
     def test_the_tutorial_of_lite_raft_works_in_the_words_of_koi(self):
         page = (ROOT / "docs/from-lite-raft.md").read_text(encoding="utf-8")
         script = re.search(r"```sh\n(.*?)```", page, re.DOTALL)[1]

@@ -6,11 +6,13 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each lease counts on clocks that run at nearly the same rate (SAFETY, Clocks). */
+@Tag("slow")
 class ClockRateTest {
 
   @ParameterizedTest

@@ -16,11 +16,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A machine is begun from a copy of a master's disk, as a clone or from a backup, while that one lives. */
+@Tag("slow")
 class CopiedDiskTest {
 
   private final Map<SimNode, byte[]> disks = new HashMap<>();

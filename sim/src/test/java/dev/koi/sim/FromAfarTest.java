@@ -21,11 +21,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who asks from afar, and daemons that answer: real ones, on a simulated network. */
+@Tag("slow")
 class FromAfarTest {
 
   private static final Request STATUS = Request.of(Command.STATUS);
