@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -144,7 +145,7 @@ final class HttpServer implements AutoCloseable {
     List<Configuration.Endpoint> wanted = configuration.api().listen();
     for (Configuration.Endpoint endpoint : List.copyOf(listeners.keySet())) {
       if (!wanted.contains(endpoint)) {
-        var _ = listeners.remove(endpoint).close();
+        var _ = Objects.requireNonNull(listeners.remove(endpoint)).close();
         log(endpoint.text(), Journal.Level.INFO, "HTTP no longer listens on " + endpoint.text());
       }
     }
