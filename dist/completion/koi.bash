@@ -6,6 +6,7 @@ _koi_value() {
   case $1 in
     --address) echo 'nothing' ;;
     --cluster-id) echo 'nothing' ;;
+    --drain) echo 'nodes' ;;
     --electors) echo 'nothing' ;;
     --expires) echo 'nothing' ;;
     --file) echo 'files' ;;
@@ -16,8 +17,10 @@ _koi_value() {
     --id) echo 'nothing' ;;
     --if-master) echo 'groups' ;;
     --keyfile) echo 'files' ;;
+    --kill) echo 'nodes' ;;
     --last-resort) echo 'words none reboot' ;;
     --loopback) echo 'nothing' ;;
+    --move) echo 'nothing' ;;
     --name) echo 'nothing' ;;
     --node) echo 'nodes' ;;
     --output) echo 'words text wide json' ;;
@@ -74,6 +77,8 @@ _koi_argument() {
     'koi member remove:0') echo 'nodes' ;;
     'koi member promote:0') echo 'nodes' ;;
     'koi member transfer:0') echo 'nodes' ;;
+    'koi why:0') echo 'groups' ;;
+    'koi failovers:0') echo 'nothing' ;;
     'koi group show:0') echo 'groups' ;;
     'koi move:0') echo 'groups' ;;
     'koi move:1') echo 'nodes' ;;
@@ -152,6 +157,9 @@ _koi_options() {
     'koi member promote') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi member transfer') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi tree') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi why') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi failovers') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi simulate') echo '-c --color -d --debug --drain -f --file --force --group -h --help -H --host --id --kill --maintenance --move -C --no-color --node -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi group') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi group list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi group show') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
@@ -203,7 +211,7 @@ _koi_options() {
 
 _koi_words() {
   case $1 in
-    'koi:0') echo 'local status promote demote elect start stop recover confirm-dead failures events maintenance reconfigure noop kv member tree group move replica drain undrain exec handover upgrade package config key backup restore force-new-cluster rejoin token init join join-token service version help' ;;
+    'koi:0') echo 'local status promote demote elect start stop recover confirm-dead failures events maintenance reconfigure noop kv member tree why failovers simulate group move replica drain undrain exec handover upgrade package config key backup restore force-new-cluster rejoin token init join join-token service version help' ;;
     'koi kv:0') echo 'get list set unset if cas watch export import' ;;
     'koi member:0') echo 'list add remove promote transfer' ;;
     'koi group:0') echo 'list show' ;;
@@ -230,7 +238,7 @@ _koi() {
       continue
     fi
     case "$place $word" in
-      'koi local' | 'koi status' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi start' | 'koi stop' | 'koi recover' | 'koi confirm-dead' | 'koi failures' | 'koi events' | 'koi maintenance' | 'koi reconfigure' | 'koi noop' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi tree' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi replica' | 'koi replica forget' | 'koi drain' | 'koi undrain' | 'koi exec' | 'koi handover' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi init' | 'koi join' | 'koi join-token' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service list' | 'koi service refresh' | 'koi version')
+      'koi local' | 'koi status' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi start' | 'koi stop' | 'koi recover' | 'koi confirm-dead' | 'koi failures' | 'koi events' | 'koi maintenance' | 'koi reconfigure' | 'koi noop' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi tree' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi replica' | 'koi replica forget' | 'koi drain' | 'koi undrain' | 'koi exec' | 'koi handover' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi init' | 'koi join' | 'koi join-token' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service list' | 'koi service refresh' | 'koi version')
         place="$place $word"
         continue
         ;;

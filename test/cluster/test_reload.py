@@ -283,7 +283,7 @@ class ReloadInAClusterTest(ClusterCase):
             other.configure(text)
             said = self.obeyed(self.site[master], "reconfigure", "-H", f"10.9.0.{number}")
             self.assertIn("the restart is under way: koi status shows its progress", said)
-            self.eventually(lambda: other.said().count("the inside begins anew"), "it does")
+            self.eventually(lambda: other.said().count("has changed: restarting the services"), "it does")
             self.settle()
 
     def test_a_master_whose_inside_restarts_hands_over(self):

@@ -18,11 +18,11 @@ final class Manual {
 
   /** What one wants to do: the order and the headings of the list in {@code koi --help}. */
   enum Purpose {
-    LOOK("See how things are"),
-    MASTER("Decide who is master"),
+    LOOK("Inspect the cluster"),
+    MASTER("Choose the master"),
     NODE("Work on nodes and services"),
     PACKAGE("Run failover packages"),
-    STORE("Keep keys and values that all nodes agree on"),
+    STORE("Use the replicated key-value store"),
     FILES("Write and check configurations and keys"),
     OTHER("About koi itself");
 
@@ -72,12 +72,12 @@ final class Manual {
   private static final Map<String, Page> PAGES = new LinkedHashMap<>();
 
   static {
-    page("koi", Purpose.OTHER, "Shows and steers a koi cluster: at most one master, always.",
-        "koi status  # how the cluster is, from any node",
+    page("koi", Purpose.OTHER, "Shows and controls a koi high-availability cluster.",
+        "koi status  # the state of the cluster, from any node",
         "koi promote b  # make node b the master, and wait until it is",
         "koi demote --reason 'new disk'  # no master until 'koi elect'",
         "koi -f ./b/koi.conf local  # ask the daemon of this configuration",
-        "koi -H 10.0.0.2 status  # ask a node from afar, with the key of koi.conf");
+        "koi -H 10.0.0.2 status  # ask a remote node, with the key of koi.conf");
     look();
     events();
     steer();
@@ -97,18 +97,18 @@ final class Manual {
             + " all were stopped by order. -o wide also shows the optional privileges that a node lacks."
             + " Of more than 8 groups it lists only those that need attention; -o wide lists all.",
         "koi status  # the verdict is also the exit code: 0 or 4",
-        "koi status -w  # look again every second",
+        "koi status -w  # refresh every second",
         "koi status b  # one node, with all of its services",
         "koi status --group db  # one group",
         "koi status -o json | jq -r '.groups[].master'  # for programs",
         "until koi status -C; do sleep 1; done");
     page("koi tree", Purpose.LOOK,
-        "Shows nodes and their services as a tree. What a service executes and whether it failed stands"
-            + " behind it. With more than 8 groups, services that are well and idle are counted;"
+        "Shows nodes and their services as a tree. Each service is followed by its running script and any"
+            + " failure. With more than 8 groups, services that are well and idle are counted;"
             + " -o wide lists them.",
         "koi tree");
     page("koi local", Purpose.LOOK,
-        "Shows what this daemon is and does. It answers also when it hears nobody else.",
+        "Shows the state of this daemon. It answers even when no other node is reachable.",
         "koi local",
         "koi local -o json | jq -r .state");
     page("koi failures", Purpose.LOOK, "Shows the last ten failures of services: when, where, what.",
@@ -119,14 +119,14 @@ final class Manual {
   private static void events() {
     page("koi events", Purpose.LOOK,
         "Shows what happened in the cluster, and why. The last 50 events: leaders lost and"
-            + " elected, who was given a group and why, promotions and demotions with their duration,"
-            + " scripts that failed, nodes that fell silent, orders and who gave them. Those of all"
-            + " nodes are one timeline, by the clock of the node that is asked; with a NODE only what"
-            + " happened there or is about it. A time with ~ behind it became known late, as that node"
-            + " was cut off: its place is not certain. Behind 'events' -f follows, so the configuration"
-            + " is --file there.",
+            + " elected, which node was granted a group and why, promotions and demotions with their"
+            + " duration,"
+            + " scripts that failed, nodes that fell silent, orders and who gave them. The events of all"
+            + " nodes form one timeline, by the clock of the queried node; with a NODE, only events on or"
+            + " about that node. A time followed by ~ is approximate, because that node was cut off. Here"
+            + " -f means --follow; use --file for the configuration.",
         "koi events",
-        "koi events -f  # and go on with what happens, until Ctrl-C",
+        "koi events -f  # keep printing new events until Ctrl-C",
         "koi events b --since 10m  # what happened at b, or is about it, in ten minutes",
         "koi events -n 1000 -o json | jq -r 'select(.what == \"granted\") | .why'");
   }
@@ -137,50 +137,50 @@ final class Manual {
             + " confirmed; ends manual mode; waits until it is done.",
         "koi promote b --reason 'kernel update on a'",
         "koi promote b --group db",
-        "koi promote b --timeout 2m  # give up waiting after 2 minutes; it goes on");
+        "koi promote b --timeout 2m  # give up waiting after 2 minutes; the move continues");
     page("koi demote", Purpose.MASTER,
-        "Demotes the master. Nobody is elected (manual mode) until 'koi elect' or 'koi promote'.",
+        "Demotes the master. No master is elected (manual mode) until 'koi elect' or 'koi promote'.",
         "koi demote --reason 'restore from backup'");
     page("koi elect", Purpose.MASTER, "Leaves manual mode: a master is elected.", "koi elect");
     page("koi start", Purpose.NODE,
-        "Starts the services that 'koi stop' stopped. Of the asked node, or of NODE.",
+        "Starts the services that 'koi stop' stopped. Acts on this node, or on NODE.",
         "koi start",
         "koi start b");
     page("koi stop", Purpose.NODE,
-        "Demotes and stops the services. Of the asked node, or of NODE; another node becomes master if it was"
-            + " one. They stay so, also when its daemon starts again, until 'koi start'.",
+        "Demotes and stops the services. Acts on this node, or on NODE; if it was master, another node"
+            + " takes over. They stay stopped until 'koi start', even if the daemon restarts.",
         "koi stop b --reason 'new disk'");
     page("koi recover", Purpose.NODE,
-        "Forgets failures and tries again at once. Without NODE those of every failed node. Like every order,"
+        "Clears failures and retries at once. Without NODE it acts on every failed node. Like every order,"
             + " it prints on standard error what it waits for once it has taken 2 s, except with -o json.",
         "koi recover",
         "koi recover b");
     page("koi confirm-dead", Purpose.NODE,
-        "Says that a node is down for good. For a machine that burnt, was wiped or stolen, when 'koi status'"
-            + " names this command: the node held the group when it fell silent, and time alone does not say"
-            + " that it is not master any more. Refused while anybody hears the node. If what it ran still"
-            + " runs there will be two masters: look first, or pull the plug.",
+        "Confirms that a node is permanently down. Use it for a destroyed, wiped or stolen machine when"
+            + " 'koi status' names this command: the node held the group when it became unreachable, and"
+            + " its demotion is not confirmed. Refused while any node hears it. If its services are still"
+            + " running there will be two masters: check first, or power it off.",
         "koi confirm-dead b --reason 'power supply burnt, unplugged'",
-        "koi confirm-dead b --yes --reason 'wiped'  # in a script, where nobody can be asked");
+        "koi confirm-dead b --yes --reason 'wiped'  # in a script, without a prompt");
     page("koi maintenance", Purpose.NODE,
-        "Switches maintenance of the cluster, a group or a node. While it is on no script runs there and"
-            + " nobody is elected; what is promoted stays so: services may be worked on by hand. Leaving it,"
-            + " every service is asked how it is.",
+        "Switches maintenance of the cluster, a group or a node. While it is on, no script runs there, no"
+            + " master is elected and promoted services stay promoted, so you can work on them by hand."
+            + " When it ends, koi checks the status of every service.",
         "koi maintenance on --reason 'database upgrade'",
         "koi maintenance on --group db --for 2h  # ends by itself",
         "koi maintenance on --node b",
         "koi maintenance off --node b",
         "koi maintenance off");
     page("koi reconfigure", Purpose.NODE,
-        "Has a node read its configuration again. What cannot be changed in place restarts the node's"
-            + " inside; it says which. Without NODE this node.",
+        "Reloads the configuration of a node. A setting that cannot change in place restarts the services"
+            + " and moves the master; the output names such settings. Without NODE it acts on this node.",
         "koi reconfigure",
         "koi reconfigure b  # that of another node");
   }
 
   private static void files() {
     page("koi init", Purpose.FILES,
-        "Writes a koi.conf and a key. Without --address it begins a cluster of this node, and prints tokens"
+        "Writes a koi.conf and a key. Without --address it creates a cluster of this node, and prints tokens"
             + " for 'koi join' on the others. With --loopback it writes a whole cluster on this machine. Of"
             + " the nodes that it knows by name all keep the store (cluster.electors), unless --electors"
             + " names fewer.",
@@ -203,7 +203,7 @@ final class Manual {
         "koi config list",
         "koi config list -o json | jq -r '.keys[] | select(.file) | .name'  # what is written");
     page("koi config get", Purpose.FILES,
-        "Prints the value of a key alone. The default if nothing is written.",
+        "Prints the value of one key. That is the default if the key is not set.",
         "koi config get node.port");
     page("koi config set", Purpose.FILES,
         "Changes the value of a key in the file. Comments, layout and quotes stay; a missing key or"
@@ -280,7 +280,7 @@ final class Manual {
   static List<String> exitCodes(String path) {
     List<String> codes = new ArrayList<>(List.of("0:done", "1:refused or failed", "2:wrong arguments"));
     if (asksADaemon(path) || Set.of("koi exec", "koi join").contains(path)) {
-      codes.add("3:nobody reachable, or no quorum in time");
+      codes.add("3:no daemon reachable, or no quorum in time");
     }
     if (path.equals("koi") || path.equals("koi status")) {
       codes.add("4:(status) any verdict but OK and MAINTENANCE");

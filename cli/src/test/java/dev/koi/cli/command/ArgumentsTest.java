@@ -103,7 +103,7 @@ class ArgumentsTest {
     everyHelp(commandLine(), "koi");
     Run help = Run.koi("help", "promote");
     assertThat(help.code()).isZero();
-    assertThat(help.out()).contains("koi promote b --timeout 2m").contains("3   nobody reachable");
+    assertThat(help.out()).contains("koi promote b --timeout 2m").contains("3   no daemon reachable");
     assertThat(Run.koi("promote", "-h").out()).isEqualTo(help.out());
   }
 

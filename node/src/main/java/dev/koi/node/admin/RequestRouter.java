@@ -158,7 +158,7 @@ public final class RequestRouter {
       String unknown = "no node " + request.node() + " is known in this cluster";
       reply(connection, Response.refused(Refusal.UNKNOWN_NODE, unknown));
     } else if (isCrowded(request.command().access())) {
-      reply(connection, Response.refused(Refusal.OVERLOADED, "too many questions at once"));
+      reply(connection, Response.refused(Refusal.OVERLOADED, "too many requests at once"));
     } else {
       String line = ApiJson.write(request);
       pass(entropy.draw(), new Passed(connection, request, line, "", until, null, null), now);

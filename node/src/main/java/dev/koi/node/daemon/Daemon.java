@@ -490,7 +490,7 @@ public final class Daemon implements Handler {
       ports.files().taken(fresh);
     }
     if (reloading.restarts()) {
-      departure.begin("the configuration has changed: the inside begins anew", now);
+      departure.begin("the configuration has changed: restarting the services", now);
     }
   }
 

@@ -267,15 +267,15 @@ final class House implements AutoCloseable {
       throw new CannotStart(
           "the store of this node is damaged: %s\nnext: find out why the disk lost it; then remove %s,"
               .formatted(e.getMessage(), stateFolder.resolve(RealLedger.FOLDER))
-              + " and start again: the node joins anew and gets everything from the others");
+              + " and start again: the node rejoins and copies the store from the others");
     }
     Ledger.Found found = ledger.found();
     if (found != null && !found.member().name().equals(plan.name())) {
       ledger.close();
       throw new CannotStart(
-          "this node is called %s, and its store was begun as %s: give it that name again, or remove %s"
+          "this node is called %s, and its store was created as %s: give it that name again, or remove %s"
               .formatted(plan.name(), found.member().name(), stateFolder.resolve(RealLedger.FOLDER))
-              + " and have it added anew");
+              + " and add the node again");
     }
     return ledger;
   }
@@ -299,7 +299,7 @@ final class House implements AutoCloseable {
       return RealGuards.begin(settings, held, loop, text -> journal.say(Level.WARN, text));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while the guards began", e);
+      throw new IOException("interrupted while the guards were starting", e);
     }
   }
 
@@ -314,7 +314,7 @@ final class House implements AutoCloseable {
   private Scripts scripts(@Nullable Path guard, Path runDir, @Nullable Seats seats, @Nullable Handoff from)
       throws IOException {
     if (guard == null) {
-      journal.say(Level.WARN, "koi-guard is missing: this daemon begins the scripts by itself");
+      journal.say(Level.WARN, "koi-guard is missing: this daemon starts the scripts itself");
       return doors.opened(new JvmScripts(loop, this::said));
     }
     RealScripts.Home home = new RealScripts.Home(guard, runDir);

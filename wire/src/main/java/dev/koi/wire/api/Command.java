@@ -86,7 +86,7 @@ public enum Command {
       Access.READ),
   KV_EXPORT("kv export", "[KEY]", "all keys and values at and below a key", AnsweredBy.LEADER, Access.READ),
   KV_IMPORT("kv import", "[FILE]", "set many keys as a whole", AnsweredBy.LEADER, Access.ORDER),
-  NOOP("noop", "", "agree on nothing", AnsweredBy.LEADER, Access.ORDER),
+  NOOP("noop", "", "commit an empty entry", AnsweredBy.LEADER, Access.ORDER),
   MEMBER_LIST("member list", "", "the members that keep the store", AnsweredBy.LEADER, Access.READ),
   MEMBER_ADD("member add", "NAME|UUID", "make a node a member", AnsweredBy.LEADER, Access.ORDER),
   MEMBER_REMOVE(
