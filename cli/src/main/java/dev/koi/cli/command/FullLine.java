@@ -67,7 +67,7 @@ public final class FullLine {
     commands.put("drain", () -> new GroupCommands.Drain(options, world));
     commands.put("undrain", () -> new GroupCommands.Undrain(options, world));
     commands.put("exec", () -> new CommandLine(new ExecCommand(options, world)).setStopAtPositional(true));
-    commands.put("handover", () -> new HandoverCommand(options, world));
+    commands.put("handover", () -> HandoverCommand.handover(options, world));
     commands.put("upgrade", () -> UpgradeCommands.upgrade(options, world));
     commands.put("package", () -> PackageCommands.packages(options, world));
     commands.put("config", () -> new CommandLine(new Verbs.Parent())

@@ -25,14 +25,32 @@ final class HandoverCommand implements Callable<Integer>, Documented {
   private final Options options;
   private final World world;
 
-  @CommandLine.Option(
-      names = "--status",
-      description = "Only show how the running daemon's takeover went.")
-  private boolean status;
-
   HandoverCommand(Options options, World world) {
     this.options = options;
     this.world = world;
+  }
+
+  /** {@code koi handover status}. */
+  @CommandLine.Command(name = "status")
+  static final class Status extends DaemonCommand {
+
+    Status(Options options, World world) {
+      super(Command.HANDOVER_STATUS, options, world);
+    }
+
+    @Override
+    public Page page() {
+      return new Page(
+          Purpose.NODE,
+          "Shows whether the masters stayed when the running daemon took over.",
+          "koi handover status");
+    }
+  }
+
+  /** {@code koi handover} and the command below it. */
+  static CommandLine handover(Options options, World world) {
+    return new CommandLine(new HandoverCommand(options, world))
+        .addSubcommand(new Status(options, world));
   }
 
   @Override
@@ -49,9 +67,6 @@ final class HandoverCommand implements Callable<Integer>, Documented {
   public Integer call() throws InterruptedException {
     Asking asking = new Asking(world, new QuickLine(Command.HANDOVER, List.of(), false, options));
     Request result = Request.of(Command.HANDOVER_STATUS);
-    if (status) {
-      return asking.print(asking.answer(result));
-    }
     Response answer = asking.answer();
     if (answer.code() != ExitCode.DONE || options.noWait) {
       return asking.print(answer);

@@ -198,7 +198,7 @@ final class HandoverHandler implements RequestHandler {
     attempt = null;
     diary.info("Handover: the new koinode takes over");
     current.reply.with(
-        Response.done("The new koinode is taking over; `koi handover --status` shows the result."));
+        Response.done("The new koinode is taking over; `koi handover status` shows the result."));
   }
 
   private void refuse(HandoverObstacle why) {

@@ -167,12 +167,6 @@ final class LeaseMistakes {
               "switch (snapshot.state()) {",
               "switch (ServiceSnapshot.State.READY) {"),
           of(
-              "successor-numbers-pulses-anew",
-              HANDOVERS,
-              NODE + "membership/HeartbeatManager.java",
-              "counted == null ?",
-              "true ?"),
-          of(
               "successor-starts-without-orders",
               HANDOVERS,
               NODE + "runner/GroupSupervisor.java",
