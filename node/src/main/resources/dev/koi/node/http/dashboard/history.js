@@ -52,7 +52,13 @@ function timeline(steps) {
     return element(
       "li",
       {},
-      element("span", {}, step.name, step.node && element("span", { class: "muted" }, ` on ${step.node}`)),
+      element(
+        "span",
+        {},
+        step.service && `${step.service}/`,
+        step.name,
+        step.node && element("span", { class: "muted" }, ` on ${step.node}`),
+      ),
       element("span", { class: "track", title: `begins at ${duration(step.startMillis)}` }, bar),
       element(
         "span",
