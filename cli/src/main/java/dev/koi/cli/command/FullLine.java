@@ -69,6 +69,7 @@ public final class FullLine {
     commands.put("exec", () -> new CommandLine(new ExecCommand(options, world)).setStopAtPositional(true));
     commands.put("handover", () -> HandoverCommand.handover(options, world));
     commands.put("upgrade", () -> UpgradeCommands.upgrade(options, world));
+    commands.put("doctor", () -> new DoctorCommand(options, world));
     commands.put("package", () -> PackageCommands.packages(options, world));
     commands.put("config", () -> new CommandLine(new Verbs.Parent())
         .addSubcommand("check", new ConfigCheck(options, world))

@@ -236,6 +236,7 @@ final class Manual {
     return command != null
         && !command.changesTheCluster()
         && !command.isAboutKeys()
+        && command != Command.DOCTOR
         && command != Command.EVENTS;
   }
 
@@ -284,6 +285,10 @@ final class Manual {
     }
     if (path.equals("koi") || path.equals("koi status")) {
       codes.add("4:(status) any verdict but OK and MAINTENANCE");
+    }
+    if (path.equals("koi doctor")) {
+      codes.removeLast(); // a node that is not reached is a finding
+      codes.add("4:there are findings");
     }
     codes.addAll(ManualOfStore.exitCodes(path));
     if (path.equals("koi") || path.equals("koi exec")) {

@@ -452,7 +452,7 @@ public final class RequestRouter {
           MEMBER_PROMOTE,
           MEMBER_TRANSFER ->
           store.isMine(request);
-      case RECONFIGURE, PACKAGE_INIT, KEY_UPDATE ->
+      case RECONFIGURE, PACKAGE_INIT, KEY_UPDATE, DOCTOR ->
           request.node() == null || self.id().equals(named(request));
       case HANDOVER, HANDOVER_STATUS -> request.node() == null || self.id().equals(named(request));
       case EVENTS, FAILOVERS -> self.isElector(); // everyone tells it

@@ -17,6 +17,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.admin.AnswerPager;
 import dev.koi.node.admin.BackupHandler;
 import dev.koi.node.admin.DeclarationServer;
+import dev.koi.node.admin.DoctorHandler;
 import dev.koi.node.admin.EventsHandler;
 import dev.koi.node.admin.ExplainHandler;
 import dev.koi.node.admin.FromAfar;
@@ -55,6 +56,7 @@ import dev.koi.node.links.Question;
 import dev.koi.node.membership.Neighbourhood;
 import dev.koi.node.port.Doze;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Examiner;
 import dev.koi.node.port.Guards;
 import dev.koi.node.port.Handler;
 import dev.koi.node.port.Handovers;
@@ -153,6 +155,11 @@ public final class Daemon implements Handler {
    * @throws IOException if the state cannot be read, or is damaged
    */
   public Daemon(Settings settings, Ports ports) throws IOException {
+    this(settings, ports, null);
+  }
+
+  /** The same on a real machine; without an examiner it does not answer {@code koi doctor}. */
+  public Daemon(Settings settings, Ports ports, @Nullable Examiner examiner) throws IOException {
     this.ports = ports;
     Moment now = ports.clock().now();
     DurableState loaded = EarlierRun.load(settings, ports);
@@ -235,6 +242,9 @@ public final class Daemon implements Handler {
     this.handover = new HandoverHandler(source, ports.handovers(), diary);
     counter.register(handover);
     counter.register(new TakeoverResult(self, ports.handovers(), election, runner, diary));
+    if (examiner != null) {
+      counter.register(new DoctorHandler(cluster, faults, links, post, ports.clock(), examiner));
+    }
     this.telling = new Telling(self, post, chronicle);
     this.onlooker = new Onlooker(self, diary, runner::givingUp, election);
     Mail.Sides sides =

@@ -46,6 +46,7 @@ public final class Links {
   private final Outbox outbox = new Outbox();
   private final Tickets tickets;
   private final Proofs proofs = new Proofs();
+  private SizeProbes sizeProbes = new SizeProbes();
   private @Nullable Broadcast last;
 
   /** When {@link #tick} has something to do, and when it is late with it; null: at once. */
@@ -178,6 +179,25 @@ public final class Links {
     return out;
   }
 
+  /** Full-size probes for each live path to a node that knows them. Their answers go to {@code round}. */
+  public List<Packet> probeFullSize(SizeProbes round, Moment now) {
+    sizeProbes = round;
+    List<Packet> out = new ArrayList<>();
+    for (Path path : addresses.paths(now)) {
+      boolean live =
+          path.origin() != Path.Origin.MULTICAST && now.since(path.heard()).compareTo(Route.LIVE) <= 0;
+      if (live && sizeFor(path.peer()) == DatagramSize.SMALL) {
+        for (int i = 0; i < SizeProbes.PER_PATH; i++) {
+          long nonce = entropy.draw();
+          round.sent(nonce, path.address());
+          byte[] datagram = sealer.seal(Frame.writeFullSizeProbe(path.peer(), nonce));
+          out.add(new Packet(path.address(), datagram, Priority.BULK));
+        }
+      }
+    }
+    return out;
+  }
+
   /** When {@link #tick} must be called at the latest; asked after each call of another method here. */
   public Moment nextWake(Moment now) {
     return late == null ? now : late;
@@ -290,7 +310,10 @@ public final class Links {
       }
       case Frame.Probe probe ->
           replies.add(packet(peer, new Frame.ProbeReply(probe.nonce()), from));
-      case Frame.ProbeReply reply -> addresses.answered(peer, reply.nonce(), now);
+      case Frame.ProbeReply reply -> {
+        addresses.answered(peer, reply.nonce(), now);
+        sizeProbes.answered(reply.nonce());
+      }
     }
     List<Delivery> deliveries = message == null ? List.of() : List.of(new Delivery(peer, message));
     return new Inbound(deliveries, replies);

@@ -31,6 +31,7 @@ import dev.koi.node.real.MachineId;
 import dev.koi.node.real.RealClock;
 import dev.koi.node.real.RealDisk;
 import dev.koi.node.real.RealEntropy;
+import dev.koi.node.real.RealExaminer;
 import dev.koi.node.real.RealFolders;
 import dev.koi.node.real.RealLedger;
 import dev.koi.node.real.RealNames;
@@ -128,7 +129,7 @@ final class House implements AutoCloseable {
               BootId.read(),
               MachineId.read(),
               Program.VERSION);
-      daemon = new Daemon(settings, ports);
+      daemon = new Daemon(settings, ports, new RealExaminer());
       socket = door;
     } catch (CannotStart | IOException | RuntimeException e) {
       if (from != null && guards != null) {

@@ -227,7 +227,7 @@ public final class ApiJson {
    * Through a stream. When it writes to a string, avaje-jsonb 3.11 grows its buffer too little for a long
    * text of control characters and throws ArrayIndexOutOfBoundsException.
    */
-  private static <T> String toJson(JsonType<T> type, T value) {
+  static <T> String toJson(JsonType<T> type, T value) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
     type.toJson(value, bytes);
     return bytes.toString(StandardCharsets.UTF_8);

@@ -116,6 +116,7 @@ public enum Command {
       "the feature level of the cluster and its nodes",
       AnsweredBy.ANY_NODE,
       Access.READ),
+  DOCTOR("doctor", "", "what a node knows of its paths, disk and settings", AnsweredBy.NODE, Access.READ),
   UPGRADE_FINALIZE(
       "upgrade finalize", "", "enable the new formats; cannot be undone", AnsweredBy.LEADER, Access.ORDER),
   KEY_PLAN("key plan", "", "the nodes of a key rotation", AnsweredBy.LEADER, Access.ORDER),
@@ -214,6 +215,7 @@ public enum Command {
   public boolean existsAtLevel1() {
     return switch (this) {
       case HANDOVER, HANDOVER_STATUS -> false;
+      case DOCTOR -> false;
       case REPLICA_FORGET, KEY_PLAN, KEY_UPDATE, BACKUP_READ -> false;
       case WHY, FAILOVERS, SIMULATE -> false;
       case GROUP_LIST, GROUP_SHOW, MOVE, DRAIN, UNDRAIN, UPGRADE_STATUS, UPGRADE_FINALIZE, PACKAGE_INIT,

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param failovers the answer to {@link Command#FAILOVERS}
  * @param why the answer to {@link Command#WHY}
  * @param simulate the answer to {@link Command#SIMULATE}
+ * @param doctor the answer to {@link Command#DOCTOR}
  */
 @Json
 public record Response(
@@ -45,7 +46,8 @@ public record Response(
     @Nullable PageView page,
     @Nullable FailoversView failovers,
     @Nullable WhyView why,
-    @Nullable SimulationView simulate) {
+    @Nullable SimulationView simulate,
+    @Nullable NodeFacts doctor) {
 
   /**
    * A line that says something.
@@ -57,6 +59,7 @@ public record Response(
     Checks.range(code, 0, 255, "code");
     boolean noView =
         status == null
+            && doctor == null
             && local == null
             && failures == null
             && kv == null
@@ -96,6 +99,37 @@ public record Response(
     this(
         version, code, message, refusal, more, status, local, failures, kv, members, events, groups, upgrade,
         packages, page, null, null, null);
+  }
+
+  /** A line without the facts of a node. */
+  public Response(
+      int version,
+      int code,
+      @Nullable String message,
+      @Nullable Refusal refusal,
+      boolean more,
+      @Nullable StatusView status,
+      @Nullable LocalView local,
+      @Nullable FailuresView failures,
+      @Nullable KvView kv,
+      @Nullable MembersView members,
+      @Nullable EventsView events,
+      @Nullable GroupsView groups,
+      @Nullable UpgradeView upgrade,
+      @Nullable PackagesView packages,
+      @Nullable PageView page,
+      @Nullable FailoversView failovers,
+      @Nullable WhyView why,
+      @Nullable SimulationView simulate) {
+    this(
+        version, code, message, refusal, more, status, local, failures, kv, members, events, groups,
+        upgrade, packages, page, failovers, why, simulate, null);
+  }
+
+  public static Response doctor(NodeFacts facts) {
+    return new Response(
+        Request.VERSION, ExitCode.DONE, null, null, false, null, null, null, null, null, null, null, null,
+        null, null, null, null, null, facts);
   }
 
   /** A line without the views of feature level 2. */

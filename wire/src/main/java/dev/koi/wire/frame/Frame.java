@@ -80,6 +80,11 @@ public sealed interface Frame {
     };
   }
 
+  /** A probe that fills the largest small datagram. It is read as a {@link Probe}, or dropped by 0.1.0. */
+  static byte[] writeFullSizeProbe(NodeId to, long nonce) {
+    return head(to, 8, MAX_WHOLE).putLong(nonce).array();
+  }
+
   /** The reverse of {@link #write}; null if it is none of these. */
   static @Nullable Addressed read(byte[] plain) {
     ByteBuffer in = ByteBuffer.wrap(plain);
@@ -106,6 +111,7 @@ public sealed interface Frame {
       case 5 -> new Echo(in.getLong());
       case 6 -> new Probe(in.getLong());
       case 7 -> new ProbeReply(in.getLong());
+      case 8 -> fullSizeProbe(in.getLong(), rest(in));
       default -> null;
     };
   }
@@ -118,6 +124,10 @@ public sealed interface Frame {
     int shortest = last ? (count - 1) * CHUNK + chunk.length : (count - 1) * chunk.length + 1;
     boolean bounded = shortest <= MAX_MESSAGE;
     return fits && ranged && bounded ? new Fragment(id, index, count, chunk) : null;
+  }
+
+  private static @Nullable Frame fullSizeProbe(long nonce, byte[] padding) {
+    return padding.length == MAX_WHOLE - Long.BYTES ? new Probe(nonce) : null;
   }
 
   private static byte[] rest(ByteBuffer in) {

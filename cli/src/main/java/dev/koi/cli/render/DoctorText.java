@@ -1,0 +1,81 @@
+package dev.koi.cli.render;
+
+import dev.koi.cli.render.Table.Cell;
+import dev.koi.wire.api.DoctorReport;
+import dev.koi.wire.api.NodeFacts;
+import dev.koi.wire.doctor.Diagnosis;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** {@code koi doctor}: the findings, then what was measured. */
+public final class DoctorText {
+
+  /** Twenty nodes have 380 paths. */
+  private static final int MAX_PATHS = 24;
+
+  private DoctorText() {}
+
+  public static String render(DoctorReport report, Look look) {
+    StringBuilder out = new StringBuilder();
+    int count = report.findings().size();
+    out.append(
+            count == 0
+                ? Ink.GOOD.paint("No findings", look)
+                : Ink.BAD.paint(Words.count(count, "finding"), look))
+        .append('\n');
+    for (DoctorReport.Finding finding : report.findings()) {
+      String where = finding.check() + (finding.node() == null ? "" : " on " + finding.node());
+      out.append('\n')
+          .append(Words.fold(Words.oneLine(where + ": " + finding.text()), look.width(), 2));
+      out.append("\n  next: ")
+          .append(Words.foldBehind(8, Words.oneLine(finding.next()), look.width()));
+      out.append('\n');
+    }
+    Table nodes =
+        new Table(List.of("NODE", "VERSION", "LEVEL", "FLUSH", "CLOCK", "RATE", "WATCHDOG"));
+    Table paths = new Table(List.of("FROM", "TO", "ADDRESS", "ROUND TRIP", "LOSS", "FULL SIZE"));
+    for (DoctorReport.Node node : report.nodes()) {
+      NodeFacts.Storage disk = node.disk();
+      DoctorReport.ClockError clock = node.clock();
+      nodes.row(
+          cells(
+              node.name(),
+              node.program(),
+              report.level() + " of " + node.supportedLevel(),
+              disk == null || disk.failure() != null ? null : Diagnosis.millis(disk.flushMicros()),
+              clock.offsetMicros() / 1000
+                  + "+-"
+                  + Math.ceilDiv(clock.offsetMarginMicros(), 1000)
+                  + " ms",
+              clock.ratePpm() == null
+                  ? null
+                  : clock.ratePpm() + "+-" + clock.rateMarginPpm() + " ppm",
+              node.watchdog()));
+      for (NodeFacts.Link path : node.paths()) {
+        Long roundTrip = path.roundTripMicros();
+        Boolean fullSize = path.fullSize();
+        paths.row(
+            cells(
+                node.name(),
+                path.to(),
+                path.address(),
+                roundTrip == null ? null : Diagnosis.millis(roundTrip),
+                path.lossPercent() == null ? null : path.lossPercent() + " %",
+                fullSize == null ? null : fullSize ? "arrives" : "lost"));
+      }
+    }
+    nodes.appendAsSection(out, look);
+    int dropped = look.wide() ? 0 : paths.truncate(MAX_PATHS);
+    paths.appendAsSection(out, look);
+    if (dropped > 0) {
+      out.append("and ").append(dropped).append(" more: koi doctor -o wide\n");
+    }
+    return out.toString();
+  }
+
+  private static List<Cell> cells(@Nullable String... texts) {
+    return Stream.of(texts).map(text -> Cell.of(Objects.toString(text, "-"))).toList();
+  }
+}

@@ -1,0 +1,130 @@
+package dev.koi.node.admin;
+
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Post;
+import dev.koi.node.base.Self;
+import dev.koi.node.links.AddressText;
+import dev.koi.node.links.Links;
+import dev.koi.node.links.Path;
+import dev.koi.node.links.SizeProbes;
+import dev.koi.node.port.Clock;
+import dev.koi.node.port.Examiner;
+import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.LocalFaults;
+import dev.koi.node.status.Reply;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.NodeFacts;
+import dev.koi.wire.api.NodeFacts.Measurement;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.doctor.SharedSettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Set;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers {@code koi doctor} at once with this node's facts, so that the asker can compare clocks.
+ * What takes time is started by one request and reported to a later one: one at a time, at most one
+ * a second.
+ */
+public final class DoctorHandler implements RequestHandler {
+
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private record Round(Moment began, Future<Measurement> machine, SizeProbes probes) {}
+
+  private final ClusterView cluster;
+  private final LocalFaults faults;
+  private final Links links;
+  private final Post post;
+  private final Clock clock;
+  private final Examiner examiner;
+  private @Nullable Round running;
+  private @Nullable Round complete;
+
+  public DoctorHandler(
+      ClusterView cluster,
+      LocalFaults faults,
+      Links links,
+      Post post,
+      Clock clock,
+      Examiner examiner) {
+    this.cluster = cluster;
+    this.faults = faults;
+    this.links = links;
+    this.post = post;
+    this.clock = clock;
+    this.examiner = examiner;
+  }
+
+  @Override
+  public Set<Command> commands() {
+    return Set.of(Command.DOCTOR);
+  }
+
+  @Override
+  public void handle(Request request, Moment deadline, Moment now, Reply reply) {
+    Self self = cluster.self();
+    if (running != null
+        && running.machine().isDone()
+        && (running.probes().allArrived() || isOld(running, now))) {
+      complete = running;
+      running = null;
+    }
+    if (running == null && (complete == null || isOld(complete, now))) {
+      SizeProbes probes = new SizeProbes();
+      post.send(links.probeFullSize(probes, now));
+      running =
+          new Round(now, examiner.start(self.configuration(), self.settings().name()), probes);
+    }
+    Round round = complete;
+    if (round != null && round.machine().state() == Future.State.FAILED) {
+      reply.with(
+          Response.refused(
+              Refusal.FAILED, "the measurement failed: " + round.machine().exceptionNow()));
+      return;
+    }
+    Configuration.Device device = self.configuration().node().guards().device();
+    reply.with(
+        Response.doctor(
+            new NodeFacts(
+                NodeFacts.VERSION,
+                self.settings().name().text(),
+                self.settings().supportedLevel(),
+                ChronoUnit.MICROS.between(Instant.EPOCH, clock.wall()),
+                clock.now().raw() / 1000,
+                device == null ? null : device.path(),
+                faults.watchdogFailure(now),
+                SharedSettings.of(self.configuration()),
+                cluster.paths(now).stream()
+                    .filter(
+                        path ->
+                            path.origin() != Path.Origin.MULTICAST
+                                && !path.peer().equals(self.id()))
+                    .map(path -> link(path, now))
+                    .toList(),
+                round == null
+                    ? null
+                    : round.machine().resultNow().aged(now.since(round.began()).toMillis()))));
+  }
+
+  private static boolean isOld(Round round, Moment now) {
+    return now.since(round.began()).compareTo(INTERVAL) >= 0;
+  }
+
+  private NodeFacts.Link link(Path path, Moment now) {
+    Duration roundTrip = path.roundTrip();
+    return new NodeFacts.Link(
+        cluster.nameOf(path.peer()).text(),
+        AddressText.of(path.address()),
+        roundTrip == null ? null : roundTrip.toNanos() / 1000,
+        path.lossPercent(),
+        now.since(path.heard()).toMillis(),
+        complete == null ? null : complete.probes().arrived(path.address()));
+  }
+}

@@ -1,0 +1,21 @@
+package dev.koi.node.real;
+
+import dev.koi.core.name.NodeName;
+import dev.koi.node.port.Examiner;
+import dev.koi.wire.api.NodeFacts.Measurement;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.doctor.MachineCheck;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+
+/** Runs each measurement on a thread of its own, without real-time priority. */
+public final class RealExaminer implements Examiner {
+
+  @Override
+  public Future<Measurement> start(Configuration configuration, NodeName node) {
+    FutureTask<Measurement> task =
+        new FutureTask<>(() -> MachineCheck.measure(configuration, node));
+    new BackgroundThreads("koi-doctor").newThread(task).start();
+    return task;
+  }
+}
