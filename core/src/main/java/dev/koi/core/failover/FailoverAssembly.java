@@ -272,7 +272,11 @@ public final class FailoverAssembly {
     Told gone = before.of(What.DAEMON_GONE).last();
     Told sign = ending.of(What.LAPSED).first();
     if (cause == Cause.DAEMON_LOST && gone != null) {
-      sign = before.of(What.DAEMON_GONE).between(gone.at().minus(AT_ONCE), null).first(); // several tell it
+      sign =
+          before
+              .of(What.DAEMON_GONE)
+              .between(gone.at().minus(AT_ONCE), null)
+              .first(); // several tell it
     } else if (sign == null && (cause == Cause.NODE_LOST || cause == Cause.DAEMON_LOST)) {
       sign = before.of(What.SILENT, What.LEADER_LOST).last();
     }

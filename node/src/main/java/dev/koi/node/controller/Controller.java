@@ -235,7 +235,8 @@ public final class Controller {
     impasse = step.next();
     if (step.leader() != null) {
       diary.info(
-          step.leader().card().name() + " takes over as leader: no node can be master while this node leads");
+          step.leader().card().name()
+              + " takes over as leader: no node can be master while this node leads");
       agreement.letLead(step.leader());
     }
   }

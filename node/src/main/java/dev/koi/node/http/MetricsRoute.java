@@ -56,14 +56,20 @@ final class MetricsRoute {
     CompletableFuture<DaemonAnswer> own = daemon.ask(Request.of(Command.LOCAL), LIMIT);
     return daemon
         .ask(Request.of(Command.STATUS).summarized(), LIMIT)
-        .thenCompose(status -> countFailovers(status).thenCompose(_ -> own).thenCompose(local -> complete(status, local)));
+        .thenCompose(
+            status ->
+                countFailovers(status)
+                    .thenCompose(_ -> own)
+                    .thenCompose(local -> complete(status, local)));
   }
 
   /** The history is large, so it is read only when an epoch or a master has changed. */
   private CompletableFuture<?> countFailovers(DaemonAnswer answer) {
     StatusView status = answer.response().status();
     List<String> masters =
-        status == null ? counted : status.groups().stream().map(g -> g.epoch() + " " + g.phase()).toList();
+        status == null
+            ? counted
+            : status.groups().stream().map(g -> g.epoch() + " " + g.phase()).toList();
     if (!masters.equals(counted)) {
       counted = masters;
       readHistoryUntil = Instant.now().plus(HISTORY_DELAY);
@@ -71,7 +77,8 @@ final class MetricsRoute {
       return CompletableFuture.completedFuture(answer);
     }
     boolean last = Instant.now().isAfter(readHistoryUntil);
-    ExplainRequest which = new ExplainRequest(Math.min(ExplainRequest.MOST, 50 + masters.size()), null);
+    ExplainRequest which =
+        new ExplainRequest(Math.min(ExplainRequest.MOST, 50 + masters.size()), null);
     return daemon
         .ask(Request.ofExplain(Command.FAILOVERS, null, null, which), LIMIT)
         .thenAccept(

@@ -34,7 +34,7 @@ final class OriginPolicy {
     String host = call.header("host");
     if (host != null && !isOwn(host.toLowerCase(Locale.ROOT))) {
       return "This node is not known by the host name of the request. Use its address, or add the"
-                 + " name to api.hosts in koi.conf.";
+          + " name to api.hosts in koi.conf.";
     }
     String origin = call.header("origin");
     // Either scheme: a proxy in front may have ended TLS.

@@ -50,9 +50,17 @@ public final class Metrics {
   private final Counter elections =
       counter("koi_elections_total", "Elections that this node has won.");
   private final Counter failovers =
-      counter("koi_failovers_total", "Changes of master since this daemon started.", "group", "cause", "planned");
+      counter(
+          "koi_failovers_total",
+          "Changes of master since this daemon started.",
+          "group",
+          "cause",
+          "planned");
   private final Counter outages =
-      counter("koi_failover_outage_seconds_total", "The time without a master in those changes.", "group");
+      counter(
+          "koi_failover_outage_seconds_total",
+          "The time without a master in those changes.",
+          "group");
   private final SequencedSet<String> countedFailovers = new LinkedHashSet<>();
   private final Instant started = Instant.now();
 
@@ -63,7 +71,9 @@ public final class Metrics {
       if (millis != null
           && failover.began().plusMillis(millis).isAfter(started)
           && countedFailovers.add(failover.id())) {
-        failovers.labelValues(failover.group(), failover.cause(), Boolean.toString(failover.planned())).inc();
+        failovers
+            .labelValues(failover.group(), failover.cause(), Boolean.toString(failover.planned()))
+            .inc();
         outages.labelValues(failover.group()).inc(Math.max(0, millis) / 1e3);
       }
     }

@@ -48,8 +48,7 @@ record GroupAssignments(NodeName node, Configuration configuration, ClusterSpec 
         section != null
             ? ofSection(GroupName.DEFAULT, section)
             : new GroupAssignment(
-                new Source(
-                    GroupSpec.Type.SCRIPT, service.folder(), service.workingDir(), runDir()),
+                new Source(GroupSpec.Type.SCRIPT, service.folder(), service.workingDir(), runDir()),
                 settings(GroupName.DEFAULT, configuration.time().statusInterval()),
                 guarded(configuration.node().guards().leftovers(), configuration.time().lease()),
                 false,
