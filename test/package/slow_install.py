@@ -188,7 +188,7 @@ class QuickStartTest(unittest.TestCase):
         master.boot()
         self.await_success(master, "koi local", status, request)
 
-        self.check_upgrade(master, status, request)
+        self.check_upgrade(self.holders(self.nodes)[0], status, request)
         self.check_removal(self.holders(self.nodes)[0], status, request)
         self.failed = False
 
@@ -204,10 +204,22 @@ class QuickStartTest(unittest.TestCase):
         node.run("dpkg --unpack next.deb")
         node.run(f"test ! -e /usr/lib/koi/lib/{old} && test -x /usr/lib/koi/pinned/{old}/koi-guard")
         self.assertNotIn("(deleted)", node.run(f"grep /usr/lib/koi /proc/{before.strip()}/maps"))
-        node.run("dpkg --configure koi")
+        nginx = node.run("systemctl show -P MainPID nginx")
+        self.assertIn("stays master", node.run("dpkg --configure koi"))
+        self.assertEqual([node], self.holders(self.nodes))
+        self.assertEqual(nginx, node.run("systemctl show -P MainPID nginx"))
+        self.assertEqual("active\n0\n", node.run("systemctl is-active koinode; systemctl show -P NRestarts koinode"))
         self.assertNotIn(node.run(pid), (before, "0\n"))
         self.assertIn("/pinned/next/", node.run(f"readlink /proc/$({pid})/exe"))
         self.await_success(node, "koi local", status, request)
+
+        # A refused handover moves nothing, and the package says that the old daemon runs.
+        running = node.run(pid)
+        node.run("koi maintenance on")
+        self.assertIn("the old koinode still runs", node.run("dpkg --install next.deb 2>&1"))
+        self.assertEqual(running, node.run(pid))
+        node.run("koi maintenance off")
+        self.await_success(node, status, request)
 
     def check_removal(self, node, status, request):
         """Of the master: another takes over, and the node comes back as the same member."""
