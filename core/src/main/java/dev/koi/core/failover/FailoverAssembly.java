@@ -12,7 +12,6 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -197,7 +196,7 @@ public final class FailoverAssembly {
               nodeOf(promoted), epochOf(promoted), atLeastZero(promoted.at().since(lost)));
     }
     Instant date =
-        first.when().date().minus(first.at().since(began)).truncatedTo(ChronoUnit.MILLIS);
+        Instant.ofEpochMilli(first.when().date().minus(first.at().since(began)).toEpochMilli());
     List<Failover.Step> all = steps.sorted();
     int evidence =
         ending.all().size() + attempts.all().size() + all.size() + (order == null ? 0 : 1);

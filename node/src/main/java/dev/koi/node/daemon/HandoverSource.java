@@ -184,7 +184,7 @@ final class HandoverSource implements HandoverHandler.Node {
     if (sessions == null) {
       return null;
     }
-    List<GroupSnapshot> groups = runner.snapshot(sessions::remove);
+    List<GroupSnapshot> groups = runner.snapshot(launch -> sessions.remove(launch));
     return new HandoverState(
         self.incarnation(),
         now,

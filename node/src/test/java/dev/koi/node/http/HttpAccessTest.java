@@ -100,9 +100,9 @@ class HttpAccessTest {
 
   private static String sampleBody(CommandRoute route) {
     return route.parameters().stream()
-        .filter(name -> SAMPLES.containsKey(name) || name.equals("reason"))
+        .filter(name -> SAMPLES.containsKey(name) || name.equals("reason") || name.equals("action"))
         .filter(name -> route.command() != Command.MAINTENANCE || !name.equals("node"))
-        .map(name -> "\"" + name + "\":" + SAMPLES.getOrDefault(name, "\"test\""))
+        .map(name -> "\"" + name + "\":" + SAMPLES.getOrDefault(name, "\"move\""))
         .collect(Collectors.joining(",", "{", "}"));
   }
 
