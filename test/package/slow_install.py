@@ -208,7 +208,9 @@ class QuickStartTest(unittest.TestCase):
         self.assertIn("stays master", node.run("dpkg --configure koi"))
         self.assertEqual([node], self.holders(self.nodes))
         self.assertEqual(nginx, node.run("systemctl show -P MainPID nginx"))
-        self.assertEqual("active\n0\n", node.run("systemctl is-active koinode; systemctl show -P NRestarts koinode"))
+        self.assertEqual(
+            "active\n0\n", node.run("systemctl is-active koinode; systemctl show -P NRestarts koinode")
+        )
         self.assertNotIn(node.run(pid), (before, "0\n"))
         self.assertIn("/pinned/next/", node.run(f"readlink /proc/$({pid})/exe"))
         self.await_success(node, "koi local", status, request)
