@@ -63,7 +63,7 @@ final class ScriptSlot {
                   ? "it printed no line of 1 to " + Position.MAX_NUMBERS + " integers below 2^63"
                   : RunnerWords.say(outcome);
       List<String> said = lines.stream().filter(line -> !line.isBlank()).toList();
-      return said.isEmpty() ? cause : cause + "; it said: " + said.getLast().strip();
+      return said.isEmpty() ? cause : cause + "; last output: " + said.getLast().strip();
     }
   }
 

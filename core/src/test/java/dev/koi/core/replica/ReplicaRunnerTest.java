@@ -82,7 +82,7 @@ class ReplicaRunnerTest {
 
     assertThat(requireNonNull(report().answer()).position()).isNull();
     assertThat(runner.problems().getFirst().text())
-        .contains("db/position failed", "it said: 0/16B3748");
+        .contains("db/position failed", "last output: 0/16B3748");
     awaitWake();
     exit(0, "120");
     assertThat(runner.problems()).isEmpty();
