@@ -51,6 +51,14 @@ class MutantTest {
   }
 
   @Test
+  void eachStillChangesItsSource() throws IOException {
+    for (Mutant mutant : Mutant.ALL) {
+      String source = Files.readString(ROOT.resolve(mutant.file()));
+      assertThat(mutant.made(source)).as(mutant.name()).isNotEqualTo(source);
+    }
+  }
+
+  @Test
   @Tag("slow")
   void eachMistakeInTheStoreIsFoundAgainByTheSameSeeds() throws Exception {
     assertFoundAgain(world -> world.equals("store"));
