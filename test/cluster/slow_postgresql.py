@@ -145,6 +145,7 @@ class WipedStandbyTest(PostgresqlCase):
         site[wiped].terminate()
         site[wiped].exit_code()
         shutil.rmtree(site.data(wiped))
+        site.network.disable(master, "lan")  # or its kernel would still deliver the last rows
         site.network.heal()
         site[wiped].start()
 
@@ -154,6 +155,7 @@ class WipedStandbyTest(PostgresqlCase):
 
         self.eventually(waits, "koi waits for the master", PATIENCE)
         self.assertEqual("t", site.psql(behind, "SELECT pg_is_in_recovery()"))
+        site.network.enable(master, "lan")
         site.power_on()
         self.assertEqual(master, site.await_replicating())
         self.assert_no_row_lost()
