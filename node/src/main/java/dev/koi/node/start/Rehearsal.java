@@ -20,22 +20,6 @@ final class Rehearsal {
 
   private static final List<String> NAMES = List.of("a", "b");
 
-  private static final String CONFIGURATION =
-      """
-      node { name %s
-             port %d
-             runner true
-             guard off
-             state_dir "%s/state"
-             run_dir "%s/run" }
-      cluster { password %s
-                transport "127.0.0.1:%d, 127.0.0.1:%d"
-                electors "a, b" }
-      service { folder "%s"
-                workingdir / }
-      time { profile fast }
-      """;
-
   private Rehearsal() {}
 
   /** A failure is only logged: the takeover may be in time all the same. */
@@ -74,15 +58,29 @@ final class Rehearsal {
       Path home = Files.createDirectory(folder.resolve(NAMES.get(i)));
       Files.writeString(
           home.resolve("koi.conf"),
-          CONFIGURATION.formatted(
-              NAMES.get(i),
-              ports.get(i),
-              home,
-              home,
-              password,
-              ports.get(0),
-              ports.get(1),
-              services));
+          """
+          node { name %s
+                 port %d
+                 runner true
+                 guard off
+                 state_dir "%s/state"
+                 run_dir "%s/run" }
+          cluster { password %s
+                    transport "127.0.0.1:%d, 127.0.0.1:%d"
+                    electors "a, b" }
+          service { folder "%s"
+                    workingdir / }
+          time { profile fast }
+          """
+              .formatted(
+                  NAMES.get(i),
+                  ports.get(i),
+                  home,
+                  home,
+                  password,
+                  ports.get(0),
+                  ports.get(1),
+                  services));
       nodes.add(new Trainee(home, (_, _) -> {}));
     }
     return nodes;
