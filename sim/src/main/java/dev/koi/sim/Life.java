@@ -249,7 +249,7 @@ final class Life implements SimProcess.Parent, Daemon {
   private void tell(Event event) {
     switch (event) {
       case Event.Tick _, Event.Arrived _, Event.Saved _, Event.Ended _, Event.HungUp _ -> {}
-      case Event.Kept _ -> {}
+      case Event.Kept _, Event.FromEtcd _ -> {}
       case Event.Found f ->
           scene.trace().say(node.name(), () -> "<- found " + f.services().size() + " services");
       case Event.SaveFailed _,
@@ -279,6 +279,7 @@ final class Life implements SimProcess.Parent, Daemon {
       case Event.Arrived a -> Arrays.hashCode(a.datagram());
       case Event.Saved s -> s.ticket();
       case Event.Kept k -> k.word().hashCode();
+      case Event.FromEtcd e -> e.ticket();
       case Event.SaveFailed f -> ~f.ticket();
       case Event.Ended e -> e.launch() * 31 + e.report().hashCode();
       case Event.Surveyed s -> s.ticket() * 31 + s.alive().hashCode();

@@ -442,6 +442,7 @@ public final class Daemon implements Handler {
       }
       case Event.SaveFailed f -> saveFailed(f, now);
       case Event.Kept k -> news = !backups.encoded(k.word()) && store.kept(k.word(), now);
+      case Event.FromEtcd _ -> news = false;
       case Event.Ended e -> {
         if (!runner.ended(e, now)) {
           fences.ended(e, now);

@@ -32,6 +32,9 @@ public sealed interface Event {
   /** What became of something that was asked of the journal. */
   record Kept(Ledger.Word word) implements Event {}
 
+  /** What came of a request to etcd, or of a watch. */
+  record FromEtcd(long ticket, Etcd.Reply reply) implements Event {}
+
   /** A script ended; its background children may go on. */
   record Ended(long launch, Ending.Report report) implements Event {}
 

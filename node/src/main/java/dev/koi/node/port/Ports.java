@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ledger null on a node that keeps no store: no electors are listed, or it is none
  * @param guards null if {@code node.guard} is off
+ * @param etcd null unless this node is an elector and the store is etcd
  */
 public record Ports(
     Clock clock,
@@ -22,7 +23,18 @@ public record Ports(
     ConfigFiles files,
     Journal journal,
     Measurements measurements,
-    Handovers handovers) {
+    Handovers handovers,
+    @Nullable Etcd etcd) {
+
+  /** Without etcd. */
+  public Ports(
+      Clock clock, Entropy entropy, Datagrams datagrams, Names names, Disk disk, @Nullable Ledger ledger,
+      Scripts scripts, Folders folders, @Nullable Guards guards, Replies replies, ConfigFiles files,
+      Journal journal, Measurements measurements, Handovers handovers) {
+    this(
+        clock, entropy, datagrams, names, disk, ledger, scripts, folders, guards, replies, files, journal,
+        measurements, handovers, null);
+  }
 
   /** Without metrics, predecessor or successor. */
   public Ports(
@@ -32,5 +44,12 @@ public record Ports(
     this(
         clock, entropy, datagrams, names, disk, ledger, scripts, folders, guards, replies, files, journal,
         Measurements.NONE, Handovers.NONE);
+  }
+
+  /** The same with a client of etcd. */
+  public Ports withEtcd(@Nullable Etcd client) {
+    return new Ports(
+        clock, entropy, datagrams, names, disk, ledger, scripts, folders, guards, replies, files, journal,
+        measurements, handovers, client);
   }
 }
