@@ -28,7 +28,7 @@ _koi_value() {
     --password) echo 'nothing' ;;
     --port) echo 'nothing' ;;
     --priority) echo 'nothing' ;;
-    --profile) echo 'words fast normal relaxed watchdog' ;;
+    --profile) echo 'words instant fast normal relaxed watchdog' ;;
     --reason) echo 'nothing' ;;
     --role) echo 'nothing' ;;
     --secret) echo 'nothing' ;;

@@ -68,7 +68,7 @@ final class Init implements Callable<Integer> {
   @Option(
       names = "--profile",
       paramLabel = "NAME",
-      description = "fast, normal, relaxed or watchdog (default: normal).")
+      description = "instant, fast, normal, relaxed or watchdog (default: normal).")
   private String profile = "normal";
 
   @Option(
@@ -272,7 +272,8 @@ final class Init implements Callable<Integer> {
 
   private Profile profile() {
     return Profile.named(profile)
-        .orElseThrow(() -> usage("--profile is fast, normal, relaxed or watchdog, not '" + profile + "'"));
+        .orElseThrow(
+            () -> usage("--profile is instant, fast, normal, relaxed or watchdog, not '" + profile + "'"));
   }
 
   private boolean reboots() {

@@ -4,6 +4,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.config.Severity;
+import dev.koi.wire.config.ShortLeases;
 import dev.koi.wire.info.Mistake;
 import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.ServiceChecks;
@@ -48,6 +49,10 @@ final class ServiceConfChecks {
         add(Severity.ERROR, checks.all(conf, service.path()));
         add(Severity.ERROR, ServiceConflicts.sharedResources(conf, earlier));
         add(Severity.ERROR, ServiceConflicts.withConfiguration(conf, group, configuration));
+      }
+      String misfit = ShortLeases.misfit(configuration, group, conf.options().type());
+      if (misfit != null) {
+        problems.add(new Problem(Severity.WARNING, service.path().toString(), 1, 1, misfit));
       }
     }
     scan.services().forEach(service -> earlier.put(service.path().toString(), service.conf()));

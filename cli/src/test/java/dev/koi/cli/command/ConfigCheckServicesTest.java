@@ -41,6 +41,15 @@ class ConfigCheckServicesTest {
   }
 
   @Test
+  void onlyAVirtualIpFitsProfileInstant() throws IOException {
+    write("flat/a/service.conf", "type run\ncommand \"sleep 1\"\n");
+    write("flat/b/service.conf", "type vip\naddress 2001:db8::1\n");
+    assertThat(check("time { profile instant }\n").out())
+        .contains("flat/a:1:1: warning: the lease of default is meant for virtual IPs")
+        .doesNotContain("flat/b:1:1: warning");
+  }
+
+  @Test
   void anAgentIsCheckedAgainstItsMetaData() throws IOException {
     write("ocf/resource.d/test/Disk", AGENT);
     write("ocf/resource.d/test/Scored", "#!/bin/sh\ncrm_master -v 5\n");

@@ -35,6 +35,20 @@ public record Profile(
 
   private static final Patience QUICK = new Patience(millis(180), millis(300));
 
+  /**
+   * For groups that only move addresses, on a quiet LAN with real-time priority. W is 220 ms. The holder
+   * rides out a stall of Lsoft - I, 95 ms, and the voters one of 80 ms. The longest election ends within W,
+   * so a silent leader costs no more than another node.
+   */
+  public static final Profile INSTANT =
+      new Profile(
+          "instant",
+          lease(35, 130, 150, 60),
+          millis(20),
+          millis(1000),
+          millis(500),
+          new Patience(millis(100), millis(150)));
+
   /** Below a second without a network or disk to match is for people who measured theirs. */
   public static final Profile FAST =
       new Profile("fast", lease(100, 350, 450, 250), millis(40), millis(1000), millis(500), QUICK);
@@ -72,11 +86,12 @@ public record Profile(
           millis(3000),
           new Patience(millis(1000), millis(1500)));
 
-  public static final List<Profile> ALL = List.of(FAST, NORMAL, RELAXED, WATCHDOG);
+  public static final List<Profile> ALL = List.of(INSTANT, FAST, NORMAL, RELAXED, WATCHDOG);
 
   /** The profile of this name, in any case. */
   public static Optional<Profile> named(String name) {
     return switch (name.toLowerCase(Locale.ROOT)) {
+      case "instant" -> Optional.of(INSTANT);
       case "fast" -> Optional.of(FAST);
       case "normal" -> Optional.of(NORMAL);
       case "relaxed" -> Optional.of(RELAXED);

@@ -47,6 +47,7 @@ public final class Bounds {
     bounds.firstPromotion(configuration.groups());
     bounds.quorum(configuration.cluster());
     bounds.lines.addAll(GroupBounds.describe(configuration.groups(), bounds.election));
+    bounds.lines.addAll(ShortLeases.describe(configuration, bounds.election));
     return List.copyOf(bounds.lines);
   }
 
