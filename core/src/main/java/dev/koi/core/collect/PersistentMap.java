@@ -1,8 +1,10 @@
 package dev.koi.core.collect;
 
+import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -12,6 +14,8 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +58,52 @@ public final class PersistentMap<K extends Comparable<? super K>, V> extends Abs
     return containsKey(key) ? new PersistentMap<>(delete(root, key)) : this;
   }
 
+  /**
+   * Names, in order, each key that only one of the maps has, or whose values are not the same
+   * object. What the maps share is skipped, so comparing with an earlier copy costs about as much
+   * as the changes did.
+   */
+  public void differences(PersistentMap<K, V> other, Consumer<K> differs) {
+    differences(root, other.root, differs);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // shared nodes and values are the same objects
+  private void differences(@Nullable Node<K, V> a, @Nullable Node<K, V> b, Consumer<K> differs) {
+    if (a == b) {
+      return;
+    }
+    if (a != null && b != null && a.key.compareTo(b.key) == 0) {
+      differences(a.left, b.left, differs);
+      if (a.value != b.value) {
+        differs.accept(a.key);
+      }
+      differences(a.right, b.right, differs);
+      return;
+    }
+    // Both subtrees cover the same range of keys, in different shapes.
+    Iterator<Node<K, V>> first = new InOrder<>(a, node -> node);
+    Iterator<Node<K, V>> second = new InOrder<>(b, node -> node);
+    Node<K, V> x = first.hasNext() ? first.next() : null;
+    Node<K, V> y = second.hasNext() ? second.next() : null;
+    while (x != null && y != null) {
+      int order = x.key.compareTo(y.key);
+      if (order != 0 || x.value != y.value) {
+        differs.accept(order <= 0 ? x.key : y.key);
+      }
+      if (order <= 0) {
+        x = first.hasNext() ? first.next() : null;
+      }
+      if (order >= 0) {
+        y = second.hasNext() ? second.next() : null;
+      }
+    }
+    Node<K, V> rest = x == null ? y : x;
+    if (rest != null) {
+      differs.accept(rest.key);
+      (x == null ? second : first).forEachRemaining(node -> differs.accept(node.key));
+    }
+  }
+
   @Override
   @SuppressWarnings("unchecked") // as in TreeMap, a key of another type is a ClassCastException
   public @Nullable V get(Object key) {
@@ -84,7 +134,22 @@ public final class PersistentMap<K extends Comparable<? super K>, V> extends Abs
     return new AbstractSet<>() {
       @Override
       public Iterator<Map.Entry<K, V>> iterator() {
-        return new InOrder<>(root);
+        return new InOrder<>(root, node -> new SimpleImmutableEntry<>(node.key, node.value));
+      }
+
+      @Override
+      public int size() {
+        return PersistentMap.this.size();
+      }
+    };
+  }
+
+  @Override
+  public Collection<V> values() {
+    return new AbstractCollection<>() {
+      @Override
+      public Iterator<V> iterator() {
+        return new InOrder<>(root, node -> node.value);
       }
 
       @Override
@@ -216,11 +281,14 @@ public final class PersistentMap<K extends Comparable<? super K>, V> extends Abs
     }
   }
 
-  private static final class InOrder<K, V> implements Iterator<Map.Entry<K, V>> {
+  private static final class InOrder<K, V, T> implements Iterator<T> {
 
-    private final Deque<Node<K, V>> path = new ArrayDeque<>();
+    private final Deque<Node<K, V>> path;
+    private final Function<Node<K, V>, T> element;
 
-    InOrder(@Nullable Node<K, V> root) {
+    InOrder(@Nullable Node<K, V> root, Function<Node<K, V>, T> element) {
+      this.path = new ArrayDeque<>(height(root));
+      this.element = element;
       descend(root);
     }
 
@@ -236,10 +304,10 @@ public final class PersistentMap<K extends Comparable<? super K>, V> extends Abs
     }
 
     @Override
-    public Map.Entry<K, V> next() {
+    public T next() {
       Node<K, V> node = path.pop();
       descend(node.right);
-      return new SimpleImmutableEntry<>(node.key, node.value);
+      return element.apply(node);
     }
   }
 }

@@ -90,7 +90,7 @@ public final class Candidates {
     return held != null
         && held.epoch().equals(epoch)
         && held.phase() == Held.Phase.GRANTED
-        && situation.heard().peers().values().stream()
+        && situation.heard().reporting(group).stream()
             .map(other -> fitnessApartFromData(other, group)) // no standby follows before the promotion
             .anyMatch(fitness -> fitness instanceof Fitness.Fit || fitness instanceof Fitness.Lacks);
   }
@@ -195,7 +195,8 @@ public final class Candidates {
 
   private SortedSet<ServiceName> collectServices(GroupName name) {
     SortedSet<ServiceName> all = new TreeSet<>();
-    for (Peer peer : situation.heard().fresh(situation.now(), situation.settings().patience())) {
+    Duration patience = situation.settings().patience();
+    for (Peer peer : situation.heard().freshReporting(name, situation.now(), patience)) {
       if (peer.card().runner()) {
         services(peer, name).forEach(service -> all.add(service.name()));
       }
@@ -209,18 +210,18 @@ public final class Candidates {
   }
 
   private boolean anyIs(GroupName group, Class<? extends Fitness> fitness) {
-    return situation.heard().peers().values().stream().anyMatch(p -> fitness.isInstance(fitness(p, group)));
+    return situation.heard().reporting(group).stream().anyMatch(p -> fitness.isInstance(fitness(p, group)));
   }
 
   /** Whether any node may be granted the group. */
   boolean anyMayServe(GroupName group) {
-    return situation.heard().peers().values().stream().anyMatch(p -> mayServe(fitness(p, group)));
+    return situation.heard().reporting(group).stream().anyMatch(p -> mayServe(fitness(p, group)));
   }
 
   /** When time alone next improves a candidate, because its failure is forgotten; null: never. */
   @Nullable Moment nextRecovery(GroupName group) {
     Moment next = null;
-    for (Peer peer : situation.heard().peers().values()) {
+    for (Peer peer : situation.heard().reporting(group)) {
       Fitness fitness = fitness(peer, group);
       Duration ago = fitness instanceof Fitness.FailedLately failed ? failed.ago() : null;
       ago = fitness instanceof Fitness.NotTaken missed ? missed.ago() : ago;

@@ -134,7 +134,7 @@ public final class Elector {
       return spec.group(name) != null;
     }
     return spec.groups().values().stream().allMatch(GroupSpec::removed)
-        || at.heard().peers().values().stream().anyMatch(p -> p.card().runner() && p.group(name) != null);
+        || at.heard().reporting(name).stream().anyMatch(p -> p.card().runner());
   }
 
   /**
@@ -180,9 +180,9 @@ public final class Elector {
   static SortedSet<GroupName> known(Situation at) {
     SortedSet<GroupName> names = new TreeSet<>(at.agreed().groups().keySet());
     names.addAll(at.agreed().spec().groups().keySet());
-    for (Peer peer : at.heard().peers().values()) {
-      if (peer.report() != null && peer.card().runner()) {
-        peer.report().groups().forEach(g -> names.add(g.group()));
+    for (GroupName name : at.heard().reportedGroups()) {
+      if (!names.contains(name) && at.heard().reporting(name).stream().anyMatch(p -> p.card().runner())) {
+        names.add(name);
       }
     }
     return names;
@@ -257,7 +257,7 @@ public final class Elector {
     if (!ground.adopts()) {
       return false;
     }
-    for (Peer peer : at.heard().fresh(at.now(), at.settings().patience())) {
+    for (Peer peer : at.heard().freshReporting(name, at.now(), at.settings().patience())) {
       GroupReport report = peer.group(name);
       if (report == null || report.held() == null) {
         continue;

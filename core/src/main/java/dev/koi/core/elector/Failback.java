@@ -28,7 +28,7 @@ record Failback(SortedMap<NodeId, Moment> fitSince, @Nullable NodeId to, @Nullab
     int best = current;
     NodeId to = null;
     Moment due = null;
-    for (Peer peer : at.heard().peers().values()) {
+    for (Peer peer : at.heard().reporting(name)) {
       int preference = placement.preference(name, peer);
       if (preference < current && candidates.fitness(peer, name) instanceof Fitness.Fit) {
         Moment since = at.leadership().fitSince(name).getOrDefault(peer.id(), at.now());

@@ -92,7 +92,7 @@ public final class GroupReplicas {
   }
 
   private static boolean isReported(GroupName name, Heard all) {
-    for (Peer peer : all.peers().values()) {
+    for (Peer peer : all.reporting(name)) {
       if (report(peer, name) != null) {
         return true;
       }

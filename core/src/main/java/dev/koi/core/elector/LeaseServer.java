@@ -256,8 +256,8 @@ public final class LeaseServer {
     if (view.saved() == null || needed.isWithin(view.saved())) {
       return true;
     }
-    for (Peer peer : view.heard().peers().values()) {
-      if (peer.card().elector() && needed.isWithin(peer.card().highWater())) {
+    for (Peer peer : view.heard().electors()) {
+      if (needed.isWithin(peer.card().highWater())) {
         return true;
       }
     }

@@ -69,7 +69,7 @@ final class Placement {
 
   private List<Ranked> rank(GroupName group) {
     List<Ranked> ranked = new ArrayList<>();
-    for (Peer peer : at.heard().peers().values()) {
+    for (Peer peer : at.heard().reporting(group)) {
       int health = health(candidates.fitnessApartFromData(peer, group));
       if (health < HEALTH.size()) {
         boolean failed = candidates.failedLately(peer, group) != null;

@@ -89,7 +89,7 @@ final class ResourceLocks {
   /** The resources of the group's services, on the nodes that are heard and whose report passes. */
   private SortedSet<String> ofServices(GroupName name, Predicate<GroupReport> counts) {
     SortedSet<String> resources = new TreeSet<>();
-    for (Peer peer : at.heard().peers().values()) {
+    for (Peer peer : at.heard().reporting(name)) {
       GroupReport report = peer.group(name);
       if (report != null
           && peer.isFresh(at.now(), at.settings().patience())
@@ -105,7 +105,7 @@ final class ResourceLocks {
       if (other.equals(asking)) {
         continue;
       }
-      for (Peer peer : at.heard().fresh(at.now(), at.settings().patience())) {
+      for (Peer peer : at.heard().freshReporting(other, at.now(), at.settings().patience())) {
         GroupReport report = peer.group(other);
         if (report != null && (mayHold(report, resource) || report.stray() || report.cleaning())) {
           return new Obstacle.ResourceInUse(resource, other, peer.id());

@@ -11,8 +11,9 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
-import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The voters of a store confirm its leader, and it knows by its log who holds what. */
@@ -21,6 +22,8 @@ final class StoredGround implements Ground {
   private final Situation at;
   private final UUID cluster;
   private @Nullable Duration largestWait;
+  private Optional<Obstacle> anyStranger = Optional.empty();
+  private boolean strangerSought;
 
   StoredGround(Situation at, UUID cluster) {
     this.at = at;
@@ -64,13 +67,15 @@ final class StoredGround implements Ground {
    */
   @Override
   public @Nullable Obstacle bound(GroupName name, GroupState group) {
-    List<Peer> fresh = at.heard().fresh(at.now(), at.settings().patience());
     boolean first = group.epoch().equals(Epoch.NONE);
     Duration longest = first ? largestWait() : Duration.ZERO;
-    for (Peer peer : fresh) {
+    if (first && anyStranger().isPresent()) {
+      return anyStranger().get();
+    }
+    for (Peer peer : at.heard().freshReporting(name, at.now(), at.settings().patience())) {
       GroupReport report = peer.group(name);
       boolean holds = report != null && report.held() != null;
-      Obstacle stranger = first || holds ? stranger(peer) : null;
+      Obstacle stranger = holds ? stranger(peer) : null;
       if (stranger != null) {
         return stranger;
       }
@@ -91,6 +96,18 @@ final class StoredGround implements Ground {
       largestWait = longer(at.longestWait(), before().electorWait());
     }
     return largestWait;
+  }
+
+  /** Likewise. */
+  private Optional<Obstacle> anyStranger() {
+    if (!strangerSought) {
+      strangerSought = true;
+      anyStranger =
+          at.heard().fresh(at.now(), at.settings().patience()).stream()
+              .flatMap(peer -> Stream.ofNullable(stranger(peer)))
+              .findFirst();
+    }
+    return anyStranger;
   }
 
   private @Nullable Obstacle stranger(Peer peer) {

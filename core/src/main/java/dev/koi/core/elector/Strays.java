@@ -23,7 +23,7 @@ public final class Strays {
 
   /** One such node that is heard beside the holder, null if there is none. */
   static @Nullable NodeId elsewhere(Situation at, GroupName name, @Nullable NodeId holder) {
-    for (Peer peer : at.heard().fresh(at.now(), at.settings().patience())) {
+    for (Peer peer : at.heard().freshReporting(name, at.now(), at.settings().patience())) {
       GroupReport report = peer.group(name);
       if (report != null
           && peer.card().runner()

@@ -1,25 +1,31 @@
 package dev.koi.core.heard;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.collect.PersistentMap;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.Message.Heartbeat;
 import dev.koi.core.message.Message.Report;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everyone who was heard since this process began, this node included. No record: with each datagram there is
- * another one, and a record could not know that the map it is given is its own already.
+ * Everyone who was heard since this process began, this node included. With each datagram there is another
+ * one, which shares all but O(log n) of its tables. Code that runs for each event asks {@link #electors} or
+ * {@link #reporting}, whose cost does not depend on the number of other nodes.
  */
 public final class Heard {
 
@@ -29,18 +35,46 @@ public final class Heard {
   /** Heartbeats that may be missing in a row before a node counts as silent. */
   private static final int PATIENCE_HEARTBEATS = 4;
 
-  public static final Heard NOBODY = new Heard(new TreeMap<>());
+  public static final Heard NOBODY = new Heard(PersistentMap.empty(), PersistentMap.empty(), Reporters.NONE);
 
-  private final SortedMap<NodeId, Peer> peers;
+  private final PersistentMap<NodeId, Peer> peers;
+  private final PersistentMap<NodeId, Peer> electors;
+  private final Reporters reporters;
 
-  /** Takes the map over. */
-  private Heard(SortedMap<NodeId, Peer> peers) {
+  private Heard(
+      PersistentMap<NodeId, Peer> peers, PersistentMap<NodeId, Peer> electors, Reporters reporters) {
     this.peers = peers;
+    this.electors = electors;
+    this.reporters = reporters;
   }
 
   /** In the order of their ids. */
   public SortedMap<NodeId, Peer> peers() {
-    return Collections.unmodifiableSortedMap(peers);
+    return peers;
+  }
+
+  /** The nodes whose latest report names the group, however long ago they were heard; in id order. */
+  public List<Peer> reporting(GroupName group) {
+    List<Peer> reporting = new ArrayList<>();
+    for (NodeId id : reporters.of(group)) {
+      reporting.add(Objects.requireNonNull(peers.get(id)));
+    }
+    return reporting;
+  }
+
+  /** Those of them that are not silent. */
+  public List<Peer> freshReporting(GroupName group, Moment now, Duration patience) {
+    return fresh(reporting(group), now, patience);
+  }
+
+  /** The groups that any node's latest report names. */
+  public Set<GroupName> reportedGroups() {
+    return reporters.groups();
+  }
+
+  /** Names each node whose entry was added, replaced or removed since an earlier table. */
+  public void changedSince(Heard earlier, Consumer<NodeId> changed) {
+    peers.differences(earlier.peers, changed);
   }
 
   /** How long a node may be silent before it counts as such. */
@@ -93,12 +127,10 @@ public final class Heard {
 
   /** A node said farewell, or is to be forgotten. */
   public Heard without(NodeId id) {
-    if (!peers.containsKey(id)) {
-      return this;
-    }
-    SortedMap<NodeId, Peer> next = new TreeMap<>(peers);
-    next.remove(id);
-    return new Heard(next);
+    Peer before = peers.get(id);
+    return before == null
+        ? this
+        : new Heard(peers.without(id), electors.without(id), reporters.replace(id, before, null));
   }
 
   /** It will not be heard any more, so it counts as silent from now on. */
@@ -146,23 +178,23 @@ public final class Heard {
   }
 
   public List<Peer> fresh(Moment now, Duration patience) {
-    return fresh(now, patience, false);
+    return fresh(peers.values(), now, patience);
   }
 
   /** However long ago they were heard. */
   public List<Peer> electors() {
-    return peers.values().stream().filter(peer -> peer.card().elector()).toList();
+    return List.copyOf(electors.values());
   }
 
   public List<Peer> freshElectors(Moment now, Duration patience) {
-    return fresh(now, patience, true);
+    return fresh(electors.values(), now, patience);
   }
 
   /** A loop: this is asked ten times in a heartbeat, and a stream of it cost a fortieth of the idle CPU. */
-  private List<Peer> fresh(Moment now, Duration patience, boolean electorsOnly) {
-    List<Peer> fresh = new ArrayList<>(peers.size());
-    for (Peer peer : peers.values()) {
-      if (peer.isFresh(now, patience) && (peer.card().elector() || !electorsOnly)) {
+  private static List<Peer> fresh(Collection<Peer> among, Moment now, Duration patience) {
+    List<Peer> fresh = new ArrayList<>(among.size());
+    for (Peer peer : among) {
+      if (peer.isFresh(now, patience)) {
         fresh.add(peer);
       }
     }
@@ -205,8 +237,10 @@ public final class Heard {
   }
 
   private Heard with(Peer peer) {
-    SortedMap<NodeId, Peer> next = new TreeMap<>(peers);
-    next.put(peer.id(), peer);
-    return new Heard(next);
+    NodeId id = peer.id();
+    return new Heard(
+        peers.with(id, peer),
+        peer.card().elector() ? electors.with(id, peer) : electors.without(id),
+        reporters.replace(id, peers.get(id), peer));
   }
 }

@@ -2,10 +2,13 @@ package dev.koi.core.collect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PersistentMapTest {
@@ -33,6 +36,28 @@ class PersistentMapTest {
     assertThat(List.of(map.firstKey(), map.lastKey()))
         .containsExactly(model.firstKey(), model.lastKey());
     assertThat(map.subMap(10, 40)).isEqualTo(model.subMap(10, 40));
+  }
+
+  @Test
+  void namesExactlyTheKeysThatDifferFromAnEarlierVersion() {
+    Random random = new Random(2);
+    PersistentMap<Integer, Object> map = PersistentMap.empty();
+    for (int round = 0; round < 500; round++) {
+      PersistentMap<Integer, Object> before = map;
+      for (int i = random.nextInt(8); i > 0; i--) {
+        int key = random.nextInt(64);
+        map = random.nextInt(3) > 0 ? map.with(key, new Object()) : map.without(key);
+      }
+      PersistentMap<Integer, Object> after = map;
+      List<Integer> named = new ArrayList<>();
+      after.differences(before, named::add);
+      assertThat(named)
+          .isEqualTo(
+              IntStream.range(0, 64)
+                  .filter(key -> !Objects.equals(before.get(key), after.get(key)))
+                  .boxed()
+                  .toList());
+    }
   }
 
   @Test

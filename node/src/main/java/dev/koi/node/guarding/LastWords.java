@@ -55,7 +55,7 @@ public final class LastWords {
   /** Asked after each event: nothing is made to find out that nothing has changed. */
   private boolean isAsBefore() {
     int same = 0;
-    for (Peer peer : heard.get().peers().values()) {
+    for (Peer peer : heard.get().electors()) {
       if (isAnotherElector(peer)) {
         if (same == electors.size() || !electors.get(same).equals(peer.id())) {
           return false;
@@ -67,13 +67,13 @@ public final class LastWords {
   }
 
   private List<NodeId> electors() {
-    return heard.get().peers().values().stream()
+    return heard.get().electors().stream()
         .filter(this::isAnotherElector)
         .map(Peer::id)
         .toList();
   }
 
   private boolean isAnotherElector(Peer peer) {
-    return peer.card().elector() && !peer.id().equals(self);
+    return !peer.id().equals(self);
   }
 }
