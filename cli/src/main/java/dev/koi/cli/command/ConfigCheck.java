@@ -6,6 +6,7 @@ import dev.koi.core.name.NodeName;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.config.Bounds;
 import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.EtcdConfig;
 import dev.koi.wire.config.HostName;
 import dev.koi.wire.config.KeyBook;
 import dev.koi.wire.config.KeyChange;
@@ -48,6 +49,10 @@ final class ConfigCheck implements Callable<Integer> {
     List<Problem> ofServices = List.of();
     if (configuration != null) {
       keyFile(files, configuration.cluster().keyfile());
+      EtcdConfig etcd = configuration.cluster().etcd();
+      if (etcd != null && configuration.node().elector()) {
+        etcd.credentials().files().forEach((key, file) -> etcdFile(files, key, file));
+      }
       if (configuration.node().runner()) {
         FolderChecks folders = new FolderChecks(files, configuration, host);
         problems.addAll(folders.run());
@@ -132,11 +137,22 @@ final class ConfigCheck implements Callable<Integer> {
     }
   }
 
+  private void etcdFile(List<Path> files, String key, Path file) {
+    try {
+      EtcdConfig.Credentials.read(file);
+    } catch (AccessDeniedException _) {
+      told(files, key, Severity.WARNING, file + " is not checked: only the daemon's user may read it");
+    } catch (IOException e) {
+      told(files, key, Severity.ERROR, Problems.of(e));
+    }
+  }
+
   /** Whether a node would start all the same. */
   private boolean onlyGroups(List<Path> files) {
     boolean keyFile =
         problems.stream()
-            .anyMatch(p -> p.severity() == Severity.ERROR && p.text().startsWith("cluster.keyfile"));
+            .filter(p -> p.severity() == Severity.ERROR)
+            .anyMatch(p -> p.text().startsWith("cluster.keyfile") || p.text().startsWith("store."));
     return !keyFile && Loader.loadAtStart(files, host).configuration() != null;
   }
 

@@ -35,8 +35,9 @@ final class ShareableFiles {
       Pattern.compile("(?i)pas|pw|secret|token|key|credential|auth|community|_kg");
   private static final Pattern PLAIN_FENCE_KEY =
       Pattern.compile("fence\\.(timeout|.*\\.(agent|action))");
+  private static final Pattern URL_PASSWORD = Pattern.compile("://[^:/\\s]*:(\\S+?)@");
   private static final Set<String> PLAIN_KEYS =
-      Set.of("agent", "action", "timeout", "keyfile", "tls_key", "token_file");
+      Set.of("agent", "action", "timeout", "keyfile", "tls_key", "token_file", "password_file");
 
   /** Removing each "1" or "true" that a variable holds would leave no readable log. */
   private static final int MIN_ORDINARY_VALUE = 6;
@@ -63,6 +64,8 @@ final class ShareableFiles {
     settings();
     secretFile(value("cluster.keyfile"));
     secretFile(value("api.tls_key"));
+    secretFile(value("store.tls_key"));
+    secretFile(value("store.password_file"));
     for (String group : groups) {
       String folder = value("group." + group + ".folder");
       for (Path service : folder == null ? List.<Path>of() : list(Path.of(folder))) {
@@ -98,6 +101,8 @@ final class ShareableFiles {
         redactor.add(url);
         words(url.replaceFirst("^\\w+://[^/?]*", ""), "[/?&=]");
       }
+    } else if (key.equals("endpoints")) {
+      URL_PASSWORD.matcher(value).results().forEach(found -> redactor.add(found.group(1)));
     } else if (key.equals("command")) {
       words(value.replaceFirst("^\\S+", ""), "[\\s=]");
     } else if (section.equals("fence") || SECRET_NAME.matcher(key).find()) {

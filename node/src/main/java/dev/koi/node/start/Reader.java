@@ -4,6 +4,7 @@ import dev.koi.core.name.NodeName;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Reread;
 import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.EtcdConfig;
 import dev.koi.wire.config.HostName;
 import dev.koi.wire.config.Loaded;
 import dev.koi.wire.config.Loader;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Reads the configuration's files and the key file that they name; at start, and again when told to. */
 final class Reader {
@@ -75,6 +77,16 @@ final class Reader {
       configuration = PeersFile.applied(configuration, files);
     } catch (IOException e) {
       return new Reread.Mistakes(append(lines, Words.of(e)));
+    }
+    EtcdConfig etcd = configuration.cluster().etcd();
+    if (etcd != null && configuration.node().elector()) {
+      for (Map.Entry<String, Path> file : etcd.credentials().files().entrySet()) {
+        try {
+          EtcdConfig.Credentials.read(file.getValue());
+        } catch (IOException e) {
+          return new Reread.Mistakes(append(lines, file.getKey() + ": " + Words.of(e)));
+        }
+      }
     }
     try {
       KeyRing keys = ClusterKey.ring(configuration.cluster());

@@ -57,11 +57,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
 
   @Override
   public void read(long ticket) {
-    thread.execute(
-        () -> {
-          recovering = isRecoveryRequested();
-          inbox.accept(new Event.Reread(ticket, reader.read()));
-        });
+    thread.execute(() -> inbox.accept(new Event.Reread(ticket, readNow())));
   }
 
   private boolean isRecoveryRequested() {
@@ -157,7 +153,24 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   /** What the files say now. It blocks. */
   Reread readNow() {
     recovering = isRecoveryRequested();
-    return reader.read();
+    Reread read = reader.read();
+    return read instanceof Reread.Fresh fresh && !recovering ? unlessRefused(fresh) : read;
+  }
+
+  /** Another backend or prefix is another store: only a restore takes the cluster's state there. */
+  private Reread unlessRefused(Reread.Fresh fresh) {
+    boolean etcd =
+        current.configuration().cluster().etcd() != null || fresh.configuration().cluster().etcd() != null;
+    List<String> refused =
+        current.stated().changesTo(fresh.stated()).stream()
+            .filter(change -> etcd && change.effect() == OnReload.REFUSED)
+            .map(
+                change ->
+                    change.key()
+                        + " cannot be changed by a reload: this node would leave the cluster's store. Move"
+                        + " the cluster with `koi backup` and `koi restore` (docs/etcd.md)")
+            .toList();
+    return refused.isEmpty() ? fresh : new Reread.Mistakes(refused);
   }
 
   /** By what the node goes now. */

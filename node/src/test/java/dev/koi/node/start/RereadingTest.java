@@ -43,6 +43,26 @@ class RereadingTest {
     }
   }
 
+  @Test
+  void anotherBackendIsRefusedAndSoIsAMissingPasswordFile() throws Exception {
+    String etcd = "} cluster { electors a } store { backend etcd endpoints http://localhost ";
+    Options options = options();
+    Reader reader = new Reader(options);
+    Reread.Fresh first = (Reread.Fresh) said(reader, etcd);
+    try (Logging.Open log = Logging.open(options, first.configuration(), first.name());
+        Rereading files = new Rereading(reader, first, inbox::add, (_, _) -> {}, log)) {
+      write("} cluster { electors a");
+      assertThat(files.readNow().toString()).contains("store.backend cannot be changed by a reload");
+      write(etcd + "prefix /other");
+      assertThat(files.readNow().toString()).contains("store.prefix cannot be changed by a reload");
+      write(etcd + "user koi password_file " + folder.resolve("absent"));
+      assertThat(files.readNow())
+          .isInstanceOfSatisfying(
+              Reread.Mistakes.class,
+              mistakes -> assertThat(mistakes.lines().getLast()).startsWith("store.password_file: "));
+    }
+  }
+
   private Reread.Fresh read(Rereading files, String node) throws Exception {
     write(node);
     files.read(1);

@@ -93,7 +93,8 @@ final class Assembly {
         keyfile,
         transport,
         values.get(ClusterSettings.ELECTORS),
-        values.get(StoreSettings.SNAPSHOT_PERIOD));
+        values.get(StoreSettings.SNAPSHOT_PERIOD),
+        StoreSettings.etcd(values));
   }
 
   private static Endpoint endpoint(Address address, int port) {

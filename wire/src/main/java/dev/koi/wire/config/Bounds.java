@@ -24,12 +24,14 @@ public final class Bounds {
   private final Outage outage;
   private final List<String> lines = new ArrayList<>();
 
-  private Bounds(Configuration.Time time, boolean store) {
+  private Bounds(Configuration.Time time, Configuration.Cluster cluster) {
     this.time = time;
     this.lease = time.lease();
     // Raft: a leader is missed after the shortest patience, and the longest at most; then two rounds.
     this.election =
-        store
+        cluster.etcd() != null
+            ? cluster.etcd().leaderElection()
+            : cluster.hasStore()
             ? time.election().longest().plus(Outage.ROUND_TRIPS)
             : time.heartbeat().multipliedBy(ELECTION_HEARTBEATS);
     this.outage = Outage.of(lease, election);
@@ -37,7 +39,7 @@ public final class Bounds {
 
   /** One line a bound; what needs a decision begins with {@code warning: }. */
   public static List<String> describe(Configuration configuration) {
-    Bounds bounds = new Bounds(configuration.time(), configuration.cluster().hasStore());
+    Bounds bounds = new Bounds(configuration.time(), configuration.cluster());
     bounds.lease();
     bounds.failover();
     bounds.killedDaemon(configuration.node().guards());
@@ -48,6 +50,7 @@ public final class Bounds {
     bounds.quorum(configuration.cluster());
     bounds.lines.addAll(GroupBounds.describe(configuration.groups(), bounds.election));
     bounds.lines.addAll(ShortLeases.describe(configuration, bounds.election));
+    bounds.lines.addAll(EtcdBounds.describe(configuration));
     return List.copyOf(bounds.lines);
   }
 
@@ -182,6 +185,10 @@ public final class Bounds {
     int electors = cluster.electors().size();
     if (electors == 1) {
       lines.add("one elector decides: never two masters, and none while it is down");
+    } else if (cluster.etcd() != null) {
+      lines.add(
+          "etcd decides: never two masters, and a master as long as one of the %d electors reaches it"
+              .formatted(electors));
     } else if (cluster.hasStore()) {
       lines.add(
           String.format(

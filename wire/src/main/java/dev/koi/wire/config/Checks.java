@@ -125,7 +125,8 @@ final class Checks {
         problems.error(at, "cluster.electors names " + elector + " twice");
       }
     }
-    if (electors.size() == 2 && !Files.exists(PeersFile.of(Path.of(origin.file())))) { // else outdated
+    boolean voters = StoreSettings.etcd(values) == null; // with etcd, one elector that is up is enough
+    if (voters && electors.size() == 2 && !Files.exists(PeersFile.of(Path.of(origin.file())))) {
       problems.warning(
           at,
           "of two electors both are needed: the loss of either stops failover; a third node with"

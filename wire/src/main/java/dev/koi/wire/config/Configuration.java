@@ -129,6 +129,7 @@ public record Configuration(
    * @param transport where the nodes are, multicast groups among them
    * @param electors empty: Bully
    * @param snapshotPeriod entries of the store's log between two snapshots
+   * @param etcd null: the store, if there is one, is the embedded one
    */
   public record Cluster(
       int id,
@@ -137,11 +138,29 @@ public record Configuration(
       @Nullable String keyfile,
       List<Endpoint> transport,
       List<NodeName> electors,
-      int snapshotPeriod) {
+      int snapshotPeriod,
+      @Nullable EtcdConfig etcd) {
 
     public Cluster {
       transport = List.copyOf(transport);
       electors = List.copyOf(electors);
+    }
+
+    /** Without etcd. */
+    public Cluster(
+        int id,
+        int quorum,
+        @Nullable String password,
+        @Nullable String keyfile,
+        List<Endpoint> transport,
+        List<NodeName> electors,
+        int snapshotPeriod) {
+      this(id, quorum, password, keyfile, transport, electors, snapshotPeriod, null);
+    }
+
+    /** The same with another backend; null: the embedded one. */
+    public Cluster with(@Nullable EtcdConfig other) {
+      return new Cluster(id, quorum, password, keyfile, transport, electors, snapshotPeriod, other);
     }
 
     /** Whether the electors are the voters of a store; else each promises by itself (Bully). */

@@ -281,6 +281,53 @@ sealed interface Kind<T> {
     }
   }
 
+  /** A client URL of etcd. A mistaken one may hold a password, so errors do not repeat it. */
+  record EtcdEndpoint() implements Kind<URI> {
+    private static final int DEFAULT_PORT = 2379;
+
+    @Override
+    public Reading<URI> read(String text) {
+      if (!text.startsWith("http://") && !text.startsWith("https://")) {
+        return new Reading.Bad<>("expected URLs that begin with http:// or https://");
+      }
+      return switch (new WebAddress().read(text)) {
+        case Reading.Bad<URI> bad -> bad;
+        case Reading.Good<URI>(URI url) -> plain(url);
+      };
+    }
+
+    private static Reading<URI> plain(URI url) {
+      if (url.getRawUserInfo() != null) {
+        return new Reading.Bad<>("expected a URL without a user: write store.user and store.password_file");
+      }
+      if (url.getRawPath().length() > 1 || url.getRawQuery() != null || url.getPort() == 0) {
+        return new Reading.Bad<>("expected a URL with only a host and a port from 1 to 65535");
+      }
+      int port = url.getPort() < 0 ? DEFAULT_PORT : url.getPort();
+      return Reading.good(URI.create(url.getScheme() + "://" + url.getHost() + ":" + port));
+    }
+
+    @Override
+    public String described() {
+      return "URL";
+    }
+  }
+
+  /** The start of keys in etcd. It gets a closing slash, so that /koi does not cover /koi2. */
+  record KeyPrefix() implements Kind<String> {
+    @Override
+    public Reading<String> read(String text) {
+      return text.matches("[!-~]{1,200}") && !text.equals("/")
+          ? Reading.good(text.endsWith("/") ? text : text + "/")
+          : Reading.expected("a prefix such as /koi/db/, of 1 to 200 ASCII characters without spaces", text);
+    }
+
+    @Override
+    public String described() {
+      return "key prefix";
+    }
+  }
+
   /** A word of {@link What}. */
   record EventKind() implements Kind<String> {
     @Override

@@ -117,6 +117,7 @@ public final class Loader {
         new GroupChecks(walk, problems, otherwise, starting)
             .accepted(new GroupSections(walk.values(), problems).read(walk.groups()), checks);
     checks.run(groups, walk.ofDefault(), walk.fence(), complete);
+    new StoreChecks(walk.values(), problems, origin).run(open);
     FenceChecks fence = new FenceChecks(walk.values(), walk.fence(), problems);
     fence.checkText();
     if (onDisk) {

@@ -10,6 +10,8 @@ public enum OnReload {
   RESTART("restarts the services and moves the master"),
   /** It says how a daemon begins, and means nothing to one that runs. */
   AT_START("counts only when a daemon starts"),
+  /** The reload is refused: the node would leave its cluster's store. */
+  REFUSED("cannot be changed by a reload"),
   /** Accepted, and changes nothing in this version. */
   NOTHING("changes nothing");
 

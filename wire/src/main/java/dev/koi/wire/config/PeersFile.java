@@ -96,6 +96,7 @@ public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
             old.keyfile(),
             transport,
             electors,
-            old.snapshotPeriod()));
+            old.snapshotPeriod(),
+            old.etcd()));
   }
 }

@@ -85,6 +85,10 @@ record Setting<T>(
     return with(otherNames, effect, OnReload.AT_START);
   }
 
+  Setting<T> refusedAtReload() {
+    return with(otherNames, effect, OnReload.REFUSED);
+  }
+
   private Setting<T> with(List<String> names, Effect next, OnReload then) {
     return new Setting<>(section, key, kind, preset, shown, meaning, names, next, then);
   }

@@ -67,6 +67,7 @@ class ReferenceTest {
       case NEXT_GRANT -> "from the next grant on";
       case RESTART -> "restarts the services and moves the master";
       case AT_START -> "only at start";
+      case REFUSED -> "refused";
       case NOTHING -> "–";
     };
   }
