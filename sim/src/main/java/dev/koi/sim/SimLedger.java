@@ -3,12 +3,12 @@ package dev.koi.sim;
 import dev.koi.core.founding.Draft;
 import dev.koi.core.raft.Bytes;
 import dev.koi.core.raft.RaftOutput.Persist;
-import dev.koi.core.raft.Stored;
 import dev.koi.core.raft.Write;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ledger;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +25,7 @@ final class SimLedger {
   private final Deque<Work> underWay = new ArrayDeque<>();
   private Ledger.@Nullable Found found;
   private @Nullable Draft draft;
+  private Ledger.EtcdStart etcd = Ledger.EtcdStart.NEW;
   private long busyUntil;
   private boolean slow;
   private boolean bad;
@@ -42,6 +43,7 @@ final class SimLedger {
       spoilt = false;
       found = null;
       draft = null;
+      etcd = Ledger.EtcdStart.NEW;
     }
     return new Door(life, found, draft);
   }
@@ -142,6 +144,16 @@ final class SimLedger {
     @Override
     public @Nullable Draft draft() {
       return draftAtStart;
+    }
+
+    @Override
+    public EtcdStart etcd() {
+      return etcd;
+    }
+
+    @Override
+    public void joinedEtcd(UUID store) {
+      etcd = new EtcdStart(store, false, null);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.koi.core.founding.Draft;
 import dev.koi.core.raft.Bytes;
 import dev.koi.core.raft.RaftOutput.Persist;
 import dev.koi.node.port.Ledger;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,16 @@ class ForwardingLedger implements Ledger {
   @Override
   public @Nullable Draft draft() {
     return real.draft();
+  }
+
+  @Override
+  public EtcdStart etcd() {
+    return real.etcd();
+  }
+
+  @Override
+  public void joinedEtcd(UUID store) {
+    real.joinedEtcd(store);
   }
 
   @Override

@@ -14,8 +14,19 @@ import org.jspecify.annotations.Nullable;
  * @param founded whether it belongs to it; once said, it is never taken back by this member
  * @param follows the term of the leader that it follows in the log, 0 if it follows none. In a term there is
  *     one leader, who need not be named
+ * @param etcd whether its store is in etcd; otherwise it is the embedded one
  */
-public record Seat(UUID member, @Nullable UUID cluster, boolean founded, long follows) {
+public record Seat(UUID member, @Nullable UUID cluster, boolean founded, long follows, boolean etcd) {
+
+  /** Of a member of the embedded store. */
+  public Seat(UUID member, @Nullable UUID cluster, boolean founded, long follows) {
+    this(member, cluster, founded, follows, false);
+  }
+
+  /** Of an elector whose store is in etcd; {@code cluster} is null until it has read the store. */
+  public static Seat ofEtcd(UUID member, @Nullable UUID cluster, long follows) {
+    return new Seat(member, cluster, cluster != null, follows, true);
+  }
 
   /** Of one that follows nobody. */
   public Seat(UUID member, @Nullable UUID cluster, boolean founded) {
@@ -29,7 +40,8 @@ public record Seat(UUID member, @Nullable UUID cluster, boolean founded, long fo
         && member.equals(seat.member)
         && Objects.equals(cluster, seat.cluster)
         && founded == seat.founded
-        && follows == seat.follows;
+        && follows == seat.follows
+        && etcd == seat.etcd;
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.koi.core.message.Card;
 import dev.koi.core.message.Seat;
 import dev.koi.core.name.MemberId;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.raft.Members;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
@@ -73,6 +74,21 @@ public record UpgradeCheck(List<Node> nodes) {
     Census census = new Census(heard, patience, now);
     members.voters().forEach(member -> census.addMember(member, Role.VOTER));
     members.learners().forEach(member -> census.addMember(member, Role.LEARNER));
+    return census.withRunners(agreed);
+  }
+
+  /** Of a cluster whose store is etcd: every elector applies the log, whether it is listed or not. */
+  public static UpgradeCheck withElectors(
+      Collection<NodeName> listed, Agreed agreed, Heard heard, Duration patience, Moment now) {
+    Census census = new Census(heard, patience, now);
+    heard.freshElectors(now, patience).forEach(peer -> census.add(peer, Role.ELECTOR));
+    for (NodeName name : listed) {
+      heard
+          .named(name.text())
+          .ifPresentOrElse(
+              peer -> census.add(peer, Role.ELECTOR),
+              () -> census.nodes.add(new Node(name.text(), Role.ELECTOR, null, false)));
+    }
     return census.withRunners(agreed);
   }
 

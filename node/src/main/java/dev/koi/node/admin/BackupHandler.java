@@ -6,7 +6,7 @@ import dev.koi.node.base.Self;
 import dev.koi.node.consensus.Fate;
 import dev.koi.node.port.Ledger;
 import dev.koi.node.port.Ports;
-import dev.koi.node.quorum.raft.Member;
+import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
@@ -44,7 +44,7 @@ public final class BackupHandler implements RequestHandler {
   private static final Pattern ARGUMENT = Pattern.compile("(\\w{1,64}) ([0-9]{1,9})");
 
   private final Self self;
-  private final Supplier<@Nullable Member> members;
+  private final Supplier<@Nullable KeyValueStore> members;
   private final Ports ports;
   private final Map<String, Taking> takings = new LinkedHashMap<>();
 
@@ -62,7 +62,7 @@ public final class BackupHandler implements RequestHandler {
     }
   }
 
-  public BackupHandler(Self self, Supplier<@Nullable Member> members, Ports ports) {
+  public BackupHandler(Self self, Supplier<@Nullable KeyValueStore> members, Ports ports) {
     this.self = self;
     this.members = members;
     this.ports = ports;
@@ -76,7 +76,7 @@ public final class BackupHandler implements RequestHandler {
   @Override
   public void handle(Request request, Moment deadline, Moment now, Reply reply) {
     Matcher words = ARGUMENT.matcher(Objects.requireNonNullElse(request.argument(), ""));
-    Member member = members.get();
+    KeyValueStore member = members.get();
     if (!words.matches()) {
       reply.with(Response.refused(Refusal.MALFORMED, "backup read takes an id and an offset"));
     } else if (member == null) {
@@ -87,7 +87,7 @@ public final class BackupHandler implements RequestHandler {
     }
   }
 
-  private Response piece(Member member, String id, int offset, Moment now) {
+  private Response piece(KeyValueStore member, String id, int offset, Moment now) {
     Taking taking = takings.get(id);
     if (taking == null) {
       if (offset > 0) {
@@ -114,28 +114,27 @@ public final class BackupHandler implements RequestHandler {
     return Response.done(total + " " + Base64.getEncoder().encodeToString(piece));
   }
 
-  private void begin(Member member, String id, Moment now) {
+  private void begin(KeyValueStore member, String id, Moment now) {
     Taking taking = new Taking(--ticket, now);
     takings.put(id, taking);
-    member
-        .consensus()
-        .read(
-            fate -> {
-              if (fate instanceof Fate.Done<Void>) {
-                freeze(member, taking.ticket);
-              } else {
-                takings.remove(id, taking);
-              }
-            });
+    member.read(
+        fate -> {
+          if (fate instanceof Fate.Done<Void>) {
+            freeze(member, taking.ticket);
+          } else {
+            takings.remove(id, taking);
+          }
+        });
   }
 
-  private void freeze(Member member, long number) {
+  private void freeze(KeyValueStore member, long number) {
     Supplier<Bytes> state = member.state().freeze();
     Instant created = ports.clock().wall();
     int clusterId = self.configuration().cluster().id();
     UUID store = member.cluster();
-    long index = member.consensus().applied();
-    member.encode(
+    long index = member.index();
+    Ledger ledger = Objects.requireNonNull(ports.ledger(), "a replica without a ledger");
+    ledger.encode(
         number,
         () -> Bytes.wrap(new Backup(created, clusterId, store, index, state.get()).encode()));
   }

@@ -16,6 +16,7 @@ import dev.koi.node.events.Diary;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Path;
 import dev.koi.node.port.Ports;
+import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.quorum.raft.Member;
 import dev.koi.node.status.ClusterView;
 import dev.koi.wire.config.Configuration;
@@ -58,7 +59,7 @@ final class JoinServer {
   private static final int MAX_REMEMBERED_GRANTS = 16;
 
   private final ClusterView cluster;
-  private final Supplier<@Nullable Member> members;
+  private final Supplier<@Nullable KeyValueStore> members;
   private final Ports ports;
   private final Diary diary;
 
@@ -74,7 +75,7 @@ final class JoinServer {
   /** One join is decided at a time, so that each decision sees the entry of the one before. */
   private boolean writing;
 
-  JoinServer(ClusterView cluster, Supplier<@Nullable Member> members, Ports ports, Diary diary) {
+  JoinServer(ClusterView cluster, Supplier<@Nullable KeyValueStore> members, Ports ports, Diary diary) {
     this.cluster = cluster;
     this.members = members;
     this.ports = ports;
@@ -97,11 +98,18 @@ final class JoinServer {
       return false;
     }
     List<byte[]> granted = grants.get(asked.joinerKey());
-    Member member = members.get();
+    KeyValueStore member = members.get();
     if (granted != null) {
       send(from, granted);
     } else if (!cluster.self().configuration().cluster().hasStore()) {
       refuse(from, asked, "this cluster has no store (cluster.electors), which joining needs");
+    } else if (asked.request().voter() && member != null && !(member instanceof Member)) {
+      refuse(
+          from,
+          asked,
+          "this cluster's store is etcd, and joining copies no etcd settings or credentials. Join with"
+              + " --no-elector; to make the node an elector, copy the store section and its files there,"
+              + " set `elector true`, and add it to cluster.electors");
     } else if (member == null || !member.leads()) {
       answer(from, asked, redirect(now));
     } else if (member.requiredLevel() < FeatureLevel.GROUPS) {
@@ -141,7 +149,7 @@ final class JoinServer {
   }
 
   private void decide(
-      InetSocketAddress from, JoinExchange.Received asked, Member member, Moment now) {
+      InetSocketAddress from, JoinExchange.Received asked, KeyValueStore member, Moment now) {
     JoinRequest request = asked.request();
     String host = Objects.requireNonNullElse(request.host(), AddressText.of(from.getAddress()));
     String address = new Endpoint(host, request.port()).text();
@@ -187,7 +195,7 @@ final class JoinServer {
     }
   }
 
-  private JoinPolicy.Cluster known(Member member, Moment now) {
+  private JoinPolicy.Cluster known(KeyValueStore member, Moment now) {
     Set<NodeName> running = new HashSet<>(Set.of(cluster.self().settings().name()));
     cluster
         .heard()
@@ -196,14 +204,14 @@ final class JoinServer {
     Set<String> addresses =
         livePaths(now).map(p -> endpoint(p.address()).text()).collect(Collectors.toSet());
     return new JoinPolicy.Cluster(
-        new JoinRecords(member.state().store()), MemberAdmission.names(member), running, addresses);
+        new JoinRecords(member.state().store()), member.memberNames(), running, addresses);
   }
 
   private void admit(
       InetSocketAddress from,
       JoinExchange.Received asked,
       JoinPolicy.Applicant applicant,
-      Member member,
+      KeyValueStore member,
       Moment now) {
     JoinedNode node = applicant.node();
     Command command = JoinRecords.admit(node, applicant.tokenHash(), applicant.attempt());
@@ -222,14 +230,14 @@ final class JoinServer {
   }
 
   private void grant(
-      InetSocketAddress from, JoinExchange.Received asked, Member member, Moment now) {
+      InetSocketAddress from, JoinExchange.Received asked, KeyValueStore member, Moment now) {
     Configuration configuration = cluster.self().configuration();
     Set<Endpoint> transport = new LinkedHashSet<>(configuration.cluster().transport());
     transport.addAll(PeersRecorder.addresses(member));
     livePaths(now)
         .filter(path -> path.origin() == Path.Origin.LEARNED)
         .forEach(path -> transport.add(endpoint(path.address())));
-    SortedSet<NodeName> electors = new TreeSet<>(PeersRecorder.voters(member));
+    SortedSet<NodeName> electors = new TreeSet<>(member.voters());
     if (asked.request().voter()) {
       electors.add(asked.request().name());
     } else {

@@ -4,6 +4,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
+import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.quorum.raft.Member;
 import dev.koi.node.status.ClusterView;
 import java.time.Duration;
@@ -15,14 +16,14 @@ public final class JoinService {
 
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
-  private final Supplier<@Nullable Member> members;
+  private final Supplier<@Nullable KeyValueStore> members;
   private final JoinServer server;
   private final MemberAdmission admission;
   private final PeersRecorder peers;
   private Moment due;
 
   public JoinService(
-      ClusterView cluster, Supplier<@Nullable Member> members, Ports ports, Diary diary) {
+      ClusterView cluster, Supplier<@Nullable KeyValueStore> members, Ports ports, Diary diary) {
     this.members = members;
     this.server = new JoinServer(cluster, members, ports, diary);
     this.admission = new MemberAdmission(cluster, diary);
@@ -41,10 +42,12 @@ public final class JoinService {
 
   /** Called at least with every heartbeat, so nobody has to wake for it. */
   public void step(Moment now) {
-    Member member = members.get();
+    KeyValueStore member = members.get();
     if (member != null && !now.isBefore(due)) {
       due = now.plus(INTERVAL);
-      admission.step(member, now);
+      if (member instanceof Member raft) {
+        admission.step(raft, now);
+      }
       peers.step(member, now);
     }
   }

@@ -8,8 +8,7 @@ import dev.koi.core.store.Store;
 import dev.koi.core.store.Weight;
 import dev.koi.core.time.Moment;
 import dev.koi.node.consensus.Fate;
-import dev.koi.node.quorum.raft.LastCopy;
-import dev.koi.node.quorum.raft.Member;
+import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
@@ -17,16 +16,13 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.store.Proposal;
 import dev.koi.wire.store.ProposalCodec;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Where people read and write keys: on the leader, or of any member if they take what it knows. */
 final class KeyDesk {
 
-  private final Member member;
-  private final LastCopy lastCopy;
+  private final KeyValueStore member;
   private List<Watch> watches = new ArrayList<>();
 
   /** By how much what is undecided may make the store heavier. */
@@ -35,9 +31,8 @@ final class KeyDesk {
   /** Someone who waits for a change. */
   private record Watch(Request request, Moment until, Reply reply) {}
 
-  KeyDesk(Member member) {
+  KeyDesk(KeyValueStore member) {
     this.member = member;
-    this.lastCopy = new LastCopy(member);
   }
 
   void ask(Request request, Moment now, Reply reply) {
@@ -53,10 +48,11 @@ final class KeyDesk {
   }
 
   private Response stale(Request request, Moment now) {
-    if (lastCopy.unsure() == 0) {
-      return KeyReads.read(request, store(), age(now));
+    KeyValueStore.Uncommitted lastCopy = member.uncommitted();
+    if (lastCopy == null) {
+      return KeyReads.read(request, store(), member.age(now));
     }
-    Response answer = KeyReads.read(request, lastCopy.store(), age(now));
+    Response answer = KeyReads.read(request, lastCopy.store(), member.age(now));
     return answer.kv() == null ? answer : Response.kv(answer.kv(), lastCopy.warning());
   }
 
@@ -89,26 +85,26 @@ final class KeyDesk {
       case Fate.Done<Outcome>(Outcome outcome) -> reply.with(KeyWrites.response(request, outcome));
       case Fate.Refused<Outcome>(TooLarge why) ->
           reply.with(Response.refused(Refusal.TOO_LONG, "too much at once: " + English.of(why)));
+      case Fate.Rejected<Outcome>(String why) ->
+          reply.with(
+              Response.refused(Refusal.FAILED, "nothing was written: " + why + "\nnext: see `koi status`"));
       case Fate.Refused<Outcome> _, Fate.Unsure<Outcome> _, Fate.Busy<Outcome> _ -> reply.again();
     }
   }
 
   private void read(Request request, Reply reply) {
-    member
-        .consensus()
-        .read(
-            fate -> {
-              if (fate instanceof Fate.Done<Void>) {
-                reply.with(KeyReads.read(request, store(), null));
-              } else {
-                reply.again();
-              }
-            });
+    member.read(
+        fate -> {
+          if (fate instanceof Fate.Done<Void>) {
+            reply.with(KeyReads.read(request, store(), null));
+          } else {
+            reply.again();
+          }
+        });
   }
 
   /** Whoever waits for what has happened by now, or has waited long enough, is answered. */
   void step(Moment now) {
-    lastCopy.step();
     if (watches.isEmpty()) {
       return;
     }
@@ -145,11 +141,5 @@ final class KeyDesk {
 
   private Store store() {
     return member.state().store();
-  }
-
-  /** How old this member's copy may be; null: it heard no leader since it began. */
-  private @Nullable Duration age(Moment now) {
-    Moment heard = member.leads() ? now : member.raft().heardLeader();
-    return heard == null ? null : now.since(heard);
   }
 }

@@ -9,7 +9,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Links;
 import dev.koi.node.links.Path;
-import dev.koi.node.quorum.raft.Member;
+import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.Command;
@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
 public final class KeyPlanHandler implements RequestHandler {
 
   private final ClusterView cluster;
-  private final Supplier<@Nullable Member> members;
+  private final Supplier<@Nullable KeyValueStore> members;
   private final Links links;
 
-  public KeyPlanHandler(ClusterView cluster, Supplier<@Nullable Member> members, Links links) {
+  public KeyPlanHandler(ClusterView cluster, Supplier<@Nullable KeyValueStore> members, Links links) {
     this.cluster = cluster;
     this.members = members;
     this.links = links;
@@ -107,9 +107,9 @@ public final class KeyPlanHandler implements RequestHandler {
         named.add(AddressText.of(path.address()));
       }
     }
-    Member member = members.get();
+    KeyValueStore member = members.get();
     if (member != null) {
-      MemberAdmission.names(member).forEach(name -> known.add(name.text()));
+      member.memberNames().forEach(name -> known.add(name.text()));
       for (JoinedNode node : new JoinRecords(member.state().store()).nodes()) {
         known.add(node.name().text());
         named.add(node.address());

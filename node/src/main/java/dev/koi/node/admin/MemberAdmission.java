@@ -14,16 +14,14 @@ import dev.koi.core.store.Store;
 import dev.koi.core.time.Moment;
 import dev.koi.node.consensus.Fate;
 import dev.koi.node.events.Diary;
+import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.quorum.raft.Member;
 import dev.koi.node.status.ClusterView;
 import dev.koi.wire.store.Proposal;
 import dev.koi.wire.store.ProposalCodec;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * On the leader: makes a node that joined a learner, then a voter, and forgets members that were
@@ -50,7 +48,7 @@ final class MemberAdmission {
     for (NodeName name : pending) {
       admit(name, member, now);
     }
-    Set<NodeName> names = names(member);
+    Set<NodeName> names = member.memberNames();
     for (JoinedNode node : records.nodes()) {
       if (node.voter() && !names.contains(node.name()) && !pending.contains(node.name())) {
         record(member, JoinRecords.forget(node.name()));
@@ -70,7 +68,7 @@ final class MemberAdmission {
     }
     MemberId id = new MemberId(name, seat.member());
     Members members = member.raft().members();
-    Set<NodeName> names = names(member);
+    Set<NodeName> names = member.memberNames();
     if (members.isVoter(id)) {
       record(member, JoinRecords.clearPending(name));
     } else if (members.isLearner(id)) {
@@ -93,18 +91,10 @@ final class MemberAdmission {
   }
 
   /** Writes one of koi's own keys. {@code then} is told whether it is known to be committed. */
-  static void write(Member member, Command command, Consumer<Boolean> then) {
+  static void write(KeyValueStore member, Command command, Consumer<Boolean> then) {
     Proposal proposal = new Proposal.OfStore(new Store.Request(member.drawn(), 1, command));
     member.write(
         ProposalCodec.encode(proposal),
         fate -> then.accept(fate instanceof Fate.Done<Outcome>(Outcome.Done _)));
-  }
-
-  /** The names of voters and learners. */
-  static Set<NodeName> names(Member member) {
-    Members members = member.raft().members();
-    return Stream.concat(members.voters().stream(), members.learners().stream())
-        .map(MemberId::name)
-        .collect(Collectors.toCollection(TreeSet::new));
   }
 }

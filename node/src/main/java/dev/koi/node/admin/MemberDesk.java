@@ -27,7 +27,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Where people change who keeps the store: on the leader. */
-final class MemberDesk {
+final class MemberDesk implements MemberCommands {
 
   private final Member member;
   private @Nullable Handover handover;
@@ -44,7 +44,8 @@ final class MemberDesk {
     this.member = member;
   }
 
-  void ask(Request request, Heard heard, Moment now, Reply reply) {
+  @Override
+  public void ask(Request request, Heard heard, Moment now, Reply reply) {
     String name = request.node() == null ? "" : request.node();
     switch (request.command()) {
       case MEMBER_LIST -> reply.with(Response.members(view(now)));
@@ -141,6 +142,7 @@ final class MemberDesk {
               reply,
               Refusal.NO_LEADER,
               "the leader changed while this was done; koi member list shows who are members");
+      case Fate.Rejected<Void>(String why) -> refuse(reply, Refusal.FAILED, why);
       case Fate.Busy<Void> _ -> reply.again();
     }
   }
@@ -193,7 +195,8 @@ final class MemberDesk {
   }
 
   /** Whoever waits for another leader is answered when there is one. */
-  void step() {
+  @Override
+  public void step(Moment now) {
     Handover waiting = handover;
     MemberId leader = member.raft().leader();
     if (waiting != null && leader != null) {

@@ -1,14 +1,12 @@
 package dev.koi.node.admin;
 
 import dev.koi.core.join.JoinRecords;
-import dev.koi.core.name.MemberId;
-import dev.koi.core.name.NodeName;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
-import dev.koi.node.quorum.raft.Member;
+import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.config.PeersFile;
@@ -36,14 +34,14 @@ final class PeersRecorder {
     this.notBefore = self.began();
   }
 
-  void step(Member member, Moment now) {
+  void step(KeyValueStore member, Moment now) {
     if (saving != null
         || now.isBefore(notBefore)
-        || (member.raft().leader() == null && !member.leads())
+        || !member.knowsLeader()
         || !new JoinRecords(member.state().store()).exist()) {
       return;
     }
-    PeersFile current = new PeersFile(voters(member), addresses(member));
+    PeersFile current = new PeersFile(member.voters(), addresses(member));
     if (!current.equals(saved) && !current.electors().isEmpty()) {
       saving = current;
       ticket = ports.entropy().draw();
@@ -73,15 +71,7 @@ final class PeersRecorder {
     self.goBy(self.settings().with(next, self.settings().keys()));
   }
 
-  static List<NodeName> voters(Member member) {
-    return member.raft().members().voters().stream()
-        .map(MemberId::name)
-        .distinct()
-        .sorted()
-        .toList();
-  }
-
-  static List<Endpoint> addresses(Member member) {
+  static List<Endpoint> addresses(KeyValueStore member) {
     return new JoinRecords(member.state().store())
         .nodes().stream().map(node -> Endpoint.of(node.address(), 0)).toList();
   }

@@ -10,7 +10,7 @@ import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Replies;
-import dev.koi.node.quorum.raft.Member;
+import dev.koi.node.quorum.Backend;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.Access;
@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +102,7 @@ public final class RequestRouter {
       Entropy entropy,
       AnswerPager pager,
       ConfigReloader reloader,
-      Supplier<@Nullable Member> storeMember) {
+      Backend backend) {
     this.self = cluster.self();
     this.post = post;
     this.replies = replies;
@@ -111,7 +110,7 @@ public final class RequestRouter {
     this.cluster = cluster;
     this.pager = pager;
     this.reloader = reloader;
-    this.store = new StoreDesk(cluster, storeMember);
+    this.store = new StoreDesk(cluster, backend);
     this.waits = new Waits(cluster);
     this.latest = self.began();
     register(store);

@@ -2,6 +2,8 @@ package dev.koi.node.admin;
 
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
+import dev.koi.node.quorum.Backend;
+import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.quorum.raft.Member;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.Reply;
@@ -11,7 +13,6 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.util.Arrays;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 final class StoreDesk implements RequestHandler {
 
   private final ClusterView cluster;
-  private final Supplier<@Nullable Member> members;
+  private final Backend backend;
   private @Nullable Open open;
 
   /** From when this node is a member. */
-  private record Open(Member member, KeyDesk keys, MemberDesk members) {}
+  private record Open(KeyValueStore member, KeyDesk keys, MemberCommands members) {}
 
-  StoreDesk(ClusterView cluster, Supplier<@Nullable Member> members) {
-    this.members = members;
+  StoreDesk(ClusterView cluster, Backend backend) {
+    this.backend = backend;
     this.cluster = cluster;
   }
 
@@ -47,7 +48,7 @@ final class StoreDesk implements RequestHandler {
 
   /** Who else might be; null if nobody is known. */
   @Nullable NodeId whoAnswers() {
-    Member member = members.get();
+    KeyValueStore member = backend.replica();
     NodeId elected = member == null ? null : member.leader();
     return elected == null ? cluster.leader() : elected;
   }
@@ -87,7 +88,7 @@ final class StoreDesk implements RequestHandler {
     Open desk = open == null ? null : open();
     if (desk != null) {
       desk.keys.step(now);
-      desk.members.step();
+      desk.members.step(now);
     }
   }
 
@@ -98,14 +99,16 @@ final class StoreDesk implements RequestHandler {
   }
 
   private @Nullable Open open() {
-    Member member = members.get();
+    KeyValueStore member = backend.replica();
     Open before = open;
     if (before != null && !before.member.equals(member)) {
       before.keys.close(); // its disk was full: another one goes on, or none
       open = null;
     }
     if (open == null && member != null) {
-      open = new Open(member, new KeyDesk(member), new MemberDesk(member));
+      MemberCommands members =
+          member instanceof Member raft ? new MemberDesk(raft) : new ElectorCommands(cluster, backend, member);
+      open = new Open(member, new KeyDesk(member), members);
     }
     return open;
   }

@@ -14,8 +14,9 @@ import dev.koi.node.events.Diary;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Links;
 import dev.koi.node.links.Path;
+import dev.koi.node.quorum.Backend;
+import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.quorum.raft.Member;
-import dev.koi.node.quorum.raft.StoreSide;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
@@ -34,7 +35,7 @@ public final class UpgradeHandler implements RequestHandler {
 
   private final Self self;
   private final ElectionSide election;
-  private final StoreSide store;
+  private final Backend store;
   private final Links links;
   private final Diary diary;
   private final List<Waiter> waiters = new ArrayList<>();
@@ -43,7 +44,7 @@ public final class UpgradeHandler implements RequestHandler {
   private record Waiter(long term, Moment deadline, Reply reply) {}
 
   public UpgradeHandler(
-      Self self, ElectionSide election, StoreSide store, Links links, Diary diary) {
+      Self self, ElectionSide election, Backend store, Links links, Diary diary) {
     this.self = self;
     this.election = election;
     this.store = store;
@@ -138,11 +139,14 @@ public final class UpgradeHandler implements RequestHandler {
   }
 
   private UpgradeCheck check(Moment now) {
-    Member member = store.member();
+    KeyValueStore replica = store.replica();
     Heard heard = election.heard();
-    if (member != null) {
+    if (replica instanceof Member member) {
       return UpgradeCheck.withStore(
           member.raft().members(), election.agreed(), heard, self.patience(), now);
+    }
+    if (replica != null) {
+      return UpgradeCheck.withElectors(replica.voters(), election.agreed(), heard, self.patience(), now);
     }
     return UpgradeCheck.withoutStore(
         silentAddresses(heard, now), election.agreed(), heard, self.patience(), now);

@@ -15,6 +15,9 @@ public sealed interface Fate<R> {
   /** It never happened and never will by this. */
   record Refused<R>(RaftReason.Refusal why) implements Fate<R> {}
 
+  /** An external store refused it, and will again until someone acts; it never happened. */
+  record Rejected<R>(String why) implements Fate<R> {}
+
   /** Too much is under way already; it never happened. */
   record Busy<R>() implements Fate<R> {}
 

@@ -64,10 +64,11 @@ import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Reread;
 import dev.koi.node.quorum.Agreement;
+import dev.koi.node.quorum.Backend;
+import dev.koi.node.quorum.ReadIndexConfirmer;
+import dev.koi.node.quorum.StoreAgreement;
 import dev.koi.node.quorum.bully.BullyAgreement;
 import dev.koi.node.quorum.bully.PromisedLeases;
-import dev.koi.node.quorum.raft.ReadIndexConfirmer;
-import dev.koi.node.quorum.raft.StoreAgreement;
 import dev.koi.node.quorum.raft.StoreSide;
 import dev.koi.node.runner.GroupSupervisor;
 import dev.koi.node.runner.Reporting;
@@ -109,7 +110,7 @@ public final class Daemon implements Handler {
   private final Links links;
   private final Post post;
   private final Memory memory;
-  private final StoreSide store;
+  private final Backend store;
   private final Leases leases;
   private final Controller controller;
   private final ElectionSide election;
@@ -188,7 +189,7 @@ public final class Daemon implements Handler {
     Duration renew = settings.configuration().time().lease().renew();
     this.memory = new Memory(ports.disk(), me, renew, loaded);
     Duration mute = EarlierRun.mute(loaded, self.electorWait());
-    this.store = new StoreSide(self, ports, post, diary, memory);
+    this.store = backend();
     Agreement agreement;
     if (settings.configuration().cluster().hasStore()) {
       agreement = new StoreAgreement(self, diary, store);
@@ -213,13 +214,13 @@ public final class Daemon implements Handler {
     ClusterView cluster = new LiveClusterView(self, election, fences, store, links);
     LocalFaults faults =
         new LiveLocalFaults(memory, store, runner::folderFailures, neighbourhood, post, watchmen);
-    this.health = new HealthMonitor(cluster, faults, store::member, diary, reporting::health);
+    this.health = new HealthMonitor(cluster, faults, store, diary, reporting::health);
     this.declarer = new GroupDeclarer(cluster, post, ports.folders(), ports.entropy(), diary);
     this.declarations = new DeclarationServer(cluster, election, post, diary);
-    this.joins = new JoinService(cluster, store::member, ports, diary);
+    this.joins = new JoinService(cluster, store::replica, ports, diary);
     this.reloading = new Reloading(self, ports.files(), diary, declarer, store::lost);
     this.counter =
-        new RequestRouter(cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store::member);
+        new RequestRouter(cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store);
     StatusBuilder status = new StatusBuilder(cluster, ports.clock(), health);
     counter.register(new StatusHandler(status, new FailureList(cluster)));
     counter.register(new LocalHandler(cluster, status, runner::leaseView));
@@ -231,9 +232,9 @@ public final class Daemon implements Handler {
     counter.register(new PackageStatusHandler(new PackageList(cluster)));
     counter.register(new UpgradeHandler(self, election, store, links, diary));
     this.keys = new KeyUpdateHandler(self, ports, links, diary, reloading::hasReadingUnderWay);
-    this.backups = new BackupHandler(self, store::member, ports);
+    this.backups = new BackupHandler(self, store::replica, ports);
     counter.register(keys);
-    counter.register(new KeyPlanHandler(cluster, store::member, links));
+    counter.register(new KeyPlanHandler(cluster, store::replica, links));
     counter.register(backups);
     HandoverSource source =
         new HandoverSource(
@@ -250,6 +251,10 @@ public final class Daemon implements Handler {
     Mail.Sides sides =
         new Mail.Sides(election, runner, reporting, counter, declarer, declarations, chronicle, telling);
     this.mail = new Mail(self, post, store, leases, historySync, sides);
+  }
+
+  private Backend backend() {
+    return new StoreSide(self, ports, post, diary, memory);
   }
 
   private static Self self(Settings settings, Ports ports, DurableState loaded, Moment now)
@@ -441,8 +446,8 @@ public final class Daemon implements Handler {
         begin(now);
       }
       case Event.SaveFailed f -> saveFailed(f, now);
-      case Event.Kept k -> news = !backups.encoded(k.word()) && store.kept(k.word(), now);
-      case Event.FromEtcd _ -> news = false;
+      case Event.Kept k -> news = !backups.encoded(k.word()) && store.handle(k, now);
+      case Event.FromEtcd e -> news = store.handle(e, now);
       case Event.Ended e -> {
         if (!runner.ended(e, now)) {
           fences.ended(e, now);

@@ -7,17 +7,15 @@ import dev.koi.core.handover.HandoverObstacle;
 import dev.koi.core.handover.HandoverState;
 import dev.koi.core.handover.Session;
 import dev.koi.core.heard.Peer;
-import dev.koi.core.message.Seat;
 import dev.koi.core.name.GroupName;
-import dev.koi.core.name.MemberId;
-import dev.koi.core.raft.Members;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.controller.ElectionSide;
 import dev.koi.node.guarding.Watchmen;
 import dev.koi.node.port.Ports;
+import dev.koi.node.quorum.Backend;
+import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.quorum.raft.Member;
-import dev.koi.node.quorum.raft.StoreSide;
 import dev.koi.node.runner.GroupSupervisor;
 import dev.koi.node.state.Memory;
 import java.time.Duration;
@@ -41,7 +39,7 @@ final class HandoverSource implements HandoverHandler.Node {
   private final Ports ports;
   private final Memory memory;
   private final ElectionSide election;
-  private final StoreSide store;
+  private final Backend store;
   private final GroupSupervisor runner;
   private final Watchmen watchmen;
   private final Supplier<HandoverState.Counters> counters;
@@ -59,7 +57,7 @@ final class HandoverSource implements HandoverHandler.Node {
       Ports ports,
       Memory memory,
       ElectionSide election,
-      StoreSide store,
+      Backend store,
       GroupSupervisor runner,
       Watchmen watchmen,
       Supplier<HandoverState.Counters> counters,
@@ -138,8 +136,10 @@ final class HandoverSource implements HandoverHandler.Node {
   }
 
   private boolean isOnlyVoter() {
-    Member member = store.member();
-    return member != null && member.isOnlyVoter();
+    KeyValueStore replica = store.replica();
+    return replica instanceof Member member
+        ? member.isOnlyVoter()
+        : replica != null && replica.voters().equals(List.of(self.settings().name()));
   }
 
   private List<Peer> otherVoters(Moment now) {
@@ -152,12 +152,7 @@ final class HandoverSource implements HandoverHandler.Node {
     if (!self.configuration().cluster().hasStore()) {
       return !peer.isMute(now);
     }
-    Member member = store.member();
-    Seat seat = peer.heartbeat().seat();
-    Members members = member == null ? Members.NOBODY : member.raft().members();
-    return seat != null
-        && peer.isLedInStore()
-        && members.isVoter(new MemberId(peer.card().name(), seat.member()));
+    return peer.isLedInStore() && store.isVoter(peer);
   }
 
   @Override

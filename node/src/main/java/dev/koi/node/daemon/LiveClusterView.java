@@ -15,15 +15,15 @@ import dev.koi.node.controller.FenceAgents;
 import dev.koi.node.links.Duplicate;
 import dev.koi.node.links.Links;
 import dev.koi.node.links.Path;
+import dev.koi.node.quorum.Backend;
 import dev.koi.node.quorum.raft.Member;
-import dev.koi.node.quorum.raft.StoreSide;
 import dev.koi.node.status.ClusterView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the {@link ClusterView} from the components that own the state. */
 record LiveClusterView(
-    Self self, ElectionSide election, FenceAgents fences, StoreSide store, Links links)
+    Self self, ElectionSide election, FenceAgents fences, Backend store, Links links)
     implements ClusterView {
 
   @Override
@@ -79,10 +79,9 @@ record LiveClusterView(
 
   @Override
   public @Nullable StoreMember storeMember() {
-    Member member = store.member();
-    return member == null
-        ? null
-        : new StoreMember(member.id(), member.cluster(), member.leads(), member.raft());
+    return store.replica() instanceof Member member
+        ? new StoreMember(member.id(), member.cluster(), member.leads(), member.raft())
+        : null;
   }
 
   @Override

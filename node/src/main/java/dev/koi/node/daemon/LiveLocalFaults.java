@@ -4,7 +4,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
 import dev.koi.node.guarding.Watchmen;
 import dev.koi.node.membership.Neighbourhood;
-import dev.koi.node.quorum.raft.StoreSide;
+import dev.koi.node.quorum.Backend;
 import dev.koi.node.state.Memory;
 import dev.koi.node.status.LocalFaults;
 import java.time.Duration;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the {@link LocalFaults} from the components that notice them. */
 record LiveLocalFaults(
     Memory memory,
-    StoreSide store,
+    Backend store,
     Supplier<List<String>> folders,
     Neighbourhood neighbourhood,
     Post post,

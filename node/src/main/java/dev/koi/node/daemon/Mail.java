@@ -20,7 +20,7 @@ import dev.koi.node.events.Chronicle;
 import dev.koi.node.events.HistorySync;
 import dev.koi.node.events.Telling;
 import dev.koi.node.links.Delivery;
-import dev.koi.node.quorum.raft.StoreSide;
+import dev.koi.node.quorum.Backend;
 import dev.koi.node.runner.GroupSupervisor;
 import dev.koi.node.runner.Reporting;
 import dev.koi.wire.datagram.MalformedMessage;
@@ -36,7 +36,7 @@ final class Mail {
 
   private final Self self;
   private final Post post;
-  private final StoreSide store;
+  private final Backend store;
   private final Leases leases;
   private final ElectionSide election;
   private final GroupSupervisor runner;
@@ -49,7 +49,7 @@ final class Mail {
   private final HistorySync history;
   private boolean others;
 
-  Mail(Self self, Post post, StoreSide store, Leases leases, HistorySync history, Sides sides) {
+  Mail(Self self, Post post, Backend store, Leases leases, HistorySync history, Sides sides) {
     this.self = self;
     this.post = post;
     this.store = store;

@@ -42,6 +42,36 @@ public interface Ledger {
     return Origin.NONE;
   }
 
+  /**
+   * The first state of a store in etcd, from {@code koi restore}.
+   *
+   * @param store its uuid, drawn once, so that a repeated attempt recognizes its own work
+   * @param index of its last entry
+   * @param state as {@link dev.koi.wire.store.SnapshotCodec} writes it
+   * @param overwrite whether it may replace another store under the prefix
+   */
+  record Seed(UUID store, long index, Bytes state, boolean overwrite) {}
+
+  /**
+   * What an elector whose store is in etcd begins with.
+   *
+   * @param known the store that it used last
+   * @param mayFound whether it may begin an empty store under an empty prefix
+   * @param seed what it is to write there
+   */
+  record EtcdStart(@Nullable UUID known, boolean mayFound, @Nullable Seed seed) {
+    public static final EtcdStart NEW = new EtcdStart(null, true, null);
+  }
+
+  /** As the process began. */
+  EtcdStart etcd();
+
+  /**
+   * This elector has read that store from etcd. It is recorded durably, and a seed is dropped.
+   * Only a failure is answered, by {@link Word.Failed} with ticket 0.
+   */
+  void joinedEtcd(UUID store);
+
   /** What was kept while there was none, as the process began; null if nothing was. */
   @Nullable Draft draft();
 

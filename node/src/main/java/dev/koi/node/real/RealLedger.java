@@ -19,6 +19,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +47,10 @@ public final class RealLedger implements Ledger, AutoCloseable {
   private final @Nullable Draft draft;
   private final Origin origin;
   private volatile @Nullable JournalWriter writer;
+  private EtcdStart etcd;
+
+  /** Writes the files of etcd in order; its thread starts with the first use. */
+  private @Nullable ExecutorService etcdWriter;
 
   /** What was to be there before there is a journal, and is not. */
   private @Nullable Work unfinished;
@@ -68,6 +76,7 @@ public final class RealLedger implements Ledger, AutoCloseable {
       DurableFolder.sync(stateFolder);
     }
     origin = StoreRecovery.origin(folder);
+    etcd = new EtcdFiles(folder).read(StoreRecovery.isRecovered(folder), Instant.now());
     journal = JournalFolder.openTimed(folder, flushed);
     Note.Identity identity = journal.identity();
     found =
@@ -91,6 +100,32 @@ public final class RealLedger implements Ledger, AutoCloseable {
   @Override
   public Origin origin() {
     return origin;
+  }
+
+  @Override
+  public EtcdStart etcd() {
+    return etcd;
+  }
+
+  @Override
+  public void joinedEtcd(UUID store) {
+    EtcdStart joined = new EtcdStart(store, false, null);
+    if (joined.equals(etcd)) {
+      return;
+    }
+    etcd = joined;
+    if (etcdWriter == null) {
+      etcdWriter = Executors.newSingleThreadExecutor(Thread.ofVirtual().name("koi-ledger").factory());
+    }
+    etcdWriter.execute(
+        () -> {
+          try {
+            new EtcdFiles(folder).joined(store);
+          } catch (IOException e) {
+            String why = "the uuid of the store cannot be recorded in " + folder + ": " + e.getMessage();
+            inbox.accept(new Event.Kept(new Word.Failed(0, why)));
+          }
+        });
   }
 
   private @Nullable Draft readDraft() throws IOException {
@@ -242,6 +277,9 @@ public final class RealLedger implements Ledger, AutoCloseable {
   /** Finishes what was asked for. */
   @Override
   public void close() throws IOException {
+    if (etcdWriter != null) {
+      etcdWriter.close();
+    }
     JournalWriter open = writer;
     writer = null;
     if (open == null) {

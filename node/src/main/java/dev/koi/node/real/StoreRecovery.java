@@ -237,6 +237,11 @@ public final class StoreRecovery {
     AtomicFile.write(folder.resolve(ORIGIN), text, AtomicFile.PRIVATE);
   }
 
+  /** Whether a recovery made this store folder. */
+  static boolean isRecovered(Path folder) {
+    return Files.exists(folder.resolve(ORIGIN));
+  }
+
   /** What the store in this folder knows of the one that it replaced. */
   static Ledger.Origin origin(Path folder) throws IOException {
     Path file = folder.resolve(ORIGIN);

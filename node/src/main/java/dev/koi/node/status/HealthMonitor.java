@@ -4,13 +4,11 @@ import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.Diary;
-import dev.koi.node.quorum.raft.Member;
-import dev.koi.node.quorum.raft.StoreProgress;
+import dev.koi.node.quorum.Backend;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Collects this node's own problems, logs those that nothing else logs, and publishes them. */
@@ -24,10 +22,9 @@ public final class HealthMonitor {
 
   private final ClusterView cluster;
   private final LocalFaults faults;
-  private final Supplier<@Nullable Member> member;
+  private final Backend store;
   private final Diary diary;
   private final Consumer<NodeHealth> publisher;
-  private final StoreProgress store = new StoreProgress();
   private List<Finding> resources = List.of();
   private List<Finding> logged = List.of();
   private @Nullable Moment sampled;
@@ -35,11 +32,11 @@ public final class HealthMonitor {
   public HealthMonitor(
       ClusterView cluster,
       LocalFaults faults,
-      Supplier<@Nullable Member> member,
+      Backend store,
       Diary diary,
       Consumer<NodeHealth> publisher) {
     this.faults = faults;
-    this.member = member;
+    this.store = store;
     this.cluster = cluster;
     this.diary = diary;
     this.publisher = publisher;
@@ -56,7 +53,7 @@ public final class HealthMonitor {
       return;
     }
     sampled = now;
-    store.observe(member.get(), cluster.self().patience(), now);
+    store.sample(now);
     log(monitored(now));
     publisher.accept(shortened(health(now)));
   }
@@ -72,7 +69,7 @@ public final class HealthMonitor {
   }
 
   private List<Finding> monitored(Moment now) {
-    List<Finding> findings = new ArrayList<>(store.findings(now));
+    List<Finding> findings = new ArrayList<>(store.stalls(now));
     findings.addAll(resources);
     return findings;
   }

@@ -23,15 +23,15 @@ final class LeaseMistakes {
           of(
               "renewal-answered-without-a-round",
               STORED,
-              NODE + "quorum/raft/ReadIndexConfirmer.java",
+              NODE + "quorum/ReadIndexConfirmer.java",
               "long begun = generation;",
               "long begun = generation; complete(renewals);"),
           of(
               "new-leader-does-not-wait",
               STORED,
-              NODE + "quorum/raft/StoreAgreement.java",
-              "new Takeover(store.agreed(), store.confirmed())",
-              "new Takeover(store.agreed(), now.minus(java.time.Duration.ofDays(1)))"),
+              NODE + "quorum/StoreAgreement.java",
+              "new Takeover(agreed(), store.confirmed())",
+              "new Takeover(agreed(), now.minus(java.time.Duration.ofDays(1)))"),
           of(
               "released-before-it-is-demoted",
               STORED,

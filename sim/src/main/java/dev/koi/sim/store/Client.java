@@ -139,7 +139,7 @@ final class Client {
                           answers.accept(new Answer.Saw(item == null ? null : item.value()));
                         }
                         case Fate.Refused<Void> r -> answers.accept(elsewhere(r.why()));
-                        case Fate.Busy<Void> _, Fate.Unsure<Void> _ -> {} // he asks again
+                        case Fate.Busy<Void> _, Fate.Unsure<Void> _, Fate.Rejected<Void> _ -> {} // he asks again
                       }
                     });
             case Wish.Write w -> {
@@ -151,6 +151,7 @@ final class Client {
                       case Fate.Done<Outcome> d -> answers.accept(new Answer.Wrote(d.result()));
                       case Fate.Refused<Outcome> r -> answers.accept(elsewhere(r.why()));
                       case Fate.Busy<Outcome> _, Fate.Unsure<Outcome> _ -> {} // he asks again
+                      case Fate.Rejected<Outcome> _ -> {}
                     }
                   });
             }

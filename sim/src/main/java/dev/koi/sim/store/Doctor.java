@@ -91,7 +91,8 @@ final class Doctor {
                     // It may be that this is not agreed yet: what is agreed after it says so.
                     case Fate.Refused<Void> r when r.why() instanceof Refusal.NotMember ->
                         confirm(consensus, gone);
-                    case Fate.Refused<Void> _, Fate.Busy<Void> _, Fate.Unsure<Void> _ -> {}
+                    case Fate.Refused<Void> _, Fate.Rejected<Void> _ -> {}
+                    case Fate.Busy<Void> _, Fate.Unsure<Void> _ -> {}
                   }
                 },
                 now));

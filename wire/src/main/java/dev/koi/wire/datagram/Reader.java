@@ -104,7 +104,8 @@ final class Reader {
         Fields.uuid(p.getMember()),
         named ? Fields.uuid(p.getCluster()) : null,
         p.getFounded(),
-        p.getFollows());
+        p.getFollows(),
+        p.getEtcd());
   }
 
   private static Message pulse(Proto.Pulse p) {

@@ -108,7 +108,8 @@ final class Writer {
         Proto.Seat.newBuilder()
             .setMember(Fields.uuid(seat.member()))
             .setFounded(seat.founded())
-            .setFollows(seat.follows());
+            .setFollows(seat.follows())
+            .setEtcd(seat.etcd());
     return seat.cluster() == null ? b : b.setCluster(Fields.uuid(seat.cluster()));
   }
 

@@ -1,8 +1,6 @@
 package dev.koi.node.quorum.raft;
 
 import dev.koi.core.agreed.Change;
-import dev.koi.core.agreed.ChangeHistory;
-import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.Profile;
@@ -10,6 +8,7 @@ import dev.koi.core.message.Message.Letter;
 import dev.koi.core.message.Seat;
 import dev.koi.core.name.MemberId;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.raft.Bytes;
 import dev.koi.core.raft.Envelope;
 import dev.koi.core.raft.RaftInput.Beat;
@@ -34,22 +33,25 @@ import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Ledger;
 import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
+import dev.koi.node.quorum.AppliedLog;
+import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.wire.raft.EnvelopeCodec;
 import dev.koi.wire.store.Proposal;
 import dev.koi.wire.store.ProposalCodec;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** This node as a member of the store: the consensus, and its ways into the world. */
-public final class Member implements World {
+public final class Member implements World, KeyValueStore {
 
   /** More members than anyone has; so many names fit into the head of a snapshot's piece. */
   public static final int MOST_MEMBERS = 30;
@@ -94,16 +96,14 @@ public final class Member implements World {
   private final Entropy entropy;
   private final Ledger ledger;
   private final Places places;
-  private final ReplicatedState state = new ReplicatedState(this::agreed);
+  private final AppliedLog log = new AppliedLog(this::changed);
+  private final LastCopy lastCopy = new LastCopy(this);
   private final Consensus<Outcome> consensus;
   private final Replacement replacement;
-  private List<Change> committed = new ArrayList<>();
   private final GroupCommit<Outcome> writes;
-  private final ChangeHistory history = new ChangeHistory();
   private final Backlog backlog = new Backlog();
   private final Clock clock;
   private final Measurements measurements;
-  private final PendingChanges pending = new PendingChanges();
   private Moment confirmed;
   private @Nullable String failure;
 
@@ -133,7 +133,7 @@ public final class Member implements World {
     this.confirmed = latest;
     this.spoke = latest;
     this.heartbeat = self.heartbeat();
-    var parts = new Consensus.Parts<>(settings(found, self), limits(self), this, state);
+    var parts = new Consensus.Parts<>(settings(found, self), limits(self), this, log.state());
     this.consensus = Consensus.begin(parts, found.stored(), latest);
     this.writes = new GroupCommit<>(consensus, PENDING_BYTES, latest);
     this.replacement = new Replacement(self, diary);
@@ -159,6 +159,7 @@ public final class Member implements World {
 
   // What is known.
 
+  @Override
   public UUID cluster() {
     return cluster;
   }
@@ -171,8 +172,9 @@ public final class Member implements World {
     return consensus;
   }
 
+  @Override
   public ReplicatedState state() {
-    return state;
+    return log.state();
   }
 
   public RaftState raft() {
@@ -185,10 +187,12 @@ public final class Member implements World {
   }
 
   /** It leads, and may act (SAFETY E2). */
+  @Override
   public boolean leads() {
     return raft().mayAct();
   }
 
+  @Override
   public long term() {
     return raft().term();
   }
@@ -201,42 +205,68 @@ public final class Member implements World {
     return failure;
   }
 
-  /** The changes that this member proposed and that are undecided. */
-  PendingChanges pending() {
-    return pending;
+  AppliedLog log() {
+    return log;
   }
 
-  /** The feature level that a new member must support: an older one would stop at the first new entry. */
+  @Override
   public int requiredLevel() {
-    return pending.level(state.agreed().level());
+    return log.requiredLevel();
   }
 
-  /** What was agreed since this was asked last. */
-  List<Change> committed() {
-    List<Change> all = committed;
-    committed = new ArrayList<>();
-    return all;
-  }
-
-  ChangeHistory history() {
-    return history;
-  }
-
-  private void agreed(Change change) {
-    committed.add(change);
-    history.add(state.agreed().revision(), change);
+  private void changed() {
     news = true;
   }
 
+  @Override
+  public long index() {
+    return consensus.applied();
+  }
+
+  @Override
+  public @Nullable Duration age(Moment now) {
+    Moment heard = leads() ? now : raft().heardLeader();
+    return heard == null ? null : now.since(heard);
+  }
+
+  @Override
+  public @Nullable Uncommitted uncommitted() {
+    return lastCopy.unsure() == 0 ? null : new Uncommitted(lastCopy.store(), lastCopy.warning());
+  }
+
+  @Override
+  public List<NodeName> voters() {
+    return raft().members().voters().stream().map(MemberId::name).distinct().sorted().toList();
+  }
+
+  @Override
+  public Set<NodeName> memberNames() {
+    Set<NodeName> names = new TreeSet<>(voters());
+    raft().members().learners().forEach(learner -> names.add(learner.name()));
+    return names;
+  }
+
   /** At which node the leader is, null if none is known, or it is this one. */
+  @Override
   public @Nullable NodeId leader() {
     MemberId leader = raft().leader();
     return leader == null ? null : places.of(leader);
   }
 
+  @Override
+  public boolean knowsLeader() {
+    return raft().leader() != null || leads();
+  }
+
   // What is asked.
 
+  @Override
+  public void read(Consumer<Fate<Void>> then) {
+    consensus.read(then);
+  }
+
   /** For people; see {@link GroupCommit}. */
+  @Override
   public void write(Bytes command, Consumer<Fate<Outcome>> then) {
     if (backlog.isFull()) {
       then.accept(new Fate.Busy<>());
@@ -259,9 +289,9 @@ public final class Member implements World {
   }
 
   void propose(Change change) {
-    pending.add(change);
+    log.pending().add(change);
     consensus.insist(
-        ProposalCodec.encode(new Proposal.OfCluster(change)), timed(_ -> pending.remove(change)));
+        ProposalCodec.encode(new Proposal.OfCluster(change)), timed(_ -> log.pending().remove(change)));
   }
 
   /** The term of the leader that it follows, 0 if none. */
@@ -270,6 +300,7 @@ public final class Member implements World {
   }
 
   /** For a writer who does not say who he is. */
+  @Override
   public UUID drawn() {
     return new UUID(entropy.draw(), entropy.draw());
   }
@@ -281,6 +312,7 @@ public final class Member implements World {
 
   /** On the leader: members that lost their disks are replaced. */
   void tend(Heard heard, Moment now) {
+    lastCopy.step();
     if (leads()) {
       replacement.step(consensus, cluster, requiredLevel(), heard, now);
     }

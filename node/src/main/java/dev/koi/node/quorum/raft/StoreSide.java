@@ -1,19 +1,18 @@
 package dev.koi.node.quorum.raft;
 
-import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
-import dev.koi.core.agreed.ChangeHistory;
 import dev.koi.core.agreed.HighWater;
-import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.founding.Draft;
 import dev.koi.core.founding.Founding;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Message.Letter;
+import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.message.Seat;
 import dev.koi.core.name.MemberId;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.raft.Members;
 import dev.koi.core.raft.Stored;
 import dev.koi.core.reason.FoundingReason;
 import dev.koi.core.reason.NodeReason;
@@ -21,13 +20,14 @@ import dev.koi.core.time.Moment;
 import dev.koi.core.upgrade.LevelPolicy;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
-import dev.koi.node.consensus.Fate;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Doze;
 import dev.koi.node.port.Entropy;
+import dev.koi.node.port.Event;
 import dev.koi.node.port.Ledger;
 import dev.koi.node.port.Ports;
-import dev.koi.node.quorum.MetadataLog;
+import dev.koi.node.quorum.AppliedLog;
+import dev.koi.node.quorum.Backend;
 import dev.koi.node.state.Memory;
 import dev.koi.wire.datagram.MalformedMessage;
 import dev.koi.wire.raft.EnvelopeCodec;
@@ -36,7 +36,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * ({@link Founding}); from then on it is a {@link Member}. A node that is no elector has no part in it, and
  * answers here like one that knows nothing.
  */
-public final class StoreSide implements MetadataLog {
+public final class StoreSide implements Backend {
 
   private static final Duration LOOKS_EACH = Duration.ofSeconds(10);
 
@@ -55,6 +54,7 @@ public final class StoreSide implements MetadataLog {
   private final @Nullable Ledger ledger;
   private final Memory memory;
   private final Places places = new Places();
+  private final StoreProgress progress = new StoreProgress();
   private @Nullable Member member;
 
   // While there is no journal.
@@ -123,94 +123,78 @@ public final class StoreSide implements MetadataLog {
     return draft == null ? null : new Seat(draft.self().drawn(), draft.cluster(), false);
   }
 
-  public @Nullable Member member() {
+  @Override
+  public @Nullable Member replica() {
     return member;
   }
 
-  @Nullable UUID cluster() {
-    return member == null ? null : member.cluster();
+  @Override
+  public @Nullable AppliedLog log() {
+    return member == null ? null : member.log();
+  }
+
+  /** Of the members, or, while this node knows none, of those whom the file lists. */
+  @Override
+  public int needed() {
+    Members members = member == null ? Members.NOBODY : member.raft().members();
+    return members.voters().isEmpty()
+        ? self.configuration().cluster().electors().size() / 2 + 1
+        : members.majority();
+  }
+
+  @Override
+  public void sample(Moment now) {
+    progress.observe(member, self.patience(), now);
+  }
+
+  @Override
+  public List<Finding> stalls(Moment now) {
+    return progress.findings(now);
   }
 
   /** Why this elector belongs to no store yet, null if it does, or is none. */
+  @Override
   public @Nullable FoundingReason waits() {
     return member == null ? waits : null;
   }
 
   /** Why it takes no part any more; null if it does. */
+  @Override
   public @Nullable String failure() {
     return member == null ? failure : member.failure();
   }
 
   /** The same if that is for good: no later run takes its journal up again. */
+  @Override
   public @Nullable String lost() {
     return full ? null : failure();
   }
 
-  boolean leads() {
-    return member != null && member.leads();
-  }
-
-  long term() {
-    return member == null ? 0 : member.term();
-  }
-
   /** See {@link dev.koi.core.raft.RaftOutput.Elected#confirmed}; it leads. */
-  Moment confirmed() {
+  @Override
+  public Moment confirmed() {
     return member == null ? latest : member.confirmed();
-  }
-
-  Agreed agreed() {
-    return member == null ? Agreed.EMPTY : member.state().agreed();
-  }
-
-  /** What this node has applied of its log; null if it has none, or takes no part any more. */
-  @Override
-  public @Nullable Agreed applied() {
-    return member == null || member.failure() != null ? null : member.state().agreed();
-  }
-
-  /** The latest committed changes; null unless this node leads. */
-  @Override
-  public @Nullable ChangeHistory leadersHistory() {
-    return member != null && member.leads() ? member.history() : null;
-  }
-
-  PendingChanges pending() {
-    return member == null ? new PendingChanges() : member.pending();
-  }
-
-  List<Change> committed() {
-    return member == null ? List.of() : member.committed();
-  }
-
-  /** When the event at hand happened. */
-  Moment latest() {
-    return latest;
   }
 
   // What is asked.
 
-  void propose(Change change) {
+  @Override
+  public void propose(Change change) {
     if (member != null) {
       member.propose(change);
     }
   }
 
-  /** Whether this node still leads, as of now; told with a flush, this one or a later. */
-  void read(Consumer<Fate<Void>> then) {
-    if (member != null) {
-      member.consensus().read(then);
-    }
-  }
-
   /** Null: to whoever is best placed. */
-  void handOver(@Nullable Peer to) {
+  @Override
+  public void handOver(@Nullable Peer to) {
     if (member != null) {
       member.handOver(to == null ? null : memberOf(to), latest);
     }
   }
 
-  boolean isVoter(Peer peer) {
+  @Override
+  public boolean isVoter(Peer peer) {
     MemberId id = memberOf(peer);
     return member != null && id != null && member.raft().members().isVoter(id);
   }
@@ -220,11 +204,6 @@ public final class StoreSide implements MetadataLog {
     return seat == null ? null : new MemberId(peer.card().name(), seat.member());
   }
 
-  /** How long a handover may take at most. */
-  Duration handOverPatience() {
-    return self.configuration().time().election().longest().multipliedBy(2);
-  }
-
   // What happens.
 
   /**
@@ -232,6 +211,7 @@ public final class StoreSide implements MetadataLog {
    *
    * @return whether another leader, or none, or another agreed state may come of it
    */
+  @Override
   public boolean received(NodeId from, Letter letter, Moment now) throws MalformedMessage {
     latest = now;
     return member != null && member.received(from, EnvelopeCodec.decode(letter.envelope().toArray()), now);
@@ -254,15 +234,21 @@ public final class StoreSide implements MetadataLog {
   }
 
   /** The daemon of a node is gone, and with it the member that was there. */
-  void gone(NodeId node, Moment now) {
+  @Override
+  public void gone(NodeId node, Moment now) {
     latest = now;
     if (member != null) {
       member.gone(node, now);
     }
   }
 
+  @Override
+  public boolean handle(Event event, Moment now) {
+    return event instanceof Event.Kept(Ledger.Word word) && kept(word, now);
+  }
+
   /** The journal says what became of something. */
-  public boolean kept(Ledger.Word word, Moment now) {
+  private boolean kept(Ledger.Word word, Moment now) {
     latest = now;
     return switch (word) {
       case Ledger.Word.Drafted _ -> {
@@ -347,16 +333,19 @@ public final class StoreSide implements MetadataLog {
   }
 
   /** After each event: what was asked meanwhile goes out, and what is due happens. */
+  @Override
   public boolean flush(Moment now) {
     latest = now;
     return member != null && member.flush(now);
   }
 
   /** What need not wake the loop before {@link #nextWake}. */
+  @Override
   public Doze doze() {
     return member == null ? Doze.LIGHT : member.doze();
   }
 
+  @Override
   public @Nullable Moment nextWake() {
     return member == null ? null : member.nextWake();
   }
@@ -380,7 +369,9 @@ public final class StoreSide implements MetadataLog {
     for (Peer peer : heard.freshElectors(now, self.patience())) {
       Seat seat = peer.heartbeat().seat();
       if (seat != null && !peer.id().equals(self.id())) {
-        others.add(new Founding.Other(peer.card().name(), seat));
+        if (!seat.etcd()) { // its store is none to found or to join
+          others.add(new Founding.Other(peer.card().name(), seat));
+        }
         known = known.max(peer.card().highWater());
       }
     }

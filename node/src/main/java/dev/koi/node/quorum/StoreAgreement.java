@@ -1,4 +1,4 @@
-package dev.koi.node.quorum.raft;
+package dev.koi.node.quorum;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
@@ -13,13 +13,11 @@ import dev.koi.core.message.Claim;
 import dev.koi.core.message.Message.Heartbeat;
 import dev.koi.core.message.Seat;
 import dev.koi.core.name.NodeId;
-import dev.koi.core.raft.Members;
 import dev.koi.core.time.Moment;
 import dev.koi.core.upgrade.Level1View;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
-import dev.koi.node.quorum.Agreement;
-import dev.koi.node.quorum.Strangers;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -36,11 +34,11 @@ public final class StoreAgreement implements Agreement {
 
   private final Self self;
   private final Diary diary;
-  private final StoreSide store;
+  private final Backend store;
   private Bully following;
   private @Nullable Moment leaving;
 
-  public StoreAgreement(Self self, Diary diary, StoreSide store) {
+  public StoreAgreement(Self self, Diary diary, Backend store) {
     this.self = self;
     this.diary = diary;
     this.store = store;
@@ -49,28 +47,35 @@ public final class StoreAgreement implements Agreement {
 
   @Override
   public Backing backing() {
-    UUID cluster = store.cluster();
+    UUID cluster = cluster();
     return new Backing.Store(cluster == null ? NOWHERE : cluster);
   }
 
-  /** Of the members, or, while this node knows none, of those whom the file lists. */
+  private @Nullable UUID cluster() {
+    KeyValueStore replica = store.replica();
+    return replica == null ? null : replica.cluster();
+  }
+
+  private Agreed agreed() {
+    AppliedLog log = store.log();
+    return log == null ? Agreed.EMPTY : log.state().agreed();
+  }
+
   @Override
   public int needed() {
-    Member member = store.member();
-    Members members = member == null ? Members.NOBODY : member.raft().members();
-    return members.voters().isEmpty()
-        ? self.configuration().cluster().electors().size() / 2 + 1
-        : members.majority();
+    return store.needed();
   }
 
   @Override
   public Heartbeat counted(Heartbeat heartbeat) {
     Seat seat = heartbeat.seat();
-    UUID ours = store.cluster();
+    UUID ours = cluster();
     UUID theirs = seat == null ? null : seat.home();
     boolean bully = seat == null && heartbeat.card().elector() && self.isElector();
     boolean elsewhere = ours != null && theirs != null && !ours.equals(theirs);
-    return bully || elsewhere ? Strangers.withoutSay(heartbeat, true) : heartbeat;
+    Seat own = store.seat();
+    boolean otherBackend = own != null && seat != null && own.etcd() != seat.etcd();
+    return bully || elsewhere || otherBackend ? Strangers.withoutSay(heartbeat, true) : heartbeat;
   }
 
   @Override
@@ -113,7 +118,7 @@ public final class StoreAgreement implements Agreement {
 
   @Override
   public Takeover takeOver(Agreed known, Heard heard, Moment now) {
-    return new Takeover(store.agreed(), store.confirmed());
+    return new Takeover(agreed(), store.confirmed());
   }
 
   @Override
@@ -123,18 +128,20 @@ public final class StoreAgreement implements Agreement {
 
   @Override
   public PendingChanges pending() {
-    return store.pending();
+    AppliedLog log = store.log();
+    return log == null ? new PendingChanges() : log.pending();
   }
 
   @Override
   public List<Change> committed() {
-    return store.committed();
+    AppliedLog log = store.log();
+    return log == null ? List.of() : log.committed();
   }
 
   /** Both are agreed; the one that is made of more changes knows more. Who is no member has none. */
   @Override
   public Agreed copy(Agreed known, @Nullable Agreed leaders) {
-    Agreed own = store.agreed();
+    Agreed own = agreed();
     if (leaders == null) {
       return own.revision() > 0 ? own : known;
     }
@@ -168,7 +175,8 @@ public final class StoreAgreement implements Agreement {
       leaving = now;
       store.handOver(null);
     }
-    return now.since(leaving).compareTo(store.handOverPatience()) > 0;
+    Duration patience = self.configuration().time().election().longest().multipliedBy(2);
+    return now.since(leaving).compareTo(patience) > 0;
   }
 
   @Override

@@ -1,27 +1,26 @@
-package dev.koi.node.quorum.raft;
+package dev.koi.node.quorum;
 
 import dev.koi.core.elector.LeaseServer;
 import dev.koi.core.elector.LeaseServer.Confirmation;
 import dev.koi.core.elector.LeaseServer.Renewal;
 import dev.koi.core.elector.LeaseView;
 import dev.koi.node.consensus.Fate;
-import dev.koi.node.quorum.Confirmer;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Confirms renewals with a linearizable read: a majority confirms this leader's term in a round
- * that is sent after the read was asked for. Raft answers all waiting reads with one round.
+ * Confirms renewals with a linearizable read: the store confirms this leader's term in a round
+ * that is sent after the read was asked for. It answers all waiting reads with one round.
  */
 public final class ReadIndexConfirmer implements Confirmer {
 
-  private final StoreSide store;
+  private final Backend store;
   private List<Confirmation> completed = new ArrayList<>();
 
   /** Counts the terms that have ended, so that a late read of an earlier one completes nothing. */
   private long generation;
 
-  public ReadIndexConfirmer(StoreSide store) {
+  public ReadIndexConfirmer(Backend store) {
     this.store = store;
   }
 
@@ -33,7 +32,11 @@ public final class ReadIndexConfirmer implements Confirmer {
   @Override
   public void confirm(List<Renewal> renewals, LeaseView view) {
     long begun = generation;
-    store.read(
+    KeyValueStore replica = store.replica();
+    if (replica == null) {
+      return;
+    }
+    replica.read(
         fate -> {
           if (fate instanceof Fate.Done<Void> && generation == begun) {
             complete(renewals);

@@ -1,0 +1,88 @@
+package dev.koi.node.real;
+
+import dev.koi.node.port.Ledger.EtcdStart;
+import dev.koi.node.port.Ledger.Seed;
+import dev.koi.wire.backup.Backup;
+import dev.koi.wire.backup.RecoveryRequest;
+import dev.koi.wire.text.AtomicFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** What an elector keeps in its store folder, in place of a journal, when the store is in etcd. */
+final class EtcdFiles {
+
+  /** The uuid of the store that was read last. */
+  private static final String KNOWN = "etcd";
+
+  /** A {@link Backup} with the uuid and the index of the store that is to be written. */
+  private static final String SEED = "etcd.seed";
+
+  /** Empty. The seed may replace another store. */
+  private static final String OVERWRITE = "etcd.overwrite";
+
+  private final Path folder;
+
+  EtcdFiles(Path folder) {
+    this.folder = folder;
+  }
+
+  /**
+   * Reads the files. The permission to overwrite expires like the request that gave it.
+   *
+   * @param recovered whether a restore or a rejoin made this folder
+   */
+  EtcdStart read(boolean recovered, Instant now) throws IOException {
+    UUID known = known();
+    Backup backup = seed();
+    if (backup == null || backup.store().equals(known)) {
+      return new EtcdStart(known, known == null && !recovered, null);
+    }
+    boolean overwrite =
+        Files.exists(folder.resolve(OVERWRITE))
+            && Duration.between(backup.created(), now).abs().compareTo(RecoveryRequest.LIFETIME) <= 0;
+    return new EtcdStart(known, false, new Seed(backup.store(), backup.index(), backup.state(), overwrite));
+  }
+
+  private @Nullable UUID known() throws IOException {
+    Path file = folder.resolve(KNOWN);
+    if (!Files.exists(file)) {
+      return null;
+    }
+    try {
+      return UUID.fromString(Files.readString(file, StandardCharsets.ISO_8859_1).strip());
+    } catch (IllegalArgumentException e) {
+      throw new IOException(file + " is damaged: it holds no uuid; run `koi rejoin`", e);
+    }
+  }
+
+  /** The restore that has not reached etcd yet; null if there is none. */
+  @Nullable Backup seed() throws IOException {
+    Path file = folder.resolve(SEED);
+    try {
+      return Files.exists(file) ? Backup.decode(Files.readAllBytes(file)) : null;
+    } catch (Backup.Unusable e) {
+      throw new IOException(file + ": " + e.getMessage() + "; run `koi restore` again", e);
+    }
+  }
+
+  void writeSeed(Backup seed, boolean overwrite) throws IOException {
+    AtomicFile.write(folder.resolve(SEED), seed.encode(), AtomicFile.PRIVATE);
+    if (overwrite) {
+      AtomicFile.write(folder.resolve(OVERWRITE), "", AtomicFile.PRIVATE);
+    }
+  }
+
+  /** Records the store first, so that a seed which a crash leaves behind is seen to be done. */
+  void joined(UUID store) throws IOException {
+    AtomicFile.write(folder.resolve(KNOWN), store + "\n", AtomicFile.PRIVATE);
+    Files.deleteIfExists(folder.resolve(OVERWRITE));
+    Files.deleteIfExists(folder.resolve(SEED));
+    AtomicFile.flushFolder(folder);
+  }
+}
