@@ -57,10 +57,10 @@ public record Bully(Standing standing, Moment stepped) {
 
   public Step step(BullySettings settings, Heard heard, Moment now) {
     Duration gap = now.since(stepped);
-    if (gap.compareTo(settings.patience()) > 0) {
+    View view = new View(settings, heard, now);
+    if (gap.minus(view.ownInterval()).compareTo(settings.patience()) > 0) {
       return to(new Listening(now), new BullyReason.WasPaused(gap), now);
     }
-    View view = new View(settings, heard, now);
     Optional<Peer> member = view.memberOfStore(standing instanceof Aside);
     if (member.isPresent()) {
       return standing instanceof Aside
@@ -174,7 +174,7 @@ public record Bully(Standing standing, Moment stepped) {
     }
     boolean graceful =
         s.named() && view.now.since(s.since()).compareTo(view.settings.patience()) < 0;
-    if (graceful || (!fresh && view.witness(s.leader()).isPresent())) {
+    if (graceful || (!fresh && view.witness(s.leader()).isPresent() && !view.isSuperseded(leader))) {
       return stay(view);
     }
     Optional<Step> other = view.leader().map(l -> follow(l, view));
@@ -279,6 +279,20 @@ public record Bully(Standing standing, Moment stepped) {
           : Optional.empty();
     }
 
+    /** How long this node may sleep between two steps: zero unless it polls the electors. */
+    Duration ownInterval() {
+      Peer self = heard.peer(settings.self());
+      return self == null ? Duration.ZERO : self.heartbeat().interval();
+    }
+
+    /** Whether a leader of a later term is heard. What a polled witness said may be older than that term. */
+    boolean isSuperseded(@Nullable Peer leader) {
+      long term =
+          leader != null && leader.heartbeat().claim() instanceof Claim.Leading claim ? claim.term() : 0;
+      return ownInterval().isPositive()
+          && bestDirectLeader().filter(best -> leading(best).term() > term).isPresent();
+    }
+
     List<Peer> others() {
       List<Peer> others = new ArrayList<>(heard.freshElectors(now, settings.patience()));
       others.removeIf(p -> p.id().equals(settings.self()));
@@ -328,7 +342,7 @@ public record Bully(Standing standing, Moment stepped) {
     /** An elector that follows this leader and hears it. */
     Optional<Peer> witness(NodeId leader) {
       return others().stream()
-          .filter(p -> since(p).compareTo(settings.vouching()) <= 0)
+          .filter(p -> p.isFresh(now, settings.vouching()))
           .filter(p -> leader.equals(p.heartbeat().claim().leader(p.id())))
           .filter(p -> !p.id().equals(leader) && p.heartbeat().hears().contains(leader))
           .findFirst();

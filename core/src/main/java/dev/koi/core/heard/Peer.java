@@ -100,8 +100,9 @@ public record Peer(
     return seat != null && (seat.follows() != 0 || heartbeat.claim() instanceof Claim.Leading);
   }
 
+  /** Whether it was heard within {@code patience}, and the interval that it announced. */
   public boolean isFresh(Moment now, Duration patience) {
-    return now.since(heardAt).compareTo(patience) <= 0;
+    return now.since(heardAt).minus(heartbeat.interval()).compareTo(patience) <= 0;
   }
 
   /** What it said about a group, null if nothing. */

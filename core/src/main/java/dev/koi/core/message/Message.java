@@ -33,6 +33,8 @@ public sealed interface Message {
    * @param echo the leader's latest pulse that reached this node, 0 if none: proof of a way there and
    *     back (SAFETY E9)
    * @param seat null from nodes that are no electors, and under Bully
+   * @param interval zero in a broadcast. Otherwise this is a runner's poll of an elector, or what an elector
+   *     sends to such a runner, and the next one follows within this time
    */
   record Heartbeat(
       Card card,
@@ -43,12 +45,37 @@ public sealed interface Message {
       List<NodeId> hears,
       long pulse,
       long echo,
-      @Nullable Seat seat)
+      @Nullable Seat seat,
+      Duration interval)
       implements Message {
 
     public Heartbeat {
       promises = List.copyOf(promises);
       hears = List.copyOf(hears);
+    }
+
+    /** One that is broadcast. */
+    public Heartbeat(
+        Card card,
+        Claim claim,
+        @Nullable Agreed agreed,
+        List<Promise> promises,
+        Duration mute,
+        List<NodeId> hears,
+        long pulse,
+        long echo,
+        @Nullable Seat seat) {
+      this(card, claim, agreed, promises, mute, hears, pulse, echo, seat, Duration.ZERO);
+    }
+
+    /** The same with another {@link #interval}. */
+    public Heartbeat every(Duration next) {
+      return new Heartbeat(card, claim, agreed, promises, mute, hears, pulse, echo, seat, next);
+    }
+
+    /** Whether it is a runner's poll, which the elector answers. */
+    public boolean isPoll() {
+      return interval.isPositive() && !card.elector();
     }
 
     /** Whether {@link #agreed} is only an {@link dev.koi.core.agreed.Excerpt} of the sender's state. */
@@ -73,7 +100,7 @@ public sealed interface Message {
       List<Duration> ages = new ArrayList<>(promises.size());
       promises.forEach(promise -> ages.add(promise.age()));
       long start = card.incarnation().start();
-      return new Pulse(start, base.pulse, pulse, echo, mute, card.uptime(), ages);
+      return new Pulse(start, base.pulse, pulse, echo, mute, card.uptime(), ages, interval);
     }
 
     /** The heartbeat that a pulse stands for; null if it does not repeat this one. */
@@ -88,7 +115,7 @@ public sealed interface Message {
       }
       Card older = card.at(later.uptime);
       return new Heartbeat(
-          older, claim, agreed, aged, later.mute, hears, later.pulse, later.echo, seat);
+          older, claim, agreed, aged, later.mute, hears, later.pulse, later.echo, seat, later.interval);
     }
 
     private boolean promisesTheSameAs(Heartbeat earlier) {
@@ -113,6 +140,7 @@ public sealed interface Message {
    * @param base the pulse of the heartbeat that is repeated
    * @param pulse of the heartbeat that this one stands for
    * @param ages of the promises of {@code base}, in their order
+   * @param interval see {@link Heartbeat#interval}
    */
   record Pulse(
       long start,
@@ -121,11 +149,18 @@ public sealed interface Message {
       long echo,
       Duration mute,
       Duration uptime,
-      List<Duration> ages)
+      List<Duration> ages,
+      Duration interval)
       implements Message {
 
     public Pulse {
       ages = List.copyOf(ages);
+    }
+
+    /** One that is broadcast. */
+    public Pulse(
+        long start, long base, long pulse, long echo, Duration mute, Duration uptime, List<Duration> ages) {
+      this(start, base, pulse, echo, mute, uptime, ages, Duration.ZERO);
     }
   }
 

@@ -42,6 +42,8 @@ final class AddressBook {
 
   private final List<Group> groups = new ArrayList<>();
   private final Set<InetSocketAddress> written;
+  private final Set<NodeId> polled = new LinkedHashSet<>();
+  private boolean probesPolledOnly;
   private boolean everyNameIsKnown = true;
   private long revision;
   private int probeRotation;
@@ -77,6 +79,18 @@ final class AddressBook {
 
   private void configure(InetSocketAddress address) {
     routes.putIfAbsent(address, new Route(address, true, Moment.ofNanos(Long.MIN_VALUE / 2)));
+  }
+
+  /** See {@link Links#setPolled}. */
+  void setPolled(NodeId peer, boolean on) {
+    if (on ? polled.add(peer) : polled.remove(peer)) {
+      byPeer.getOrDefault(peer, Set.of()).forEach(route -> route.polled = on);
+    }
+  }
+
+  /** See {@link Links#probePolledOnly}. */
+  void probePolledOnly(boolean on) {
+    probesPolledOnly = on;
   }
 
   /** A fresh, authentic datagram of the peer came from there; nothing less may call this. */
@@ -175,10 +189,15 @@ final class AddressBook {
    * every heartbeat.
    */
   List<InetSocketAddress> everywhere(Moment now) {
+    return everywhere(false, now);
+  }
+
+  /** The same; {@code complete} adds polled peers and all groups. */
+  List<InetSocketAddress> everywhere(boolean complete, Moment now) {
     List<InetSocketAddress> all = new ArrayList<>(routes.size());
-    boolean covered = groups.isEmpty() || isEveryoneReached(now);
+    boolean covered = groups.isEmpty() || (!complete && isEveryoneReached(now));
     for (Route route : routes.values()) {
-      if (route.isMulticast() ? !covered : !route.isOurs(OURS_KEPT, now)) {
+      if (route.isMulticast() ? !covered : (complete || !route.polled) && !route.isOurs(OURS_KEPT, now)) {
         all.add(route.address);
       }
     }
@@ -189,7 +208,7 @@ final class AddressBook {
     boolean anyone = false;
     for (Set<Route> known : byPeer.values()) {
       boolean heard = known.stream().anyMatch(route -> route.isLive(now));
-      if (heard && known.stream().noneMatch(route -> route.isTwoWay(now))) {
+      if (heard && known.stream().noneMatch(route -> route.polled || route.isTwoWay(now))) {
         return false;
       }
       anyone |= heard;
@@ -279,8 +298,10 @@ final class AddressBook {
   /** A probe with this number leaves on the route. */
   void probed(Route route, long nonce, Moment now) {
     Duration spaced = PROBE_SPACING.multipliedBy(routes.size());
-    boolean many = spaced.compareTo(Route.PROBE_INTERVAL) > 0;
-    route.probed(nonce, many ? spaced : Route.PROBE_INTERVAL, now);
+    boolean rarely =
+        route.polled && route.isLive(now) && byPeer.getOrDefault(route.peer, Set.of()).size() == 1;
+    Duration least = rarely ? Route.POLLED_PROBE_INTERVAL : Route.PROBE_INTERVAL;
+    route.probed(nonce, spaced.compareTo(least) > 0 ? spaced : least, now);
     asked.put(nonce, new Asked(route, now));
     for (Group group : groups) {
       if (group.route() == route) {
@@ -310,6 +331,7 @@ final class AddressBook {
   }
 
   void forget(NodeId peer) {
+    setPolled(peer, false);
     for (Route route : List.copyOf(byPeer.getOrDefault(peer, Set.of()))) {
       if (route.configured) {
         route.peer = null;
@@ -324,8 +346,8 @@ final class AddressBook {
   }
 
   /** Our own needs no probe. */
-  private static boolean isProbed(Route route, Moment now) {
-    return !route.isOurs(OURS_KEPT, now);
+  private boolean isProbed(Route route, Moment now) {
+    return (route.polled || !probesPolledOnly) && !route.isOurs(OURS_KEPT, now);
   }
 
   private static Duration quickness(Route route) {
@@ -339,6 +361,7 @@ final class AddressBook {
     }
     leave(route);
     route.peer = peer;
+    route.polled = polled.contains(peer);
     route.probes.clear();
     byPeer.computeIfAbsent(peer, _ -> new LinkedHashSet<>()).add(route);
     revision++;

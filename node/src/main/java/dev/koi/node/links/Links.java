@@ -74,8 +74,29 @@ public final class Links {
    * @throws IllegalArgumentException if the message is longer than 64 KiB
    */
   public List<Packet> broadcast(byte[] message, Moment now) {
+    return broadcast(message, addresses.everywhere(now), now);
+  }
+
+  /** The same, and also to polled peers and to every multicast group. */
+  public List<Packet> broadcastToAll(byte[] message, Moment now) {
+    return broadcast(message, addresses.everywhere(true, now), now);
+  }
+
+  /**
+   * Whether heartbeats with this peer are polls and their answers. Then {@link #broadcast} leaves it out,
+   * and a single live path to it is probed rarely.
+   */
+  public void setPolled(NodeId peer, boolean on) {
+    addresses.setPolled(peer, on);
+  }
+
+  /** For a runner that polls the electors: it probes no other address. */
+  public void probePolledOnly(boolean on) {
+    addresses.probePolledOnly(on);
+  }
+
+  private List<Packet> broadcast(byte[] message, List<InetSocketAddress> everywhere, Moment now) {
     last = new Broadcast(message, now);
-    List<InetSocketAddress> everywhere = addresses.everywhere(now);
     // Heartbeats are control traffic however large they are.
     return everywhere.isEmpty()
         ? List.of()

@@ -14,6 +14,9 @@ final class Route {
   static final Duration LIVE = Duration.ofSeconds(3);
 
   static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+  /** For the only path of a polled peer: the polls show that it lives, and probes only measure it. */
+  static final Duration POLLED_PROBE_INTERVAL = Duration.ofSeconds(8);
+
   private static final Duration FIRST_INTERVAL = Duration.ofMillis(100);
 
   /** So many messages may leave without a sign of life before the path loses its priority. */
@@ -22,6 +25,10 @@ final class Route {
   final InetSocketAddress address;
   final Probes probes = new Probes();
   boolean configured;
+
+  /** Whether its peer is polled, or polls this node: see {@link Links#setPolled}. */
+  boolean polled;
+
   @Nullable NodeId peer;
   @Nullable Moment heard;
   Moment nextProbe;
@@ -89,13 +96,13 @@ final class Route {
 
   /** Whether a peer was heard here, and answers what is sent here. */
   boolean isTwoWay(Moment now) {
-    return isLive(now) && probes.isAnsweredWithin(LIVE, now);
+    return isLive(now) && probes.isAnsweredWithin(polled ? POLLED_PROBE_INTERVAL.multipliedBy(3) : LIVE, now);
   }
 
   /** A probe leaves; at first they follow each other quickly, since a cluster starts with them. */
   void probed(long nonce, Duration longest, Moment now) {
     probes.sent(nonce, now);
-    nextProbe = now.plus(interval);
+    nextProbe = now.plus(interval.compareTo(longest) < 0 ? interval : longest);
     Duration doubled = interval.multipliedBy(2);
     interval = doubled.compareTo(longest) < 0 ? doubled : longest;
   }

@@ -39,6 +39,7 @@ public final class Strangers {
         h.hears(),
         h.pulse(),
         h.echo(),
-        h.seat());
+        h.seat(),
+        h.interval());
   }
 }

@@ -94,7 +94,8 @@ final class Reader {
         p.getHearsList().stream().map(Fields::node).toList(),
         p.getPulse(),
         p.getEcho(),
-        p.hasSeat() ? seat(p.getSeat()) : null);
+        p.hasSeat() ? seat(p.getSeat()) : null,
+        Fields.duration(p.getIntervalNanos()));
   }
 
   private static Seat seat(Proto.Seat p) {
@@ -120,7 +121,8 @@ final class Reader {
         p.getEcho(),
         Fields.duration(p.getMuteNanos()),
         Fields.duration(p.getUptimeNanos()),
-        ages);
+        ages,
+        Fields.duration(p.getIntervalNanos()));
   }
 
   static Message.Report report(Proto.Report p) {

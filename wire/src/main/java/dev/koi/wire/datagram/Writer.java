@@ -86,6 +86,7 @@ final class Writer {
             .setCard(card(m.card()))
             .setClaim(claim(m.claim()))
             .setMuteNanos(Fields.nanos(m.mute()))
+            .setIntervalNanos(Fields.nanos(m.interval()))
             .setPulse(m.pulse())
             .setEcho(m.echo());
     if (m.agreed() != null) {
@@ -119,6 +120,7 @@ final class Writer {
             .setStart(m.start())
             .setBase(m.base())
             .setSince(m.pulse() - m.base())
+            .setIntervalNanos(Fields.nanos(m.interval()))
             .setEcho(m.echo())
             .setMuteNanos(Fields.nanos(m.mute()))
             .setUptimeNanos(Fields.nanos(m.uptime()));
