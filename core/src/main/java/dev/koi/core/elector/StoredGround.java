@@ -11,9 +11,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The voters of a store confirm its leader, and it knows by its log who holds what. */
@@ -22,7 +20,7 @@ final class StoredGround implements Ground {
   private final Situation at;
   private final UUID cluster;
   private @Nullable Duration largestWait;
-  private Optional<Obstacle> anyStranger = Optional.empty();
+  private @Nullable Peer firstStranger;
   private boolean strangerSought;
 
   StoredGround(Situation at, UUID cluster) {
@@ -69,10 +67,11 @@ final class StoredGround implements Ground {
   public @Nullable Obstacle bound(GroupName name, GroupState group) {
     boolean first = group.epoch().equals(Epoch.NONE);
     Duration longest = first ? largestWait() : Duration.ZERO;
-    if (first && anyStranger().isPresent()) {
-      return anyStranger().get();
-    }
+    Peer outsider = first ? firstStranger() : null;
     for (Peer peer : at.heard().freshReporting(name, at.now(), at.settings().patience())) {
+      if (outsider != null && outsider.id().compareTo(peer.id()) <= 0) {
+        break; // of several obstacles, that of the lowest id is named
+      }
       GroupReport report = peer.group(name);
       boolean holds = report != null && report.held() != null;
       Obstacle stranger = holds ? stranger(peer) : null;
@@ -85,6 +84,9 @@ final class StoredGround implements Ground {
         }
         longest = longer(report.held().timing().electorWait(), longest);
       }
+    }
+    if (outsider != null) {
+      return stranger(outsider);
     }
     Duration left = longest.minus(at.now().waitedSince(at.leadership().since()));
     return first && !left.isNegative() ? new Obstacle.LeaseBefore(left) : null;
@@ -99,15 +101,16 @@ final class StoredGround implements Ground {
   }
 
   /** Likewise. */
-  private Optional<Obstacle> anyStranger() {
+  private @Nullable Peer firstStranger() {
     if (!strangerSought) {
       strangerSought = true;
-      anyStranger =
+      firstStranger =
           at.heard().fresh(at.now(), at.settings().patience()).stream()
-              .flatMap(peer -> Stream.ofNullable(stranger(peer)))
-              .findFirst();
+              .filter(peer -> stranger(peer) != null)
+              .findFirst()
+              .orElse(null);
     }
-    return anyStranger;
+    return firstStranger;
   }
 
   private @Nullable Obstacle stranger(Peer peer) {
