@@ -1,0 +1,76 @@
+"""The rows of the table."""
+
+from dataclasses import dataclass
+
+from comparison.results import Results, Series
+
+
+@dataclass(frozen=True)
+class Metric:
+    label: str
+    unit: str
+    keys: tuple[str, ...]  # the runs of several keys are pooled
+    charted: bool = False
+    more_is_better: bool = False
+
+    def by_product(self, results: Results) -> dict[str, Series]:
+        pooled: dict[str, Series] = {}
+        for key in self.keys:
+            for product, series in results.by_product(key).items():
+                pool = pooled.setdefault(product, Series())
+                pool.values += series.values
+                pool.failures += series.failures
+                pool.unhealed += series.unhealed
+        return pooled
+
+    def figure(self, series: Series) -> float | None:
+        """The median; of two masters the longest, because a single overlap matters."""
+        return max(series.values, default=None) if self.is_overlap() else series.median()
+
+    def is_overlap(self) -> bool:
+        return self.keys[0].endswith("overlap")
+
+    def format(self, value: float) -> str:
+        digits = 2 if self.unit == "%" else 0 if value >= 10 or value == int(value) else 1 + (value < 5)
+        return f"{value:,.{digits}f} {self.unit}".strip()
+
+
+KILLED_OVERLAP = Metric("two masters, daemon killed", "ms", ("killed overlap", "killed-leader overlap"), True)
+SILENT_OVERLAP = Metric("two masters, silent node", "ms", ("silent overlap", "silent-leader overlap"), True)
+FALSE_FAILOVERS = Metric("false failovers under load", "", ("false failovers",))
+
+SECTIONS = {
+    "Virtual IP": (
+        Metric("daemon killed, until a new master answers", "ms", ("killed takeover",), True),
+        Metric("daemon killed on the leader, until a new master answers", "ms", ("killed-leader takeover",)),
+        Metric(
+            "only the parent process killed, until a new master answers", "ms", ("killed-parent takeover",)
+        ),
+        Metric("daemon killed, outage", "ms", ("killed gap",)),
+        Metric("daemon killed on the leader, outage", "ms", ("killed-leader gap",)),
+        Metric("silent node, outage", "ms", ("silent gap",), True),
+        Metric("silent leader, outage", "ms", ("silent-leader gap",)),
+        KILLED_OVERLAP,
+        SILENT_OVERLAP,
+        Metric("two masters, planned move", "ms", ("move overlap",)),
+        Metric("planned move, outage", "ms", ("move gap",), True),
+        Metric("cold start", "ms", ("cold start",), True),
+        FALSE_FAILOVERS,
+        Metric("idle CPU of a node", "%", ("vip cpu",), True),
+        Metric("memory of a node", "MB", ("vip memory",), True),
+    ),
+    "PostgreSQL": (
+        Metric("lost node, write outage", "ms", ("postgresql lost",), True),
+        Metric("planned move, write outage", "ms", ("postgresql move",), True),
+        Metric("idle CPU of a node with its database", "%", ("postgresql cpu",)),
+        Metric("memory of a node with its database", "MB", ("postgresql memory",)),
+    ),
+    "Store": (
+        Metric("put with one client", "ms", ("put latency",), True),
+        Metric("puts a second with 32 clients", "", ("put rate",), True, more_is_better=True),
+        Metric("idle CPU of a member", "%", ("member cpu",), True),
+        Metric("idle CPU of a runner that is no elector", "%", ("runner cpu",)),
+        Metric("memory of a member", "MB", ("member memory",), True),
+        Metric("memory of a runner that is no elector", "MB", ("runner memory",)),
+    ),
+}

@@ -1,0 +1,45 @@
+"""What a run measures, and for how long."""
+
+import sys
+from dataclasses import dataclass
+
+from cluster import Failure
+
+from comparison.results import Part
+from comparison.versions import reason_to_skip
+
+PRODUCTS = ("koi", "keepalived", "Pacemaker", "etcd", "Patroni")
+
+
+@dataclass(frozen=True)
+class Options:
+    products: tuple[str, ...] = PRODUCTS
+    faults: tuple[str, ...] = ()  # of the part vip; none means all
+    profile: str = "instant"
+    token_millis: int = 200
+    vip_rounds: int = 5
+    cold_rounds: int = 3
+    postgresql_rounds: int = 3
+    put_rounds: int = 3
+    put_seconds: float = 3
+    warm_up_seconds: float = 60
+    idle_seconds: float = 30
+    busy_seconds: float = 600
+    busy_processes: int = 40
+
+    def runs(self, product: str, part: Part) -> bool:
+        """Whether it was chosen and is installed. Notes a skip in the part."""
+        if product not in self.products:
+            return False
+        if (reason := reason_to_skip(product)) is not None:
+            part.skipped[product] = reason
+        return reason is None
+
+
+def say(text: str) -> None:
+    print(f"bench/rivals: {text}", file=sys.stderr, flush=True)
+
+
+def record_failure(part: Part, metric: str, product: str, failure: Failure) -> None:
+    say(f"{product}, {metric}: failed: {failure}")
+    part.series(metric, product).failures.append(str(failure).partition("\n")[0])

@@ -1,0 +1,88 @@
+"""The report, as text or Markdown: the table, the targets, and how each part was run."""
+
+import textwrap
+from collections.abc import Sequence
+
+from comparison.metrics import SECTIONS, Metric
+from comparison.options import PRODUCTS
+from comparison.results import Results, Series
+from comparison.targets import verdicts
+
+LEGEND = (
+    "Medians, with the range and the number of runs; for two masters the longest time. CPU is of one core. "
+    'An outage is the longest time without an answer. "Behind" names the rivals whose figure is better.'
+)
+
+
+def cell(metric: Metric, series: Series) -> str:
+    figure, count = metric.figure(series), len(series.values)
+    if series.unhealed:
+        text = f"until healed ({series.unhealed} of {series.unhealed + count})"
+    elif figure is None:
+        return f"failed ({len(series.failures)})"
+    elif metric.is_overlap():
+        overlaps = sum(value > 0 for value in series.values)
+        text = f"{metric.format(figure)} ({overlaps} of {count})"
+    elif count > 1:
+        low, high = (metric.format(pick(series.values)).split()[0] for pick in (min, max))
+        text = f"{metric.format(figure)} ({low}-{high}, n={count})"
+    else:
+        text = metric.format(figure)
+    return text + (f", {len(series.failures)} failed" if series.failures else "")
+
+
+def better_rivals(metric: Metric, products: dict[str, Series]) -> list[str]:
+    def cost(series: Series) -> float:
+        figure = metric.figure(series)
+        if figure is None or series.unhealed:
+            return float("inf")
+        return -figure if metric.more_is_better else figure
+
+    if "koi" not in products:
+        return []
+    return [name for name, series in products.items() if cost(series) < cost(products["koi"])]
+
+
+def figures(results: Results, markdown: bool) -> list[Sequence[str]]:
+    measured = {name for part in results.parts.values() for each in part.metrics.values() for name in each}
+    columns = [name for name in PRODUCTS if name in measured]
+    rows: list[Sequence[str]] = [("", *columns, "koi is behind")]
+    for title, metrics in SECTIONS.items():
+        section = []
+        for metric in metrics:
+            if products := metric.by_product(results):
+                cells = (cell(metric, products[name]) if name in products else "" for name in columns)
+                label = metric.label if markdown else f"  {metric.label}"
+                section.append((label, *cells, ", ".join(better_rivals(metric, products))))
+        if section:
+            rows += [(f"**{title}**" if markdown else title, *[""] * (len(columns) + 1)), *section]
+    return rows
+
+
+def layout(rows: Sequence[Sequence[str]], markdown: bool) -> str:
+    if markdown:
+        lines = ["| " + " | ".join(row) + " |" for row in rows]
+        return "\n".join([lines[0], "|---" * len(rows[0]) + "|", *lines[1:]])
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    return "\n".join("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
+
+
+def notes(results: Results) -> list[str]:
+    configurations: dict[str, list[str]] = {}
+    for name, part in results.parts.items():
+        for product, text in part.configurations.items():
+            configurations.setdefault(f"{product}: {text}", []).append(name)
+    skips = {f"{name}: {why}" for part in results.parts.values() for name, why in part.skipped.items()}
+    return [
+        *(f"{text} (in {', '.join(parts)})." for text, parts in configurations.items()),
+        *(f"Part {name}: {part.method} Measured on {part.machine}." for name, part in results.parts.items()),
+        *(f"SKIPPED: {skip}" for skip in sorted(skips)),
+        *(f"FAILED: {failure}" for failure in results.failures()),
+    ]
+
+
+def render(results: Results, markdown: bool) -> str:
+    targets = [("koi's targets", "target", "measured", ""), *verdicts(results)]
+    items = (textwrap.fill(f"- {note}", 110, subsequent_indent="  ") for note in notes(results))
+    blocks = (layout(figures(results, markdown), markdown), textwrap.fill(LEGEND, 110))
+    return "\n\n".join([*blocks, layout(targets, markdown), "\n".join(items)])

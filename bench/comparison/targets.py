@@ -1,0 +1,89 @@
+"""koi's targets, as ratios to its rivals."""
+
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from comparison.metrics import FALSE_FAILOVERS, SILENT_OVERLAP
+from comparison.results import Results, Series
+
+BUSY_SECONDS = 600
+NOT_MEASURED = "not measured"
+
+
+class Verdict(NamedTuple):
+    label: str
+    target: str
+    measured: str
+    result: str
+
+
+def judge(holds: bool, koi: Series) -> str:
+    if koi.failures:
+        return "missed: a run failed"
+    return "met" if holds else "missed"
+
+
+@dataclass(frozen=True)
+class Ratio:
+    label: str
+    key: str
+    rival: str
+    rival_key: str
+    limit: float
+    at_least: bool = False
+
+    def verdict(self, results: Results) -> Verdict:
+        label = f"{self.label}, to {self.rival}"
+        target = f"{'at least' if self.at_least else 'at most'} {self.limit:g}"
+        koi = results.by_product(self.key).get("koi", Series())
+        ours, theirs = koi.median(), results.by_product(self.rival_key).get(self.rival, Series()).median()
+        if ours is None or not theirs:
+            return Verdict(label, target, "", judge(False, koi) if koi.failures else NOT_MEASURED)
+        ratio = ours / theirs
+        holds = ratio >= self.limit if self.at_least else ratio <= self.limit
+        return Verdict(label, target, f"{ratio:.2f}", judge(holds, koi))
+
+
+FAILOVER = (
+    Ratio("daemon killed", "killed takeover", "keepalived", "killed takeover", 0.5),
+    Ratio("daemon killed on the leader", "killed-leader takeover", "keepalived", "killed takeover", 0.5),
+    Ratio("silent node", "silent gap", "keepalived", "silent gap", 2),
+    Ratio("silent leader", "silent-leader gap", "keepalived", "silent gap", 2),
+    Ratio("silent node", "silent gap", "Pacemaker", "silent gap", 0.2),
+    Ratio("silent leader", "silent-leader gap", "Pacemaker", "silent-leader gap", 0.2),
+)
+COST = (
+    Ratio("idle CPU of an elector", "member cpu", "etcd", "member cpu", 1.5),
+    Ratio("idle CPU of a runner", "runner cpu", "etcd", "member cpu", 0.5),
+    Ratio("put with one client", "put latency", "etcd", "put latency", 1),
+    Ratio("puts a second with 32 clients", "put rate", "etcd", "put rate", 2.5, at_least=True),
+)
+
+
+def no_overlap(results: Results) -> Verdict:
+    koi = SILENT_OVERLAP.by_product(results).get("koi", Series())
+    longest = SILENT_OVERLAP.figure(koi)
+    if koi.unhealed:
+        return Verdict(SILENT_OVERLAP.label, "0 ms", "until healed", "missed")
+    if longest is None:
+        return Verdict(SILENT_OVERLAP.label, "0 ms", "", NOT_MEASURED)
+    return Verdict(SILENT_OVERLAP.label, "0 ms", SILENT_OVERLAP.format(longest), judge(longest == 0, koi))
+
+
+def no_false_failover(results: Results) -> Verdict:
+    label, target = FALSE_FAILOVERS.label, f"0 in {BUSY_SECONDS} s"
+    koi = FALSE_FAILOVERS.by_product(results).get("koi", Series())
+    if not koi.values:
+        return Verdict(label, target, "", judge(False, koi) if koi.failures else NOT_MEASURED)
+    count, seconds = sum(koi.values), results.parts["busy"].seconds
+    result = "run too short" if count == 0 and seconds < BUSY_SECONDS else judge(count == 0, koi)
+    return Verdict(label, target, f"{count:g} in {seconds:g} s", result)
+
+
+def verdicts(results: Results) -> list[Verdict]:
+    return [
+        *(ratio.verdict(results) for ratio in FAILOVER),
+        no_overlap(results),
+        no_false_failover(results),
+        *(ratio.verdict(results) for ratio in COST),
+    ]
