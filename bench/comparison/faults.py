@@ -21,18 +21,21 @@ REST_SECONDS = (1.5, 1.7)
 OVERLAP_PATIENCE = 2.0
 # Observed after the takeover in any case, in case a second node takes over too.
 AFTERMATH_SECONDS = 0.3
+# Observed after a fault that should not move the address.
+BYSTANDER_SECONDS = 2.0
 
 
 @dataclass(frozen=True)
 class Fault:
     name: str
     kind: Literal["kill", "kill parent", "silence", "move"]
-    on_leader: bool = False
+    on_leader: bool = False  # the master is the leader
+    hits_master: bool = True  # else the leader
 
     def applies_to(self, product: VipProduct) -> bool:
         if self.kind == "kill parent":
             return isinstance(product, Keepalived)
-        return product.has_leader or not self.on_leader
+        return product.has_leader or (self.hits_master and not self.on_leader)
 
 
 FAULTS = (
@@ -42,16 +45,8 @@ FAULTS = (
     Fault("killed-parent", "kill parent"),
     Fault("silent", "silence"),
     Fault("silent-leader", "silence", on_leader=True),
+    Fault("silent-leader-only", "silence", hits_master=False),
 )
-
-
-@dataclass(frozen=True)
-class Outcome:
-    """In seconds. `overlap` is infinite if it lasted until the repair."""
-
-    takeover: float
-    gap: float
-    overlap: float
 
 
 def place_master(product: VipProduct, fault: Fault) -> Host:
@@ -75,67 +70,71 @@ def successor(product: VipProduct, host: Host) -> Host:
     return product.hosts[(product.hosts.index(host) + 1) % len(product.hosts)]
 
 
-def prepare(product: VipProduct, fault: Fault, master: Host) -> Callable[[], None]:
+def prepare(product: VipProduct, fault: Fault, victim: Host) -> Callable[[], None]:
     """Looks processes up beforehand, so that the search is not timed."""
     if fault.kind == "move":
-        return lambda: product.move(master, successor(product, master))
+        return lambda: product.move(victim, successor(product, victim))
     if fault.kind == "silence":
-        return lambda: product.lan.disconnect(master)
+        return lambda: product.lan.disconnect(victim)
     if fault.kind == "kill parent" and isinstance(product, Keepalived):
-        pids = product.parent_pids(master)
+        pids = product.parent_pids(victim)
     else:
-        pids = product.daemon_pids(master)
+        pids = product.daemon_pids(victim)
     if not pids:
-        raise Failure(f"no daemon runs on {master.name}")
+        raise Failure(f"no daemon runs on {victim.name}")
     return lambda: kill(pids)
 
 
-def repair(product: VipProduct, fault: Fault, old_master: Host) -> None:
+def repair(product: VipProduct, fault: Fault, victim: Host) -> None:
     if fault.kind == "move":
-        product.finish_move(old_master)
+        product.finish_move(victim)
     elif fault.kind == "silence":
-        product.lan.reconnect(old_master)
+        product.lan.reconnect(victim)
     else:
-        old_master.reset()
-        product.start(old_master)
+        victim.reset()
+        product.start(victim)
 
 
-def observe_takeover(observer: Observer, old_master: str) -> Recording:
-    def new_master_answers(recording: Recording) -> bool:
+def observe(observer: Observer, lost: str | None) -> Recording:
+    """Until a node other than `lost` answers, and has had the address alone or shared it for long."""
+
+    def is_served(recording: Recording) -> bool:
         last = recording.answers[-1]
-        return last.host != old_master and time.monotonic() - last.end < 0.1
+        return last.host != lost and time.monotonic() - last.end < 0.1
 
-    time.sleep(AFTERMATH_SECONDS)
-    observer.wait_until(new_master_answers, "another node answers")
-    end = time.monotonic() + OVERLAP_PATIENCE
-    while True:
-        time.sleep(AFTERMATH_SECONDS)
-        recording = observer.recording()
-        if len(intervals.current_holders(recording.holdings)) < 2 or time.monotonic() > end:
-            break
-    if not new_master_answers(recording):  # then the outage is not over
-        return observe_takeover(observer, old_master)
-    return recording
+    time.sleep(AFTERMATH_SECONDS if lost else BYSTANDER_SECONDS)
+    for _ in range(3):  # an outage that begins again is part of the same run
+        observer.wait_until(is_served, "a master answers")
+        end = time.monotonic() + OVERLAP_PATIENCE
+        while True:
+            time.sleep(AFTERMATH_SECONDS)
+            recording = observer.recording()
+            if len(intervals.current_holders(recording.holdings)) < 2 or time.monotonic() > end:
+                break
+        if is_served(recording):
+            return recording
+    raise Failure("the address keeps coming and going")
 
 
-def inject(product: VipProduct, fault: Fault) -> Outcome:
+def inject(product: VipProduct, fault: Fault) -> dict[str, float]:
+    """Gap, overlap and, if the master was hit, takeover; in seconds. An overlap may be infinite."""
     master = place_master(product, fault)
-    strike = prepare(product, fault, master)
+    victim = master if fault.hits_master else product.await_leader()
+    strike = prepare(product, fault, victim)
     with Observer(product.lan) as observer:
         time.sleep(random.uniform(*REST_SECONDS))
-        before = observer.recording()
-        undisturbed = len(before.holdings) == 1 and intervals.current_holders(before.holdings) == [
-            master.name
-        ]
-        if not undisturbed or not before.answers:
+        answers, holdings = observer.recording()
+        if not answers or len(holdings) > 1 or intervals.current_holders(holdings) != [master.name]:
             raise Failure(f"{master.name} did not keep the address and answer before the fault")
         begin = time.monotonic()
         strike()
-        recording = observe_takeover(observer, master.name)
-    repair(product, fault, master)
+        answers, holdings = observe(observer, master.name if fault.hits_master else None)
+    repair(product, fault, victim)
     product.await_master()  # before the next product's turn, which the recovery would slow down
-    takeover = intervals.takeover(recording.answers, master.name, begin)
-    if takeover is None:
-        raise Failure("another node answered before the fault")
-    gap = intervals.longest_gap(recording.answers, begin)
-    return Outcome(takeover, gap, intervals.overlap(recording.holdings))
+    figures = {"gap": intervals.longest_gap(answers, begin), "overlap": intervals.overlap(holdings)}
+    if fault.hits_master:
+        takeover = intervals.takeover(answers, master.name, begin)
+        if takeover is None:
+            raise Failure("another node answered before the fault")
+        figures["takeover"] = takeover
+    return figures

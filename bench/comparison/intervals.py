@@ -5,6 +5,8 @@ import math
 from collections.abc import Sequence
 from typing import NamedTuple
 
+SHORTEST_GAP = 0.003  # three pings: anything shorter is the client's own jitter
+
 
 class Interval(NamedTuple):
     """A time in which a host had the address, or answered. `end` is infinite while it has the address."""
@@ -17,7 +19,7 @@ class Interval(NamedTuple):
 def longest_gap(answers: Sequence[Interval], since: float) -> float:
     """The longest time between two intervals of answers, of those gaps that end after `since`."""
     gaps = (after.begin - before.end for before, after in itertools.pairwise(answers) if after.begin > since)
-    return max(gaps, default=0.0)
+    return max((gap for gap in gaps if gap >= SHORTEST_GAP), default=0.0)
 
 
 def takeover(answers: Sequence[Interval], old_master: str, since: float) -> float | None:

@@ -36,20 +36,26 @@ class Metric:
 
 
 KILLED_OVERLAP = Metric("two masters, daemon killed", "ms", ("killed overlap", "killed-leader overlap"), True)
-SILENT_OVERLAP = Metric("two masters, silent node", "ms", ("silent overlap", "silent-leader overlap"), True)
+SILENT_OVERLAP = Metric(
+    "two masters, silent node",
+    "ms",
+    ("silent overlap", "silent-leader overlap", "silent-leader-only overlap"),
+    True,
+)
 FALSE_FAILOVERS = Metric("false failovers under load", "", ("false failovers",))
 
 SECTIONS = {
     "Virtual IP": (
         Metric("daemon killed, until a new master answers", "ms", ("killed takeover",), True),
-        Metric("daemon killed on the leader, until a new master answers", "ms", ("killed-leader takeover",)),
+        Metric("leader's daemon killed, until a new master answers", "ms", ("killed-leader takeover",), True),
         Metric(
             "only the parent process killed, until a new master answers", "ms", ("killed-parent takeover",)
         ),
         Metric("daemon killed, outage", "ms", ("killed gap",)),
-        Metric("daemon killed on the leader, outage", "ms", ("killed-leader gap",)),
+        Metric("leader's daemon killed, outage", "ms", ("killed-leader gap",)),
         Metric("silent node, outage", "ms", ("silent gap",), True),
-        Metric("silent leader, outage", "ms", ("silent-leader gap",)),
+        Metric("silent leader, outage", "ms", ("silent-leader gap",), True),
+        Metric("silent leader that is not the master, outage", "ms", ("silent-leader-only gap",)),
         KILLED_OVERLAP,
         SILENT_OVERLAP,
         Metric("two masters, planned move", "ms", ("move overlap",)),

@@ -3,8 +3,6 @@
 import sys
 from dataclasses import dataclass
 
-from cluster import Failure
-
 from comparison.results import Part
 from comparison.versions import reason_to_skip
 
@@ -40,6 +38,6 @@ def say(text: str) -> None:
     print(f"bench/rivals: {text}", file=sys.stderr, flush=True)
 
 
-def record_failure(part: Part, metric: str, product: str, failure: Failure) -> None:
+def record_failure(part: Part, metric: str, product: str, failure: Exception) -> None:
     say(f"{product}, {metric}: failed: {failure}")
     part.series(metric, product).failures.append(str(failure).partition("\n")[0])

@@ -9,10 +9,13 @@ from comparison.hosts import INTERFACE, VIP, Host
 from comparison.product import VipProduct
 from comparison.versions import version
 
+# Not knet: with a token of 200 ms it takes healthy links for lost. Without the coefficient, a third node
+# would add 650 ms to the token.
 COROSYNC = """\
 totem {{
   version: 2
   cluster_name: bench
+  transport: udpu
   token: {token}
   token_coefficient: 0
 }}
@@ -77,7 +80,7 @@ class Pacemaker(VipProduct):
 
     def describe(self) -> str:
         return (
-            f"{version('pacemakerd')} with Corosync {version('corosync', '-v')}, knet without encryption, "
+            f"{version('pacemakerd')} with Corosync {version('corosync', '-v')}, transport udpu, "
             f"token {self.token_millis}, token_coefficient 0, dc-deadtime 1s, IPaddr2 monitored every 10 s; "
             "no fencing, which would end two masters at the price of a longer outage"
         )

@@ -30,7 +30,8 @@ def measure_faults(options: Options, part: Part) -> None:
         "0. Two masters is the time in which two nodes have the address, by netlink; "
         f'"until healed" if it outlasts the takeover by {OVERLAP_PATIENCE:g} s. A silent node is taken off '
         "the switch with its link up. SIGKILL goes to koi's JVM but not its guards, to both keepalived "
-        "processes, or to Corosync and all of Pacemaker's daemons. Pacemaker's leader is its DC."
+        "processes, or to Corosync and all of Pacemaker's daemons. Faults hit the master, which is the "
+        "leader (Pacemaker: the DC) only where the row says so."
     )
     faults = [fault for fault in FAULTS if not options.faults or fault.name in options.faults]
     products = vip_products(options, part)
@@ -67,7 +68,7 @@ def run_fault(product: VipProduct, fault: Fault, part: Part) -> bool:
         for figure in ("takeover", "overlap"):
             part.series(f"{fault.name} {figure}", product.name).failures.append(str(failure).splitlines()[0])
         return False
-    figures = {name: 1000 * seconds for name, seconds in vars(outcome).items()}
+    figures = {name: 1000 * seconds for name, seconds in outcome.items()}
     for name, millis in figures.items():
         part.series(f"{fault.name} {name}", product.name).add(millis)
     say(f"{product.name}, {fault.name}: " + ", ".join(f"{name} {ms:.0f} ms" for name, ms in figures.items()))

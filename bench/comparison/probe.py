@@ -17,10 +17,9 @@ import time
 from pgclient import network_namespace
 
 from comparison.hosts import INTERFACE, VIP
-from comparison.intervals import Interval
+from comparison.intervals import SHORTEST_GAP, Interval
 
 PING_INTERVAL = 0.001
-SHORTEST_GAP = 0.003  # replies that are closer together belong to one interval
 PRIORITY = 90  # above koi and keepalived, so that their work does not delay a time stamp
 ECHO_REQUEST = bytes([8, 0, 0xF7, 0xFF, 0, 0, 0, 0])
 # From rtnetlink.h and if_ether.h.

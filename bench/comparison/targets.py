@@ -46,7 +46,7 @@ class Ratio:
 
 FAILOVER = (
     Ratio("daemon killed", "killed takeover", "keepalived", "killed takeover", 0.5),
-    Ratio("daemon killed on the leader", "killed-leader takeover", "keepalived", "killed takeover", 0.5),
+    Ratio("leader's daemon killed", "killed-leader takeover", "keepalived", "killed takeover", 0.5),
     Ratio("silent node", "silent gap", "keepalived", "silent gap", 2),
     Ratio("silent leader", "silent-leader gap", "keepalived", "silent gap", 2),
     Ratio("silent node", "silent gap", "Pacemaker", "silent gap", 0.2),

@@ -1,0 +1,60 @@
+"""bench/rivals in its shortest form measures every row and leaves nothing. Its figures decide nothing."""
+
+import json
+import os
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from case import lacking
+from machines import ROOT
+
+# Its daemons must keep their leases: see test/side_by_side.py.
+ALONE = True
+
+RIVALS = ROOT / "bench/rivals"
+
+
+@unittest.skipIf(lacking(), lacking())
+class RivalsTest(unittest.TestCase):
+    def measure(self, words):
+        """The parts of the saved results."""
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        saved, chart = folder / "results.json", folder / "chart.svg"
+        command = [RIVALS, "--short", *words.split(), "--save", saved, "--chart", chart]
+        environment = {key: value for key, value in os.environ.items() if key != "KOI_PRIORITY"}
+        environment["TMPDIR"] = str(folder)
+        with subprocess.Popen(command, env=environment, text=True, stdout=subprocess.PIPE) as bench:
+            report = bench.communicate()[0]
+        self.assertEqual(0, bench.returncode, report)
+        self.assertEqual({saved, chart}, set(folder.iterdir()))
+        self.assertEqual([], list(Path("/run/netns").glob(f"koi-{bench.pid}-*")))
+        again = subprocess.check_output([RIVALS, "--load", saved, "--chart", chart], text=True)
+        self.assertEqual(report, again)
+        parts = json.loads(saved.read_text())["parts"]
+        if skips := [f"{name}: {why}" for part in parts.values() for name, why in part["skipped"].items()]:
+            self.skipTest(skips[0])
+        return parts
+
+    # Longer timers than the default ones, which a busy machine may not keep.
+    def test_virtual_ip(self):
+        parts = self.measure(
+            "--part vip --part cold --part busy --busy 1 --busy-processes 2 --profile fast --token 500"
+        )
+        overlaps = parts["vip"]["metrics"]["killed overlap"]
+        self.assertEqual([0], overlaps["koi"]["values"])
+        self.assertEqual([1, 1], [overlaps[name]["unhealed"] for name in ("keepalived", "Pacemaker")])
+        self.assertEqual(3, len(parts["cold"]["metrics"]["cold start"]))
+        self.assertEqual(3, len(parts["busy"]["metrics"]["false failovers"]))
+
+    def test_postgresql(self):
+        metrics = self.measure("--part postgresql")["postgresql"]["metrics"]
+        self.assertEqual({"koi", "Patroni"}, metrics["postgresql lost"].keys())
+
+    def test_puts_and_idle(self):
+        parts = self.measure("--part puts --part idle --warm-up 1 --idle 2 --profile fast --token 500")
+        self.assertEqual({"koi", "etcd"}, parts["puts"]["metrics"]["put rate"].keys())
+        costs = [each["values"] for row in parts["idle"]["metrics"].values() for each in row.values()]
+        self.assertEqual(16, len(costs))
+        self.assertTrue(all(value > 0 for (value,) in costs), costs)

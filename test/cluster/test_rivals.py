@@ -1,0 +1,120 @@
+"""The arithmetic of bench/rivals, and what its report makes of failed runs."""
+
+import math
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from xml.etree import ElementTree
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path += [str(ROOT / "bench"), str(ROOT / "dist/demo")]
+
+from comparison import chart, intervals, table, targets, usage  # noqa: E402
+from comparison.intervals import Interval  # noqa: E402
+from comparison.results import Part, Results, Series  # noqa: E402
+
+
+class IntervalsTest(unittest.TestCase):
+    ANSWERS = [Interval("a", 0, 1), Interval("a", 9, 11), Interval("b", 14, 15), Interval("c", 17, 20)]
+
+    def test_a_gap_before_the_fault_does_not_count(self):
+        self.assertEqual(3, intervals.longest_gap(self.ANSWERS, since=10))
+
+    def test_a_gap_that_spans_the_fault_counts_whole(self):
+        self.assertEqual(3, intervals.longest_gap(self.ANSWERS, since=13))
+
+    def test_a_change_of_host_between_two_pings_is_no_gap(self):
+        self.assertEqual(0, intervals.longest_gap([Interval("a", 0, 1), Interval("b", 1.001, 2)], since=0))
+
+    def test_takeover_runs_from_the_fault_to_another_host(self):
+        self.assertEqual(6, intervals.takeover(self.ANSWERS, "a", since=8))
+        self.assertIsNone(intervals.takeover(self.ANSWERS[:2], "a", since=8))
+
+    def test_overlap(self):
+        for expected, holdings in (
+            (0, []),
+            (0, [("a", 0, 1), ("b", 2, math.inf)]),
+            (0, [("a", 0, 1), ("b", 1, math.inf)]),
+            (2, [("a", 0, 3), ("b", 1, math.inf)]),
+            (3, [("a", 0, math.inf), ("b", 1, 2), ("b", 5, 7)]),
+            (4, [("a", 0, 5), ("b", 1, 4), ("c", 2, math.inf)]),
+            (math.inf, [("a", 0, math.inf), ("b", 1, math.inf)]),
+        ):
+            with self.subTest(holdings):
+                self.assertEqual(expected, intervals.overlap([Interval(*each) for each in holdings]))
+
+    def test_taking_the_address_back_is_an_acquisition(self):
+        holdings = [Interval("a", 0, 2), Interval("a", 3, math.inf)]
+        self.assertEqual(1, intervals.acquisitions(holdings, since=1))
+        self.assertEqual(["a"], intervals.current_holders(holdings))
+
+
+class MemoryTest(unittest.TestCase):
+    def test_a_library_counts_once_and_private_pages_for_each_process(self):
+        def smaps(library):
+            return (
+                f"1000-2000 r-xp 00000000 fe:00 77 /lib/c.so\nRss: {library} kB\nAnonymous: 0 kB\n"
+                "3000-4000 rw-p 00000000 00:00 0\nRss: 10 kB\nAnonymous: 10 kB\nVmFlags: rd wr\n"
+            )
+
+        self.assertEqual(320, usage.resident_kilobytes([smaps(300), smaps(200)]))
+
+
+def results_of(metric, part="vip", seconds=0, **products):
+    return Results({part: Part(seconds=seconds, metrics={metric: products})})
+
+
+def verdict(results, label):
+    return next(each[2:] for each in targets.verdicts(results) if each.label == label)
+
+
+class ReportTest(unittest.TestCase):
+    def test_a_ratio_is_of_medians(self):
+        for koi, expected in (([190, 200, 900], ("2.00", "met")), ([210], ("2.10", "missed"))):
+            results = results_of("silent gap", koi=Series(koi), keepalived=Series([100]))
+            self.assertEqual(expected, verdict(results, "silent node, to keepalived"))
+
+    def test_a_higher_rate_is_better(self):
+        results = results_of("put rate", koi=Series([300]), etcd=Series([100]))
+        self.assertEqual(("3.00", "met"), verdict(results, "puts a second with 32 clients, to etcd"))
+        self.assertIn("| 300 | 100 |  |", table.render(results, markdown=True))
+
+    def test_the_table_names_who_beats_koi(self):
+        results = results_of("move gap", koi=Series([90]), keepalived=Series([8]), Pacemaker=Series([200]))
+        self.assertIn("| 90 ms | 8 ms | 200 ms | keepalived |", table.render(results, markdown=True))
+
+    def test_a_failed_run_is_no_figure_and_meets_no_target(self):
+        results = results_of(
+            "silent gap", koi=Series([10], ["late"]), keepalived=Series([100]), Pacemaker=Series([], ["late"])
+        )
+        self.assertEqual(("0.10", "missed: a run failed"), verdict(results, "silent node, to keepalived"))
+        self.assertEqual(("", "missed: a run failed"), verdict(results, "silent node, to Pacemaker"))
+        self.assertIn("| 10 ms, 1 failed | 100 ms | failed (1) |", table.render(results, markdown=True))
+
+    def test_one_overlap_misses_the_target(self):
+        results = results_of("silent overlap", koi=Series([0, 0, 4]))
+        self.assertEqual(("4 ms", "missed"), verdict(results, "two masters, silent node"))
+
+    def test_a_short_busy_run_meets_no_target(self):
+        for count, seconds, expected in ((0, 30, "run too short"), (1, 30, "missed"), (0, 600, "met")):
+            results = results_of("false failovers", "busy", seconds, koi=Series([count]))
+            self.assertEqual(expected, verdict(results, "false failovers under load")[1])
+
+    def test_the_chart_shows_an_overlap_without_end(self):
+        endless = Series()
+        endless.add(math.inf)
+        svg = chart.render(results_of("killed overlap", koi=Series([0]), keepalived=endless))
+        texts = [each.text for each in ElementTree.fromstring(svg).findall("{*}text")]
+        self.assertEqual(["koi", "0 ms", "keepalived", "until healed"], texts[-4:])
+
+    def test_a_loaded_part_replaces_only_its_namesake(self):
+        results = Results({"vip": Part(method="old"), "puts": Part(method="kept")})
+        newer = results_of("move gap", koi=Series([1.5], ["late"], 2))
+        with tempfile.TemporaryDirectory() as folder:
+            path = Path(folder, "results.json")
+            newer.save(path)
+            results.load(path)
+            path.write_text("[]")
+            self.assertRaisesRegex(ValueError, "results.json is not a file of", results.load, path)
+        self.assertEqual({**newer.parts, "puts": Part(method="kept")}, results.parts)
