@@ -1,6 +1,5 @@
 package dev.koi.sim;
 
-import dev.koi.core.lease.Profile;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.Message.Ask;
 import dev.koi.core.name.Machine;
@@ -48,7 +47,7 @@ final class Distance {
   /** All that a service may have. */
   static final Set<Action> ALL = EnumSet.allOf(Action.class);
 
-  private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
+  private static final List<String> NAMES = List.of("abcdefghijklmnopqrstuvwxyz".split("", -1));
 
   final Timeline timeline = new Timeline();
   final List<SimNode> nodes = new ArrayList<>();
@@ -187,7 +186,7 @@ final class Distance {
         new Shape(
             machines,
             machines.size() / 2 + 1,
-            Profile.FAST,
+            site.profile(),
             1,
             false,
             site.services(),

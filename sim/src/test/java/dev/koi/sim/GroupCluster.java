@@ -65,6 +65,12 @@ final class GroupCluster {
 
   /** Only the group {@code default}, with the services of the site. */
   GroupCluster(Site site, Consumer<Distance> beforeStart) {
+    this(site, (_, given) -> given, beforeStart);
+  }
+
+  /** The same with {@link #ports} in force from the first start on. */
+  GroupCluster(Site site, BiFunction<SimNode, Ports, Ports> ports, Consumer<Distance> beforeStart) {
+    this.ports = ports;
     world = new Distance(1, site, null, UnaryOperator.identity(), this::listening, beforeStart);
   }
 

@@ -25,6 +25,11 @@ final class MessageTap {
 
   record Sent(String from, InetSocketAddress to, Message message, int bytes) {}
 
+  record Datagram(String from, InetSocketAddress to, int bytes) {}
+
+  /** All of them, also probes and handshakes. */
+  final List<Datagram> datagrams = new ArrayList<>();
+
   final List<Sent> sent = new ArrayList<>();
   private final Opener opener = new Opener();
 
@@ -49,12 +54,18 @@ final class MessageTap {
         p.journal());
   }
 
+  void clear() {
+    datagrams.clear();
+    sent.clear();
+  }
+
   /** Those of one kind. */
   List<Sent> of(Class<? extends Message> kind) {
     return sent.stream().filter(each -> kind.isInstance(each.message())).toList();
   }
 
   private void record(SimNode node, InetSocketAddress to, byte[] datagram, Assembler assembler) {
+    datagrams.add(new Datagram(node.name(), to, datagram.length));
     Header header = requireNonNull(Header.parse(datagram, 13));
     byte[] plain =
         opener.open(datagram, header, Distance.KEYS.keyOf(header.hint(), header.start()));

@@ -1,5 +1,6 @@
 package dev.koi.sim;
 
+import dev.koi.core.lease.Profile;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,21 @@ record Site(
     boolean judged,
     boolean leftover,
     int drift,
-    Shape.@Nullable Groups groups) {
+    Shape.@Nullable Groups groups,
+    Profile profile) {
+
+  Site(
+      int machines,
+      int electors,
+      List<Shape.Service> services,
+      boolean store,
+      boolean guarded,
+      boolean judged,
+      boolean leftover,
+      int drift,
+      Shape.@Nullable Groups groups) {
+    this(machines, electors, services, store, guarded, judged, leftover, drift, groups, Profile.FAST);
+  }
 
   Site(
       int machines,

@@ -136,10 +136,11 @@ public final class Heard {
   /** It will not be heard any more, so it counts as silent from now on. */
   public Heard silenced(NodeId id, Moment now, Duration patience) {
     Peer peer = peers.get(id);
-    Moment before = now.minus(patience).minus(Duration.ofNanos(1));
-    return peer == null || peer.heardAt().isBefore(before)
-        ? this
-        : with(peer.heardLast(before));
+    if (peer == null) {
+      return this;
+    }
+    Moment before = now.minus(patience.plus(peer.heartbeat().interval()).plusNanos(1));
+    return peer.heardAt().isBefore(before) ? this : with(peer.heardLast(before));
   }
 
   public Heard forgetSilent(Moment now) {
@@ -216,6 +217,7 @@ public final class Heard {
    * another leader may be cut off from it. A leader is asked whom it hears, and
    * a follower whether it hears the leader: these must be right within two heartbeats. Of each other
    * followers hear less often, and nobody asks but for a person who takes a holder for dead (SAFETY E6d).
+   * Runners that poll are left out: there may be a thousand.
    *
    * @param leads whether this node leads
    */
@@ -225,7 +227,7 @@ public final class Heard {
     boolean vacant = agreed.isVacant();
     for (Peer peer : fresh(now, patience(heartbeat))) {
       boolean counts = peer.card().elector() || agreed.isHolder(peer.id());
-      if (!counts && !(vacant && peer.card().runner())) {
+      if (peer.heartbeat().isPoll() || (!counts && !(vacant && peer.card().runner()))) {
         continue;
       }
       boolean asked = leads || peer.heartbeat().claim() instanceof Claim.Leading;

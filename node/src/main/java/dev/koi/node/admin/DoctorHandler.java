@@ -106,6 +106,7 @@ public final class DoctorHandler implements RequestHandler {
                         path ->
                             path.origin() != Path.Origin.MULTICAST
                                 && !path.peer().equals(self.id()))
+                    .filter(this::isInUse)
                     .map(path -> link(path, now))
                     .toList(),
                 round == null
@@ -115,6 +116,14 @@ public final class DoctorHandler implements RequestHandler {
 
   private static boolean isOld(Round round, Moment now) {
     return now.since(round.began()).compareTo(INTERVAL) >= 0;
+  }
+
+  /**
+   * A runner keeps the paths to other runners from its start, though these now talk to electors
+   * only.
+   */
+  private boolean isInUse(Path path) {
+    return cluster.self().isElector() || cluster.heard().peer(path.peer()) != null;
   }
 
   private NodeFacts.Link link(Path path, Moment now) {

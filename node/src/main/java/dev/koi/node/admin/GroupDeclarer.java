@@ -17,6 +17,7 @@ import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Folders;
 import dev.koi.node.status.ClusterView;
+import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.GroupConfig;
@@ -53,6 +54,7 @@ public final class GroupDeclarer {
   private final Folders folders;
   private final Entropy entropy;
   private final Diary diary;
+  private final RunnerNames runners;
   private final Map<Long, Declaration> underWay = new LinkedHashMap<>();
 
   /**
@@ -73,6 +75,7 @@ public final class GroupDeclarer {
     this.folders = folders;
     this.entropy = entropy;
     this.diary = diary;
+    this.runners = new RunnerNames(cluster, post);
   }
 
   /**
@@ -147,24 +150,32 @@ public final class GroupDeclarer {
     Declaration declaration =
         new Declaration(entropy.draw(), purpose, groups, dropped, now, now.plus(PATIENCE));
     underWay.put(declaration.id, declaration);
-    groups.forEach(
-        (name, group) -> {
-          if (group.type() == GroupSpec.Type.PACKAGE) {
-            folders.readPackage(declaration.id, name, group.folder(), nodes(group));
-          }
-        });
+    if (declaration.awaitsScripts()) {
+      runners.find(declaration.id, all -> readPackages(declaration.id, groups, all), now);
+    }
     return declaration;
   }
 
-  /** Whose priority a control script is asked for. */
-  private Set<NodeName> nodes(GroupConfig group) {
-    Set<NodeName> nodes = new LinkedHashSet<>(group.runners());
-    if (nodes.isEmpty()) {
-      cluster.heard().peers().values().stream()
-          .filter(peer -> peer.card().runner())
-          .forEach(peer -> nodes.add(peer.card().name()));
+  /** A control script is asked for the priorities of the group's runners, or else of all. */
+  private void readPackages(long id, SortedMap<GroupName, GroupConfig> groups, Set<NodeName> all) {
+    groups.forEach(
+        (name, group) -> {
+          if (group.type() == GroupSpec.Type.PACKAGE) {
+            Set<NodeName> nodes =
+                group.runners().isEmpty() ? all : new LinkedHashSet<>(group.runners());
+            folders.readPackage(id, name, group.folder(), nodes);
+          }
+        });
+  }
+
+  /** Returns whether it answers a request for the names of the runners. */
+  public boolean answered(Message.Answer answer) {
+    try {
+      return runners.answered(answer);
+    } catch (MalformedResponse e) {
+      diary.warn("Cannot read the leader's list of nodes: " + e.getMessage());
+      return true;
     }
-    return nodes;
   }
 
   public void scriptRead(Event.PackageRead read) {
@@ -184,6 +195,7 @@ public final class GroupDeclarer {
 
   public void step(Moment now) {
     declareMissing(now);
+    runners.step(now);
     if (!underWay.isEmpty()) {
       underWay.values().forEach(declaration -> advance(declaration, now));
       underWay.values().removeIf(declaration -> declaration.outcome() != null);
@@ -194,7 +206,7 @@ public final class GroupDeclarer {
   }
 
   public Moment nextWake(Moment atLatest) {
-    Moment next = atLatest;
+    Moment next = runners.nextWake(atLatest);
     for (Declaration declaration : underWay.values()) {
       next = next.min(declaration.awaitsScripts() ? declaration.deadline : declaration.nextSend);
     }
@@ -218,8 +230,8 @@ public final class GroupDeclarer {
     }
   }
 
-  private static void timedOut(Declaration declaration) {
-    if (declaration.awaitsScripts()) {
+  private void timedOut(Declaration declaration) {
+    if (!runners.cancel(declaration.id) && declaration.awaitsScripts()) {
       declaration.end(
           Refusal.NOT_IN_TIME, List.of("A control script did not answer `echo` in time."));
     } else if (declaration.sent) {

@@ -1,5 +1,6 @@
 package dev.koi.node.admin;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Message.Answer;
 import dev.koi.core.message.Message.Ask;
@@ -63,6 +64,7 @@ public final class RequestRouter {
   private final ConfigReloader reloader;
   private final StoreDesk store;
   private final Waits waits;
+  private final RequestRelay relay;
   private final Map<Long, Passed> passed = new HashMap<>();
   private final Forwarded forwarded = new Forwarded();
   private final Deadlines deadlines = new Deadlines();
@@ -111,6 +113,7 @@ public final class RequestRouter {
     this.pager = pager;
     this.reloader = reloader;
     this.store = new StoreDesk(cluster, backend);
+    this.relay = new RequestRelay(post);
     this.waits = new Waits(cluster);
     this.latest = self.began();
     register(store);
@@ -153,9 +156,9 @@ public final class RequestRouter {
       reply(connection, Response.refused(Refusal.NO_STORE, NO_STORE));
     } else if (isMine(request, now)) {
       answer(request, now, new Here(connection, until));
-    } else if (request.command().answeredBy() == AnsweredBy.NODE && named(request) == null) {
-      String unknown = "no node " + request.node() + " is known in this cluster";
-      reply(connection, Response.refused(Refusal.UNKNOWN_NODE, unknown));
+    } else if (request.command().answeredBy() == AnsweredBy.NODE
+        && whoAnswers(request, now) == null) {
+      reply(connection, unknownNode(request));
     } else if (isCrowded(request.command().access())) {
       reply(connection, Response.refused(Refusal.OVERLOADED, "too many requests at once"));
     } else {
@@ -187,6 +190,15 @@ public final class RequestRouter {
       post.to(from, new Answer(ask.id(), ApiJson.write(malformed(e))), now);
       return false;
     }
+    if (isToRelay(from, request, now)) {
+      NodeId target = named(request);
+      if (target == null) {
+        post.to(from, new Answer(ask.id(), ApiJson.write(unknownNode(request))), now);
+      } else {
+        relay.forward(from, target, ask, now);
+      }
+      return false;
+    }
     if (request.page() != null) {
       post.to(from, new Answer(ask.id(), ApiJson.write(pager.page(request.page()))), now);
       return false;
@@ -203,6 +215,22 @@ public final class RequestRouter {
       answer(request, now, new There(question));
     }
     return !StoreDesk.isFor(request);
+  }
+
+  /** Whether a runner asks this elector for another node. */
+  private boolean isToRelay(NodeId from, Request request, Moment now) {
+    Peer asker = cluster.heard().peer(from);
+    return request.command().answeredBy() == AnsweredBy.NODE
+        && request.node() != null
+        && self.isElector()
+        && asker != null
+        && !asker.card().elector()
+        && !isMine(request, now);
+  }
+
+  private static Response unknownNode(Request request) {
+    return Response.refused(
+        Refusal.UNKNOWN_NODE, "no node " + request.node() + " is known in this cluster");
   }
 
   /** Where an answer goes. */
@@ -275,6 +303,7 @@ public final class RequestRouter {
   public void answer(Answer answer, Moment now) {
     Passed question = passed.remove(answer.id());
     if (question == null) {
+      relay.answer(answer, now);
       return;
     }
     Request request = question.request();
@@ -368,6 +397,7 @@ public final class RequestRouter {
     handlers.forEach(handler -> handler.step(now));
     pager.step(now);
     forwarded.step(now);
+    relay.step(now);
     deadlines.step(now, request -> unanswered(request, now));
     for (Map.Entry<Long, Passed> entry : List.copyOf(passed.entrySet())) {
       pass(entry.getKey(), entry.getValue(), now);
@@ -395,7 +425,13 @@ public final class RequestRouter {
     Moment sent = question.sent();
     boolean rested = sent == null || !now.isBefore(sent.plus(PAUSE));
     boolean mine = isMine(question.request(), now);
-    NodeId there = whoAnswers(question.request());
+    // An order is known by the node that it comes from: through a second relay it would be done
+    // twice.
+    boolean pinned =
+        usesRelays()
+            && question.request().command().answeredBy() == AnsweredBy.NODE
+            && question.to() != null;
+    NodeId there = pinned && !mine ? question.to() : whoAnswers(question.request(), now);
     NodeId leader = mine ? self.id() : there;
     if (leader != null && question.isFulfilledBy(leader)) {
       passed.remove(id);
@@ -461,11 +497,28 @@ public final class RequestRouter {
   }
 
   /** The node that a question is passed to; null while it is not known. */
-  private @Nullable NodeId whoAnswers(Request request) {
+  private @Nullable NodeId whoAnswers(Request request, Moment now) {
     if (StoreDesk.isFor(request)) {
       return store.whoAnswers();
     }
-    return request.command().answeredBy() == AnsweredBy.NODE ? named(request) : cluster.leader();
+    if (request.command().answeredBy() != AnsweredBy.NODE) {
+      return cluster.leader();
+    }
+    NodeId target = named(request);
+    if (target != null || !usesRelays()) {
+      return target;
+    }
+    List<Peer> electors = cluster.heard().freshElectors(now, self.patience());
+    return cluster.hearsLeader(now) || electors.isEmpty()
+        ? cluster.leader()
+        : electors.getFirst().id();
+  }
+
+  /** Whether there may be runners that this node does not hear, and reaches through an elector. */
+  private boolean usesRelays() {
+    return !self.isElector()
+        && self.configuration().cluster().hasStore()
+        && cluster.agreed().level() >= FeatureLevel.GROUPS;
   }
 
   private @Nullable NodeId named(Request request) {

@@ -65,7 +65,12 @@ public final class Post {
     send(links.send(node, MessageCodec.encode(message), Priority.BULK, now));
   }
 
-  /** To everyone but oneself, also to addresses where nobody was heard yet. */
+  /** As {@link #toOthers}, and to polled peers too. */
+  public void toAll(Message message, Moment now) {
+    send(links.broadcastToAll(MessageCodec.encode(message), now));
+  }
+
+  /** To everyone but oneself and polled peers, also to addresses where nobody was heard yet. */
   public void toOthers(Message message, Moment now) {
     send(links.broadcast(MessageCodec.encode(message), now));
   }

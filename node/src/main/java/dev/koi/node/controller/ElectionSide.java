@@ -3,10 +3,12 @@ package dev.koi.node.controller;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.ChangeHistory;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.elector.Leadership;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.Card;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.Message.Farewell;
@@ -25,15 +27,19 @@ import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.guarding.LastWords;
 import dev.koi.node.links.Links;
+import dev.koi.node.membership.ElectorPoller;
 import dev.koi.node.membership.HeartbeatManager;
 import dev.koi.node.membership.IdentityTracker;
 import dev.koi.node.membership.PeerTracker;
+import dev.koi.node.membership.PollResponder;
+import dev.koi.node.membership.PollingMode;
 import dev.koi.node.membership.ReportAssembler;
 import dev.koi.node.membership.StateReplication;
 import dev.koi.node.quorum.Agreement;
 import dev.koi.node.quorum.MetadataLog;
 import dev.koi.wire.datagram.MalformedMessage;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +60,15 @@ public final class ElectionSide {
   private final ReportAssembler reports;
   private final LastWords lastWords;
   private final KeptWords keptWords;
+  private final PollingMode mode;
+  private final ElectorPoller poller;
+  private final PollResponder responder;
+
+  /** Whether this node polls the electors instead of broadcasting its heartbeats. */
+  private boolean polls;
+
+  /** Until then a node that polls is stepped every heartbeat, like any other. */
+  private Moment awakeUntil;
 
   public ElectionSide(
       Self self,
@@ -77,6 +92,10 @@ public final class ElectionSide {
     this.replication = new StateReplication(self, post);
     this.reports = new ReportAssembler(post::to);
     this.keptWords = new KeptWords(post, self.heartbeat());
+    this.mode = new PollingMode(self);
+    this.poller = new ElectorPoller(self, post, links, peers);
+    this.responder = new PollResponder(self, post, links, peers, replication);
+    this.awakeUntil = self.began();
     this.lastWords = new LastWords(self.id(), links.tickets(), this::heard);
   }
 
@@ -142,27 +161,51 @@ public final class ElectionSide {
    * @return whether it says anything that its sender's last one did not
    */
   public boolean heartbeat(NodeId from, Heartbeat heartbeat, Moment now) {
+    if (heartbeat.isPoll() && !self.isElector()) {
+      peers.forgetRunner(from);
+      return false;
+    }
+    Card card = heartbeat.card();
+    boolean needed = card.elector() || !card.supports(FeatureLevel.GROUPS);
+    if (polls && !(needed && poller.reads(from, heartbeat.interval(), now))) {
+      return false;
+    }
     heartbeats.keep(from, heartbeat);
-    return hear(from, heartbeat, now);
+    return hear(from, heartbeat, true, now);
   }
 
   /** A heartbeat came in short; else as {@link #heartbeat}. */
   public boolean pulse(NodeId from, Pulse pulse, Moment now) {
-    Heartbeat whole = heartbeats.expand(from, pulse, now);
-    return whole != null && hear(from, whole, now);
+    if (polls && !poller.reads(from, pulse.interval(), now)) {
+      return false;
+    }
+    Heartbeat whole = heartbeats.expand(from, pulse, !polls, now);
+    return whole != null && hear(from, whole, false, now);
   }
 
   /** A heartbeat of ours did not reach someone: the next one leaves at once, and whole. */
-  public boolean unheard(Unheard word, Moment now) {
-    return heartbeats.unheard(word, now);
+  public boolean unheard(NodeId from, Unheard word, Moment now) {
+    return polls ? poller.unheard(from, word, now) : heartbeats.unheard(word, now);
   }
 
-  private boolean hear(NodeId from, Heartbeat whole, Moment now) {
+  /** Something is under way that has no deadline of its own, and counts on a step every heartbeat. */
+  public void stayAwake(Moment now) {
+    awakeUntil = now.plus(self.patience());
+  }
+
+  private boolean hear(NodeId from, Heartbeat whole, boolean cameWhole, Moment now) {
     Heartbeat heartbeat = agreement.counted(whole);
     if (!peers.admit(from, heartbeat) || heartbeats.followsAnotherRun(from, heartbeat, now)) {
       return false;
     }
     boolean news = peers.record(heartbeat, now);
+    if (polls) {
+      return (whole.card().elector() && poller.heard(from, whole, now)) || news;
+    }
+    Peer peer = heard().peer(from);
+    if (peer != null && self.isElector()) {
+      responder.heard(peer, cameWhole, leads() ? null : leader(), now);
+    }
     if (heartbeat.claim() instanceof Claim.Leading leading) {
       store.leaderHeard(heartbeat.seat(), leading.term(), now);
       if (from.equals(leader())) {
@@ -266,9 +309,41 @@ public final class ElectionSide {
       }
     }
     leases.step(this, now);
-    if (heartbeats.isDue(claim(now), agreed().revision(), leader(), now)) {
+    Peer heardLeader = hearsLeader(now) ? leader : null;
+    setPolling(mode.update(heard(), heardLeader, agreed(), own, now), now);
+    if (polls) {
+      poll(heardLeader, now);
+    } else if (heartbeats.isDue(claim(now), agreed().revision(), leader(), now)) {
       beat(now);
     }
+    responder.step(now);
+  }
+
+  private void setPolling(boolean next, Moment now) {
+    if (next == polls) {
+      return;
+    }
+    polls = next;
+    if (next) {
+      poller.start(nextPoll(now), now);
+    } else {
+      poller.stop();
+    }
+  }
+
+  private void poll(@Nullable Peer leader, Moment now) {
+    long echo = leader == null ? 0 : replication.echo(leader);
+    poller.step(mode.intervals(), leader, echo, mode.holds(), () -> nextPoll(now), now);
+    if (mode.holds() || (leader != null && !replication.isCurrent(leader))) {
+      stayAwake(now);
+    }
+  }
+
+  private Heartbeat nextPoll(Moment now) {
+    heartbeats.nextPulse();
+    Heartbeat heartbeat = compose(now);
+    heartbeats.polling(heartbeat, now);
+    return heartbeat;
   }
 
   /** Says farewell; as a leader to a successor, with the last state before it. */
@@ -276,7 +351,12 @@ public final class ElectionSide {
     if (leads()) {
       beat(now);
     }
-    post.toOthers(new Farewell(agreement.successor(heard(), now)), now);
+    Farewell farewell = new Farewell(agreement.successor(heard(), now));
+    if (polls) {
+      poller.toElectors(farewell, now);
+    } else {
+      post.toAll(farewell, now);
+    }
   }
 
   /** See {@link Agreement#mayLeave}. */
@@ -309,7 +389,12 @@ public final class ElectionSide {
   }
 
   public Moment nextWake(Moment now) {
+    if (polls) {
+      Moment poll = poller.nextWake(mode.intervals(), now);
+      return now.isBefore(awakeUntil) ? poll.min(agreement.stepped().plus(self.heartbeat())) : poll;
+    }
     Moment next = heartbeats.sentAt().min(agreement.stepped()).plus(heartbeats.interval(leader(), now));
+    next = responder.nextWake(next);
     Moment retry = leases.nextRetry();
     next = retry != null && retry.isBefore(next) ? retry : next;
     Moment deadline = controller.nextDeadline(now);
@@ -318,8 +403,13 @@ public final class ElectionSide {
 
   private void beat(Moment now) {
     controller.pulsed(heartbeats.nextPulse(), now);
-    replication.announce(agreed(), leads() ? store.leadersHistory() : null, now);
-    heartbeats.send(compose(now), agreed().revision(), leader(), now);
+    ChangeHistory history = leads() ? store.leadersHistory() : null;
+    replication.announce(agreed(), history, now);
+    Heartbeat heartbeat = compose(now);
+    heartbeats.send(heartbeat, agreed().revision(), leader(), now);
+    if (self.isElector()) {
+      responder.sent(heartbeat, agreed(), history, now);
+    }
     store.beat(heard(), now);
   }
 
@@ -334,10 +424,16 @@ public final class ElectionSide {
         hears(now),
         heartbeats.pulse(),
         leader != null ? replication.echo(leader) : self.id().equals(leader()) ? heartbeats.pulse() : 0,
-        store.seat());
+        store.seat(),
+        polls ? mode.intervals().follower() : Duration.ZERO);
   }
 
   private List<NodeId> hears(Moment now) {
-    return heard().whoIsHeard(agreed(), self.heartbeat(), leads(), now);
+    if (polls) {
+      return poller.answering(now);
+    }
+    List<NodeId> ids = new ArrayList<>(heard().whoIsHeard(agreed(), self.heartbeat(), leads(), now));
+    ids.addAll(responder.cutOffFromLeader(agreed(), now));
+    return ids;
   }
 }

@@ -307,6 +307,9 @@ public final class Daemon implements Handler {
       return; // garbage; of fifty thousand a second each costs what it takes to see that
     }
     wake = null;
+    if (inbound == null && !(event instanceof Event.Tick)) {
+      election.stayAwake(now);
+    }
     boolean news = inbound == null ? concern(event, now) : concern(inbound, now);
     owing = more.getAsBoolean(); // only now: who was answered may have asked the next thing already
     // People who ask at once are one proposal, one write to each disk and one letter to each member.
@@ -586,6 +589,9 @@ public final class Daemon implements Handler {
     onlooker.step(reporting.current(runner, now), now);
     List<Peer> electors = electors(now);
     telling.step(electors, now);
+    if (reporting.isPending(electors) || telling.isPending(electors) || departure.hasBegun()) {
+      election.stayAwake(now);
+    }
     historySync.step(electors, now);
     watchmen.step();
     counter.step(now);

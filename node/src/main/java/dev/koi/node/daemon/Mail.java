@@ -157,7 +157,7 @@ final class Mail {
     switch (message) {
       case Heartbeat h -> news = isHeard(from, election.heartbeat(from, h, now), now);
       case Message.Pulse p -> news = isHeard(from, election.pulse(from, p, now), now);
-      case Message.Unheard u -> news = election.unheard(u, now);
+      case Message.Unheard u -> news = election.unheard(from, u, now);
       case Message.Report r -> {
         news = election.heard().isNews(from, r);
         leases.reported(election, from, r, now);
@@ -228,7 +228,9 @@ final class Mail {
       }
       case Message.Ask a -> news = counter.ask(from, a, now);
       case Message.Answer a -> {
-        counter.answer(a, now);
+        if (!declarer.answered(a)) {
+          counter.answer(a, now);
+        }
         news = false;
       }
       case Message.Declare d -> declarations.received(from, d, now);

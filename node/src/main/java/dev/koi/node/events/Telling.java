@@ -60,6 +60,17 @@ public final class Telling {
     }
   }
 
+  /** Whether one of these electors has not seen all that it was sent. */
+  public boolean isPending(List<Peer> fresh) {
+    for (Peer peer : fresh) {
+      Sent sent = electors.get(peer.id());
+      if (sent != null && sent.seen() < chronicle.last()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   public void seen(NodeId by, NewsSeen word, Moment now) {
     Sent before = electors.get(by);
     boolean mine = word.start() == self.incarnation().start();

@@ -52,10 +52,12 @@ public final class HeartbeatManager {
 
   /**
    * The heartbeat that a pulse stands for; null if its base is missing, which is then requested.
+   *
+   * @param request false for a node that polls: it gets whole heartbeats by repeating its poll
    */
-  public @Nullable Heartbeat expand(NodeId from, Pulse received, Moment now) {
+  public @Nullable Heartbeat expand(NodeId from, Pulse received, boolean request, Moment now) {
     Heartbeat whole = pulses.whole(from, received);
-    if (whole == null && pulses.lacks(from, received)) {
+    if (whole == null && request && pulses.lacks(from, received)) {
       post.to(from, new Unheard(received.base()), now);
     }
     return whole;
@@ -130,6 +132,12 @@ public final class HeartbeatManager {
   /** Takes the number of the next heartbeat. */
   public long nextPulse() {
     return ++pulse;
+  }
+
+  /** A heartbeat is about to leave as a poll, in place of {@link #send}. */
+  public void polling(Heartbeat heartbeat, Moment now) {
+    peers.sending(heartbeat, now);
+    pulses.forgetAllBut(peers.heard().peers().keySet());
   }
 
   /**

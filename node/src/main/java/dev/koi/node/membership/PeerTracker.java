@@ -85,6 +85,20 @@ public final class PeerTracker {
     identities.forgetUnknown();
   }
 
+  /** A runner that will not be heard here any more, though it lives. */
+  public void forgetRunner(NodeId node) {
+    heard = heard.without(node);
+  }
+
+  /** This node begins to talk to electors only. */
+  void forgetOtherRunners() {
+    for (Peer peer : heard.peers().values()) {
+      if (!peer.card().elector() && !peer.id().equals(self.id())) {
+        forgetRunner(peer.id());
+      }
+    }
+  }
+
   /** The node stopped in good order: it is forgotten. */
   public void left(NodeId node) {
     Peer peer = heard.peer(node);

@@ -53,7 +53,7 @@ public final class Pulses {
   }
 
   /** A revision tells the copies of one leader apart; here not even two leaders may be mixed up. */
-  private static boolean repeats(Heartbeat whole, Heartbeat base) {
+  static boolean repeats(Heartbeat whole, Heartbeat base) {
     return whole.saysTheSameAs(base) && Objects.equals(whole.agreed(), base.agreed());
   }
 

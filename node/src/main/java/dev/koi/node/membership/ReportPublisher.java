@@ -92,6 +92,17 @@ public final class ReportPublisher {
     }
   }
 
+  /** Whether {@link #send} has anything left to send or to repeat to these electors. */
+  public boolean isPending(List<Peer> electors) {
+    for (Peer peer : electors) {
+      Receiver receiver = receivers.get(peer.id());
+      if (receiver != null && receiver.acknowledged < log.latest().sequence()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /**
    * An elector has a whole report, or none.
    *

@@ -29,6 +29,9 @@ public final class StatePublisher {
 
   private static final int TAG_AND_LENGTH = 4;
 
+  private record Encoded(Change change, Bytes bytes) {}
+
+  private final @Nullable Encoded[] encodings = new Encoded[ChangeHistory.CAPACITY];
   private long announced;
   private long snapshotRevision;
   private byte[] snapshot = new byte[0];
@@ -60,10 +63,9 @@ public final class StatePublisher {
     if (request.revision() >= state.revision()) {
       return null;
     }
-    List<Change> changes =
-        request.revision() == 0 ? null : history.between(request.revision(), state.revision());
+    StateSync.Changes changes = changes(request.revision(), state.revision(), history);
     if (changes != null) {
-      return first(request.revision(), changes, PAGE_BYTES);
+      return changes;
     }
     // A snapshot is kept while changes lead on from it; otherwise a busy cluster would never finish
     // one.
@@ -78,12 +80,33 @@ public final class StatePublisher {
     return new StateSync.Page(snapshotRevision, snapshot.length, from, Bytes.wrap(page));
   }
 
+  /**
+   * The first page of the changes between two revisions; null if there are none, or they are not
+   * kept.
+   */
+  StateSync.@Nullable Changes changes(long from, long to, ChangeHistory history) {
+    List<Change> changes = from == 0 || from >= to ? null : history.between(from, to);
+    return changes == null ? null : first(from, changes, PAGE_BYTES);
+  }
+
+  /** Every runner gets the same changes, each at its own time. */
+  @SuppressWarnings("ReferenceEquality") // the history hands out the same objects
+  private Bytes encode(long base, Change change) {
+    int slot = (int) (base % encodings.length);
+    Encoded known = encodings[slot];
+    if (known == null || known.change() != change) {
+      known = new Encoded(change, ProposalCodec.encode(new Proposal.OfCluster(change)));
+      encodings[slot] = known;
+    }
+    return known.bytes();
+  }
+
   /** As many of the changes as fit, and at least one. */
-  private static StateSync.Changes first(long base, List<Change> changes, int maxBytes) {
+  private StateSync.Changes first(long base, List<Change> changes, int maxBytes) {
     List<Bytes> encoded = new ArrayList<>();
     int free = maxBytes;
     for (Change change : changes) {
-      Bytes bytes = ProposalCodec.encode(new Proposal.OfCluster(change));
+      Bytes bytes = encode(base + encoded.size(), change);
       free -= bytes.size() + TAG_AND_LENGTH;
       if (free < 0 && !encoded.isEmpty()) {
         break;

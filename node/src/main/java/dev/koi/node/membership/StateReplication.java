@@ -6,6 +6,7 @@ import dev.koi.core.agreed.Excerpt;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.StateSync;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
@@ -50,6 +51,17 @@ public final class StateReplication {
   /** See {@link StatePublisher#announce}. */
   public void announce(Agreed state, @Nullable ChangeHistory history, Moment now) {
     publisher.announce(state, history).forEach(changes -> post.toOthers(changes, now));
+  }
+
+  /**
+   * To a runner that polls, ahead of a heartbeat. It requests what does not fit, or is no longer
+   * kept.
+   */
+  void sendChanges(NodeId runner, long from, long to, ChangeHistory history, Moment now) {
+    StateSync.Changes changes = publisher.changes(from, to, history);
+    if (changes != null) {
+      post.to(runner, changes, now);
+    }
   }
 
   /** See {@link StateReplica#follow}. */

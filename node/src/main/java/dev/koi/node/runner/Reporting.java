@@ -59,6 +59,11 @@ public final class Reporting {
     publisher.send(fresh, pause, now);
   }
 
+  /** See {@link ReportPublisher#isPending}. */
+  public boolean isPending(List<Peer> fresh) {
+    return publisher.isPending(fresh);
+  }
+
   /** See {@link ReportPublisher#acknowledged}. */
   public boolean seen(NodeId from, ReportSeen word) {
     return publisher.acknowledged(from, word);

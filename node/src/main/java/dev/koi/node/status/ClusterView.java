@@ -3,6 +3,7 @@ package dev.koi.node.status;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
+import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Claim;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.MemberId;
@@ -41,6 +42,12 @@ public interface ClusterView {
 
   /** Whether this node leads or hears its leader. */
   boolean hearsLeader(Moment now);
+
+  /** Whether this is a runner that polls the electors, and so knows nothing of other runners. */
+  default boolean hearsElectorsOnly() {
+    Peer own = heard().peer(self().id());
+    return own != null && own.heartbeat().isPoll();
+  }
 
   /** Whether the node's daemon is known to have ended. */
   boolean isGone(NodeId node);

@@ -49,6 +49,13 @@ final class ProblemList {
     String self = cluster.self().settings().name().text();
     own.forEach(finding -> problems.add(HealthProblems.problem(self, finding)));
     strangers(problems, self);
+    if (cluster.hearsElectorsOnly()) {
+      problems.add(
+          problem(
+              "no leader answered, and this runner hears only electors: other runners are not shown",
+              self,
+              "run `koi status` on an elector"));
+    }
     if (!cluster.self().configuration().cluster().hasStore()) {
       promises(problems);
       stores(problems, self);

@@ -1,5 +1,6 @@
 package dev.koi.wire.doctor;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.lease.Timing;
 import dev.koi.wire.api.DoctorReport;
 import dev.koi.wire.api.DoctorReport.ClockError;
@@ -19,8 +20,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Judges the facts of all nodes. A pure function. */
@@ -58,11 +61,12 @@ public final class Diagnosis {
                 node + " could not be checked: " + why,
                 "start or upgrade koinode on " + node + ", or run `koi doctor` there"));
     SortedMap<String, ClockError> clocks = Clocks.compare(samples);
+    Set<String> polling = polling(status);
     List<DoctorReport.Node> nodes = new ArrayList<>();
     diagnosis.facts.forEach(
         (node, own) -> {
           ClockError clock = Objects.requireNonNull(clocks.get(node));
-          diagnosis.paths(node, own);
+          diagnosis.paths(node, own, polling);
           diagnosis.clock(node, clock);
           diagnosis.machine(node, own);
           Measurement measured = own.measurement();
@@ -113,9 +117,23 @@ public final class Diagnosis {
     findings.add(new Finding(check, node, text, next));
   }
 
-  private void paths(String node, NodeFacts own) {
+  /**
+   * The nodes that need no path to each other: those that are no electors, with a store at level 2.
+   */
+  private static Set<String> polling(StatusView status) {
+    Integer level = status.level();
+    return status.term() == 0 || level == null || level < FeatureLevel.GROUPS
+        ? Set.of()
+        : status.nodes().stream()
+            .filter(node -> !node.elector())
+            .map(StatusView.Node::name)
+            .collect(Collectors.toSet());
+  }
+
+  private void paths(String node, NodeFacts own, Set<String> polling) {
     for (String other : facts.keySet()) {
-      if (!other.equals(node) && own.paths().stream().noneMatch(path -> path.to().equals(other))) {
+      boolean needed = !other.equals(node) && !(polling.contains(node) && polling.contains(other));
+      if (needed && own.paths().stream().noneMatch(path -> path.to().equals(other))) {
         add(
             "path",
             node,
