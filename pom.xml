@@ -15,6 +15,7 @@
     <module>core</module>
     <module>wire</module>
     <module>node</module>
+    <module>etcd</module>
     <module>cli</module>
     <module>sim</module>
   </modules>

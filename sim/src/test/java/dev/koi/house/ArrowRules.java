@@ -15,6 +15,7 @@ final class ArrowRules {
           "core", List.of(),
           "wire", List.of("core"),
           "node", List.of("core", "wire"),
+          "etcd", List.of("core", "wire", "node"),
           "cli", List.of("core", "wire"),
           "sim", List.of("core", "wire", "node"));
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** The checkout that the tests run in. */
 final class House {
 
-  static final List<String> MODULES = List.of("core", "wire", "node", "cli", "sim");
+  static final List<String> MODULES = List.of("core", "wire", "node", "etcd", "cli", "sim");
 
   private static final Set<String> OUTPUT =
       Set.of("target", "build", ".git", "__pycache__", "node_modules");
@@ -64,6 +64,15 @@ final class House {
 
   Path classes(String module) {
     return root.resolve(module).resolve("target/classes");
+  }
+
+  /** The libraries of the module etcd, which no other module has on its class path. */
+  String etcdLibraries() {
+    try {
+      return Files.readString(root.resolve("etcd/target/classpath"));
+    } catch (IOException e) {
+      throw new UncheckedIOException("run bin/build first", e);
+    }
   }
 
   String name(Path path) {

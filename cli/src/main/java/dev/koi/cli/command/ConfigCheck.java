@@ -7,6 +7,7 @@ import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.config.Bounds;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.EtcdConfig;
+import dev.koi.wire.config.EtcdInstallation;
 import dev.koi.wire.config.HostName;
 import dev.koi.wire.config.KeyBook;
 import dev.koi.wire.config.KeyChange;
@@ -52,6 +53,7 @@ final class ConfigCheck implements Callable<Integer> {
       EtcdConfig etcd = configuration.cluster().etcd();
       if (etcd != null && configuration.node().elector()) {
         etcd.credentials().files().forEach((key, file) -> etcdFile(files, key, file));
+        etcdModule(files);
       }
       if (configuration.node().runner()) {
         FolderChecks folders = new FolderChecks(files, configuration, host);
@@ -134,6 +136,14 @@ final class ConfigCheck implements Callable<Integer> {
       told(files, "cluster.keyfile", Severity.WARNING, text);
     } catch (IOException e) {
       told(files, "cluster.keyfile", Severity.ERROR, Problems.of(e));
+    }
+  }
+
+  private void etcdModule(List<Path> files) {
+    try {
+      EtcdInstallation.classPath();
+    } catch (IOException e) {
+      told(files, "store.backend", Severity.ERROR, Problems.of(e));
     }
   }
 

@@ -2,9 +2,11 @@ package dev.koi.node.port;
 
 import dev.koi.core.name.NodeName;
 import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.EtcdConfig;
 import dev.koi.wire.config.Stated;
 import dev.koi.wire.seal.KeyRing;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What the configuration's files say now. */
 public sealed interface Reread {
@@ -29,6 +31,11 @@ public sealed interface Reread {
 
     public Fresh {
       warnings = List.copyOf(warnings);
+    }
+
+    /** Null unless this node is a client of etcd: runners are not. */
+    public @Nullable EtcdConfig etcd() {
+      return configuration.node().elector() ? configuration.cluster().etcd() : null;
     }
   }
 }

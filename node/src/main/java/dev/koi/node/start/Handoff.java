@@ -11,10 +11,12 @@ import dev.koi.node.log.Words;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Handovers;
 import dev.koi.node.port.Reread;
+import dev.koi.node.real.EtcdModule;
 import dev.koi.node.real.RealFolders;
 import dev.koi.node.real.RealScripts;
 import dev.koi.node.real.ServiceFolder;
 import dev.koi.node.real.Yielding;
+import dev.koi.wire.config.EtcdConfig;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -48,6 +50,7 @@ record Handoff(Handovers.Predecessor predecessor, LauncherPipes launcher, long p
       Prepared prepared;
       try {
         prepared = prepare(channel, plan, warmUp);
+        loadEtcd(plan);
       } catch (IOException e) {
         channel.send(HandoverChannel.REFUSED + Words.of(e));
         throw e;
@@ -63,6 +66,14 @@ record Handoff(Handovers.Predecessor predecessor, LauncherPipes launcher, long p
       }
       return new Handoff(
           new Handovers.Predecessor(state, prepared.folders()), prepared.launcher(), old.pid());
+    }
+  }
+
+  /** Loads the module, TLS and gRPC now, so that the takeover only has to connect. */
+  private static void loadEtcd(Reread.Fresh plan) throws IOException {
+    EtcdConfig config = plan.etcd();
+    if (config != null) {
+      EtcdModule.connect(config, _ -> {}, (_, _) -> {}).close();
     }
   }
 

@@ -25,6 +25,8 @@ import dev.koi.node.port.Ports;
 import dev.koi.node.port.Reread;
 import dev.koi.node.port.Scripts;
 import dev.koi.node.real.BootId;
+import dev.koi.node.real.EtcdClient;
+import dev.koi.node.real.EtcdModule;
 import dev.koi.node.real.JvmScripts;
 import dev.koi.node.real.Loop;
 import dev.koi.node.real.MachineId;
@@ -43,6 +45,7 @@ import dev.koi.node.systemd.Systemd;
 import dev.koi.wire.api.Program;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.EtcdConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,6 +74,7 @@ final class House implements AutoCloseable {
   private final Measurements measurements;
   private final TimedScripts scripts;
   private final @Nullable Systemd systemd;
+  private final @Nullable EtcdClient etcd;
 
   // The socket's server makes run_dir and locks it, so it comes before all that works in there.
   private House(
@@ -93,6 +97,7 @@ final class House implements AutoCloseable {
       Addresses addresses = Addresses.of(plan.configuration().cluster().transport());
       datagrams = doors.opened(UdpDatagrams.open(udp(node, addresses), loop));
       RealFolders folders = doors.opened(new RealFolders(RESCAN, guard, loop));
+      etcd = etcd(plan, from != null);
       // Last: it ends the guards of the run before, which may still try to demote. Nothing should fail after.
       guards = guard != null && node.guards().on() ? doors.opened(guards(plan, guard, disk, from)) : null;
       Scripts launcher = scripts(guard, runDir, guards == null ? null : guards.seats(), from);
@@ -129,7 +134,7 @@ final class House implements AutoCloseable {
               BootId.read(),
               MachineId.read(),
               Program.VERSION);
-      daemon = new Daemon(settings, ports, new RealExaminer());
+      daemon = new Daemon(settings, ports.withEtcd(etcd), new RealExaminer());
       socket = door;
     } catch (CannotStart | IOException | RuntimeException e) {
       if (from != null && guards != null) {
@@ -141,6 +146,24 @@ final class House implements AutoCloseable {
         e.addSuppressed(more);
       }
       throw e;
+    }
+  }
+
+  /** A successor does not wait for the connection: its leases are running. */
+  private @Nullable EtcdClient etcd(Reread.Fresh plan, boolean successor) throws IOException {
+    EtcdConfig config = plan.etcd();
+    if (config == null) {
+      return null;
+    }
+    return doors.opened(
+        successor ? EtcdModule.open(config, loop, journal) : EtcdModule.connect(config, loop, journal));
+  }
+
+  /** What a reload changes in place outside the daemon. */
+  void configure(Reread.Fresh fresh) {
+    EtcdConfig config = fresh.etcd();
+    if (etcd != null && config != null) {
+      etcd.configure(config);
     }
   }
 

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ final class Residence {
   private final Mailbox mailbox;
   private final MeasurementQueue measurements = new MeasurementQueue();
   private final RealHandovers.Origin origin;
+  private Consumer<Reread.Fresh> onReload = _ -> {};
 
   Residence(Mailbox mailbox, Rereading files, Journal journal, @Nullable Systemd systemd) {
     this(mailbox, files, journal, systemd, RealHandovers.Origin.PLAIN);
@@ -69,6 +71,7 @@ final class Residence {
                 files.observe(fresh -> http.configure(fresh.configuration(), fresh.name()));
                 files.observe(
                     fresh -> notifier.configure(fresh.configuration().notifications(), fresh.name()));
+                files.observe(fresh -> onReload.accept(fresh));
                 ready.run();
               });
       while (restart != null) {
@@ -100,6 +103,7 @@ final class Residence {
   private @Nullable Restart inhabit(House house, Runnable begun)
       throws IOException, InterruptedException {
     mailbox.open(house::post);
+    onReload = house::configure;
     try (ResourceWatch watch = resourceWatch(house)) {
       return house.run(
           () -> {

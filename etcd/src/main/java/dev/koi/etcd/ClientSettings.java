@@ -1,0 +1,50 @@
+package dev.koi.etcd;
+
+import dev.koi.core.etcd.EtcdFailure.Cause;
+import dev.koi.node.log.Words;
+import dev.koi.wire.config.EtcdConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The configuration with what its files held at one moment.
+ *
+ * @param texts by file
+ * @param errors by file: why it has no text
+ */
+record ClientSettings(EtcdConfig config, Map<Path, String> texts, Map<Path, String> errors) {
+
+  /** It blocks. */
+  static ClientSettings read(EtcdConfig config) {
+    Map<Path, String> texts = new HashMap<>();
+    Map<Path, String> errors = new HashMap<>();
+    config
+        .credentials()
+        .files()
+        .forEach(
+            (key, file) -> {
+              try {
+                texts.put(file, EtcdConfig.Credentials.read(file));
+              } catch (IOException e) {
+                errors.put(file, key + ": " + Words.of(e));
+              }
+            });
+    return new ClientSettings(config, texts, errors);
+  }
+
+  String text(String file, Cause otherwise) throws UnusableSettings {
+    String text = texts.get(Path.of(file));
+    if (text == null) {
+      throw new UnusableSettings(otherwise, errors.getOrDefault(Path.of(file), file));
+    }
+    return text;
+  }
+
+  /** Without the texts, which are secret. */
+  @Override
+  public String toString() {
+    return config.toString();
+  }
+}
