@@ -13,6 +13,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
+import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -34,6 +35,7 @@ final class SystemGcm implements Gcm {
   private static final int TAG = 16;
   private static final int HEADER = Header.OVERHEAD - TAG;
   private static final int NONCE = 12;
+  private static final ValueLayout.OfLong COUNTER = JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
 
   // Of openssl/evp.h.
   private static final int GET_TAG = 0x10;
@@ -165,7 +167,7 @@ final class SystemGcm implements Gcm {
     if (key != null) {
       fresh = secret.copyFrom(MemorySegment.ofArray(key.getEncoded()));
     }
-    nonce.set(JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN), 4, counter);
+    nonce.set(COUNTER, 4, counter);
     require((int) Evp.INIT.invokeExact(context, none, none, fresh, nonce, seals));
   }
 
