@@ -42,7 +42,7 @@ class ClonedNodeTest {
   @CsvSource({"false,false", "false,true", "true,false", "true,true"})
   void aCloneOfTheMasterIsReportedAndDisturbsNothing(boolean store, boolean sameAddress)
       throws Exception {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : SeedRange.of(0, SEEDS)) {
       Lab lab = new Lab(seed, store, null);
       SimNode master = lab.far.master();
       Epoch epoch = epoch(master);
@@ -88,7 +88,7 @@ class ClonedNodeTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aCloneThatTakesOverTheMastersAddressDoesNotShortenItsLease(boolean store) {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : SeedRange.of(0, SEEDS)) {
       Lab lab = new Lab(seed, store, null);
       SimNode master = lab.far.master();
       lab.bootCloneOf(master, true);

@@ -16,7 +16,7 @@ class DeafLeaderTest {
 
   @Test
   void whoHearsItLeadsInstead() {
-    for (long seed = 0; seed < 4; seed++) {
+    for (long seed : SeedRange.of(0, 4)) {
       Distance far = new Distance(seed, true);
       SimNode leader = far.nodes.stream().filter(DeafLeaderTest::leads).findFirst().orElseThrow();
       List<SimNode> others = far.nodes.stream().filter(node -> node != leader).toList();
@@ -36,7 +36,7 @@ class DeafLeaderTest {
   /** Others hear it just as well, and say so though it has no vote. */
   @Test
   void whoHearsOneThatIsNoElectorLeadsInstead() {
-    for (long seed = 0; seed < 4; seed++) {
+    for (long seed : SeedRange.of(0, 4)) {
       Distance far = Distance.withStore(seed, 4, 3, true);
       SimNode well = far.nodes.getLast();
       SimNode leader = far.nodes.stream().filter(DeafLeaderTest::leads).findFirst().orElseThrow();
@@ -60,7 +60,7 @@ class DeafLeaderTest {
   /** No node takes a lease of a weaker class than its file asks for, and this leader's file names none. */
   @Test
   void whoOffersTheClassThatTheOthersAskForLeadsInstead() {
-    for (long seed = 0; seed < 4; seed++) {
+    for (long seed : SeedRange.of(0, 4)) {
       Distance far = new Distance(seed, true);
       SimNode leader = far.nodes.stream().filter(DeafLeaderTest::leads).findFirst().orElseThrow();
       far.configures = new Agent()::settings;

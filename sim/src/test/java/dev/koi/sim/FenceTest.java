@@ -12,6 +12,7 @@ import dev.koi.node.port.Event;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A group of class fence, and real daemons: only the agent's success ends what a silent node held. */
@@ -117,6 +118,7 @@ class FenceTest {
 
   /** Each takes a place of the launcher's, which a status or a demote may need. */
   @Test
+  @Tag("slow")
   void ofThoseThatHangThereAreNeverMoreThanEight() {
     Agent agent = new Agent();
     Distance far = new Distance(25, agent);
@@ -129,7 +131,7 @@ class FenceTest {
   /** It was cut off for a moment, and is the one that has been up the longest. */
   @Test
   void whoComesBackWhileTheAgentIsAtWorkIsNotMasterWhenItIsTurnedOff() {
-    for (long seed = 30; seed < 36; seed++) {
+    for (long seed : SeedRange.of(30, 36)) {
       Agent agent = new Agent();
       Distance far = new Distance(seed, agent);
       SimNode holder = cutOffWithAnAgentAtWork(far, agent);
@@ -153,7 +155,7 @@ class FenceTest {
   /** The agent lives on when its leader does not, and the next one did not begin it. */
   @Test
   void whoComesBackIsNotMasterEitherWhenAnAgentOfTheLeaderBeforeGetsToIt() {
-    for (long seed = 30; seed < 36; seed++) {
+    for (long seed : SeedRange.of(30, 36)) {
       Agent agent = new Agent();
       Distance far = new Distance(seed, agent);
       SimNode holder = cutOffWithAnAgentAtWork(far, agent);
@@ -174,7 +176,7 @@ class FenceTest {
   /** It was granted the group by a leader that left at once, and all disks are slow to write that down. */
   @Test
   void whoIsWellIsNotTurnedOffForWhatItNeverHeld() {
-    for (long seed = 40; seed < 48; seed++) {
+    for (long seed : SeedRange.of(40, 48)) {
       Agent agent = new Agent();
       Distance far = new Distance(seed, agent);
       SimNode holder = holder(far, agreed(far));

@@ -45,7 +45,7 @@ class GuardWordsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theNextOneLeadsAtOnceWhenTheLeadersDaemonIsGone(boolean store) {
-    for (long seed = 0; seed < 5; seed++) {
+    for (long seed : SeedRange.of(0, 5)) {
       Distance far = new Distance(seed, store);
       Downed leader = down(leader(far));
       far.pass(Duration.ofMillis(5)); // what it said last arrives

@@ -24,7 +24,7 @@ class GuardedTest {
 
   @Test
   void theNextMasterIsThereAtOnceWhenADaemonIsKilledAndTheGuardsHaveDemoted() {
-    for (long seed = 0; seed < 5; seed++) {
+    for (long seed : SeedRange.of(0, 5)) {
       Distance far = new Distance(seed, true, true);
       SimNode master = master(far);
       master.killDaemon();
@@ -65,7 +65,7 @@ class GuardedTest {
 
   @Test
   void whatARunHasLeftWhoseGuardsDiedWithItIsKilledByTheNextOne() {
-    for (long seed = 0; seed < 20; seed++) {
+    for (long seed : SeedRange.of(0, 20)) {
       Distance far = new Distance(seed, true, true);
       SimNode master = master(far);
       master.killDaemon();
@@ -81,7 +81,7 @@ class GuardedTest {
   /** That the group has no master takes less time than between two looks of who dates its phases. */
   @Test
   void statusDatesTheNewMasterNotTheOneBefore() throws MalformedResponse {
-    for (long seed = 0; seed < 10; seed++) {
+    for (long seed : SeedRange.of(0, 10)) {
       Distance far = new Distance(seed, true, true);
       SimNode master = master(far);
       far.pass(Duration.ofSeconds(5));

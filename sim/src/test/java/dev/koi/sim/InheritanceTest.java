@@ -35,7 +35,7 @@ class InheritanceTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aServiceWhoseFolderIsGoneIsNotForgotten(boolean store) {
-    for (long seed = 110; seed < 113; seed++) {
+    for (long seed : SeedRange.of(110, 113)) {
       Distance far = new Distance(seed, new Site(3, List.of(DATABASE), store, true), null);
       SimNode holder = far.master();
       far.ask(Request.maintenance(true), far.addresses());
@@ -82,7 +82,7 @@ class InheritanceTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anAddressThatTheFileDoesNotNameAnyMoreIsRemovedAllTheSame(boolean store) {
-    for (long seed = 120; seed < 123; seed++) {
+    for (long seed : SeedRange.of(120, 123)) {
       Distance far = Distance.withAddress(seed, store);
       SimNode holder = far.master();
       far.ask(Request.maintenance(true), far.addresses());
@@ -120,7 +120,7 @@ class InheritanceTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void whatWasPromotedByHandAfterABootGoesFirst(boolean store) {
-    for (long seed = 130; seed < 134; seed++) {
+    for (long seed : SeedRange.of(130, 134)) {
       Distance far = new Distance(seed, store, true);
       SimNode holder = far.master();
       far.ask(Request.maintenance(true), far.addresses());
@@ -140,7 +140,7 @@ class InheritanceTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void whatWasPromotedByHandWhereKoiHadStoppedItGoesFirst(boolean store) {
-    for (long seed = 140; seed < 144; seed++) {
+    for (long seed : SeedRange.of(140, 144)) {
       Distance far = new Distance(seed, store);
       SimNode holder = far.master();
       SimNode other = far.nodes.get((holder.index() + 1) % far.nodes.size());
@@ -161,7 +161,7 @@ class InheritanceTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aMasterThatIsNoRunnerAnyMoreDemotesFirst(boolean store) {
-    for (long seed = 150; seed < 153; seed++) {
+    for (long seed : SeedRange.of(150, 153)) {
       Distance far = new Distance(seed, store, true);
       SimNode holder = far.master();
       far.ask(Request.maintenance(true), far.addresses());

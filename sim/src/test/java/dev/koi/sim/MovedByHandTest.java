@@ -20,7 +20,7 @@ class MovedByHandTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void itIsDemotedWhereItHasNoLeaseBeforeTheHolderPromotesAgain(boolean store) {
-    for (long seed = 40; seed < 42; seed++) {
+    for (long seed : SeedRange.of(40, 42)) {
       Distance far = new Distance(seed, store);
       SimNode holder = far.master();
       SimNode other = movedInMaintenance(far, holder);
@@ -46,7 +46,7 @@ class MovedByHandTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void nobodyIsGrantedTheGroupBeforeItIsDemoted(boolean store) {
-    for (long seed = 60; seed < 62; seed++) {
+    for (long seed : SeedRange.of(60, 62)) {
       Distance far = new Distance(seed, store);
       SimNode holder = far.master();
       SimNode other = far.nodes.get((holder.index() + 1) % far.nodes.size());
@@ -67,7 +67,7 @@ class MovedByHandTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void itsAddressGoesBeforeTheHolderPromotesAgain(boolean store) {
-    for (long seed = 80; seed < 82; seed++) {
+    for (long seed : SeedRange.of(80, 82)) {
       Distance far = Distance.withAddress(seed, store);
       SimNode holder = far.master();
       movedInMaintenance(far, holder);
@@ -83,7 +83,7 @@ class MovedByHandTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void noDaemonEndsBeforeItsAddressIsGone(boolean store) {
-    for (long seed = 100; seed < 102; seed++) {
+    for (long seed : SeedRange.of(100, 102)) {
       Distance far = Distance.withAddress(seed, store);
       Set<SimNode> busy = new HashSet<>();
       far.restart((node, p) -> Exchanged.scripts(p, busy(far, node, busy, p.scripts())));
@@ -120,7 +120,7 @@ class MovedByHandTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void whoseStatusFailsIsDemotedToo(boolean store) {
-    for (long seed = 90; seed < 92; seed++) {
+    for (long seed : SeedRange.of(90, 92)) {
       Distance far = new Distance(seed, store);
       Set<SimNode> dumb = new HashSet<>();
       far.restart((node, p) -> Exchanged.scripts(p, dumb(far, node, dumb, p.scripts())));

@@ -23,7 +23,7 @@ class StartingNodeTest {
   /** It has no vote and has said farewell, so the leader misses nobody. */
   @Test
   void itIsNotToldThatAllIsWellWithoutIt() throws MalformedResponse {
-    for (long seed = 0; seed < 4; seed++) {
+    for (long seed : SeedRange.of(0, 4)) {
       Distance far = Distance.withStore(seed, 4, 3, true);
       SimNode node = far.nodes.getLast();
       for (int round = 0; round < 10; round++) {

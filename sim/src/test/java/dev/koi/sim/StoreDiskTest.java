@@ -96,7 +96,7 @@ class StoreDiskTest {
 
   @Test
   void whoseFirstFilesFindNoRoomJoinsOnceThereIsRoom() {
-    for (long seed = 0; seed < 3; seed++) {
+    for (long seed : SeedRange.of(0, 3)) {
       Distance far = new Distance(seed, true);
       SimNode node = far.nodes.get((int) seed);
       Set<String> before = Members.named(far, node).keySet();
@@ -158,7 +158,7 @@ class StoreDiskTest {
   /** It is refused its vote for ever; whoever comes back after it needs the leader's attention too. */
   @Test
   void aReplacementThatIsBrokenKeepsNoOtherFromItsVote() {
-    for (long seed = 0; seed < 3; seed++) {
+    for (long seed : SeedRange.of(0, 3)) {
       Distance far = Distance.withStore(seed, 5, 5, true);
       List<SimNode> lost =
           far.nodes.stream()

@@ -26,7 +26,7 @@ class StrayElectorTest {
 
   @Test
   void theMasterOfTheStoreStaysAndNobodyElseIsOne() {
-    for (long seed = 0; seed < 5; seed++) {
+    for (long seed : SeedRange.of(0, 5)) {
       Distance far = Distance.withStore(seed, 5, 5, true);
       SimNode master = far.master();
       Epoch epoch = epoch(master);
@@ -47,7 +47,7 @@ class StrayElectorTest {
   /** It was alone when it began. Without a quorum there are two masters then, but not for longer. */
   @Test
   void whereTwoMastersMeetThatOfTheStoreStays() {
-    for (long seed = 0; seed < 5; seed++) {
+    for (long seed : SeedRange.of(0, 5)) {
       Distance far = Distance.withStore(seed, 5, 5, false);
       SimNode master = far.master();
       Epoch epoch = epoch(master);
@@ -70,7 +70,7 @@ class StrayElectorTest {
    */
   @Test
   void aMasterAsksOnlyThoseWhoGrantedItsLease() {
-    for (long seed = 0; seed < 5; seed++) {
+    for (long seed : SeedRange.of(0, 5)) {
       Distance far = Distance.withStore(seed, 4, 3, false);
       SimNode master = far.nodes.getLast();
       far.ask(Request.about(Command.PROMOTE, master.name()), far.addresses());
