@@ -22,6 +22,10 @@ import cables  # noqa: F401
 import disks  # noqa: F401
 import orders  # noqa: F401
 import group_faults as groups
+import soak
+import soak_rounds
+import usage
+from workload import Reader, Writer
 
 FINE, VIOLATED, USAGE, CANNOT = 0, 1, 2, 3
 # A restarted JVM, a learner that becomes a voter, on a machine that does much else.
@@ -30,6 +34,9 @@ SETTLE_SECONDS = 40
 # wait for more, a demote that did not end in time is not their fault. Whatever lived meanwhile is.
 HALF_BUDGET = {"fast": 0.125, "normal": 0.2}
 EXCUSE_SECONDS = 3.0
+REMEMBERED_SECONDS = 120
+DEFAULTS = {"minutes": 3, "profile": "fast", "nodes": 3, "groups": 1, "longest": 10}
+SOAK_DEFAULTS = {"minutes": 60, "profile": "normal", "nodes": soak_rounds.NODES, "groups": 4, "longest": 4}
 
 
 def options():
@@ -40,16 +47,20 @@ def options():
         epilog=f"kinds of faults:\n{kinds}\n\n"
                "exit codes:\n"
                "  0  never two masters, and always one again within the bound\n"
-               "  1  a violation; the logs are kept, and it says where\n"
+               "  1  a violation, or with --soak a resource that grows; the logs are kept\n"
                "  2  wrong usage\n"
                "  3  it cannot run here, and it says why")
-    parser.add_argument("--minutes", type=float, default=3, help="how long faults are made (default: 3)")
+    parser.add_argument("--minutes", type=float, help="how long faults are made (default: 3; --soak: 60)")
+    parser.add_argument("--soak", action="store_true",
+                        help="five nodes with a store and 4 groups under writes, reads, moves, "
+                             "reconfiguration and faults that four daemons survive; their memory, "
+                             "descriptors, threads, children, cgroups and disk must stay flat")
     parser.add_argument("--seed", type=int, help="repeats the faults of a run (default: drawn, and printed)")
-    parser.add_argument("--profile", choices=("fast", "normal"), default="fast")
-    parser.add_argument("--nodes", type=int, default=3, choices=range(2, 10), metavar="N",
+    parser.add_argument("--profile", choices=("fast", "normal"), help="default: fast; --soak: normal")
+    parser.add_argument("--nodes", type=int, choices=range(2, 10), metavar="N",
                         help="2 to 9 (default: 3)")
     parser.add_argument("--store", action="store_true", help="with a replicated store: Raft instead of Bully")
-    parser.add_argument("--groups", type=int, default=1, choices=range(1, MAX_GROUPS + 1), metavar="N",
+    parser.add_argument("--groups", type=int, choices=range(1, MAX_GROUPS + 1), metavar="N",
                         help=f"default and N - 1 named groups, 1 to {MAX_GROUPS} (default: 1)")
     parser.add_argument("--upgrade", action="store_true",
                         help="the nodes begin as the first release, are upgraded and downgraded, and the "
@@ -58,8 +69,8 @@ def options():
                         help="may be repeated")
     parser.add_argument("--shortest", type=float, default=0.05, metavar="S",
                         help="the shortest fault (default: 0.05 s)")
-    parser.add_argument("--longest", type=float, default=10, metavar="S",
-                        help="the longest fault (default: 10 s)")
+    parser.add_argument("--longest", type=float, metavar="S",
+                        help="the longest fault (default: 10 s; --soak: 4 s)")
     parser.add_argument("--slack", type=float, default=3, metavar="S",
                         help="added to what `koi config check` promises (default: 3 s): processes that "
                              "start, status scripts, a busy machine")
@@ -70,6 +81,14 @@ def options():
     parser.add_argument("--keep", action="store_true", help="keep the logs of a run that found nothing, too")
     parser.add_argument("-o", "--output", choices=("text", "json"), default="text")
     chosen = parser.parse_args()
+    if chosen.soak and (chosen.upgrade or chosen.only or chosen.nodes or chosen.groups == 1
+                        or chosen.guard == "off"):
+        parser.error("--soak excludes --upgrade, --only, --nodes, --groups 1 and --guard off")
+    for name, value in (SOAK_DEFAULTS if chosen.soak else DEFAULTS).items():
+        if getattr(chosen, name) is None:
+            setattr(chosen, name, value)
+    chosen.store |= chosen.soak
+    chosen.electors = soak_rounds.ELECTORS if chosen.soak else chosen.nodes
     if not 0 < chosen.shortest <= chosen.longest:
         parser.error("--shortest is above --longest, or not above 0")
     if chosen.minutes <= 0:
@@ -92,6 +111,7 @@ class Run:
     def __init__(self, chosen, stage):
         self.chosen, self.stage = chosen, stage
         self.oracle, self.rounds, self.violations = Oracle(), [], []
+        self.soak, self.clients = None, []
 
     def all(self):
         self.bounds = {group: bound + self.chosen.slack for group, bound in self.stage.promised().items()}
@@ -100,11 +120,35 @@ class Run:
         self.stage.settle(SETTLE_SECONDS)
         self.judge_quiet()
         self.begin = time.monotonic()
+        writer, reader = Writer(self.stage), Reader(self.stage)
+        if self.chosen.soak:
+            self.soak, self.clients = soak.Soak(self.stage), [writer, reader]
+            self.stage.writers = 1
+        for client in self.clients:
+            client.thread.start()
         while time.monotonic() - self.begin < self.chosen.minutes * 60 or self.stage.is_at_level_1():
             # Dice of its own for each round: how one went does not change what the next one is.
             dice = random.Random(f"{self.chosen.seed}/{len(self.rounds) + 1}")
             time.sleep(dice.uniform(0.3, 0.8))
             self.round(dice)
+            if self.soak:
+                time.sleep(soak.REST_SECONDS)
+                self.soak.sample()
+                # A preferred node may have taken a group meanwhile.
+                self.stage.settle(SETTLE_SECONDS)
+        self.stop_clients()
+        writer.check_all()
+        self.violations += self.client_violations() + reader.never_answered()
+        if self.soak:
+            self.violations += self.soak.violations()
+
+    def stop_clients(self):
+        for client in self.clients:
+            client.stop()
+
+    def client_violations(self):
+        """Those that were not taken before."""
+        return [client.violations.pop(0) for client in self.clients for _ in range(len(client.violations))]
 
     def judge_quiet(self):
         for line in self.stage.log.new():
@@ -121,7 +165,10 @@ class Run:
         return special if special and dice.random() < 0.4 else kinds
 
     def round(self, dice):
-        planned = plan(dice, self.stage, self.kinds(dice), (self.chosen.shortest, self.chosen.longest))
+        if self.soak:
+            planned = soak_rounds.plan(dice, self.stage, [])
+        else:
+            planned = plan(dice, self.stage, self.kinds(dice), (self.chosen.shortest, self.chosen.longest))
         heals, draws = [], [draw for _, draw in planned]
         begin = time.monotonic()
         self.stage.unpromised.clear()
@@ -166,10 +213,13 @@ class Run:
             row.gaps.append(max(0.0, gap.end - since))
             from_then = max(since, counted)
             late = gap.end - from_then - self.stage.pulse.within(from_then, gap.end)
-            if late > self.bounds[gap.group]:
+            bound = self.bounds.get(gap.group, max(self.bounds.values()))  # a soak adds named groups
+            if late > bound:
                 found.append(f"no master of {gap.group} for {gap.seconds:.2f} s, {late:.2f} s of it counted; "
-                             f"the bound is {self.bounds[gap.group]:.2f} s")
+                             f"the bound is {bound:.2f} s")
         found += self.oracle.disorder() + self.oracle.premature(self.stage.finalized)
+        found += self.client_violations()
+        self.oracle.forget(begin - REMEMBERED_SECONDS)
         row.violations = len(found)
         self.violations += [f"round {len(self.rounds)} ({self.title(row)}): {each}" for each in found]
         for each in found:
@@ -205,7 +255,20 @@ class Run:
                 "nodes": chosen.nodes, "profile": chosen.profile, "store": chosen.store,
                 "groups": chosen.groups, "upgrade": chosen.upgrade,
                 "cgroups": self.stage.cgroup is not None,
-                "violations": len(self.violations)}
+                "violations": len(self.violations),
+                "clients": {name: count for each in self.clients for name, count in each.counts.items()},
+                "resources": usage.as_json(self.soak.rows()) if self.soak else []}
+
+    def report(self):
+        summary = self.summary()
+        if self.chosen.output == "json":
+            return table.as_json(self.rounds, summary)
+        parts = [table.text(self.rounds, summary)]
+        if summary["clients"]:
+            parts.append("Answered: " + ", ".join(f"{n} {name}" for name, n in summary["clients"].items()))
+        if self.soak:
+            parts.append(self.soak.text())
+        return "\n\n".join(parts)
 
 
 def cannot():
@@ -227,7 +290,7 @@ def main():
     except (RuntimeError, unittest.SkipTest) as reason:
         print(f"chaos: cannot run here: {reason}", file=sys.stderr)
         return CANNOT
-    stage = scene.Stage(chosen, released)
+    stage = scene.Stage(chosen, released, soak.SETTINGS if chosen.soak else "")
     print(f"chaos: seed {chosen.seed}, in {stage.folder}", file=sys.stderr, flush=True)
     run, bad = Run(chosen, stage), True
     try:
@@ -242,11 +305,15 @@ def main():
         print("chaos: interrupted", file=sys.stderr)
         chosen.minutes = 0
     finally:
+        run.stop_clients()
         kept = stage.keep() if bad or chosen.keep else None
         stage.close()
+        if run.soak:
+            run.soak.close()
+            if kept is not None:
+                run.soak.keep(kept)
     if run.rounds:
-        write = table.as_json if chosen.output == "json" else table.text
-        print(write(run.rounds, run.summary()))
+        print(run.report())
     for each in run.violations:
         print(f"chaos: {each}", file=sys.stderr)
     if kept is not None:

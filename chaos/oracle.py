@@ -137,6 +137,17 @@ class Oracle:
         return [f"{each.node} was promoted in {each.group} before the upgrade was finalized"
                 for each in early]
 
+    def forget(self, before):
+        """Drops what ended before then, but for each group's highest epoch, so that a long run stays cheap.
+
+        If a process of a dropped promotion still writes, `disorder` reports it.
+        """
+        highest = {}
+        for tenure in self.tenures.values():
+            highest[tenure.group] = max(highest.get(tenure.group, 0), tenure.epoch or 0)
+        self.tenures = {key: tenure for key, tenure in self.tenures.items()
+                        if tenure.until >= before or tenure.epoch == highest[tenure.group]}
+
     def promotions(self, since):
         return sum(tenure.begin >= since for tenure in self.tenures.values())
 

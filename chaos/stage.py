@@ -48,16 +48,22 @@ class Broken(Exception):
 
 
 class Stage:
-    def __init__(self, options, release=None):
-        """release: the root of a built release, which all nodes then run at first."""
-        self.options, self.release = options, release
+    def __init__(self, options, release=None, settings=""):
+        """release: the root of a built release, which all nodes then run at first.
+
+        settings: more sections for every koi.conf.
+        """
+        self.options, self.release, self.settings = options, release, settings
         self.layout = Layout(options.groups, options.profile)
         # By group: its master when all was well last, and when it was last added again.
         self.masters, self.readded = {}, {}
         # When the feature level was ordered to rise.
         self.finalized = math.inf if release else -math.inf
         self.names = [chr(ord("a") + number) for number in range(options.nodes)]
+        self.electors = self.names[:options.electors]
         self.helpers, self.missing = [], ""
+        # Each client that writes may have one entry under way, which a healthy member still lacks.
+        self.writers = 0
         self.hanging, self.unpromised = set(), set()
         self.cgroup = self.diary = self.pulse = None
         self.site = Site([])
@@ -99,22 +105,26 @@ class Stage:
 
     def configure(self, name):
         groups = "" if self.runs_release(name) else self.layout.text()
-        self.site[name].configure(self._configuration(self.options.profile) + groups)
+        self.site[name].configure(self._configuration(name, self.options.profile) + groups)
 
-    def _configuration(self, profile):
+    def _configuration(self, name, profile):
         store = self.options.store
         return configuration(
             ", ".join(self.addresses.values()),
-            "runner true" + ("\n  guard off" if self.options.guard == "off" else ""),
-            f'electors "{", ".join(self.names)}"' if store else f"quorum {len(self.names) // 2 + 1}",
-            REST.format(profile=profile))
+            "runner true" + ("\n  guard off" if self.options.guard == "off" else "")
+            + ("" if name in self.electors else "\n  elector false"),
+            f'electors "{", ".join(self.electors)}"' if store else f"quorum {len(self.names) // 2 + 1}",
+            REST.format(profile=profile) + self.settings)
+
+    def add_services(self, machine, group):
+        folder = machine.folder / "etc" / folder_of(group) / "1-chaos"
+        folder.mkdir(parents=True)
+        for action in ACTIONS:
+            (folder / action).symlink_to(self.folder / "service")
 
     def _furnish(self, machine):
         for group in self.layout.declared():
-            folder = machine.folder / "etc" / folder_of(group) / "1-chaos"
-            folder.mkdir(parents=True)
-            for action in ACTIONS:
-                (folder / action).symlink_to(self.folder / "service")
+            self.add_services(machine, group)
         subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={STATE_SIZE},mode=700", "none",
                         machine.folder / "state"], check=True)
 
@@ -252,10 +262,10 @@ class Stage:
         self.missing = what
 
     def _votes(self):
-        answers = [self.site[name].ask("member list", 3) for name in self.names]
+        answers = [self.site[name].ask("member list", 3) for name in self.electors]
         members = next((a["members"]["members"] for a in answers if a and a["members"]), [])
-        return sorted((row["name"], row["role"] == "learner", row["behind"]) for row in members) == [
-            (name, False, 0) for name in self.names]
+        return sorted((row["name"], row["role"] == "learner", row["behind"] <= self.writers)
+                      for row in members) == [(name, False, True) for name in self.electors]
 
     def settle(self, seconds):
         end = time.monotonic() + seconds
@@ -265,7 +275,7 @@ class Stage:
                 raise Broken(f"the daemon of {dead} ended by itself, with {self.site[dead].exit_code()}")
             if time.monotonic() > end:
                 raise Broken(f"not well {seconds:.0f} s after everything was healed: {self.missing}")
-            time.sleep(0.05)
+            time.sleep(0.3 if self.options.soak else 0.05)
         self.masters = masters
 
     def promised(self):
@@ -275,7 +285,7 @@ class Stage:
         """
         machine, bounds = self.site[self.names[0]], {}
         for profile in {self.options.profile, "normal" if self.layout.sections else self.options.profile}:
-            machine.configure(self._configuration(profile))
+            machine.configure(self._configuration(machine.name, profile))
             text = machine.koi("config", "check").stdout
             match = re.search(r"it also led: within (\d+)ms", text)
             if match is None:
