@@ -52,6 +52,13 @@ int fall_back(void) {
   return ahead ? sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){0}) : policy;
 }
 
+bool is_address_step(const struct order *order) {
+  char **word = order->arguments;
+  if (strcmp(word[0], "/proc/self/exe") != 0 || word[1] == NULL || word[2] == NULL) return false;
+  if (strcmp(word[1], "vip") == 0) return strcmp(word[2], "watch") != 0;
+  return strcmp(word[1], "remove") == 0 && strncmp(word[2], "vip:", 4) == 0;
+}
+
 void step(int result, const char *what, struct failure *failure) {
   if (result >= 0) return;
   *failure = (struct failure){what, errno};
@@ -93,7 +100,7 @@ void sit(const struct seat *s, struct failure *failure) {
 _Noreturn void become(const struct order *order, int output, const struct seat *seat,
     struct failure *failure) {
   step(setsid(), "make its own session", failure);
-  step(fall_back(), "take normal priority", failure);
+  if (!is_address_step(order)) step(fall_back(), "take normal priority", failure);
   if (seat->cell != NULL) sit(seat, failure);
   step(dup2(null_device, 0), "arrange its input", failure);
   step(dup2(output, 1), "arrange its output", failure);

@@ -13,6 +13,8 @@
 #include <time.h>
 #include <unistd.h>
 
+enum { PF_EXITING = 4 }; /* of the flags in /proc/PID/stat */
+
 struct folder proc;
 
 static const char *next_entry(struct folder *f) {
@@ -37,6 +39,7 @@ pid_t next_pid(void) {
 
 int read_process(pid_t pid, struct process *p) {
   char path[32], line[1024], state;
+  unsigned flags;
   long threads;
   unsigned long long begun;
   snprintf(path, sizeof path, "/proc/%d/stat", pid);
@@ -48,9 +51,10 @@ int read_process(pid_t pid, struct process *p) {
   if (n <= 0) return n == 0 || error == ESRCH ? 0 : -1;
   line[n] = 0;
   const char *name = strchr(line, '('), *rest = strrchr(line, ')'); /* it may hold both */
-  const char *format = ") %c %d %*d %d %*d %*d %*u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %ld %*d %llu";
-  int fields = name && rest ? sscanf(rest, format, &state, &p->parent, &p->session, &threads, &begun) : 0;
-  if (fields != 5) return -1;
+  const char *format = ") %c %d %*d %d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %ld %*d %llu";
+  if (name == NULL || rest == NULL) return -1;
+  if (sscanf(rest, format, &state, &p->parent, &p->session, &flags, &threads, &begun) != 6) return -1;
+  p->exiting = (flags & PF_EXITING) != 0;
   p->begun = begun;
   snprintf(p->name, sizeof p->name, "%.*s", (int) (rest - name - 1), name + 1);
   p->headless = state == 'Z' && threads > 1;

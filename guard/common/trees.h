@@ -16,6 +16,7 @@ pid_t next_pid(void);
 struct process {
   pid_t parent, session;
   bool lives, headless; /* its first thread ended, others work: it shows as a zombie */
+  bool exiting;         /* its first thread is ending, or has ended */
   uint64_t begun;       /* ticks since boot */
   char name[16];
 };

@@ -15,8 +15,7 @@
 
 #include "../common/base.h"
 
-/* Clients wait while we probe. A host on the same link answers within a millisecond or two. */
-enum { PROBES = 3, PROBE_WAIT_MS = 7 };
+enum { PROBES = 3 };
 
 static const unsigned char broadcast[MAC_SIZE] = {0xff, 0xff, 0xff, 0xff, 0xff, 0xff};
 
@@ -134,11 +133,11 @@ static bool receive_claim(int file, const struct ip *ip, unsigned char mac[MAC_S
       && memcmp(packet.discovery.target, ip->bytes, 16) == 0;
 }
 
-enum probe probe_address(int file, const struct link *link, const struct ip *ip,
+enum probe probe_address(int file, const struct link *link, const struct ip *ip, uint64_t nanos,
     unsigned char mac[MAC_SIZE]) {
   for (int i = 0; i < PROBES; i++) {
     if (!send_message(file, link, ip, false)) return PROBE_FAILED;
-    uint64_t time = read_clock(CLOCK_MONOTONIC), end = time + PROBE_WAIT_MS * MILLI;
+    uint64_t time = read_clock(CLOCK_MONOTONIC), end = time + nanos / PROBES;
     for (; time < end; time = read_clock(CLOCK_MONOTONIC)) {
       struct timespec left = {0, (long) (end - time)};
       int ready = ppoll(&(struct pollfd){file, POLLIN, 0}, 1, &left, NULL);

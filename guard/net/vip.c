@@ -19,6 +19,8 @@
 enum { DONE = 0, FAILED = 1, USAGE = 2, MASTER = 90, STANDBY = 91, NOT_READY = 93 };
 
 enum {
+  PROBE_MS = 21, /* clients wait meanwhile; a host on the same link answers within a millisecond or two */
+  LONGEST_PROBE_MS = 1000,
   FIRST_REPEAT_MS = 125, /* of the announcement; the interval doubles */
   LAST_REPEAT_MS = 32 * 1000,
   LINK_POLL_MS = 250, /* the kernel may hold back the news of a lost carrier for a second */
@@ -134,8 +136,14 @@ static bool place(const struct vip *vip, struct placement *at) {
 }
 
 static bool require_unused(const struct vip *vip, int file, const struct link *link) {
+  const char *setting = getenv("KOI_VIP_PROBE_MS");
+  char *end = "";
+  long millis = setting == NULL ? PROBE_MS : strtol(setting, &end, 10);
+  if (*end != 0 || millis < 1 || millis > LONGEST_PROBE_MS) {
+    return report(vip, "KOI_VIP_PROBE_MS is '%s': expected 1 to %d", setting, LONGEST_PROBE_MS);
+  }
   unsigned char m[MAC_SIZE] = {0};
-  enum probe result = probe_address(file, link, &vip->ip, m);
+  enum probe result = probe_address(file, link, &vip->ip, (uint64_t) millis * MILLI, m);
   if (result == PROBE_FAILED) return report_errno(vip, "probe for duplicates");
   return result == PROBE_FREE || report(vip, "already in use on %s by the host with MAC address "
       "%02x:%02x:%02x:%02x:%02x:%02x", link->name, m[0], m[1], m[2], m[3], m[4], m[5]);

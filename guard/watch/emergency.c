@@ -3,6 +3,7 @@
 
 #include <endian.h>
 #include <grp.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -62,10 +63,20 @@ static _Noreturn void become_command(const struct watch *w, const struct seat *s
   become(&order, null_device, &(struct seat){0}, failure);
 }
 
+/* A guard's children start with normal priority. These go just behind the guard and ahead of the daemon,
+   which may be why the lease lapsed: a step that is not done in time is killed, and leaves the address. */
+static void raise_address_step(const struct job *j, pid_t pid) {
+  static struct order order;
+  if (sched_getscheduler(0) != (SCHED_RR | SCHED_RESET_ON_FORK)) return;
+  bool parsed = parse((char *) j->command[j->kind] + COMMAND, j->size[j->kind] - COMMAND, &order);
+  if (parsed && is_address_step(&order)) sched_setscheduler(pid, SCHED_RR, &(struct sched_param){9});
+}
+
 pid_t start_job(const struct watch *w, struct job *j, enum tree tree) {
   struct seat seat = seat_of(w, tree);
   pid_t pid = fork_into(&seat); /* not at once into the job, whose memory the child shares */
   if (pid == 0) become_command(w, &seat, j);
+  if (pid > 0) raise_address_step(j, pid);
   return pid;
 }
 

@@ -4,11 +4,13 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -233,6 +235,15 @@ static void look_at_peer(struct pollfd *polled) {
   *polled = (struct pollfd){dead ? -1 : handle, POLLIN, 0};
 }
 
+/* The pidfd and the parent's pid change only when the daemon's last thread has freed its memory. That thread
+   may have normal priority, and on a busy machine need longer than a short lease lasts. The first thread of
+   a JVM ends only with the process. It is looked at after a signal: one comes when a parent thread ends. */
+static bool is_daemon_gone(bool signalled) {
+  struct process p;
+  pid_t daemon = (pid_t) board->daemon;
+  return getppid() != daemon || (signalled && read_process(daemon, &p) == 1 && p.exiting);
+}
+
 static void end_child(pid_t pid, int status) {
   if (pid != holder) return end_job(pid, status);
   holder = 0;
@@ -247,6 +258,7 @@ int keep_guard(const char *folder) {
   if (trouble != NULL) die(trouble);
   begin_guard();
   during_work = keep_deadlines;
+  must(prctl(PR_SET_PDEATHSIG, SIGCHLD), "ask for a signal at the daemon's exit");
   int daemon = handle_of((pid_t) board->daemon);
   for (;;) {
     at = now();
@@ -257,7 +269,7 @@ int keep_guard(const char *folder) {
     board->guards[me].late = worst[0] > worst[1] ? worst[0] : worst[1];
     board->guards[me].beat = at.boot;
     wake = board->k < 8 * MILLI ? MILLI : board->k / 8;
-    if (gone_since == 0 && getppid() != (pid_t) board->daemon) gone_since = at.boot;
+    if (gone_since == 0 && is_daemon_gone(polls[2].revents != 0)) gone_since = at.boot;
     look_at_peer(&polls[4]);
     serve(serve_guard);
     reap(end_child);

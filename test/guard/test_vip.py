@@ -5,6 +5,7 @@ import os
 import shutil
 import subprocess
 import sys
+import time
 import unittest
 from pathlib import Path
 
@@ -236,6 +237,18 @@ class NeighboursTest(VipCase):
             self.assert_says(self.vip("b", "promote", address), 1, f"MAC address {self.mac('a')}")
             self.assertEqual([], self.addresses("b"))
             self.assertEqual(self.mac("a"), self.ip("client", f"neighbour show {address}")[0]["lladdr"])
+
+    def test_the_probe_time_can_be_set_but_not_to_nothing(self):
+        def promote(millis):
+            return self.on("b", "env", f"KOI_VIP_PROBE_MS={millis}", self.binary, "vip", "promote", V4)
+
+        self.succeed("a", "promote", V4)
+        self.assert_says(promote(6), 1, f"MAC address {self.mac('a')}")
+        self.succeed("a", "demote", V4)
+        self.assert_says(promote(0), 1, "expected 1 to 1000")
+        begun = time.monotonic()
+        self.assertEqual((0, ""), promote(300))
+        self.assertGreaterEqual(time.monotonic() - begun, 0.3)
 
     def test_watch_repeats_the_announcement_until_address_or_link_go(self):
         for address, fault, reason in (

@@ -220,9 +220,12 @@ public record TypeAdapter(
     };
   }
 
-  /** The variables of the OCF resource agent API; none for other types. */
+  /** The variables of the OCF resource agent API, and the probe time of a virtual IP. */
   Map<String, String> environment(ServiceSpec spec, RunnerSettings group) {
     Map<String, String> variables = new TreeMap<>();
+    if (spec.options().type() instanceof ServiceType.Vip vip && vip.probeTime() != null) {
+      variables.put("KOI_VIP_PROBE_MS", Long.toString(vip.probeTime().toMillis()));
+    }
     if (spec.options().type() instanceof ServiceType.Ocf ocf) {
       variables.put(
           "OCF_ROOT", target.substring(0, Math.max(0, target.lastIndexOf("/resource.d/"))));

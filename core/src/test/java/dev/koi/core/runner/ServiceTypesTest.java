@@ -164,6 +164,15 @@ class ServiceTypesTest {
     assertThat(end(0)).isEqualTo("service promote 30000 - - ocf /ocf/resource.d/p/a");
   }
 
+  @Test
+  void aVirtualIpGetsItsProbeTime() {
+    find(spec(options(new ServiceType.Vip("192.0.2.1", null, null, Duration.ofMillis(6)), null)));
+    end(91);
+    go(MASTER);
+    assertThat(launch().environment()).containsEntry("KOI_VIP_PROBE_MS", "6");
+    assertThat(end(0)).isEqualTo("vip promote 192.0.2.1");
+  }
+
   private static ServiceOptions options(ServiceType type, @Nullable ServiceRole role) {
     return new ServiceOptions(type, null, Map.of(), role, Map.of(), null, 1, 1, null, List.of());
   }

@@ -39,6 +39,8 @@ final class ServiceConfParser {
           "vip",
           "interface",
           "vip",
+          "probe_time",
+          "vip",
           "command",
           "run",
           "unit",
@@ -168,7 +170,8 @@ final class ServiceConfParser {
         switch (word) {
           case "vip" -> {
             String device = value("interface", ServiceValues::device).orElse(null);
-            yield required("address", text -> ServiceValues.vip(text, device));
+            Duration probeTime = value("probe_time", ServiceValues::probeTime).orElse(null);
+            yield required("address", text -> ServiceValues.vip(text, device, probeTime));
           }
           case "run" -> required("command", ServiceValues::run);
           case "systemd" -> required("unit", ServiceValues::systemd);

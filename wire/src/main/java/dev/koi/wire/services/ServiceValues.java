@@ -59,7 +59,13 @@ final class ServiceValues {
     return matching(DEVICE, text, "the name of a network interface, such as eth0");
   }
 
-  static ServiceType.Vip vip(String text, @Nullable String device) {
+  static Duration probeTime(String text) {
+    return Durations.parse(text)
+        .filter(time -> time.toMillis() >= 1 && time.compareTo(Duration.ofSeconds(1)) <= 0)
+        .orElseThrow(() -> expected("a duration from 1ms to 1s, such as 6ms", text));
+  }
+
+  static ServiceType.Vip vip(String text, @Nullable String device, @Nullable Duration probeTime) {
     String what = "an IPv4 or IPv6 address with an optional prefix length, such as 192.0.2.10/24";
     Matcher parts = ADDRESS.matcher(text);
     if (!parts.matches()) {
@@ -85,7 +91,7 @@ final class ServiceValues {
       throw expected(
           "the address of one host, not a network, broadcast or multicast address", text);
     }
-    return new ServiceType.Vip(parts.group(1), prefix, device);
+    return new ServiceType.Vip(parts.group(1), prefix, device, probeTime);
   }
 
   /** Whether the host part of an IPv4 address is all ones, or all zeros. */
@@ -133,7 +139,7 @@ final class ServiceValues {
       throw expected(
           "an address without a prefix length, the path of a mount, or a systemd unit", text);
     }
-    return Leftover.named(vip(text, null).address());
+    return Leftover.named(vip(text, null, null).address());
   }
 
   private static String matching(Pattern pattern, String text, String what) {
