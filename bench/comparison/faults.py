@@ -12,6 +12,7 @@ from comparison import intervals
 from comparison.hosts import Host, kill
 from comparison.keepalived import Keepalived
 from comparison.observer import Observer, Recording
+from comparison.priority import real_time
 from comparison.product import VipProduct
 
 # A restarted koi elector confirms nothing for one lease wait. The random part spreads the fault over the
@@ -126,8 +127,9 @@ def inject(product: VipProduct, fault: Fault) -> dict[str, float]:
         answers, holdings = observer.recording()
         if not answers or len(holdings) > 1 or intervals.current_holders(holdings) != [master.name]:
             raise Failure(f"{master.name} did not keep the address and answer before the fault")
-        begin = time.monotonic()
-        strike()
+        with real_time():
+            begin = time.monotonic()
+            strike()
         answers, holdings = observe(observer, master.name if fault.hits_master else None)
     repair(product, fault, victim)
     product.await_master()  # before the next product's turn, which the recovery would slow down

@@ -110,7 +110,7 @@ class Host:
 
     def log_tail(self) -> str:
         logs = sorted((self.folder / "log").rglob("*.log"))
-        lines = [line for log in logs for line in log.read_text(errors="replace").splitlines()[-15:]]
+        lines = [line for log in logs for line in log.read_text(errors="replace").splitlines()[-30:]]
         return "\n".join([f"--- {self.name}", *lines])
 
     def remove(self) -> None:

@@ -7,7 +7,6 @@ address changes come by netlink. Each line of input is answered with the recordi
 import contextlib
 import json
 import math
-import os
 import select
 import socket
 import struct
@@ -18,9 +17,9 @@ from pgclient import network_namespace
 
 from comparison.hosts import INTERFACE, VIP
 from comparison.intervals import SHORTEST_GAP, Interval
+from comparison.priority import real_time
 
 PING_INTERVAL = 0.001
-PRIORITY = 90  # above koi and keepalived, so that their work does not delay a time stamp
 ECHO_REQUEST = bytes([8, 0, 0xF7, 0xFF, 0, 0, 0, 0])
 # From rtnetlink.h and if_ether.h.
 RTMGRP_IPV4_IFADDR, RTM_NEWADDR, RTM_GETADDR, NLM_F_DUMP_REQUEST, IFA_LOCAL = 0x10, 20, 22, 0x301, 2
@@ -105,8 +104,5 @@ class Probe:
 if __name__ == "__main__":
     arguments = json.loads(sys.argv[1])
     probe = Probe(arguments["client"], arguments["hosts"])
-    try:
-        os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(PRIORITY))
-    except PermissionError:
-        print("bench/rivals: no real-time priority for the client: its times may be late", file=sys.stderr)
-    probe.serve(arguments["pings"])
+    with real_time():
+        probe.serve(arguments["pings"])
