@@ -12,6 +12,7 @@ class Metric:
     keys: tuple[str, ...]  # the runs of several keys are pooled
     charted: bool = False
     more_is_better: bool = False
+    leaderless_key: str = ""  # stands in for keepalived, which has no leader
 
     def by_product(self, results: Results) -> dict[str, Series]:
         pooled: dict[str, Series] = {}
@@ -21,6 +22,8 @@ class Metric:
                 pool.values += series.values
                 pool.failures += series.failures
                 pool.unhealed += series.unhealed
+        if pooled and (stand_in := results.by_product(self.leaderless_key).get("keepalived")) is not None:
+            pooled["keepalived"] = stand_in
         return pooled
 
     def figure(self, series: Series) -> float | None:
@@ -47,14 +50,20 @@ FALSE_FAILOVERS = Metric("false failovers under load", "", ("false failovers",))
 SECTIONS = {
     "Virtual IP": (
         Metric("daemon killed, until a new master answers", "ms", ("killed takeover",), True),
-        Metric("leader's daemon killed, until a new master answers", "ms", ("killed-leader takeover",), True),
+        Metric(
+            "leader's daemon killed, until a new master answers",
+            "ms",
+            ("killed-leader takeover",),
+            True,
+            leaderless_key="killed takeover",
+        ),
         Metric(
             "only the parent process killed, until a new master answers", "ms", ("killed-parent takeover",)
         ),
         Metric("daemon killed, outage", "ms", ("killed gap",)),
-        Metric("leader's daemon killed, outage", "ms", ("killed-leader gap",)),
+        Metric("leader's daemon killed, outage", "ms", ("killed-leader gap",), leaderless_key="killed gap"),
         Metric("silent node, outage", "ms", ("silent gap",), True),
-        Metric("silent leader, outage", "ms", ("silent-leader gap",), True),
+        Metric("silent leader, outage", "ms", ("silent-leader gap",), True, leaderless_key="silent gap"),
         Metric("silent leader that is not the master, outage", "ms", ("silent-leader-only gap",)),
         KILLED_OVERLAP,
         SILENT_OVERLAP,

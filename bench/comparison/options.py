@@ -17,7 +17,7 @@ class Options:
     token_millis: int = 200
     vip_rounds: int = 5
     cold_rounds: int = 3
-    postgresql_rounds: int = 3
+    postgresql_rounds: int = 2
     put_rounds: int = 3
     put_seconds: float = 3
     warm_up_seconds: float = 60

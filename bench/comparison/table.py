@@ -10,7 +10,8 @@ from comparison.targets import verdicts
 
 LEGEND = (
     "Medians, with the range and the number of runs; for two masters the longest time. CPU is of one core. "
-    'An outage is the longest time without an answer. "Behind" names the rivals whose figure is better.'
+    'An outage is the longest time without an answer. "Behind" names the rivals whose figure is better. '
+    "keepalived has no leader, so its figures are repeated in those rows."
 )
 
 
@@ -83,6 +84,9 @@ def notes(results: Results) -> list[str]:
 
 def render(results: Results, markdown: bool) -> str:
     targets = [("koi's targets", "target", "measured", ""), *verdicts(results)]
-    items = (textwrap.fill(f"- {note}", 110, subsequent_indent="  ") for note in notes(results))
+    items = (
+        textwrap.fill(f"- {note}", 110, subsequent_indent="  ", break_on_hyphens=False)
+        for note in notes(results)
+    )
     blocks = (layout(figures(results, markdown), markdown), textwrap.fill(LEGEND, 110))
     return "\n\n".join([*blocks, layout(targets, markdown), "\n".join(items)])

@@ -5,13 +5,15 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 from xml.etree import ElementTree
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path += [str(ROOT / "bench"), str(ROOT / "dist/demo")]
 
-from comparison import chart, intervals, table, targets, usage  # noqa: E402
+from comparison import chart, hosts, intervals, table, targets, usage  # noqa: E402
 from comparison.intervals import Interval  # noqa: E402
+from comparison.options import Options  # noqa: E402
 from comparison.results import Part, Results, Series  # noqa: E402
 
 
@@ -118,3 +120,10 @@ class ReportTest(unittest.TestCase):
             path.write_text("[]")
             self.assertRaisesRegex(ValueError, "results.json is not a file of", results.load, path)
         self.assertEqual({**newer.parts, "puts": Part(method="kept")}, results.parts)
+
+    def test_a_rival_that_is_not_installed_is_a_stated_skip(self):
+        part = Part()
+        with mock.patch.dict(hosts.ENVIRONMENT, PATH="/nonexistent"):
+            self.assertFalse(Options().runs("etcd", part))
+        report = table.render(Results({"puts": part}), markdown=False)
+        self.assertIn("SKIPPED: etcd: not installed: apt-get install etcd-server", report)
