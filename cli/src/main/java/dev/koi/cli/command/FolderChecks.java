@@ -4,6 +4,8 @@ import dev.koi.core.agreed.GroupLimits;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.wire.backup.RecoveryRequest;
+import dev.koi.wire.backup.StoreFolder;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.GroupConfig;
 import dev.koi.wire.config.KeyBook;
@@ -16,6 +18,7 @@ import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.ScriptFile;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,6 +56,7 @@ final class FolderChecks {
 
   List<Problem> run() {
     flatFolder();
+    storeFolder();
     named.forEach(
         (name, group) -> {
           String key = "group." + name + ".folder";
@@ -75,6 +79,29 @@ final class FolderChecks {
    */
   List<Problem> serviceProblems() {
     return serviceConfs.problems();
+  }
+
+  /** Only where the state folder can be read, and no recovery is about to replace the store. */
+  private void storeFolder() {
+    Path state = Path.of(configuration.node().stateDir());
+    StoreFolder store = StoreFolder.in(state);
+    if (!configuration.cluster().hasStore()
+        || !configuration.node().elector()
+        || !Files.isReadable(store.path())
+        || Files.exists(RecoveryRequest.file(state))) {
+      return;
+    }
+    try {
+      String mismatch = store.mismatch(configuration.cluster());
+      if (mismatch != null) {
+        report(
+            "store.backend",
+            Severity.WARNING,
+            "koinode will not start: " + mismatch.replace("\n", "; "));
+      }
+    } catch (IOException e) {
+      unreadable("node.state_dir", store.path(), e, "its backend is not checked");
+    }
   }
 
   private void flatFolder() {

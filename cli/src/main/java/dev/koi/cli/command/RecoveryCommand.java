@@ -8,14 +8,15 @@ import dev.koi.wire.api.MembersView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import dev.koi.wire.api.StatusView;
 import dev.koi.wire.backup.Backup;
 import dev.koi.wire.backup.RecoveryRequest;
+import dev.koi.wire.backup.StoreFolder;
 import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.EtcdConfig;
 import dev.koi.wire.text.BoundedFile;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
@@ -66,7 +67,13 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
   record Intent(String question, byte @Nullable [] backup, String next) {}
 
   /** Checks all that can be checked; changes nothing. */
-  abstract Intent check(Path stateFolder) throws IOException, Steps.Failed;
+  abstract Intent check(Path stateFolder, @Nullable EtcdConfig etcd)
+      throws IOException, Steps.Failed;
+
+  /** Whether it may replace a store in etcd. */
+  boolean overwrites() {
+    return false;
+  }
 
   @Override
   public final Integer call() {
@@ -78,7 +85,7 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
             "this node keeps no store: it needs `elector true` and cluster.electors");
       }
       Path folder = Path.of(configuration.node().stateDir());
-      Intent intent = check(folder);
+      Intent intent = check(folder, configuration.cluster().etcd());
       options.yes = yes;
       Response refusal = Consent.refusal(intent.question(), options, world);
       if (refusal != null) {
@@ -89,14 +96,22 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
       }
       boolean running = steps.ask(Request.of(Command.LOCAL)).code() == ExitCode.DONE;
-      new RecoveryRequest(kind, Instant.now()).write(folder, intent.backup());
+      new RecoveryRequest(kind, Instant.now(), overwrites()).write(folder, intent.backup());
+      String what = configuration.cluster().etcd() == null ? "store" : "store folder of this node";
       String kept =
-          "The earlier store, if any, is kept as " + folder.resolve("store.old-DATE") + ".\n";
+          "The earlier "
+              + what
+              + ", if any, is kept as "
+              + folder.resolve("store.old-DATE")
+              + ".\n";
       if (!running) {
         return reply.done(
             "Prepared. Start koinode within an hour to carry it out. " + kept + intent.next());
       }
       restart(folder);
+      if (Files.exists(StoreFolder.in(folder).etcdSeed())) {
+        EtcdRestore.await(StoreFolder.in(folder), steps);
+      }
       return reply.done("Done. " + kept + intent.next());
     } catch (IOException e) {
       return reply.failed(Problems.of(e));
@@ -138,6 +153,16 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
     @Parameters(paramLabel = "FILE", description = "What 'koi backup' wrote.")
     private Path file = Path.of("");
 
+    @Option(
+        names = "--overwrite",
+        description = "With backend etcd: replace the store under the prefix. It is not kept.")
+    private boolean overwrite;
+
+    @Override
+    boolean overwrites() {
+      return overwrite;
+    }
+
     Restore(Options options, World world) {
       super(RecoveryRequest.Kind.RESTORE, options, world);
     }
@@ -148,12 +173,14 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
           Purpose.STORE,
           "Begins a new store on this node from a backup. Stop koinode on the other voters first,"
               + " and run 'koi rejoin' there afterwards. This node's services are restarted, and"
-              + " its earlier store is kept. A damaged backup changes nothing.",
+              + " its earlier store is kept. A damaged backup changes nothing. With backend etcd it"
+              + " writes the backup under store.prefix, which must be empty unless --overwrite is"
+              + " given. A backup of either backend restores into both.",
           "koi restore /var/backups/koi.backup");
     }
 
     @Override
-    Intent check(Path stateFolder) throws IOException, Steps.Failed {
+    Intent check(Path stateFolder, @Nullable EtcdConfig etcd) throws IOException, Steps.Failed {
       byte[] bytes;
       String content;
       try {
@@ -164,6 +191,17 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
             file + " cannot be restored: " + e.getMessage() + ". Nothing is changed.", e);
       }
       List<String> members = workingMembers();
+      StatusView status = members.isEmpty() ? null : steps.ask(Request.of(Command.STATUS)).status();
+      if (status != null && !EtcdRestore.isSameStore(status.store(), etcd)) {
+        throw new Steps.Failed(
+            Refusal.NOT_ELIGIBLE,
+            "the cluster is running with another store than this node's koi.conf names, and a"
+                + " restore would begin a second one\n"
+                + "next: stop koinode on every elector, and run this again");
+      }
+      if (etcd != null) {
+        return intoEtcd(bytes, content, etcd.prefix(), !members.isEmpty());
+      }
       boolean elsewhere =
           members.size() == 1 && steps.ask(Request.of(Command.LOCAL)).code() != ExitCode.DONE;
       if (members.size() > 1 || elsewhere) {
@@ -181,6 +219,33 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
               + " cannot reach must be off, or there can be two masters.",
           bytes,
           OTHERS);
+    }
+
+    private Intent intoEtcd(byte[] bytes, String content, String prefix, boolean occupied)
+        throws Steps.Failed {
+      if (occupied && !overwrite) {
+        throw new Steps.Failed(
+            Refusal.NOT_ELIGIBLE,
+            "etcd holds the running cluster's store under "
+                + prefix
+                + ". Nothing is changed.\n"
+                + "next: take `koi backup` of it, and add --overwrite to replace it; or choose"
+                + " another store.prefix");
+      }
+      return new Intent(
+          "Write "
+              + content
+              + " to etcd under "
+              + prefix
+              + (overwrite ? ", deleting the store there" : "")
+              + "? Later changes are lost. Every node with another store that this one cannot reach"
+              + " must be off, or there can be two masters.",
+          bytes,
+          """
+          On every other elector that has a journal of the embedded store, run `koi rejoin`.
+          `koi status` shows when the store is in use.
+          A replicated service waits for `koi promote NODE --accept-data-loss`.\
+          """);
     }
   }
 
@@ -203,8 +268,15 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
     }
 
     @Override
-    Intent check(Path stateFolder) throws IOException, Steps.Failed {
-      if (!hasJournal(stateFolder.resolve("store"))) {
+    Intent check(Path stateFolder, @Nullable EtcdConfig etcd) throws IOException, Steps.Failed {
+      if (etcd != null) {
+        throw new Steps.Failed(
+            Refusal.NOT_ELIGIBLE,
+            "the store is etcd, where one elector is enough and nothing can be forced\n"
+                + "next: bring back a majority of etcd's members; if its data is lost, run `koi"
+                + " restore FILE`");
+      }
+      if (!StoreFolder.in(stateFolder).hasJournal()) {
         throw new IOException(
             "this node has no copy of the store; use another voter, or `koi restore`");
       }
@@ -219,14 +291,6 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
               + " or there will be two masters.",
           null,
           OTHERS);
-    }
-
-    private static boolean hasJournal(Path store) throws IOException {
-      try (DirectoryStream<Path> bases = Files.newDirectoryStream(store, "*.base")) {
-        return bases.iterator().hasNext();
-      } catch (NoSuchFileException _) {
-        return false;
-      }
     }
   }
 
@@ -249,12 +313,14 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
     }
 
     @Override
-    Intent check(Path stateFolder) {
+    Intent check(Path stateFolder, @Nullable EtcdConfig etcd) {
       return new Intent(
           "Set this node's copy of the store aside, and take the cluster's? Its services are"
               + " restarted.",
           null,
-          "`koi member list` shows when this node votes again.");
+          etcd == null
+              ? "`koi member list` shows when this node votes again."
+              : "The node reads the store from etcd once one is there; `koi status` shows it.");
     }
   }
 }

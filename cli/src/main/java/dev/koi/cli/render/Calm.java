@@ -73,7 +73,8 @@ public final class Calm {
         withoutAges(view.problems()),
         view.groups().stream().map(Calm::of).toList(),
         view.nodes().stream().map(Calm::of).toList(),
-        view.level());
+        view.level(),
+        view.store());
   }
 
   private static GroupsView of(GroupsView view) {

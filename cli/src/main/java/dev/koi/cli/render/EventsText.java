@@ -74,7 +74,7 @@ public final class EventsText {
     return switch (event.what()) {
       case "promoted" -> Ink.GOOD;
       case "leader-lost", "daemon-gone", "silent", "lapsed", "no-master" -> Ink.BAD;
-      case "script-failed", "failed", "cut", "unconfirmed", "disk" -> Ink.BAD;
+      case "script-failed", "failed", "cut", "unconfirmed", "disk", "store" -> Ink.BAD;
       default -> Ink.PLAIN;
     };
   }

@@ -39,7 +39,8 @@ public final class Part {
         view.problems().stream().filter(p -> isAbout(p, node.name())).toList(),
         view.groups(),
         List.of(node),
-        view.level());
+        view.level(),
+        view.store());
   }
 
   private static boolean isAbout(StatusView.Problem problem, String node) {

@@ -65,6 +65,9 @@ public final class StatusText {
     }
     line.append(", ").append(view.electors().heard()).append(" of ").append(view.electors().known());
     line.append(" electors");
+    if (view.store() != null && view.store().isEtcd()) {
+      line.append(", store etcd");
+    }
     if (view.maintenance() && verdict != Verdict.MAINTENANCE) {
       line.append(", maintenance");
     }

@@ -86,6 +86,7 @@ class OrderProgressTest {
             false,
             List.of(problems),
             List.of(),
-            List.of(node)));
+            List.of(node),
+            1));
   }
 }

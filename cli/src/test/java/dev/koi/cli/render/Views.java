@@ -148,7 +148,8 @@ public final class Views {
     Problem problem = new Problem("service-with-a-long-name-1 failed: status ended with exit code 1, and"
         + " two others", nodes.get(2).name(), NOW.minusSeconds(61), "look at the log of the database");
     return new StatusView(1, 13, first, Verdict.DEGRADED, first, 4, new Electors(9, 9), false,
-        List.of(problem), List.of(group), nodes);
+        List.of(problem), List.of(group), nodes,
+        1);
   }
 
   /** A script's, with what it said, and one of another group. */
@@ -196,7 +197,8 @@ public final class Views {
         maintenance,
         parts.problems(),
         parts.groups(),
-        parts.nodes());
+        parts.nodes(),
+        1);
   }
 
   private record Parts(List<Problem> problems, List<Group> groups, List<Node> nodes) {}

@@ -36,6 +36,7 @@ final class PeerChanges {
       boolean elector,
       boolean seated,
       @Nullable UUID store,
+      OtherBackend backend,
       Safeguards guards,
       boolean clockApart,
       int echoes) {
@@ -43,6 +44,7 @@ final class PeerChanges {
     // By hand: a record's generated equals costs start-up time and is called with every decision.
     boolean isLike(Facts other) {
       return fresh == other.fresh
+          && backend == other.backend
           && echoes == other.echoes
           && runner == other.runner
           && elector == other.elector
@@ -92,6 +94,7 @@ final class PeerChanges {
         peer.card().elector(),
         peer.heartbeat().seat() != null,
         peer.home(),
+        OtherBackend.of(at, peer),
         peer.guards(),
         peer.tempo().isApart(),
         echoes);

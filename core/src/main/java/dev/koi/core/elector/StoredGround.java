@@ -65,6 +65,10 @@ final class StoredGround implements Ground {
    */
   @Override
   public @Nullable Obstacle bound(GroupName name, GroupState group) {
+    Obstacle otherBackend = OtherBackend.obstacle(at, name);
+    if (otherBackend != null) {
+      return otherBackend;
+    }
     boolean first = group.epoch().equals(Epoch.NONE);
     Duration longest = first ? largestWait() : Duration.ZERO;
     Peer outsider = first ? firstStranger() : null;

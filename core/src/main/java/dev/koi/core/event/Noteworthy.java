@@ -154,6 +154,7 @@ public final class Noteworthy {
       case NodeReason.Ordered _ -> new Matter(What.ORDER, Subject.NONE);
       case NodeReason.Rereads _, NodeReason.Reloaded _, NodeReason.NotReloaded _ ->
           new Matter(What.CONFIGURATION, Subject.NONE);
+      case NodeReason.StoreTroubled _, NodeReason.StoreUsable _ -> new Matter(What.STORE, Subject.NONE);
       case NodeReason.StateUnsaved _, NodeReason.StoreFull _, NodeReason.RoomAgain _ ->
           new Matter(What.DISK, Subject.NONE);
     };

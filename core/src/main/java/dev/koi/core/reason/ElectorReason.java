@@ -232,6 +232,9 @@ public sealed interface ElectorReason extends Reason {
     /** An elector is heard that belongs to no store and promises by itself. */
     record OtherMode(NodeId node) implements Obstacle {}
 
+    /** An elector is heard whose file names the other store backend. */
+    record OtherBackend(NodeId node) implements Obstacle {}
+
     /** An elector is heard that belongs to another store. */
     record OtherStore(NodeId node, UUID store) implements Obstacle {}
 

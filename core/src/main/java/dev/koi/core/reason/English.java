@@ -129,6 +129,7 @@ public final class English {
       case Obstacle.OtherMode o ->
           "elector " + name(o.node()) + " runs without a store: list the electors in its"
               + " cluster.electors too, and restart it";
+      case Obstacle.OtherBackend o -> "elector " + name(o.node()) + " has another store.backend";
       case Obstacle.OtherStore o ->
           "elector " + name(o.node()) + " belongs to another store, " + o.store();
       case Obstacle.CollectingPositions c -> ReplicationWords.of(c.blocker());

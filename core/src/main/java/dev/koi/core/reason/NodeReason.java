@@ -55,4 +55,10 @@ public sealed interface NodeReason extends Reason {
 
   /** It goes on as what it was. */
   record RoomAgain() implements NodeReason {}
+
+  /** This elector cannot use its external store as it should. */
+  record StoreTroubled(String what, String next) implements NodeReason {}
+
+  /** That is over. */
+  record StoreUsable() implements NodeReason {}
 }

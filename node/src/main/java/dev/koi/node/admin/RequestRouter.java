@@ -547,7 +547,7 @@ public final class RequestRouter {
   private Response unanswered(Request request, Moment now) {
     RequestHandler handler = byCommand.get(request.command());
     Response own = handler == null ? null : handler.withoutLeader(request, now);
-    return own == null ? waits.unanswered(request) : own;
+    return own == null ? waits.unanswered(request, now) : own;
   }
 
   private static Response malformed(MalformedRequest why) {

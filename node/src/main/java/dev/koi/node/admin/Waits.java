@@ -1,6 +1,10 @@
 package dev.koi.node.admin;
 
+import dev.koi.core.message.NodeHealth.Finding;
+import dev.koi.core.time.Moment;
+import dev.koi.node.quorum.StoreTrouble;
 import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.EtcdProblems;
 import dev.koi.node.status.EventList;
 import dev.koi.wire.api.Access;
 import dev.koi.wire.api.Command;
@@ -9,6 +13,7 @@ import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** How long a question waits for whom it was passed on to, and what is said when nobody answered. */
 final class Waits {
@@ -43,12 +48,31 @@ final class Waits {
         : Orders.budget(cluster, request);
   }
 
+  private Response withoutEtcd(Request request, @Nullable StoreTrouble trouble) {
+    Finding cause =
+        trouble == null
+            ? new Finding("no leader answered through etcd in time", "run `koi status` on an elector", true)
+            : EtcdProblems.finding(trouble, cluster.self().configuration().cluster().etcd());
+    return Response.refused(
+        cluster.leader() == null ? Refusal.NO_LEADER : Refusal.NO_QUORUM,
+        cause.text()
+            + (request.command().changesTheCluster() ? "; it may be done yet" : "")
+            + "\nnext: "
+            + cause.next());
+  }
+
   private static Duration reads(Request request) {
     Duration asked = Duration.ofMillis(request.timeoutMillis());
     return asked.isZero() || asked.compareTo(STORE_PATIENCE) > 0 ? STORE_PATIENCE : asked;
   }
 
-  Response unanswered(Request request) {
+  Response unanswered(Request request, Moment now) {
+    if (cluster.usesEtcd() && request.command().answeredBy() != AnsweredBy.NODE) {
+      StoreTrouble trouble = cluster.storeTrouble(now);
+      if (trouble != null || StoreDesk.isFor(request)) {
+        return withoutEtcd(request, trouble);
+      }
+    }
     if (request.command() == Command.MEMBER_PROMOTE && cluster.leader() != null) {
       return Response.refused(
           Refusal.FAILED,

@@ -16,6 +16,7 @@ import dev.koi.node.links.Duplicate;
 import dev.koi.node.links.Links;
 import dev.koi.node.links.Path;
 import dev.koi.node.quorum.Backend;
+import dev.koi.node.quorum.StoreTrouble;
 import dev.koi.node.quorum.raft.Member;
 import dev.koi.node.status.ClusterView;
 import java.util.List;
@@ -69,7 +70,7 @@ record LiveClusterView(
 
   @Override
   public int quorumSize() {
-    return election.agreement().needed();
+    return usesEtcd() ? 1 : election.agreement().needed();
   }
 
   @Override
@@ -82,6 +83,11 @@ record LiveClusterView(
     return store.replica() instanceof Member member
         ? new StoreMember(member.id(), member.cluster(), member.leads(), member.raft())
         : null;
+  }
+
+  @Override
+  public @Nullable StoreTrouble storeTrouble(Moment now) {
+    return store.trouble(now);
   }
 
   @Override

@@ -121,6 +121,8 @@ final class LogLevels {
     return switch (reason) {
       case NodeReason.NotReloaded _, NodeReason.StateUnsaved _, NodeReason.StoreFull _ ->
           Level.ERROR;
+      case NodeReason.StoreTroubled _ -> Level.ERROR;
+      case NodeReason.StoreUsable _ -> Level.INFO;
       case NodeReason.DaemonGone _, NodeReason.Silent _ -> Level.WARN;
       case NodeReason.Begins _,
           NodeReason.Stops _,

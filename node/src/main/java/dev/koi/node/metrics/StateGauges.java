@@ -50,6 +50,13 @@ final class StateGauges {
     set("leader_term", "The term of the leader.", status.term());
     set("electors", "Electors of the cluster.", status.electors().known());
     set("electors_heard", "Electors that are heard.", status.electors().heard());
+    StatusView.Store store = status.store();
+    if (store != null) {
+      set("store_backend", "Always 1; the label names the backend.", 1, "backend", store.backend());
+      if (store.trouble() != null) {
+        set("store_trouble", "Present while etcd cannot be used.", 1, "cause", store.trouble());
+      }
+    }
     status.groups().forEach(group -> addGroup(group, status.maintenance(), now));
     for (LeaseView lease : leases) {
       if (LeaseView.MASTER.equals(lease.role())) {

@@ -4,6 +4,7 @@ import dev.koi.node.port.Ledger.EtcdStart;
 import dev.koi.node.port.Ledger.Seed;
 import dev.koi.wire.backup.Backup;
 import dev.koi.wire.backup.RecoveryRequest;
+import dev.koi.wire.backup.StoreFolder;
 import dev.koi.wire.text.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,19 +18,10 @@ import org.jspecify.annotations.Nullable;
 /** What an elector keeps in its store folder, in place of a journal, when the store is in etcd. */
 final class EtcdFiles {
 
-  /** The uuid of the store that was read last. */
-  private static final String KNOWN = "etcd";
-
-  /** A {@link Backup} with the uuid and the index of the store that is to be written. */
-  private static final String SEED = "etcd.seed";
-
-  /** Empty. The seed may replace another store. */
-  private static final String OVERWRITE = "etcd.overwrite";
-
-  private final Path folder;
+  private final StoreFolder folder;
 
   EtcdFiles(Path folder) {
-    this.folder = folder;
+    this.folder = new StoreFolder(folder);
   }
 
   /**
@@ -44,13 +36,15 @@ final class EtcdFiles {
       return new EtcdStart(known, known == null && !recovered, null);
     }
     boolean overwrite =
-        Files.exists(folder.resolve(OVERWRITE))
-            && Duration.between(backup.created(), now).abs().compareTo(RecoveryRequest.LIFETIME) <= 0;
-    return new EtcdStart(known, false, new Seed(backup.store(), backup.index(), backup.state(), overwrite));
+        Files.exists(folder.etcdOverwrite())
+            && Duration.between(backup.created(), now).abs().compareTo(RecoveryRequest.LIFETIME)
+                <= 0;
+    return new EtcdStart(
+        known, false, new Seed(backup.store(), backup.index(), backup.state(), overwrite));
   }
 
   private @Nullable UUID known() throws IOException {
-    Path file = folder.resolve(KNOWN);
+    Path file = folder.etcdId();
     if (!Files.exists(file)) {
       return null;
     }
@@ -63,7 +57,7 @@ final class EtcdFiles {
 
   /** The restore that has not reached etcd yet; null if there is none. */
   @Nullable Backup seed() throws IOException {
-    Path file = folder.resolve(SEED);
+    Path file = folder.etcdSeed();
     try {
       return Files.exists(file) ? Backup.decode(Files.readAllBytes(file)) : null;
     } catch (Backup.Unusable e) {
@@ -72,17 +66,17 @@ final class EtcdFiles {
   }
 
   void writeSeed(Backup seed, boolean overwrite) throws IOException {
-    AtomicFile.write(folder.resolve(SEED), seed.encode(), AtomicFile.PRIVATE);
+    AtomicFile.write(folder.etcdSeed(), seed.encode(), AtomicFile.PRIVATE);
     if (overwrite) {
-      AtomicFile.write(folder.resolve(OVERWRITE), "", AtomicFile.PRIVATE);
+      AtomicFile.write(folder.etcdOverwrite(), "", AtomicFile.PRIVATE);
     }
   }
 
   /** Records the store first, so that a seed which a crash leaves behind is seen to be done. */
   void joined(UUID store) throws IOException {
-    AtomicFile.write(folder.resolve(KNOWN), store + "\n", AtomicFile.PRIVATE);
-    Files.deleteIfExists(folder.resolve(OVERWRITE));
-    Files.deleteIfExists(folder.resolve(SEED));
-    AtomicFile.flushFolder(folder);
+    AtomicFile.write(folder.etcdId(), store + "\n", AtomicFile.PRIVATE);
+    Files.deleteIfExists(folder.etcdOverwrite());
+    Files.deleteIfExists(folder.etcdSeed());
+    AtomicFile.flushFolder(folder.path());
   }
 }

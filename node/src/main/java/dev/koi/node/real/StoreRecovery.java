@@ -20,6 +20,7 @@ import dev.koi.node.journal.JournalFolder;
 import dev.koi.node.port.Ledger;
 import dev.koi.wire.backup.Backup;
 import dev.koi.wire.backup.RecoveryRequest;
+import dev.koi.wire.backup.StoreFolder;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.journal.Note;
@@ -85,7 +86,8 @@ public final class StoreRecovery {
   /**
    * Does nothing without a request.
    *
-   * @throws IOException if it fails; then the store is as it was, and the request is withdrawn
+   * @throws IOException if it fails; then the store is as it was, and the request is withdrawn.
+   *     Also if the store folder is of another backend than the configured one
    */
   public void run(Instant now) throws IOException {
     Path ready = stateFolder.resolve(READY);
@@ -103,6 +105,10 @@ public final class StoreRecovery {
       setAside(now);
       Files.move(ready, store, StandardCopyOption.ATOMIC_MOVE);
       DurableFolder.sync(stateFolder);
+    }
+    String mismatch = new StoreFolder(store).mismatch(cluster);
+    if (mismatch != null) {
+      throw new IOException(mismatch);
     }
   }
 
@@ -126,7 +132,7 @@ public final class StoreRecovery {
         building,
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     switch (request.kind()) {
-      case RESTORE -> restore(building);
+      case RESTORE -> restore(building, request.overwrite(), now);
       case FORCE_NEW_CLUSTER -> force(building);
       case REJOIN -> writeOrigin(building, HighWater.NONE, formerStore());
     }
@@ -134,10 +140,17 @@ public final class StoreRecovery {
     DurableFolder.sync(stateFolder);
   }
 
-  private void restore(Path building) throws IOException, DamagedJournal {
+  private void restore(Path building, boolean overwrite, Instant now)
+      throws IOException, DamagedJournal {
     Backup backup = Backup.decode(Files.readAllBytes(RecoveryRequest.backupFile(stateFolder)));
     Set<String> addresses =
         cluster.transport().stream().map(Endpoint::text).collect(Collectors.toSet());
+    if (cluster.etcd() != null) {
+      new EtcdFiles(building).writeSeed(seed(backup, addresses, now), overwrite);
+      writeOrigin(building, HighWater.of(backup.image().agreed()), NO_STORE);
+      log.accept("The backup of " + backup.created() + " will be written to etcd as a new store");
+      return;
+    }
     List<NodeName> voters =
         Stream.concat(cluster.electors().stream(), stillPending().stream()).toList();
     found(
@@ -153,11 +166,41 @@ public final class StoreRecovery {
   }
 
   /**
+   * A restore that is repeated before it was seen to end keeps its uuid: it may have reached etcd,
+   * and must not take its own work for another store.
+   */
+  private Backup seed(Backup backup, Set<String> addresses, Instant now) throws IOException {
+    Backup pending = null;
+    try {
+      pending = new EtcdFiles(store).seed();
+    } catch (IOException e) {
+      log.accept("The restore that is set aside is damaged: " + e.getMessage());
+    }
+    if (pending != null) {
+      Backup again = seed(backup, addresses, pending.store(), now);
+      if (again.index() == pending.index() && again.state().equals(pending.state())) {
+        return again;
+      }
+    }
+    return seed(backup, addresses, UUID.randomUUID(), now);
+  }
+
+  private Backup seed(Backup backup, Set<String> addresses, UUID uuid, Instant now)
+      throws IOException {
+    Image old = backup.image();
+    long index = backup.index() + Recovery.REVISION_GAP;
+    Recovery.readmit(
+        old.store(), index, List.of(), node -> addresses.contains(node.address()), uuid);
+    Bytes state = SnapshotCodec.encode(new Image(old.store(), Recovery.vacated(old.agreed())));
+    return new Backup(now, cluster.id(), uuid, index, state);
+  }
+
+  /**
    * Those who wait for their votes since an earlier recovery, and are no longer listed as electors.
    */
   private List<NodeName> stillPending() throws IOException {
     try {
-      return Files.isDirectory(store)
+      return new StoreFolder(store).hasJournal()
           ? new JoinRecords(replay().image().store()).pending()
           : List.of();
     } catch (DamagedJournal e) {
@@ -167,6 +210,9 @@ public final class StoreRecovery {
   }
 
   private void force(Path building) throws IOException, DamagedJournal {
+    if (cluster.etcd() != null) {
+      throw new IOException("the store is etcd, which has no voters to force; use `koi restore`");
+    }
     Replayed own = replay();
     if (own.last() == 0) {
       throw new IOException(

@@ -15,6 +15,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.links.Duplicate;
 import dev.koi.node.links.Path;
+import dev.koi.node.quorum.StoreTrouble;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,21 @@ public interface ClusterView {
 
   /** This node's place in the store; null if it is no member. */
   @Nullable StoreMember storeMember();
+
+  /** Whether the store is in etcd. A runner's file need not say so, and it goes by the electors. */
+  default boolean usesEtcd() {
+    if (self().isElector()) {
+      return self().configuration().cluster().etcd() != null;
+    }
+    NodeId leader = leader();
+    return heard().electors().stream()
+        .filter(peer -> leader == null || leader.equals(peer.id()))
+        .map(peer -> peer.heartbeat().seat())
+        .anyMatch(seat -> seat != null && seat.etcd());
+  }
+
+  /** What is wrong with etcd, as this elector sees it; null if nothing is. */
+  @Nullable StoreTrouble storeTrouble(Moment now);
 
   /** What the founding of the store waits for; null if nothing. */
   @Nullable FoundingReason foundingWait();

@@ -2,9 +2,11 @@ package dev.koi.node.status;
 
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.NodeHealth.Finding;
+import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.Diary;
 import dev.koi.node.quorum.Backend;
+import dev.koi.node.quorum.StoreTrouble;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +30,9 @@ public final class HealthMonitor {
   private List<Finding> resources = List.of();
   private List<Finding> logged = List.of();
   private @Nullable Moment sampled;
+
+  /** As it was first seen: the detail may vary, and a finding must stay the same while it lasts. */
+  private @Nullable StoreTrouble trouble;
 
   public HealthMonitor(
       ClusterView cluster,
@@ -55,11 +60,35 @@ public final class HealthMonitor {
     sampled = now;
     store.sample(now);
     log(monitored(now));
+    note(store.trouble(now));
     publisher.accept(shortened(health(now)));
+  }
+
+  private void note(@Nullable StoreTrouble current) {
+    if (current == null && trouble != null) {
+      trouble = null;
+      diary.note(new NodeReason.StoreUsable());
+    } else if (current != null && (trouble == null || trouble.cause() != current.cause())) {
+      trouble = current;
+      Finding finding = shortened(finding(current));
+      diary.note(new NodeReason.StoreTroubled(finding.text(), finding.next()));
+    }
+  }
+
+  private Finding finding(StoreTrouble of) {
+    return EtcdProblems.finding(of, cluster.self().configuration().cluster().etcd());
+  }
+
+  /** What is wrong with etcd, as of the last sample; null if nothing is. */
+  @Nullable StoreTrouble storeTrouble() {
+    return trouble;
   }
 
   NodeHealth health(Moment now) {
     List<Finding> findings = monitored(now);
+    if (trouble != null) {
+      findings.addFirst(finding(trouble));
+    }
     findings.addAll(ownFindings(now));
     return new NodeHealth(findings, OwnProblems.limitations(faults));
   }

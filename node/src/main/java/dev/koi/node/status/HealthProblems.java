@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Turns the health of nodes, and missing standbys, into the problems of a status. */
 final class HealthProblems {
@@ -74,8 +75,11 @@ final class HealthProblems {
   /**
    * Adds the asked node's own health to the leader's answer. The leader may not have it: it may be
    * of an older version, or the latest report may be lost.
+   *
+   * @param store the asked node's, if it has trouble with it
    */
-  static String addedTo(String answer, String node, NodeHealth health) {
+  static String addedTo(
+      String answer, String node, NodeHealth health, StatusView.@Nullable Store store) {
     if (health.equals(NodeHealth.NONE)) {
       return answer;
     }
@@ -100,7 +104,7 @@ final class HealthProblems {
         view.nodes().stream()
             .map(n -> n.name().equals(node) ? n.with(health.limitations()) : n)
             .toList();
-    return ApiJson.write(
-        Response.status(view.with(degrades ? Verdict.DEGRADED : view.verdict(), problems, nodes)));
+    StatusView completed = view.with(degrades ? Verdict.DEGRADED : view.verdict(), problems, nodes);
+    return ApiJson.write(Response.status(store == null ? completed : completed.usingStore(store)));
   }
 }

@@ -80,8 +80,7 @@ final class ProblemList {
     Situation at = cluster.situation(now);
     if (at == null) {
       if (!cluster.hearsLeader(now) && cluster.foundingWait() == null) {
-        problems.add(problem("no leader is heard", null,
-            "check that koinode is running on the other electors"));
+        problems.add(problem("no leader is heard", null, leaderless(cluster, now)));
       }
       return;
     }
@@ -98,6 +97,19 @@ final class ProblemList {
           String text = GroupNames.list(names) + have + " no master: " + cause.text();
           problems.add(problem(text, null, cause.next()));
         });
+  }
+
+  /** What helps when no leader is heard. */
+  static String leaderless(ClusterView cluster, Moment now) {
+    if (!cluster.usesEtcd()) {
+      return "check that koinode is running on the other electors";
+    }
+    if (!cluster.self().isElector()) {
+      return "the store is etcd: `koi status` on an elector says whether it can use it";
+    }
+    return cluster.storeTrouble(now) == null
+        ? "wait: an elector takes the lead in etcd within store.leader_ttl; else check the network to it"
+        : "an elector can lead only through etcd: see the problem with etcd";
   }
 
   private Problem cause(GroupName group, Obstacle obstacle, Moment now) {
@@ -133,6 +145,7 @@ final class ProblemList {
       case Obstacle.ResourceInUse r -> "see why with 'koi group show " + r.by() + "'";
       case Obstacle.CollectingPositions c -> ReplicaProblems.advice(group, c.blocker());
       case Obstacle.DataAtRisk d -> ReplicaProblems.advice(group, d.blocker());
+      case Obstacle.OtherBackend _ -> "write the same store section on every elector, or stop that one";
       case Obstacle.OtherMode _, Obstacle.OtherStore _ -> null;
     };
   }

@@ -105,7 +105,8 @@ public final class StatusBuilder {
             problems(assessment, names, now),
             groups,
             nodes,
-            cluster.agreed().level()));
+            cluster.agreed().level(),
+            EtcdProblems.view(cluster, health.storeTrouble())));
   }
 
   /** The answer to {@code koi group list}, and with its nodes and problems to {@code koi group show}. */
@@ -132,7 +133,7 @@ public final class StatusBuilder {
             GroupsView.VERSION, self().settings().name().text(), cluster.agreed().level(), entries));
   }
 
-  /** Raft's; under Bully there are none. */
+  /** The store's; under Bully there are none. */
   private long term(Moment now) {
     NodeId leader = cluster.leader();
     Peer peer = leader == null ? null : heard().peer(leader);
@@ -168,7 +169,9 @@ public final class StatusBuilder {
 
   /** The leader's answer to a status that was asked here, with what only this node knows. */
   public String completed(String answer, Moment now) {
-    return HealthProblems.addedTo(answer, self().settings().name().text(), health.health(now));
+    StatusView.Store troubled =
+        health.storeTrouble() == null ? null : EtcdProblems.view(cluster, health.storeTrouble());
+    return HealthProblems.addedTo(answer, self().settings().name().text(), health.health(now), troubled);
   }
 
   private Assessment.Facts facts(SortedSet<GroupName> groups, Moment now) {
@@ -193,7 +196,7 @@ public final class StatusBuilder {
             electors.known(),
             electors.heard(),
             cluster.quorumSize(),
-            cluster.foundingWait() != null && !led,
+            !led && (cluster.foundingWait() != null || cluster.usesEtcd()),
             led || at != null),
         groups,
         promoted,

@@ -48,7 +48,7 @@ final class StoreProblems {
     if (listed().isEmpty()) {
       return List.of();
     }
-    List<Problem> problems = new ArrayList<>();
+    List<Problem> problems = new ArrayList<>(BackendProblems.of(cluster, now));
     String name = cluster.self().settings().name().text();
     FoundingReason waits = cluster.foundingWait();
     if (waits != null) {
@@ -144,6 +144,9 @@ final class StoreProblems {
     for (Peer peer : cluster.heard().freshElectors(now, cluster.self().patience())) {
       String name = peer.card().name().text();
       Seat seat = peer.heartbeat().seat();
+      if (seat != null && seat.etcd()) {
+        continue; // BackendProblems names it
+      }
       if (seat == null) {
         problems.add(
             new Problem(

@@ -11,6 +11,7 @@ import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
+import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason.Fitness;
@@ -20,6 +21,7 @@ import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.FailoverRecorder;
 import dev.koi.node.port.Clock;
+import dev.koi.node.quorum.StoreTrouble;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView.Problem;
 import dev.koi.wire.api.WhyView;
@@ -92,6 +94,14 @@ public final class WhyBuilder {
                 .formatted(self, heard.isEmpty() ? "none" : GroupNames.list(heard)),
             "start koinode on the other electors, or repair the network to them; `koi status` lists"
                 + " them");
+    StoreTrouble trouble = cluster.storeTrouble(now);
+    if (trouble != null) {
+      Finding cause =
+          EtcdProblems.finding(trouble, cluster.self().configuration().cluster().etcd());
+      blocker = new Blocker("No leader: " + cause.text(), cause.next());
+    } else if (cluster.usesEtcd()) {
+      blocker = new Blocker(blocker.text(), ProblemList.leaderless(cluster, now));
+    }
     String why =
         "%s hears no leader. Without one no node is promoted, and a master demotes when its lease ends."
                 .formatted(self)

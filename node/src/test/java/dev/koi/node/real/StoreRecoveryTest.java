@@ -31,16 +31,20 @@ import dev.koi.core.store.Key;
 import dev.koi.core.store.Store;
 import dev.koi.node.journal.JournalFolder;
 import dev.koi.node.port.Ledger;
+import dev.koi.node.port.Ledger.EtcdStart;
+import dev.koi.node.port.Ledger.Seed;
 import dev.koi.wire.backup.Backup;
 import dev.koi.wire.backup.RecoveryRequest;
 import dev.koi.wire.backup.RecoveryRequest.Kind;
 import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.EtcdConfig;
 import dev.koi.wire.journal.Note;
 import dev.koi.wire.store.Image;
 import dev.koi.wire.store.Proposal;
 import dev.koi.wire.store.ProposalCodec;
 import dev.koi.wire.store.SnapshotCodec;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,6 +94,29 @@ class StoreRecoveryTest {
   private void run(Instant now) throws IOException {
     var cluster = new Configuration.Cluster(13, 0, "p", null, List.of(), List.of(A.name()), 50);
     new StoreRecovery(folder, A.name(), cluster, said::add).run(now);
+  }
+
+  private void runWithEtcd() throws IOException {
+    var cluster = new Configuration.Cluster(13, 0, "p", null, List.of(), List.of(A.name()), 50);
+    EtcdConfig etcd = EtcdConfig.of(List.of(URI.create("http://127.0.0.1:2379")), "/koi/");
+    new StoreRecovery(folder, A.name(), cluster.with(etcd), said::add).run(NOW);
+  }
+
+  private EtcdStart etcdStart(Instant now) throws IOException {
+    Path store = folder.resolve("store");
+    return new EtcdFiles(store).read(StoreRecovery.isRecovered(store), now);
+  }
+
+  /** Restores a backup with this value of the key, and returns what is to be written to etcd. */
+  private Seed restoreIntoEtcd(String value, boolean overwrite) throws IOException {
+    Store store = new Store();
+    store.apply(new Store.Request(OLD, 1, new Command.Set(KEY, value)), 5);
+    Holder holder = new Holder(new Incarnation(new NodeId(OLD), OLD, 1), LEASE, null, B.name());
+    Agreed agreed = Agreed.EMPTY.replay(new Change.Granted(GroupName.DEFAULT, EPOCH, holder));
+    Backup backup = new Backup(NOW, 13, OLD, 5, SnapshotCodec.encode(new Image(store, agreed)));
+    new RecoveryRequest(Kind.RESTORE, NOW, overwrite).write(folder, backup.encode());
+    runWithEtcd();
+    return requireNonNull(etcdStart(NOW).seed());
   }
 
   private Ledger.Found found() throws Exception {
@@ -161,6 +188,58 @@ class StoreRecoveryTest {
     Files.move(folder.resolve("store"), folder.resolve("store.new"));
     run(NOW);
     assertThat(found().cluster()).isEqualTo(forced);
+  }
+
+  @Test
+  void aJournalKeepsAnElectorFromStartingWithEtcd() throws Exception {
+    assertThatThrownBy(this::runWithEtcd)
+        .hasMessageContainingAll("holds a journal", "koi backup", "koi restore", "koi rejoin");
+    assertThat(found().cluster()).isEqualTo(OLD);
+  }
+
+  @Test
+  void aRestoreIntoEtcdKeepsTheJournalAndSeedsANewGeneration() throws Exception {
+    Seed seed = restoreIntoEtcd("saved", false);
+    Image image = SnapshotCodec.decode(seed.state());
+    assertThat(seed.store()).isNotEqualTo(OLD);
+    assertThat(seed.index()).isEqualTo(5 + Recovery.REVISION_GAP);
+    assertThat(seed.overwrite()).isFalse();
+    assertThat(etcdStart(NOW).mayFound()).isFalse();
+    assertThat(image.store().get(KEY)).isEqualTo(new Store.Item("saved", 5));
+    assertThat(image.agreed().group(GroupName.DEFAULT)).isEqualTo(GroupState.FRESH);
+    assertThat(StoreRecovery.origin(folder.resolve("store")).highWater().epoch()).isEqualTo(EPOCH);
+    assertThat(files()).containsExactly("store", "store.old-20260102-030405");
+  }
+
+  @Test
+  void onlyTheSameInterruptedRestoreKeepsItsUuid() throws Exception {
+    UUID first = restoreIntoEtcd("saved", false).store();
+    assertThat(restoreIntoEtcd("saved", false).store()).isEqualTo(first);
+    UUID other = restoreIntoEtcd("other", false).store();
+    assertThat(other).isNotEqualTo(first);
+    new EtcdFiles(folder.resolve("store")).joined(other);
+    assertThat(etcdStart(NOW)).isEqualTo(new EtcdStart(other, false, null));
+    assertThat(restoreIntoEtcd("other", false).store()).isNotEqualTo(other);
+  }
+
+  @Test
+  void thePermissionToOverwriteExpires() throws Exception {
+    assertThat(restoreIntoEtcd("saved", true).overwrite()).isTrue();
+    Seed later = requireNonNull(etcdStart(NOW.plus(Duration.ofMinutes(61))).seed());
+    assertThat(later.overwrite()).isFalse();
+  }
+
+  @Test
+  void anElectorOfEtcdBeginsNoEmptyStoreOfEitherBackend() throws Exception {
+    new RecoveryRequest(Kind.REJOIN, NOW).write(folder, null);
+    runWithEtcd();
+    assertThat(etcdStart(NOW).mayFound()).isFalse();
+    try (RealLedger ledger = new RealLedger(folder, _ -> {})) {
+      ledger.joinedEtcd(OLD);
+    }
+    assertThatThrownBy(() -> run(NOW)).hasMessageContainingAll("a store in etcd", "koi restore");
+    new RecoveryRequest(Kind.REJOIN, NOW).write(folder, null);
+    run(NOW);
   }
 
   @Test

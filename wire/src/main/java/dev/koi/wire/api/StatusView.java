@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param problems what a person should look at; not each of them makes the verdict DEGRADED
  * @param maintenance of the whole cluster; groups and nodes tell their own
  * @param level the active feature level
+ * @param store null without a store, and from a node that is too old to say
  */
 @Json
 public record StatusView(
@@ -33,7 +34,8 @@ public record StatusView(
     List<Problem> problems,
     List<Group> groups,
     List<Node> nodes,
-    @Nullable Integer level) {
+    @Nullable Integer level,
+    @Nullable Store store) {
 
   public static final int VERSION = 1;
 
@@ -48,29 +50,24 @@ public record StatusView(
     level = level == null ? FeatureLevel.INITIAL : level;
   }
 
-  /** At feature level 1. */
+  /**
+   * Without a store. Add no constructor with as many parameters as the record has distinct types: the
+   * JSON generator would take it for the canonical one.
+   */
   public StatusView(
-      int version,
-      int cluster,
-      String observer,
-      Verdict verdict,
-      @Nullable String leader,
-      long term,
-      Electors electors,
-      boolean maintenance,
-      List<Problem> problems,
-      List<Group> groups,
-      List<Node> nodes) {
+      int version, int cluster, String observer, Verdict verdict, @Nullable String leader, long term,
+      Electors electors, boolean maintenance, List<Problem> problems, List<Group> groups, List<Node> nodes,
+      @Nullable Integer level) {
     this(
         version, cluster, observer, verdict, leader, term, electors, maintenance, problems, groups, nodes,
-        FeatureLevel.INITIAL);
+        level, null);
   }
 
   /** The same with other groups. */
   public StatusView withGroups(List<Group> newGroups) {
     return new StatusView(
         version, cluster, observer, verdict, leader, term, electors, maintenance, problems, newGroups, nodes,
-        level);
+        level, store);
   }
 
   /**
@@ -85,7 +82,41 @@ public record StatusView(
   public StatusView with(Verdict newVerdict, List<Problem> newProblems, List<Node> newNodes) {
     return new StatusView(
         version, cluster, observer, newVerdict, leader, term, electors, maintenance, newProblems, groups,
-        newNodes, level);
+        newNodes, level, store);
+  }
+
+  /** The same with another store. */
+  public StatusView usingStore(@Nullable Store newStore) {
+    return new StatusView(
+        version, cluster, observer, verdict, leader, term, electors, maintenance, problems, groups, nodes,
+        level, newStore);
+  }
+
+  /**
+   * Where the cluster keeps its state.
+   *
+   * @param backend {@value #RAFT} or {@value #ETCD}
+   * @param endpoints of etcd, as the observer's file has them
+   * @param prefix of the keys in etcd
+   * @param trouble what is wrong with etcd, as the asked node or else the observer sees it: unreachable,
+   *     no-leader, timeout, quota, limits, authentication, permission, tls, restored, empty, occupied,
+   *     foreign or damaged; null if nothing is
+   */
+  @Json
+  public record Store(
+      String backend, List<String> endpoints, @Nullable String prefix, @Nullable String trouble) {
+
+    public static final String RAFT = "raft";
+    public static final String ETCD = "etcd";
+
+    public Store {
+      Checks.present(backend, "backend");
+      endpoints = Checks.list(endpoints, "endpoints");
+    }
+
+    public boolean isEtcd() {
+      return backend.equals(ETCD);
+    }
   }
 
   /**

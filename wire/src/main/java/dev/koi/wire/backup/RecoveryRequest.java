@@ -14,13 +14,21 @@ import org.jspecify.annotations.Nullable;
  * Asks koinode to replace its store before it opens it the next time. It is a file in the state
  * folder, so it also works for a daemon that cannot start. It expires: a request that was forgotten
  * must not replace the store at some restart months later.
+ *
+ * @param overwrite whether a restore may replace a store in etcd
  */
-public record RecoveryRequest(Kind kind, Instant created) {
+public record RecoveryRequest(Kind kind, Instant created, boolean overwrite) {
 
   public static final Duration LIFETIME = Duration.ofHours(1);
 
   private static final String FILE = "recovery";
   private static final String BACKUP = "recovery.backup";
+  private static final String OVERWRITE = "overwrite";
+
+  /** One that overwrites nothing. */
+  public RecoveryRequest(Kind kind, Instant created) {
+    this(kind, created, false);
+  }
 
   /** What takes the place of the store. */
   public enum Kind {
@@ -63,7 +71,8 @@ public record RecoveryRequest(Kind kind, Instant created) {
       AtomicFile.write(backupFile(stateFolder), backup, AtomicFile.PRIVATE);
       Files.setOwner(backupFile(stateFolder), Files.getOwner(stateFolder));
     }
-    AtomicFile.write(file(stateFolder), kind.word() + " " + created + "\n", AtomicFile.PUBLIC);
+    String line = kind.word() + " " + created + (overwrite ? " " + OVERWRITE : "");
+    AtomicFile.write(file(stateFolder), line + "\n", AtomicFile.PUBLIC);
   }
 
   /** Null if there is none. */
@@ -73,10 +82,11 @@ public record RecoveryRequest(Kind kind, Instant created) {
       return null;
     }
     String[] words = Files.readString(file, StandardCharsets.ISO_8859_1).strip().split(" ", -1);
+    boolean overwrite = words.length == 3 && words[2].equals(OVERWRITE);
     try {
       for (Kind kind : Kind.values()) {
-        if (words.length == 2 && words[0].equals(kind.word())) {
-          return new RecoveryRequest(kind, Instant.parse(words[1]));
+        if ((words.length == 2 || overwrite) && words[0].equals(kind.word())) {
+          return new RecoveryRequest(kind, Instant.parse(words[1]), overwrite);
         }
       }
     } catch (DateTimeException e) {

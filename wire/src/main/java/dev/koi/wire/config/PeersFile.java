@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * beside that file, not in the state folder: a first node that lost its state, and listed only
  * itself, would otherwise found a second cluster (SAFETY E1a).
  *
- * @param electors in place of {@code cluster.electors}; not empty
+ * @param electors in place of {@code cluster.electors}, unless the store is etcd; not empty
  * @param addresses in addition to {@code cluster.transport}
  */
 public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
@@ -95,7 +95,7 @@ public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
             old.password(),
             old.keyfile(),
             transport,
-            electors,
+            old.etcd() == null ? electors : old.electors(),
             old.snapshotPeriod(),
             old.etcd()));
   }

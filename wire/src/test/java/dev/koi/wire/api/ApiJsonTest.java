@@ -218,7 +218,8 @@ class ApiJsonTest {
                 null,
                 List.of(),
                 List.of(),
-                List.of())));
+                List.of())),
+                1);
   }
 
   @Test

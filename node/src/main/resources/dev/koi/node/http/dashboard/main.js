@@ -62,9 +62,11 @@ async function refreshStatus() {
 /** @param {Status} shown */
 function showStatus(shown) {
   const { heard, known } = shown.electors;
+  const electors = `${heard} of ${known} electors`;
+  const store = shown.store?.backend === "etcd" ? " · store etcd" : "";
   setText(
     byId("observer"),
-    `Seen from ${shown.observer} · leader ${shown.leader ?? "none"} · ${heard} of ${known} electors`,
+    `Seen from ${shown.observer} · leader ${shown.leader ?? "none"} · ${electors}${store}`,
   );
   byId("problems-section").hidden = shown.problems.length === 0;
   syncChildren(byId("problems"), shown.problems, problemItem);

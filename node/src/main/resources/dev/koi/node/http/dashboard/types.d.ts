@@ -46,6 +46,7 @@ interface Status {
   verdict: string;
   leader: string | null;
   electors: { known: number; heard: number };
+  store?: { backend: string } | null;
   problems: Problem[];
   groups: Group[];
   nodes: ClusterNode[];
