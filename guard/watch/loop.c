@@ -27,6 +27,8 @@
 #include "reboot.h"
 #include "shutdown.h"
 
+#define LONGEST_PAUSE (100 * MILLI)
+
 bool last_resort;
 static uint64_t gone_since; /* CLOCK_BOOTTIME; 0: the daemon is there */
 static int datagrams[2];    /* IPv4, IPv6 */
@@ -111,6 +113,13 @@ static void keep_deadlines(uint64_t boot) {
   }
 }
 
+/* How long an unconfirmed epoch rests while no script runs. During an attempt it is a small part of the
+   attempt's time: otherwise the stages of a short lease would be over before their scripts were started. */
+static uint64_t pause_of(const struct watch *w) {
+  uint64_t part = (w->end - w->begun) / 32;
+  return w->stage == NONE || w->stage == REST || part > LONGEST_PAUSE ? LONGEST_PAUSE : part;
+}
+
 static void watch(struct watch *w) {
   struct cell *c = cell_of(w);
   if (w->epoch == 0) return;
@@ -131,9 +140,10 @@ static void watch(struct watch *w) {
   bool waits = phase == UNCONFIRMED && !is_busy(w);
   if (waits && at.boot < w->rests) { /* this may last for days */
     if (owns(w)) announce(w, 'U');
+    want(w->rests - at.boot);
     return;
   }
-  if (waits) w->rests = at.boot + 100 * MILLI;
+  if (waits) w->rests = at.boot + LONGEST_PAUSE;
   else want(2 * MILLI);
   if (phase >= CUTTING) {
     latch(w);
@@ -143,6 +153,7 @@ static void watch(struct watch *w) {
   if (phase == CUTTING && w->elapsed >= w->cut && move(w, CUTTING, UNCONFIRMED) && last_resort) reboot_now();
   if (c->phase == UNCONFIRMED) announce(w, 'U');
   advance(w);
+  if (waits) w->rests = at.boot + pause_of(w), want(pause_of(w));
   if (c->phase == CONFIRMED) announce(w, 'R'); /* at once */
 }
 

@@ -7,8 +7,10 @@ import sys
 import unittest
 from pathlib import Path
 
-from board import BASE, command, frame, words
+from board import BASE, MILLI, UNCONFIRMED, command, epoch_body, frame, words
 from case import EPOCH, FAR, Armed, GuardCase
+
+SLOW = True
 
 # Plays the daemon's shell in a second thread. Its first thread ends on request, as a killed JVM's does long
 # before the process is gone.
@@ -106,3 +108,18 @@ class AddressPriorityTest(Armed):
         owner = self.pids[f"guard{self.eventually(lambda: self.cell.get('owner'), 'a guard acts') - 1}"]
         self.assertEqual(os.SCHED_OTHER, self.policy_of_child(owner, *other))  # begun second
         self.assertEqual(os.SCHED_RR, self.policy_of_child(owner, *address))
+
+    def test_a_short_attempt_after_an_unconfirmed_cut_runs_the_removal(self):
+        removal = command("L", 0, words(self.folder, "/proc/self/exe", "vip", "demote", "no-address"))
+        cut = 345 * MILLI  # the second attempt has 90 ms
+        end = self.arm(removal, soft=250 * MILLI, hard=300 * MILLI, cut=cut) + cut
+        self.beats_after(end + 500 * MILLI)
+        self.assertEqual(UNCONFIRMED, self.cell.get("phase"))
+
+        def removals():
+            return sum(len(self.said(name, "M")) for name in ("guard0", "guard1"))
+
+        before = removals()
+        for name in ("guard0", "guard1"):
+            self.send(name, frame("R", 1, epoch_body(EPOCH)))
+        self.eventually(lambda: removals() > before, "it runs again", seconds=10)

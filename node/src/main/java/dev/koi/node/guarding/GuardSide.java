@@ -40,6 +40,9 @@ public final class GuardSide {
   /** What is not demoted for certain is seen to that often: somebody else may be master by now. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
+  /** With a short lease sooner: after this many times the guards' budget. */
+  private static final int BUDGETS_TO_RETRY = 4;
+
   private final Diary diary;
   private final Watchmen watchmen;
   private final Sealed sealed;
@@ -466,13 +469,14 @@ public final class GuardSide {
   private Guards.Handover handover(RunnerLease lease, RunnerState services, GroupRunner runner) {
     handed = new Handed(services, sealed.revision());
     Moment answered = lease.answered();
+    Duration soon = lease.timing().budget().multipliedBy(BUDGETS_TO_RETRY);
     return new Guards.Handover(
         group,
         lease.epoch(),
         lease.timing(),
         answered == null ? lease.taken() : answered,
         lease.timing().kind() == GroupClass.CRASH_ONLY,
-        RETRY,
+        soon.compareTo(RETRY) < 0 ? soon : RETRY,
         new Guards.Duties(
             Programs.of(runner.duties(services, lease.epoch()), clearing),
             sealed.released(group, lease.epoch()),
