@@ -64,6 +64,7 @@ void job_ended(struct watch *w, struct job *j, int code) {
 void stop_jobs(struct watch *w) { EACH_JOB(j, w) kill_job(j), j->pid = 0; }
 
 bool is_busy(const struct watch *w) {
+  if (w->stage == NONE) return false; /* the other guard runs the scripts */
   EACH_JOB(j, w) if (j->verdict == 0) return true;
   return false;
 }
@@ -93,6 +94,7 @@ static enum kind run(struct watch *w, uint64_t end, bool hasty) {
 void enter(struct watch *w, enum stage stage) {
   stop_jobs(w);
   w->stage = stage;
+  w->rests = 0;
   EACH_JOB(j, w) j->verdict = next(j, stage, true, 0) == GOOD ? GOOD : 0;
 }
 
@@ -172,10 +174,16 @@ static void proceed(struct watch *w) {
   if (r == BAD && w->stage < KILL_ALL) move(w, ORDERLY, CUTTING);
 }
 
+/* An unconfirmed cell is looked at only every 100 ms while no script runs. With one stage a look, a repeated
+   cut would have used up its time before it came to its scripts. */
+static bool continues_at_once(const struct watch *w) {
+  return w->stage < KILL_ALL || (w->stage != REST && phase_of(w) == UNCONFIRMED);
+}
+
 void advance(struct watch *w) {
   enum stage before;
   do {
     before = w->stage;
     proceed(w);
-  } while (w->stage != before && w->stage < KILL_ALL);
+  } while (w->stage != before && continues_at_once(w));
 }

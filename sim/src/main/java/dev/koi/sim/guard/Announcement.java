@@ -23,7 +23,7 @@ final class Announcement {
    * @return how long until the next time
    */
   Duration say(Machine machine, String what, List<Guards.Datagram> words, Duration wait) {
-    Moment now = machine.now();
+    Moment now = Moment.ofNanos(machine.now().boot());
     if (!what.equals(sending)) {
       sending = what;
       since = now;

@@ -1,5 +1,6 @@
 package dev.koi.sim.guard;
 
+import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.GuardWord;
@@ -19,12 +20,12 @@ final class Guard {
   final int index;
   final Machine machine;
   private final Board board;
-  private final Timeline timeline;
-  private final Chance chance;
+  private final Scheduler scheduler;
   private final Consumer<GuardWord> daemon;
   private final TreeMap<GroupName, Vigil> vigils = new TreeMap<>();
   private final Announcement gone = new Announcement();
   private final Deque<Runnable> heard = new ArrayDeque<>();
+  private final Deque<Runnable> ended = new ArrayDeque<>();
   private boolean isPaused;
   private boolean isDead;
   private boolean isPeerLost;
@@ -40,6 +41,9 @@ final class Guard {
     long worst;
     long worstSince;
     boolean lives;
+
+    /** Tells it that the other one has died. */
+    Runnable wake = () -> {};
   }
 
   /**
@@ -47,26 +51,55 @@ final class Guard {
    *
    * @param daemon hears it while it lives
    */
-  Guard(int index, Board board, Surroundings around, Consumer<GuardWord> daemon) {
+  Guard(int index, Board board, Machine machine, Scheduler scheduler, Consumer<GuardWord> daemon) {
     this.index = index;
     this.board = board;
-    this.machine = around.machine();
-    this.timeline = around.timeline();
-    this.chance = around.chance();
+    this.machine = machine;
+    this.scheduler = scheduler;
     this.daemon = daemon;
   }
 
+  /** Runs a guard's turns. Times are in nanoseconds. */
+  interface Scheduler {
+
+    long now();
+
+    void at(long when, Runnable what);
+
+    /** How late the next turn begins. */
+    long wakeDelay();
+  }
+
   /** Where it runs. */
-  record Surroundings(Machine machine, Timeline timeline, Chance chance) {}
+  record Surroundings(Machine machine, Timeline timeline, Chance chance) implements Scheduler {
+
+    @Override
+    public long now() {
+      return timeline.now();
+    }
+
+    @Override
+    public void at(long when, Runnable what) {
+      timeline.at(when, what);
+    }
+
+    @Override
+    public long wakeDelay() {
+      return chance.micros(20, 300);
+    }
+  }
 
   void begin() {
     vital().lives = true;
+    vital().wake = () -> hear(() -> {});
     vital().beat = machine.now().boot();
     for (Cell cell : board.cells.values()) {
       if (cell.owner != null && cell.owner == index) {
         cell.owner = null;
       }
-      if (cell.isArmed()) {
+      boolean wasArmed = cell.isArmed();
+      cell.armed[index] = Epoch.NONE; // that was the guard before this one
+      if (wasArmed) {
         vigil(cell).arm(cell.epoch(), true);
       }
     }
@@ -106,10 +139,16 @@ final class Guard {
     daemon.accept(word);
   }
 
-  /** Something wakes it: a request, the end of a program, the daemon's death. */
+  /** Something wakes it: a request, the daemon's death. */
   void hear(Runnable what) {
     heard.add(what);
-    wakeAt(timeline.now() + chance.micros(20, 300));
+    wakeAt(scheduler.now() + scheduler.wakeDelay());
+  }
+
+  /** A program has ended. A turn serves the requests first. */
+  void reap(Runnable what) {
+    ended.add(what);
+    wakeAt(scheduler.now() + scheduler.wakeDelay());
   }
 
   void kill() {
@@ -117,6 +156,7 @@ final class Guard {
       isDead = true;
       vital().lives = false;
       machine.say(() -> "guard " + index + " is dead");
+      board.guards[1 - index].wake.run();
     }
   }
 
@@ -147,21 +187,24 @@ final class Guard {
     while (!heard.isEmpty()) {
       heard.remove().run();
     }
+    while (!ended.isEmpty()) {
+      ended.remove().run();
+    }
     if (board.isOver) {
       vigils.values().forEach(Vigil::forget);
       kill();
       return;
     }
-    Duration wake = board.budget.dividedBy(8);
+    Duration wake = tellOfDeath(board.budget.dividedBy(8));
     for (Vigil vigil : vigils.values()) {
       wake = vigil.turn(wake);
     }
-    sleep(tellOfDeath(wake));
+    sleep(wake);
   }
 
   private void beat(Moment now) {
     Vital vital = vital();
-    long late = Math.max(0, timeline.now() - planned);
+    long late = Math.max(0, scheduler.now() - planned);
     if (late > vital.worst || now.boot() - vital.worstSince > TWO_MINUTES.toNanos()) {
       vital.worst = late;
       vital.worstSince = now.boot();
@@ -183,14 +226,14 @@ final class Guard {
 
   private void sleep(Duration wake) {
     planned = Long.MAX_VALUE;
-    wakeAt(timeline.now() + Math.max(0, wake.toNanos()) + chance.micros(20, 300));
+    wakeAt(scheduler.now() + Math.max(0, wake.toNanos()) + scheduler.wakeDelay());
   }
 
   private void wakeAt(long when) {
     if (when < planned) {
       planned = when;
       long mine = ++turns;
-      timeline.at(
+      scheduler.at(
           when,
           () -> {
             if (mine == turns) {

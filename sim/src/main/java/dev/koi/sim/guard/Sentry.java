@@ -48,7 +48,7 @@ final class Sentry {
   }
 
   void begin() {
-    Guard next = new Guard(index, board, around, this::heard);
+    Guard next = new Guard(index, board, around.machine(), around, this::heard);
     current = next;
     begun = around.machine().now();
     next.begin();

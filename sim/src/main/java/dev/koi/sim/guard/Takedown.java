@@ -52,6 +52,9 @@ final class Takedown {
   private Duration end = Duration.ZERO;
   private boolean emptied;
 
+  /** The time-out of a script that follows another counts from here, as in the real guard. */
+  private Duration lastStep = Duration.ZERO;
+
   /** Not all could be stopped. */
   private boolean hasFailed;
 
@@ -83,8 +86,18 @@ final class Takedown {
 
   void recover() {
     if (vigil.phase() == GuardPhase.UNCONFIRMED) {
-      stop();
+      jobs.forEach(Job::kill);
+      restart();
     }
+  }
+
+  /** Next time it is done from the beginning; what runs is killed then. */
+  void restart() {
+    stage = Stage.NONE;
+  }
+
+  boolean isBusy() {
+    return stage != Stage.NONE && jobs.stream().anyMatch(job -> job.verdict == null);
   }
 
   void rest() {
@@ -100,8 +113,18 @@ final class Takedown {
     return emptied;
   }
 
-  /** The next step. */
+  /** The first attempt of a cut takes one stage a turn; everything else goes as far as it can. */
   void advance(Duration elapsed) {
+    lastStep = elapsed;
+    Stage before;
+    do {
+      before = stage;
+      step(elapsed);
+    } while (stage != before
+        && (!stage.isOfCut || (stage != Stage.REST && vigil.phase() == GuardPhase.UNCONFIRMED)));
+  }
+
+  private void step(Duration elapsed) {
     if (vigil.phase() == GuardPhase.DEMOTING && stage == Stage.NONE) {
       isTwice = vigil.isPromoting();
       enter(Stage.DEMOTE_ALL);
@@ -128,8 +151,9 @@ final class Takedown {
       }
       case CUT_CLEAR -> inAnyCase(elapsed, half, what.crashOnly() ? Stage.CLEAR_LAST : Stage.CUT_DEMOTE);
       case CUT_DEMOTE -> {
-        if (inAnyCase(elapsed, half, Stage.CLEAR_AGAIN)) {
+        if (run(elapsed, half, false) != null) {
           vigil.empty(tree -> tree == Tree.EMERGENCY);
+          enter(Stage.CLEAR_AGAIN);
         }
       }
       // Before a stop that may take all that is left.
@@ -166,18 +190,16 @@ final class Takedown {
   }
 
   /** What fails now is tried again, or tells at the end. */
-  private boolean inAnyCase(Duration elapsed, Duration until, Stage then) {
-    boolean over = run(elapsed, until, false) != null;
-    if (over) {
+  private void inAnyCase(Duration elapsed, Duration until, Stage then) {
+    if (run(elapsed, until, false) != null) {
       enter(then);
     }
-    return over;
   }
 
   private void clear(Duration elapsed) {
     Boolean good = run(elapsed, what.timing().hard(), true);
+    vigil.latch();
     if (good != null) {
-      vigil.latch();
       vigil.move(GuardPhase.DEMOTING, good ? GuardPhase.CONFIRMED : GuardPhase.CUTTING);
     }
   }
@@ -194,7 +216,8 @@ final class Takedown {
   }
 
   private void conclude(Duration elapsed, boolean good) {
-    boolean empty = !vigil.empty(_ -> true);
+    boolean others = vigil.empty(tree -> tree != Tree.EMERGENCY);
+    boolean empty = !vigil.empty(tree -> tree == Tree.EMERGENCY) && !others;
     if (good && !hasFailed && empty) {
       vigil.confirmCut();
     } else if (empty || elapsed.compareTo(end) >= 0) {
@@ -205,6 +228,7 @@ final class Takedown {
   private void enter(Stage next) {
     jobs.forEach(Job::kill);
     stage = next;
+    vigil.lookAgain();
     for (Job job : jobs) {
       job.isStopped &= next != Stage.DEMOTE_ALL;
       if (next == Stage.CUT_CLEAR) {
@@ -269,7 +293,8 @@ final class Takedown {
   private void ended(Job job, Child child, int code) {
     if (job.running == child) {
       job.running = null;
-      follow(job, next(job, child.use, code), vigil.elapsed());
+      vigil.lookAgain();
+      follow(job, next(job, child.use, code), lastStep);
     }
   }
 

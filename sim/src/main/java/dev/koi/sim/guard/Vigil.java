@@ -16,15 +16,20 @@ import org.jspecify.annotations.Nullable;
 /** What one guard does about one cell: keeps the deadlines of the epoch that it has armed. */
 final class Vigil {
 
+  private static final Duration NEVER = Duration.ofHours(1);
   private static final Duration WHILE_AT_WORK = Duration.ofMillis(2);
+  private static final Duration WHILE_UNCONFIRMED = Duration.ofMillis(100);
 
   private final Guard guard;
   private final Cell cell;
-  private final Announcement announcement = new Announcement();
+  private Announcement announcement = new Announcement();
   private @Nullable Handover what;
   private @Nullable Takedown takedown;
   private Moment answered = Moment.ofNanos(0);
   private boolean forced;
+
+  /** Boot time until which an unconfirmed cell without running scripts is not looked at. */
+  private long restsUntil;
 
   Vigil(Guard guard, Cell cell) {
     this.guard = guard;
@@ -51,15 +56,14 @@ final class Vigil {
     if (takedown != null && takedown.hasBegun()) {
       return "it is being demoted";
     }
-    boolean same = what != null && what.epoch().equals(epoch);
-    Moment t0 = same ? answered.max(cell.answered) : cell.answered;
-    forget();
     if (next == null || !next.epoch().equals(epoch)) {
       return "the cell says another epoch";
     }
     if (!again && !epoch.isAfter(cell.latch)) {
       return "this epoch or a later one has ended here";
     }
+    Moment t0 = has(epoch) ? answered : notInTheFuture(Moment.ofNanos(0));
+    forget();
     what = next;
     takedown = new Takedown(this, next);
     answered = t0;
@@ -79,6 +83,8 @@ final class Vigil {
     what = null;
     takedown = null;
     forced = false;
+    announcement = new Announcement();
+    lookAgain();
     cell.armed[guard.index] = Epoch.NONE;
   }
 
@@ -110,21 +116,39 @@ final class Vigil {
       return longest;
     }
     if (cell.phase == null) {
-      answered = answered.max(cell.answered);
+      answered = answered.max(notInTheFuture(answered));
     }
-    Duration elapsed = elapsed();
+    Duration elapsed = guard.machine.now().heldSince(answered);
     end(mine, elapsed);
     if (cell.phase == null) {
       boolean live = elapsed.compareTo(mine.timing().soft()) < 0;
       return least(longest, (live ? mine.timing().soft() : mine.timing().hard()).minus(elapsed));
     }
-    if (cell.phase != GuardPhase.CONFIRMED) {
-      work(work, elapsed);
-      longest = least(longest, WHILE_AT_WORK);
-    } else if (owns()) {
+    if (cell.phase == GuardPhase.CONFIRMED) {
+      if (!owns()) {
+        return longest;
+      }
       work.rest();
+      return least(longest, announce(mine));
     }
-    return least(longest, owns() ? announce(mine) : longest);
+    long boot = guard.machine.now().boot();
+    boolean waits = cell.phase == GuardPhase.UNCONFIRMED && !work.isBusy();
+    if (waits && boot < restsUntil) {
+      return owns() ? least(longest, announce(mine)) : longest;
+    }
+    if (waits) {
+      restsUntil = boot + WHILE_UNCONFIRMED.toNanos();
+    }
+    return least(waits ? longest : least(longest, WHILE_AT_WORK), work(mine, work, elapsed, waits));
+  }
+
+  private Moment notInTheFuture(Moment otherwise) {
+    return guard.machine.now().isBefore(cell.answered) ? otherwise : cell.answered;
+  }
+
+  /** Something has changed, so the next turn does not rest. */
+  void lookAgain() {
+    restsUntil = 0;
   }
 
   /** What time and the daemon's death demand. */
@@ -139,34 +163,35 @@ final class Vigil {
     }
   }
 
-  /** Both latch and kill; who owns it runs the scripts. */
-  private void work(Takedown work, Duration elapsed) {
-    Handover mine = what;
+  /** Both latch and kill; who owns it runs the scripts. Returns how long until the next datagram. */
+  private Duration work(Handover mine, Takedown work, Duration elapsed, boolean waits) {
     if (cell.isCut()) {
       latch();
-      if (!work.isEmptied() && !empty(tree -> tree != Tree.EMERGENCY)) {
+      boolean kills = !work.isEmptied() && (waits || cell.phase == GuardPhase.CUTTING);
+      if (kills && !empty(tree -> tree != Tree.EMERGENCY)) {
         work.emptied();
       }
     }
-    if (!owns() || mine == null) {
-      return;
+    if (!owns()) {
+      return NEVER;
     }
     Duration cut = mine.timing().hard().plus(mine.timing().budget());
     if (elapsed.compareTo(cut) >= 0) {
       move(GuardPhase.CUTTING, GuardPhase.UNCONFIRMED);
     }
+    Duration next = announce(mine);
     work.advance(elapsed);
+    return cell.phase == GuardPhase.CONFIRMED ? least(next, announce(mine)) : next;
   }
 
   private Duration announce(Handover mine) {
     Duration wait = mine.timing().electorWait();
-    Duration never = Duration.ofHours(1);
     if (cell.phase == GuardPhase.CONFIRMED) {
       return announcement.say(guard.machine, "released", mine.duties().released(), wait);
     }
     return cell.phase == GuardPhase.UNCONFIRMED
         ? announcement.say(guard.machine, "unconfirmed", mine.duties().unconfirmed(), wait)
-        : never;
+        : NEVER;
   }
 
   /** Who is first runs the scripts, and the other steals it from one that is dead or late. */
@@ -181,7 +206,7 @@ final class Vigil {
         empty(tree -> tree == Tree.EMERGENCY);
       }
       if (takedown != null) {
-        takedown.stop();
+        takedown.restart();
       }
       return true;
     }
@@ -192,10 +217,6 @@ final class Vigil {
   }
 
   // What taking down needs.
-
-  Duration elapsed() {
-    return guard.machine.now().heldSince(answered);
-  }
 
   @Nullable GuardPhase phase() {
     return cell.phase;
@@ -244,7 +265,7 @@ final class Vigil {
   Runnable run(Guards.Program program, Tree tree, IntConsumer ended) {
     Epoch epoch = what == null ? Epoch.NONE : what.epoch();
     Scripts.Place place = new Scripts.Place(cell.group, tree, epoch);
-    return guard.machine.run(program, place, code -> guard.hear(() -> ended.accept(code)));
+    return guard.machine.run(program, place, code -> guard.reap(() -> ended.accept(code)));
   }
 
   static Duration least(Duration a, Duration b) {
