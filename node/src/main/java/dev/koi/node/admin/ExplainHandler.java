@@ -58,7 +58,7 @@ public final class ExplainHandler implements RequestHandler {
 
   @Override
   public void step(Moment now) {
-    recorder.step(now);
+    recorder.step(now, group -> !cluster.agreed().spec().isDeclared(group));
   }
 
   @Override

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,9 @@ public final class FailoverRecorder {
   private static final Duration LATEST = Duration.ofSeconds(5);
   private static final int MOST_OF_GROUP = 48;
   private static final int MOST_OF_CLUSTER = 128;
+
+  /** The last events of a removed group arrive within this time. */
+  private static final Duration KEPT_AFTER_REMOVAL = Duration.ofMinutes(1);
 
   private static final Set<String> OF_CLUSTER =
       Stream.of(What.LEADER, What.LEADER_LOST, What.DAEMON_GONE, What.SILENT, What.ORDER)
@@ -119,9 +123,17 @@ public final class FailoverRecorder {
     due = now.plus(QUIET).min(since.plus(LATEST));
   }
 
-  public void step(Moment now) {
+  /** Saves when that is due, and then forgets the events of groups that were removed a while ago. */
+  public void step(Moment now, Predicate<GroupName> isRemoved) {
     if (due != null && !now.isBefore(due)) {
       save();
+      Moment recent = now.minus(KEPT_AFTER_REMOVAL);
+      ofGroups
+          .entrySet()
+          .removeIf(
+              events ->
+                  isRemoved.test(events.getKey())
+                      && events.getValue().stream().allMatch(told -> told.at().isBefore(recent)));
     }
     String latest = file.failure();
     if (latest != null && failure == null) {

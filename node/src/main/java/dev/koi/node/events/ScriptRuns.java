@@ -43,6 +43,11 @@ public final class ScriptRuns {
     running.put(new Launch(group, id), new Begun(service, action, now));
   }
 
+  /** The group has left this node, so no event will take the scripts that stopped it. */
+  public void forget(GroupName group) {
+    finished.remove(group);
+  }
+
   /** A script that was not announced with {@link #began} is ignored. */
   public void ended(GroupName group, long id, Ending.Report report, Moment now) {
     Begun begun = running.remove(new Launch(group, id));

@@ -8,6 +8,7 @@ import dev.koi.node.port.GuardWord;
 import dev.koi.node.port.Guards;
 import dev.koi.node.port.Guards.Datagram;
 import dev.koi.node.port.Guards.Handover;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -154,6 +155,31 @@ final class Armoury implements Watchman.Events {
     Slot slot = slots[seats.find(group)];
     if (slot.number != Seats.NONE && slot.holds(epoch)) {
       guards.forEach(g -> g.send(Frame.toGuard('R', slot.number, epoch.number())));
+    }
+  }
+
+  /**
+   * Removes the arm file and the empty cgroups of a group that no longer runs here. Its cell stays, with the
+   * latch. If the group returns meanwhile, a launch makes its cgroup again.
+   */
+  void removeFiles(GroupName group) {
+    Slot slot = slots[seats.find(group)];
+    if (slot.number == Seats.NONE || slot.held != null || slot.next != null) {
+      return;
+    }
+    runDir.resolve("arm." + slot.number).toFile().delete();
+    Path trees = cells.trees();
+    if (trees != null) {
+      removeIfEmpty(trees.resolve(group.text()).toFile());
+    }
+  }
+
+  /** The kernel refuses to remove a cgroup that has a process; the guards try again when they end. */
+  private static void removeIfEmpty(File cgroup) {
+    File[] inner = cgroup.listFiles(File::isDirectory);
+    if (inner != null) {
+      Stream.of(inner).forEach(Armoury::removeIfEmpty);
+      cgroup.delete();
     }
   }
 

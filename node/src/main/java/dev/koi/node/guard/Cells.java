@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The memory that daemon, launcher and guards share: the file {@code cells} in the run folder, whose
@@ -220,6 +221,13 @@ final class Cells {
     memory.asSlice(cellAt(cell), GROUP + GROUP_BYTES).fill((byte) 0);
     MemorySegment.copy(text, 0, memory, ValueLayout.JAVA_BYTE, groupAt(cell), text.length);
     VarHandle.releaseFence();
+  }
+
+  /** The cgroup below which the groups have their trees; null without cgroup v2. */
+  @Nullable Path trees() {
+    return get(Head.MODE) == Head.WITH_CGROUPS
+        ? Path.of(memory.asSlice(TREES, TREES_BYTES).getString(0))
+        : null;
   }
 
   /** All of it. While others store, words from different moments. */

@@ -260,7 +260,9 @@ public final class RealGuards implements Guards, AutoCloseable {
 
   @Override
   public void vacated(GroupName group) {
-    seats.vacate(group);
+    if (seats.vacate(group)) {
+      worker.execute(() -> armoury.removeFiles(group));
+    }
   }
 
   @Override

@@ -50,11 +50,13 @@ public final class Seats {
     return next;
   }
 
-  /** The group's cell may go to another group, unless this one uses it again before. */
-  synchronized void vacate(GroupName group) {
-    if (numbers.containsKey(group)) {
-      vacated.add(group);
-    }
+  /**
+   * The group's cell may go to another group, unless this one uses it again before.
+   *
+   * @return whether it was in use until now
+   */
+  synchronized boolean vacate(GroupName group) {
+    return numbers.containsKey(group) && vacated.add(group);
   }
 
   /** The group's cell, {@link #NONE} if it has none yet. */

@@ -46,6 +46,9 @@ final class MetricsRoute {
 
   private void drain() {
     measurements.drainTo(metrics::record);
+    if (metrics.needsPruning()) {
+      var _ = scrape();
+    }
   }
 
   CompletableFuture<HttpAnswer> scrape() {

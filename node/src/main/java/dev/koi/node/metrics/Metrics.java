@@ -15,9 +15,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The counters and histograms of this process, and the text of a scrape. */
 public final class Metrics {
@@ -30,6 +33,9 @@ public final class Metrics {
 
   /** Few, because there is a histogram for each action of each service. */
   private static final double[] SCRIPT_BUCKETS = {0.025, 0.1, 0.5, 2.5, 10, 60};
+
+  /** Twice what a node can run. */
+  private static final int MAX_TIMED_GROUPS = 512;
 
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final Histogram scripts =
@@ -62,6 +68,7 @@ public final class Metrics {
           "The time without a master in those changes.",
           "group");
   private final SequencedSet<String> countedFailovers = new LinkedHashSet<>();
+  private final Set<String> timedGroups = new HashSet<>();
   private final Instant started = Instant.now();
 
   /** Counts each failover of the history once, when it has ended. */
@@ -84,21 +91,35 @@ public final class Metrics {
 
   public void record(Measurements.Measurement measurement) {
     switch (measurement) {
-      case Measurements.ScriptRun run ->
-          scripts
-              .labelValues(run.group(), run.service(), run.action())
-              .observe(seconds(run.took()));
+      case Measurements.ScriptRun run -> {
+        timedGroups.add(run.group());
+        scripts.labelValues(run.group(), run.service(), run.action()).observe(seconds(run.took()));
+      }
       case Measurements.Commit commit -> commits.observe(seconds(commit.took()));
       case Measurements.Fsync fsync -> fsyncs.observe(seconds(fsync.took()));
       case Measurements.Election _ -> elections.inc();
     }
   }
 
+  /** Whether removed groups have piled up because nobody scrapes. */
+  public boolean needsPruning() {
+    return timedGroups.size() > MAX_TIMED_GROUPS;
+  }
+
+  /** Drops the series of all other groups. */
+  void retain(Set<String> groups) {
+    timedGroups.retainAll(groups);
+    scripts.removeIf(labels -> !groups.contains(labels.getFirst()));
+    failovers.removeIf(labels -> !groups.contains(labels.getFirst()));
+    outages.removeIf(labels -> !groups.contains(labels.getFirst()));
+  }
+
   /** In the Prometheus text format. */
   public byte[] text(String node, StatusView status, List<LeaseView> leases, Instant now) {
+    retain(status.groups().stream().map(group -> group.name()).collect(Collectors.toSet()));
     status.groups().forEach(group -> outages.initLabelValues(group.name()));
     MetricSnapshots.Builder all = MetricSnapshots.builder();
-    registry.scrape().forEach(all::metricSnapshot);
+    snapshots().forEach(all::metricSnapshot);
     new StateGauges(node, status, leases, now).snapshots().forEach(all::metricSnapshot);
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try {
@@ -107,6 +128,10 @@ public final class Metrics {
       throw new UncheckedIOException(e);
     }
     return text.toByteArray();
+  }
+
+  MetricSnapshots snapshots() {
+    return registry.scrape();
   }
 
   private Histogram histogram(String name, String help, double[] buckets, String... labels) {

@@ -17,6 +17,7 @@ final class ScriptLog {
   static final int BURST_BYTES = 128 * 1024;
   static final int BYTES_PER_SECOND = 2 * 1024;
   static final Duration PAUSE = Duration.ofSeconds(10);
+  static final Duration FORGOTTEN_AFTER = Duration.ofHours(1);
 
   /** What time, level and label add to a line. */
   private static final int LINE_OVERHEAD = 64;
@@ -27,6 +28,7 @@ final class ScriptLog {
     /** When it is full again. */
     long fullAt;
 
+    long usedAt;
     boolean paused;
     long resumeAt;
     long skippedBytes;
@@ -90,7 +92,11 @@ final class ScriptLog {
       return;
     }
     long now = nanoTime.getAsLong();
+    if (!buckets.containsKey(label)) { // the labels of removed groups and services never come again
+      buckets.values().removeIf(other -> now - other.usedAt > FORGOTTEN_AFTER.toNanos());
+    }
     Bucket bucket = buckets.computeIfAbsent(label, _ -> new Bucket(now));
+    bucket.usedAt = now;
     // A check prints its report every time, so only a change is logged.
     if (label.endsWith(" status") && line.startsWith("KOI_REPORT")) {
       if (line.equals(bucket.lastReport)) {

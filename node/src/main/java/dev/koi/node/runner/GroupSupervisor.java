@@ -441,6 +441,7 @@ public final class GroupSupervisor {
   private void remove(GroupWorker worker, Moment now) {
     worker.close();
     claims.forget(worker.group());
+    diary.scripts().forget(worker.group());
     workers.remove(worker.group());
     bySerial.remove(worker.serial());
     unsettled.remove(worker);

@@ -83,6 +83,21 @@ class CgroupTreesTest {
     assertThat(trees.resolveSibling(trees.getFileName() + "-guard")).doesNotExist();
   }
 
+  @Test
+  void aGroupThatHasLeftKeepsNeitherCgroupsNorItsArmFile() throws Exception {
+    assumeThat(bench.cells.get(MODE)).as("cgroup v2 can be used here").isEqualTo(1);
+    Path tree = Path.of(trees(), GROUP.text());
+    bench.arm(bench.handover(FIRST, bench.clock.now()));
+    Place place = new Place(GROUP, Tree.BASE, FIRST);
+    scripts.launch(new Launch(1, List.of("/bin/true"), "/", Map.of(), "", place));
+    bench.inbox.await(Event.Ended.class);
+    bench.disarm(FIRST);
+    assertThat(tree).exists();
+    bench.guards.vacated(GROUP);
+    Bench.eventually("its cgroups are gone", () -> !Files.exists(tree));
+    assertThat(bench.runDir.resolve("arm.1")).doesNotExist();
+  }
+
   private String trees() {
     String all = new String(bench.cells.copy(), TREES, 1024, StandardCharsets.UTF_8);
     return all.substring(0, all.indexOf(0));

@@ -44,6 +44,16 @@ class ScriptLogTest {
   }
 
   @Test
+  void aLabelThatIsNoLongerUsedIsForgotten() {
+    byte[] report = "KOI_REPORT up\n".getBytes(StandardCharsets.UTF_8);
+    log.open("old status").add(report);
+    now += ScriptLog.FORGOTTEN_AFTER.toNanos() + 1;
+    log.open("new status").add(report);
+    log.open("old status").add(report);
+    assertThat(lines).hasSize(3);
+  }
+
+  @Test
   void theReportOfAStatusIsLoggedWhenItChanges() {
     for (String text : List.of("up", "up", "busy", "up")) {
       log.open("db status").add(("KOI_REPORT " + text + "\n").getBytes(StandardCharsets.UTF_8));

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.koi.node.metrics;
+
+import org.jspecify.annotations.NullMarked;
