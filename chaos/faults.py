@@ -3,8 +3,8 @@
 import dataclasses
 import random
 
-# What a kind of fault may need: named groups that run, or a cluster that is still at feature level 1.
-GROUPS, LEVEL_1 = "--groups", "--upgrade"
+# What a kind of fault may need: named groups that run, a cluster that is still at feature level 1, or etcd.
+GROUPS, LEVEL_1, ETCD = "--groups", "--upgrade", "--etcd"
 
 
 @dataclasses.dataclass(frozen=True)

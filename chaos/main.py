@@ -12,7 +12,8 @@ import unittest
 import stage as scene  # first: it makes the modules of test/cluster known
 import table
 from case import lacking
-from faults import GROUPS, KINDS, LEVEL_1, plan
+from etcd_members import missing_programs
+from faults import ETCD, GROUPS, KINDS, LEVEL_1, plan
 from layout import MAX_GROUPS
 from oracle import Oracle
 from versions import release
@@ -20,6 +21,7 @@ from versions import release
 import blows  # noqa: F401 (registers kinds of faults, as the next ones do)
 import cables  # noqa: F401
 import disks  # noqa: F401
+import etcd_faults  # noqa: F401
 import orders  # noqa: F401
 import group_faults as groups
 import soak
@@ -56,10 +58,14 @@ def options():
                              "reconfiguration and faults that four daemons survive; their memory, "
                              "descriptors, threads, children, cgroups and disk must stay flat")
     parser.add_argument("--seed", type=int, help="repeats the faults of a run (default: drawn, and printed)")
-    parser.add_argument("--profile", choices=("fast", "normal"), help="default: fast; --soak: normal")
+    parser.add_argument("--profile", choices=("fast", "normal"),
+                        help="default: fast; --soak, --etcd: normal")
     parser.add_argument("--nodes", type=int, choices=range(2, 10), metavar="N",
                         help="2 to 9 (default: 3)")
     parser.add_argument("--store", action="store_true", help="with a replicated store: Raft instead of Bully")
+    parser.add_argument("--etcd", action="store_true",
+                        help="with the store in three members of etcd, which get faults too; a client "
+                             "writes and checks keys")
     parser.add_argument("--groups", type=int, choices=range(1, MAX_GROUPS + 1), metavar="N",
                         help=f"default and N - 1 named groups, 1 to {MAX_GROUPS} (default: 1)")
     parser.add_argument("--upgrade", action="store_true",
@@ -84,17 +90,22 @@ def options():
     if chosen.soak and (chosen.upgrade or chosen.only or chosen.nodes or chosen.groups == 1
                         or chosen.guard == "off"):
         parser.error("--soak excludes --upgrade, --only, --nodes, --groups 1 and --guard off")
+    if chosen.etcd and chosen.upgrade:
+        parser.error("--etcd excludes --upgrade: the first release cannot use etcd")
+    if chosen.etcd and chosen.profile is None:
+        chosen.profile = "normal"
     for name, value in (SOAK_DEFAULTS if chosen.soak else DEFAULTS).items():
         if getattr(chosen, name) is None:
             setattr(chosen, name, value)
-    chosen.store |= chosen.soak
+    chosen.store |= chosen.soak or chosen.etcd
     chosen.electors = soak_rounds.ELECTORS if chosen.soak else chosen.nodes
     if not 0 < chosen.shortest <= chosen.longest:
         parser.error("--shortest is above --longest, or not above 0")
     if chosen.minutes <= 0:
         parser.error("--minutes is not above 0")
     for name in chosen.only or ():
-        if not {GROUPS: chosen.groups > 1, LEVEL_1: chosen.upgrade, None: True}[KINDS[name].needs]:
+        given = {GROUPS: chosen.groups > 1, LEVEL_1: chosen.upgrade, ETCD: chosen.etcd, None: True}
+        if not given[KINDS[name].needs]:
             parser.error(f"--only {name} needs {KINDS[name].needs}")
     if not kinds_of(chosen, at_level_1=False) or not kinds_of(chosen, at_level_1=chosen.upgrade):
         parser.error("--only leaves no kind of fault for one half of a run with --upgrade")
@@ -102,7 +113,8 @@ def options():
 
 
 def kinds_of(chosen, at_level_1):
-    possible = {None: True, LEVEL_1: at_level_1, GROUPS: chosen.groups > 1 and not at_level_1}
+    possible = {None: True, LEVEL_1: at_level_1, GROUPS: chosen.groups > 1 and not at_level_1,
+                ETCD: chosen.etcd}
     return [each for each in KINDS.values()
             if possible[each.needs] and (not chosen.only or each.name in chosen.only)]
 
@@ -115,6 +127,8 @@ class Run:
 
     def all(self):
         self.bounds = {group: bound + self.chosen.slack for group, bound in self.stage.promised().items()}
+        if self.stage.etcd:
+            self.stage.etcd.start()
         for name in self.stage.names:
             self.stage.start(name)
         self.stage.settle(SETTLE_SECONDS)
@@ -123,7 +137,9 @@ class Run:
         writer, reader = Writer(self.stage), Reader(self.stage)
         if self.chosen.soak:
             self.soak, self.clients = soak.Soak(self.stage), [writer, reader]
-            self.stage.writers = 1
+        elif self.chosen.etcd:
+            self.clients = [writer]
+        self.stage.writers = 1 if self.clients else 0
         for client in self.clients:
             client.thread.start()
         while time.monotonic() - self.begin < self.chosen.minutes * 60 or self.stage.is_at_level_1():
@@ -156,7 +172,7 @@ class Run:
         self.oracle.gaps()
 
     def kinds(self, dice):
-        """What the next round draws from. Four rounds of ten are kept for groups and upgrades."""
+        """What the next round draws from. Four rounds of ten are kept for groups, upgrades and etcd."""
         at_level_1 = self.stage.is_at_level_1()
         if at_level_1 and time.monotonic() - self.begin > self.chosen.minutes * 30:
             return [groups.FINALIZE]
@@ -166,7 +182,7 @@ class Run:
 
     def round(self, dice):
         if self.soak:
-            planned = soak_rounds.plan(dice, self.stage, [])
+            planned = soak_rounds.plan(dice, self.stage)
         else:
             planned = plan(dice, self.stage, self.kinds(dice), (self.chosen.shortest, self.chosen.longest))
         heals, draws = [], [draw for _, draw in planned]
@@ -253,7 +269,7 @@ class Run:
         chosen = self.chosen
         return {"seconds": time.monotonic() - getattr(self, "begin", time.monotonic()), "seed": chosen.seed,
                 "nodes": chosen.nodes, "profile": chosen.profile, "store": chosen.store,
-                "groups": chosen.groups, "upgrade": chosen.upgrade,
+                "groups": chosen.groups, "upgrade": chosen.upgrade, "etcd": chosen.etcd,
                 "cgroups": self.stage.cgroup is not None,
                 "violations": len(self.violations),
                 "clients": {name: count for each in self.clients for name, count in each.counts.items()},
@@ -271,8 +287,8 @@ class Run:
         return "\n\n".join(parts)
 
 
-def cannot():
-    reason = lacking()
+def cannot(chosen):
+    reason = lacking() or (missing_programs() if chosen.etcd else None)
     return reason or ("missing: cc" if shutil.which("cc") is None else None)
 
 
@@ -280,7 +296,7 @@ def main():
     # Ignored where a shell began us in the background.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     chosen = options()
-    if (reason := cannot()) is not None:
+    if (reason := cannot(chosen)) is not None:
         print(f"chaos: cannot run here: {reason}", file=sys.stderr)
         return CANNOT
     if chosen.seed is None:
@@ -296,7 +312,7 @@ def main():
     try:
         try:
             run.all()
-        except scene.Broken as broken:
+        except (scene.Broken, scene.demo.Failure) as broken:
             run.violations.append(str(broken))
             print(f"VIOLATION: {broken}", file=sys.stderr)
         bad = bool(run.violations)

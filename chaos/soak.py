@@ -10,8 +10,7 @@ from soak_rounds import RESTARTED_NODE
 from stage import Broken, Stage
 from workload import HTTP_PORT
 
-# Several snapshots in each quarter of a run, so that the lowest sample is a trough of the journal.
-SETTINGS = f'store {{\n  snapshot_period 1000\n}}\napi {{\n  listen "127.0.0.1:{HTTP_PORT}"\n}}\n'
+SETTINGS = f'api {{\n  listen "127.0.0.1:{HTTP_PORT}"\n}}\n'
 HEAP_SAMPLES = 12
 # Between two rounds: it keeps a soak light enough to run beside other work.
 REST_SECONDS = 4.0

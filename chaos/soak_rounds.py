@@ -8,7 +8,7 @@ import random
 import shutil
 import signal
 
-from faults import KINDS, Draw, Kind, aim, lasting
+from faults import ETCD, KINDS, Draw, Kind, aim, lasting
 from group_faults import Repairs, another_node, named_group, wait_until
 from layout import Section, folder_of
 from stage import Stage
@@ -114,9 +114,10 @@ ORDERS = (
 )
 
 
-def plan(dice: random.Random, stage: Stage, more_faults: list[Kind]) -> list[tuple[Kind, Draw]]:
+def plan(dice: random.Random, stage: Stage) -> list[tuple[Kind, Draw]]:
     draw = Draw(aim(dice, stage), lasting(dice, stage.options.shortest, stage.options.longest), dice)
-    fault = dice.choice([*(KINDS[name] for name in FAULTS), *more_faults])
+    of_etcd = [each for each in KINDS.values() if each.needs == ETCD and stage.etcd]
+    fault = dice.choice([*(KINDS[name] for name in FAULTS), *of_etcd])
     weights = [weight for _, weight in ORDERS]
     chosen = dice.choices([*(each for each, _ in ORDERS), fault], [*weights, 100 - sum(weights)])[0]
     if chosen is not fault:

@@ -17,6 +17,7 @@ sys.path.insert(0, str(HERE.parent / "test/cluster"))
 
 import cgroups
 from case import configuration  # noqa: E402 (found by the line above)
+from etcd_site import EtcdSite  # noqa: E402
 from layout import DEFAULT, Layout, folder_of  # noqa: E402
 from machines import AT_REST, ROOT, Site, demo, only_late  # noqa: E402
 from oracle import Log  # noqa: E402
@@ -65,7 +66,7 @@ class Stage:
         # Each client that writes may have one entry under way, which a healthy member still lacks.
         self.writers = 0
         self.hanging, self.unpromised = set(), set()
-        self.cgroup = self.diary = self.pulse = None
+        self.cgroup = self.diary = self.pulse = self.etcd = None
         self.site = Site([])
         atexit.register(self.close)
         self.site.machines = {name: VersionedMachine(self.site, name) for name in self.names}
@@ -78,6 +79,8 @@ class Stage:
             self.site.environment["KOI_TEST_CGROUP"] = self.cgroup.name
         self._compile()
         self.pulse = Pulse(self.folder / "pulse", self.folder / "stalls.log")
+        if options.etcd:
+            self.etcd = EtcdSite(network=self.site.network, switch=LAN)
         self.addresses = {name: f"10.9.0.{number}" for number, name in enumerate(self.names, 1)}
         for name, address in self.addresses.items():
             self.site.network.connect(name, LAN, address + "/24")
@@ -114,7 +117,14 @@ class Stage:
             "runner true" + ("\n  guard off" if self.options.guard == "off" else "")
             + ("" if name in self.electors else "\n  elector false"),
             f'electors "{", ".join(self.electors)}"' if store else f"quorum {len(self.names) // 2 + 1}",
-            REST.format(profile=profile) + self.settings)
+            REST.format(profile=profile) + self.settings + self._store_section())
+
+    def _store_section(self):
+        # Several snapshots in each quarter of a soak, so that its lowest sample is a trough of the journal.
+        period = 1000 if self.options.soak else None
+        if self.etcd:
+            return self.etcd.section(snapshot_period=period)
+        return f"store {{\n  snapshot_period {period}\n}}\n" if period else ""
 
     def add_services(self, machine, group):
         folder = machine.folder / "etc" / folder_of(group) / "1-chaos"
@@ -234,7 +244,7 @@ class Stage:
             guards = [found[f"guard {number}"] for number in (0, 1)]
             if self.options.guard == "on" and not all(len(pids) == 1 for pids in guards):
                 return self._lacks(f"{name} has not its two guards")
-        if self.options.store and not self._votes():
+        if self.options.store and not self.etcd and not self._votes():
             return self._lacks("not all are members that vote and have everything")
         return masters
 
@@ -308,6 +318,9 @@ class Stage:
                 shutil.copy(machine.log, kept / f"{name}.log")
             for guard in (machine.folder / "run").glob("guard-*"):
                 shutil.copy(guard, kept / f"{name}.{guard.name}")
+        for member in self.etcd.members if self.etcd else ():
+            if member.log.exists():
+                shutil.copy(member.log, kept / f"{member.name}.log")
         return kept
 
     def close(self):
@@ -319,6 +332,8 @@ class Stage:
         if self.pulse:
             self.pulse.end()
         demo.kill_marked(self.folder)
+        if self.etcd:
+            self.etcd.remove()
         if self.diary:
             self.diary.close()
         for machine in self.site.machines.values():

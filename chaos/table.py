@@ -66,8 +66,9 @@ def text(rounds, summary):
             name, *(row[key] for key in columns[:6]), *times))
     lines += LEGEND
     store, cgroups = ("with" if summary[key] else "without" for key in ("store", "cgroups"))
+    store += " etcd" if summary.get("etcd") else " a store"
     lines.append(f"{summary['seconds']:.0f} s with seed {summary['seed']}, {summary['nodes']} nodes, profile "
-                 f"{summary['profile']}, {store} a store, {cgroups} cgroups:")
+                 f"{summary['profile']}, {store}, {cgroups} cgroups:")
     groups = f"{summary['groups']} groups, " if summary["groups"] > 1 else ""
     lines.append(f"{groups}{len(rounds)} rounds, {figures(rounds)['overlaps']} overlaps, "
                  f"{summary['violations']} violations")

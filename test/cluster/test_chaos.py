@@ -4,6 +4,7 @@ KOI_CHAOS_SECONDS says how long that run is (default 180), KOI_CHAOS_SEED which 
 time, for a test must not fail by what it happened to draw. New seeds are what bin/chaos is for.
 """
 
+import contextlib
 import os
 import re
 import signal
@@ -13,6 +14,7 @@ import unittest
 from pathlib import Path
 
 from case import lacking
+from etcd_site import lacking as etcd_lacking
 from machines import ROOT, demo
 from network import Network
 from versions import release
@@ -198,6 +200,34 @@ class RunTest(RootCase):
         said = self.ended(self.chaos(*words), 0)
         self.assertRegex(said, r"(?m)^finalize +1 ")
         print(said, file=sys.stderr)
+
+    def test_faults_of_etcd_make_no_second_master_and_lose_no_write(self):
+        if (reason := etcd_lacking()) is not None:
+            self.skipTest(reason)
+        words = ("--etcd", "--groups", 2, "--seed", SEED, "--minutes", SECONDS / 120, "--longest", 4)
+        said = self.ended(self.chaos(*words), 0)
+        self.assertRegex(said, r"(?m)^ +\d+ .*-etcd")
+        self.assertRegex(said, r"Answered: .*\d+ checked reads")
+        print(said, file=sys.stderr)
+
+    def test_a_short_soak_finds_the_leak_that_is_planted_and_no_other(self):
+        process = self.chaos("--soak", "--seed", SEED, "--minutes", SECONDS / 60, "--longest", 2)
+        said = process.stdout.readline()
+        while "chaos: seed" not in said:
+            said += process.stdout.readline()
+        run_folder = Path(said.split()[-1]) / "d/run"
+        for line in process.stdout:
+            said += line
+            if re.match(r" *\d+ \S+ [a-e] +[\d.]+ s ", line):
+                with contextlib.suppress(FileNotFoundError), open(run_folder / "leak", "ab") as leak:
+                    leak.write(b"x" * 100_000)  # the folder is gone after the last round
+        process.communicate()
+        self.assertEqual(1, process.returncode, said)
+        self.assert_nothing_is_left(said, process.pid)
+        kept = re.search(r"the logs are in (\S+);", said)[1]
+        self.addCleanup(subprocess.run, ["rm", "-r", kept], check=True)
+        self.assertEqual(["run folder of d (node)"], re.findall(r"(?m)^chaos: (.*) grew from", said), said)
+        self.assertIn("0 overlaps, 1 violations", said)
 
     def test_without_guards_it_finds_two_masters_and_keeps_the_logs(self):
         # A seed whose first fault hits the master.
