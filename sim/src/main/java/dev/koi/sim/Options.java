@@ -54,6 +54,7 @@ record Options(
                          edge, edge-stored, refounded: services go down at the last instant of their lease;
                          instants, ambushes: the same, each play led to one critical instant, of a lease
                          or for the guards; groups: several groups, which are moved and changed;
+                         runners: the same, mostly on nodes that are no electors;
                          replicas: clients write to a replicated service
         --store          the replicated store alone: members, their disks, and clients that read and write
         --hashes         print the trace hash of every seed

@@ -154,6 +154,8 @@ record Shape(
     AMBUSHES,
     /** Several groups with guards, which are moved, changed and removed; some worlds are upgraded. */
     GROUPS,
+    /** The same with a store, and most masters on runners that are no electors. */
+    RUNNERS,
     /** Clients write to a replicated service, whose replicas lag, diverge and lose their data. */
     REPLICAS,
     /** Daemons hand over to successors that come in time, late and never. */
@@ -186,6 +188,7 @@ record Shape(
       case INSTANTS -> Edge.steered(Edge.Plot.INSTANTS, chance);
       case AMBUSHES -> Edge.steered(Edge.Plot.AMBUSHES, chance);
       case GROUPS -> groups(chance);
+      case RUNNERS -> runners(chance);
       case REPLICAS -> ReplicaShape.draw(chance);
       case HANDOVERS -> HandoverPlay.shape(chance);
     };
@@ -326,7 +329,21 @@ record Shape(
 
   private static Shape groups(Chance chance) {
     Shape any = general(chance);
-    Shape one = any.withMajority(chance.once(0.6)).withGuards(withTheirs(any.faults, chance), chance);
+    return withGroups(any.withMajority(chance.once(0.6)), chance);
+  }
+
+  private static Shape runners(Chance chance) {
+    int electors = chance.once(0.8) ? 3 : 1;
+    List<Machine> machines = new ArrayList<>();
+    for (int i = 0; i < NAMES.size(); i++) {
+      boolean runner = i >= electors || chance.once(0.2);
+      machines.add(new Machine(NAMES.get(i), i < electors, runner, 0, drift(chance)));
+    }
+    return withGroups(general(chance).withMachines(machines).stored(), chance);
+  }
+
+  private static Shape withGroups(Shape any, Chance chance) {
+    Shape one = any.withGuards(withTheirs(any.faults, chance), chance);
     Groups groups = new Groups(GroupLayout.draw(one, chance), chance.once(0.3));
     return new Shape(
         one.machines, one.quorum, one.profile, one.networks, one.named, one.services, one.bounded, one.store,

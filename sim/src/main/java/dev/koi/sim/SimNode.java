@@ -63,6 +63,9 @@ final class SimNode {
   /** Its last daemon died in maintenance: what an earlier one left is nobody's business until the next. */
   private boolean rested;
 
+  /** The nodes for which its daemon last wanted the priorities of a package. */
+  Set<NodeName> askedForPriorities = Set.of();
+
   SimNode(Scene scene, int index, SimNetwork network, Program.Maker maker, Chance chance) {
     this.scene = scene;
     this.index = index;
@@ -229,6 +232,7 @@ final class SimNode {
 
       @Override
       public void readPackage(long ticket, GroupName group, String folder, Set<NodeName> nodes) {
+        askedForPriorities = nodes;
         Event none = new Event.PackageRead(ticket, group, null, "no control scripts are simulated", true);
         scene.timeline().after(0, () -> daemon.deliver(none));
       }

@@ -8,6 +8,7 @@ import dev.koi.core.message.Claim;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.StateSync;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
 import dev.koi.node.daemon.Inspection;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
@@ -96,16 +97,17 @@ class RunnerTrafficTest {
       await(world, () -> leader(world) != null);
       SimNode next = requireNonNull(leader(world));
       world.pass(Duration.ofMillis(20));
+      List<Long> pushes =
+          tap.of(Message.Heartbeat.class).stream()
+              .filter(sent -> sent.from().equals(next.name()))
+              .map(sent -> ((Message.Heartbeat) sent.message()).pulse())
+              .toList();
       for (SimNode runner : runners(world)) {
         assertThat(tap.sent)
             .as("%s echoes the new leader", runner.name())
             .filteredOn(sent -> sent.from().equals(runner.name()))
-            .anyMatch(
-                sent ->
-                    sent.to().equals(world.address(next.index()))
-                        && sent.message() instanceof Message.Heartbeat poll
-                        && poll.claim().equals(follower(world).inspect().claim())
-                        && poll.echo() != 0);
+            .filteredOn(sent -> sent.to().equals(world.address(next.index())))
+            .anyMatch(sent -> echoes(sent.message(), pushes));
       }
       old.powerOn();
       old.startDaemon();
@@ -148,8 +150,60 @@ class RunnerTrafficTest {
     world.pass(Duration.ofSeconds(3));
 
     assertThat(world.master().name()).isEqualTo("d");
-    assertThat(cluster.ask(Request.about(Command.CONFIRM_DEAD, "d")).message())
+    Request dead =
+        new Request(1, Command.CONFIRM_DEAD, "d", null, "it burnt", false, false, 0, null, null, null, null);
+    assertThat(cluster.ask(dead).message())
         .contains("is heard by");
+  }
+
+  @Test
+  @Tag("slow")
+  void leaseRoundsShareTheDatagramsOfHeartbeats() {
+    GroupCluster cluster = cluster(4);
+    for (SimNode holder : List.of(requireNonNull(leader(cluster.world)), follower(cluster.world), cluster.node("d"))) {
+      cluster.move("default", holder.name());
+      cluster.world.pass(Duration.ofSeconds(1));
+      tap.clear();
+      cluster.world.pass(Duration.ofMillis(1_500));
+
+      assertThat(tap.of(Message.Pulse.class))
+          .as(holder.name())
+          .filteredOn(sent -> !((Message.Pulse) sent.message()).letters().isEmpty())
+          .hasSizeGreaterThan(20);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aRunnerAsksAControlScriptForThePrioritiesOfRunnersThatItDoesNotHear() {
+    GroupCluster cluster = cluster(5);
+    cluster.await(cluster.send("d", Request.ofGroup(Command.PACKAGE_INIT, "web", null)));
+
+    assertThat(cluster.node("d").askedForPriorities)
+        .extracting(NodeName::text)
+        .containsExactlyInAnyOrder("a", "b", "c", "d", "e");
+  }
+
+  @Test
+  @Tag("slow")
+  void aRunnerBroadcastsWhileItHearsANodeOfLevelOne() {
+    GroupCluster cluster = cluster(5);
+    cluster.world.configures = settings -> settings.supporting(1);
+    cluster.restart("e");
+    tap.clear();
+    cluster.world.pass(Duration.ofSeconds(1));
+    assertThat(datagramsFromTo(cluster, "d", "e")).isGreaterThan(8);
+
+    cluster.world.configures = settings -> settings;
+    cluster.restart("e");
+    tap.clear();
+    cluster.world.pass(Duration.ofSeconds(1));
+    assertThat(datagramsFromTo(cluster, "d", "e")).isZero();
+  }
+
+  private long datagramsFromTo(GroupCluster cluster, String from, String to) {
+    var address = cluster.world.address(cluster.node(to).index());
+    return tap.datagrams.stream().filter(sent -> sent.from().equals(from) && sent.to().equals(address)).count();
   }
 
   private Rate idle(int nodes) {
@@ -173,6 +227,11 @@ class RunnerTrafficTest {
     cluster.move("default", requireNonNull(leader(cluster.world)).name());
     cluster.world.pass(Duration.ofMillis(500));
     return cluster;
+  }
+
+  private static boolean echoes(Message message, List<Long> pulses) {
+    return (message instanceof Message.Heartbeat whole && pulses.contains(whole.echo()))
+        || (message instanceof Message.Pulse pulse && pulses.contains(pulse.echo()));
   }
 
   private static StatusView status(GroupCluster cluster, String node) {

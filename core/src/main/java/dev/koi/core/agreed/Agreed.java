@@ -109,6 +109,16 @@ public record Agreed(
     return false;
   }
 
+  /** Whether no other node holds a group. */
+  public boolean isOnlyHolder(NodeId node) {
+    for (GroupState group : groups.values()) {
+      if (group.holder() != null && !group.isHeldBy(node)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Whether there is a group that nobody holds. */
   public boolean isVacant() {
     for (GroupState group : groups.values()) {

@@ -100,7 +100,7 @@ public sealed interface Message {
       List<Duration> ages = new ArrayList<>(promises.size());
       promises.forEach(promise -> ages.add(promise.age()));
       long start = card.incarnation().start();
-      return new Pulse(start, base.pulse, pulse, echo, mute, card.uptime(), ages, interval);
+      return new Pulse(start, base.pulse, pulse, echo, mute, card.uptime(), ages, interval, List.of());
     }
 
     /** The heartbeat that a pulse stands for; null if it does not repeat this one. */
@@ -141,6 +141,7 @@ public sealed interface Message {
    * @param pulse of the heartbeat that this one stands for
    * @param ages of the promises of {@code base}, in their order
    * @param interval see {@link Heartbeat#interval}
+   * @param letters that were sent at the same moment, and share its datagram; each names its receiver
    */
   record Pulse(
       long start,
@@ -150,17 +151,24 @@ public sealed interface Message {
       Duration mute,
       Duration uptime,
       List<Duration> ages,
-      Duration interval)
+      Duration interval,
+      List<Letter> letters)
       implements Message {
 
     public Pulse {
       ages = List.copyOf(ages);
+      letters = List.copyOf(letters);
     }
 
     /** One that is broadcast. */
     public Pulse(
         long start, long base, long pulse, long echo, Duration mute, Duration uptime, List<Duration> ages) {
-      this(start, base, pulse, echo, mute, uptime, ages, Duration.ZERO);
+      this(start, base, pulse, echo, mute, uptime, ages, Duration.ZERO, List.of());
+    }
+
+    /** The same with these {@link #letters}. */
+    public Pulse carrying(List<Letter> others) {
+      return new Pulse(start, base, pulse, echo, mute, uptime, ages, interval, others);
     }
   }
 

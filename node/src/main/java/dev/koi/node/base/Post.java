@@ -27,6 +27,7 @@ public final class Post {
   private final Datagrams datagrams;
   private final Queue<Message> toSelf = new ArrayDeque<>();
   private final RenewalBatcher batcher = new RenewalBatcher();
+  private final PulseCarrier carrier = new PulseCarrier();
 
   public Post(NodeId self, Links links, Datagrams datagrams) {
     this.self = self;
@@ -36,9 +37,36 @@ public final class Post {
 
   /** Renewals of named groups and their answers wait for {@link #flush}. */
   public void to(NodeId node, Message message, Moment now) {
-    if (!batcher.add(node, message)) {
+    if (!batcher.add(node, message) && !carries(node, message, now)) {
       deliver(node, message, now);
     }
+  }
+
+  /** A pulse is about to leave: it and small letters wait for {@link #release}, and share a datagram. */
+  public void gather() {
+    carrier.open();
+  }
+
+  /** Sends what was gathered. Call it before the event ends. */
+  public void release(Moment now) {
+    if (!carrier.isOpen()) {
+      return;
+    }
+    for (PulseCarrier.Outgoing out : carrier.drain()) {
+      if (out.to() == null) {
+        toOthers(out.message(), now);
+      } else {
+        deliver(out.to(), out.message(), now);
+      }
+    }
+  }
+
+  private boolean carries(@Nullable NodeId node, Message message, Moment now) {
+    boolean taken = carrier.add(node, message);
+    if (!taken && carrier.precedes(message)) {
+      release(now);
+    }
+    return taken;
   }
 
   /** Sends the batches that have been collected. Call it before the event ends. */
@@ -72,7 +100,9 @@ public final class Post {
 
   /** To everyone but oneself and polled peers, also to addresses where nobody was heard yet. */
   public void toOthers(Message message, Moment now) {
-    send(links.broadcast(MessageCodec.encode(message), now));
+    if (!carries(null, message, now)) {
+      send(links.broadcast(MessageCodec.encode(message), now));
+    }
   }
 
   public void send(List<Packet> packets) {

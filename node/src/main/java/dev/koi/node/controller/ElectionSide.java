@@ -37,6 +37,7 @@ import dev.koi.node.membership.ReportAssembler;
 import dev.koi.node.membership.StateReplication;
 import dev.koi.node.quorum.Agreement;
 import dev.koi.node.quorum.MetadataLog;
+import dev.koi.wire.config.Configuration;
 import dev.koi.wire.datagram.MalformedMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -210,9 +211,44 @@ public final class ElectionSide {
       store.leaderHeard(heartbeat.seat(), leading.term(), now);
       if (from.equals(leader())) {
         heartbeats.leaderHeard(now);
+        if (heartbeats.isDueAtOnce()) {
+          gatherLetters();
+        }
       }
     }
     return news || heartbeats.isDueAtOnce();
+  }
+
+  /** A RENEW arrived; returns whether a heartbeat is now due, which will carry its round. */
+  public boolean renewalArrived(Moment now) {
+    boolean due = leads() && carriesLetters() && heartbeats.renewalArrived(now);
+    if (due) {
+      post.gather();
+    }
+    return due;
+  }
+
+  /**
+   * Whether renewals that are due soon leave now, with this node's heartbeat. Not those of a follower that is
+   * the only holder: just after the leader's heartbeat, their round would need datagrams of its own.
+   */
+  public boolean renewsEarly(Moment now) {
+    return beats(now) && (leads() || !carriesLetters() || !agreed().isOnlyHolder(self.id()));
+  }
+
+  private void gatherLetters() {
+    if (carriesLetters()) {
+      post.gather();
+    }
+  }
+
+  /** Whether pulses may carry Raft's letters: at level 2 every member reads them there. */
+  private boolean carriesLetters() {
+    Configuration.Cluster cluster = self.configuration().cluster();
+    return self.isElector()
+        && cluster.hasStore()
+        && cluster.etcd() == null
+        && agreed().level() >= FeatureLevel.GROUPS;
   }
 
   /** Whether what is agreed comes from a leader that is there: itself, or one that it hears. */
@@ -406,6 +442,7 @@ public final class ElectionSide {
     ChangeHistory history = leads() ? store.leadersHistory() : null;
     replication.announce(agreed(), history, now);
     Heartbeat heartbeat = compose(now);
+    gatherLetters();
     heartbeats.send(heartbeat, agreed().revision(), leader(), now);
     if (self.isElector()) {
       responder.sent(heartbeat, agreed(), history, now);

@@ -329,6 +329,7 @@ public final class Daemon implements Handler {
         watchmen.dismiss();
       }
     }
+    post.release(now);
     duties = news || mail.heardOthers() || !isOfStore(event) ? null : duties;
     memory.flush(now);
     if (begun && !deferred) {
@@ -581,7 +582,7 @@ public final class Daemon implements Handler {
       } else {
         runner.leaderLost();
       }
-      runner.step(now, election.leader(), heard(), election.beats(now));
+      runner.step(now, election.leader(), heard(), election.renewsEarly(now));
       reporting.current(runner, now);
     } while ((changeCount() != changes || post.hasMailForSelf() != hadMail) && ++turns < MOST_TURNS);
     health.step(now);

@@ -94,6 +94,9 @@ final class Mail {
       if (message instanceof StateSync sync) {
         return election.stateSync(from, sync, now);
       }
+      if (message instanceof Message.Pulse pulse && !pulse.letters().isEmpty()) {
+        return withLetters(from, pulse, now);
+      }
       return message instanceof Message.Letter letter
           ? store.received(from, letter, now)
           : take(from, message, now);
@@ -101,6 +104,17 @@ final class Mail {
       reporting.malformed(from, e);
       return false;
     }
+  }
+
+  /** As if each had come in a datagram of its own. The store ignores a letter to another member. */
+  private boolean withLetters(NodeId from, Message.Pulse pulse, Moment now) throws MalformedMessage {
+    boolean news = take(from, pulse, now);
+    if (!election.isGone(from)) {
+      for (Message.Letter letter : pulse.letters()) {
+        news |= store.received(from, letter, now);
+      }
+    }
+    return news;
   }
 
   /** A whole heartbeat, or what asks for one: the first of a new run may be lost. */
@@ -191,12 +205,12 @@ final class Mail {
         news = false;
       }
       case Message.Renew r -> {
+        news = election.renewalArrived(now);
         leases.renew(election, from, List.of(r), now);
-        news = false;
       }
       case Message.RenewalBatch batch -> {
+        news = election.renewalArrived(now);
         leases.renew(election, from, batch.entries(), now);
-        news = false;
       }
       case Message.LeaseBatch batch -> {
         news = false;

@@ -35,6 +35,9 @@ public final class HeartbeatManager {
   private boolean dueNow;
   private boolean sentToLeaderOnly;
 
+  /** When the holder whose RENEW brought a heartbeat forward will renew again. */
+  private @Nullable Moment renewalDue;
+
   public HeartbeatManager(Self self, Post post, PeerTracker peers) {
     this.self = self;
     this.post = post;
@@ -92,6 +95,28 @@ public final class HeartbeatManager {
     dueNow |= age.plus(age).compareTo(self.heartbeat()) >= 0;
   }
 
+  /**
+   * A RENEW arrived at the leader. Once per renewal interval the next heartbeat leaves at once, with the
+   * quorum round, so that the heartbeats fall into step with the holder's renewals.
+   *
+   * @return whether it does now
+   */
+  public boolean renewalArrived(Moment now) {
+    Duration renew = self.configuration().time().lease().renew();
+    boolean early = renewalDue != null && now.plus(slack()).plus(slack()).isBefore(renewalDue);
+    boolean justSent = now.since(sentAt).compareTo(slack()) < 0;
+    if (early || justSent || renew.compareTo(self.heartbeat().multipliedBy(2)) < 0) {
+      return false;
+    }
+    renewalDue = now.plus(renew);
+    dueNow = true;
+    return true;
+  }
+
+  private Duration slack() {
+    return self.heartbeat().dividedBy(8);
+  }
+
   public void sendAtOnce() {
     dueNow = true;
   }
@@ -117,6 +142,12 @@ public final class HeartbeatManager {
   public Duration interval(@Nullable NodeId leader, Moment now) {
     long nanos = self.heartbeat().toNanos();
     boolean follows = !self.id().equals(leader) && peers.leading(leader, now) != null;
+    if (!follows && renewalDue != null) {
+      // A heartbeat that is due with a RENEW gives that a moment to arrive.
+      long apart = renewalDue.monotonic() - sentAt.monotonic() - nanos;
+      long slack = slack().toNanos();
+      nanos += Math.abs(apart) <= slack ? apart + slack : 0;
+    }
     return Duration.ofNanos(follows ? nanos * 5 / 4 : nanos);
   }
 

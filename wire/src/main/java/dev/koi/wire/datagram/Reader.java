@@ -1,5 +1,6 @@
 package dev.koi.wire.datagram;
 
+import com.google.protobuf.ByteString;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.lease.Arming;
 import dev.koi.core.lease.GroupClass;
@@ -69,7 +70,7 @@ final class Reader {
       case POSITION_REQUEST -> PositionMessages.read(envelope.getPositionRequest());
       case POSITION_REPLY -> PositionMessages.read(envelope.getPositionReply());
       case FAREWELL -> farewell(envelope.getFarewell());
-      case LETTER -> new Message.Letter(Bytes.wrap(envelope.getLetter().toByteArray()));
+      case LETTER -> letter(envelope.getLetter());
       case KIND_NOT_SET -> throw new UnknownMessageKind("no kind that this version knows");
     };
   }
@@ -122,7 +123,12 @@ final class Reader {
         Fields.duration(p.getMuteNanos()),
         Fields.duration(p.getUptimeNanos()),
         ages,
-        Fields.duration(p.getIntervalNanos()));
+        Fields.duration(p.getIntervalNanos()),
+        p.getLettersList().stream().map(Reader::letter).toList());
+  }
+
+  private static Message.Letter letter(ByteString bytes) {
+    return new Message.Letter(Bytes.wrap(bytes.toByteArray()));
   }
 
   static Message.Report report(Proto.Report p) {

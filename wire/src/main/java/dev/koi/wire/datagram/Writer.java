@@ -127,6 +127,9 @@ final class Writer {
     for (Duration age : m.ages()) {
       b.addAgeNanos(Fields.nanos(age));
     }
+    for (Message.Letter letter : m.letters()) {
+      b.addLetters(UnsafeByteOperations.unsafeWrap(letter.envelope().toArray()));
+    }
     return b.build();
   }
 

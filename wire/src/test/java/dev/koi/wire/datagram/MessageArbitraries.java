@@ -58,6 +58,15 @@ final class MessageArbitraries {
     return Arbitraries.oneOf(
         List.of(
             heartbeats(),
+            combine(heartbeats(), DURATIONS).as((m, interval) -> ((Message.Heartbeat) m).every(interval)),
+            combine(heartbeats(), DURATIONS, Arbitraries.bytes().array(byte[].class).ofMaxSize(40).list())
+                .as(
+                    (m, interval, letters) -> {
+                      Message.Heartbeat whole = ((Message.Heartbeat) m).every(interval);
+                      return whole
+                          .since(whole)
+                          .carrying(letters.stream().map(b -> new Message.Letter(Bytes.wrap(b))).toList());
+                    }),
             combine(ANY_LONG, ANY_LONG, ANY_LONG, ANY_LONG, DURATIONS, DURATIONS, DURATIONS.list())
                 .as(Message.Pulse::new),
             ANY_LONG.map(Message.Unheard::new),

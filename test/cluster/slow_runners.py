@@ -1,0 +1,55 @@
+"""Three electors, and two runners that talk to them only."""
+
+import time
+
+from case import LONG_LEASE
+from machines import now
+from store_case import StoreCase
+
+ELECTOR = "runner false\n  elector true"
+RUNNER = "runner true\n  elector false"
+
+
+class RunnersTest(StoreCase):
+    names = ("a", "b", "c", "d", "e")
+    nodes = {"a": ELECTOR, "b": ELECTOR, "c": ELECTOR, "d": RUNNER, "e": RUNNER}
+    rest = LONG_LEASE
+
+    def idle_runner(self, master):
+        return self.site["e" if master == "d" else "d"]
+
+    def datagrams(self, machine):
+        """Sent and received in its network namespace, by the kernel's count."""
+        names, counts = [line.split() for line in machine.run("/bin/cat", "/proc/net/snmp").stdout.splitlines()
+                         if line.startswith("Udp:")]
+        udp = dict(zip(names, counts, strict=True))
+        return int(udp["InDatagrams"]) + int(udp["OutDatagrams"])
+
+    def test_an_idle_runner_is_quiet_and_answers_for_the_whole_cluster(self):
+        master = self.settle()
+        idle = self.idle_runner(master)
+
+        def quiet():
+            begin, before = time.monotonic(), self.datagrams(idle)
+            self.eventually(lambda: time.monotonic() > begin + 4, "four seconds have passed")
+            return (self.datagrams(idle) - before) / (time.monotonic() - begin) <= 20
+
+        self.eventually(quiet, "the idle runner sends and receives at most 20 datagrams a second")
+        self.assertNotIn(master, idle.ask("local")["local"]["nodes"])
+        self.assertEqual(set(self.names), {node["name"] for node in idle.status()["nodes"]})
+        self.assertIn(master, self.obeyed(idle, "events"))
+        self.obeyed(idle, "reconfigure", master)
+        report = idle.koi("doctor").stdout
+        self.assertNotIn("never heard", report)
+        self.assertNotIn("could not be checked", report)
+        self.obeyed(idle, "promote", idle.name)
+        self.assertEqual(idle.name, self.settle())
+
+    def test_a_lost_leader_moves_nothing_and_the_next_one_replaces_a_lost_master(self):
+        master, leader = self.settle(), self.leads()
+        begin = now()
+        self.site[leader].kill()
+        self.assertEqual(master, self.eventually(lambda: self.site.settled_but(leader), "another one leads"))
+        self.assertEqual([], [line for line in self.site.log.lines(begin) if line.action == "demote"])
+        self.site[master].kill()
+        self.assertEqual(self.idle_runner(master).name, self.promoted(begin, other_than=master).node)
