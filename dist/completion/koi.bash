@@ -9,6 +9,8 @@ _koi_value() {
     --cluster-id) echo 'nothing' ;;
     --drain) echo 'nodes' ;;
     --electors) echo 'nothing' ;;
+    --etcd) echo 'nothing' ;;
+    --etcd-prefix) echo 'nothing' ;;
     --expires) echo 'nothing' ;;
     --file) echo 'files' ;;
     --folder) echo 'files' ;;
@@ -200,7 +202,7 @@ _koi_options() {
     'koi token create') echo '-c --color -d --debug -f --file --force -h --help -H --host --id --name -C --no-color -o --output -p --port --role --secret -t --timeout --expires --ttl --yes' ;;
     'koi token list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi token revoke') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
-    'koi init') echo '--address --cluster-id -c --color -d --debug --electors -f --file --folder --force -h --help --keyfile --last-resort --loopback --name -C --no-color --no-elector --no-runner --no-store -o --output --password --port --profile' ;;
+    'koi init') echo '--address --cluster-id -c --color -d --debug --electors --etcd --etcd-prefix -f --file --folder --force -h --help --keyfile --last-resort --loopback --name -C --no-color --no-elector --no-runner --no-store -o --output --password --port --profile' ;;
     'koi join') echo '--address -c --color -d --debug -f --file --folder --force -h --help --name -C --no-color --no-elector -o --output --port --replace --timeout --no-runner --witness' ;;
     'koi join-token') echo '--address -c --color -d --debug -f --file -h --help -C --no-color -o --output --ttl' ;;
     'koi service') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;

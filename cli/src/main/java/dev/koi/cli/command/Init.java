@@ -68,8 +68,8 @@ final class Init implements Callable<Integer> {
   @Option(
       names = "--profile",
       paramLabel = "NAME",
-      description = "instant, fast, normal, relaxed or watchdog (default: normal).")
-  private String profile = "normal";
+      description = "instant, fast, normal, relaxed or watchdog (default: normal; with --etcd relaxed).")
+  private @Nullable String profile;
 
   @Option(
       names = "--last-resort",
@@ -97,6 +97,18 @@ final class Init implements Callable<Integer> {
   private boolean noStore;
 
   @Option(
+      names = "--etcd",
+      paramLabel = "URLS",
+      description = "Keep the store in etcd: its members' client URLs, separated by commas.")
+  private @Nullable String etcd;
+
+  @Option(
+      names = "--etcd-prefix",
+      paramLabel = "PREFIX",
+      description = "What this cluster's keys in etcd begin with (default: /koi/).")
+  private @Nullable String etcdPrefix;
+
+  @Option(
       names = "--loopback",
       paramLabel = "N",
       description = "N nodes named a, b, c ... on this machine, below --folder (default: .), with"
@@ -113,6 +125,9 @@ final class Init implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (etcd == null ? etcdPrefix != null : noStore) {
+      throw usage(etcd == null ? "--etcd-prefix needs --etcd" : "takes --etcd or --no-store, not both");
+    }
     Reply reply = new Reply("koi init", options, world);
     List<String> said = new ArrayList<>();
     try {
@@ -154,7 +169,9 @@ final class Init implements Callable<Integer> {
       said.add("this node is " + self + " at " + first.text() + " (--name and --address say otherwise)");
     }
     said.addAll(NextSteps.start(List.of(file), world));
-    if (alone && found.size() != 1) {
+    if (alone && etcd != null) {
+      said.add("To add a node, see \"With etcd\" in docs/store.md");
+    } else if (alone && found.size() != 1) {
       String why = found.isEmpty() ? "no network address" : "several addresses, " + String.join(", ", found);
       said.add("This machine has " + why + ". To add a node: koi join-token --address HOST");
     } else if (alone) {
@@ -220,7 +237,8 @@ final class Init implements Callable<Integer> {
         secret,
         profile(),
         own.folders(),
-        reboots());
+        reboots(),
+        etcd == null ? null : new InitOptions.Etcd(etcd, etcdPrefix));
   }
 
   private InitOptions.Voters voters(NodeList nodes, NodeName self) throws NodeList.Mistyped {
@@ -271,7 +289,7 @@ final class Init implements Callable<Integer> {
   }
 
   private Profile profile() {
-    return Profile.named(profile)
+    return Profile.named(profile != null ? profile : etcd == null ? "normal" : "relaxed")
         .orElseThrow(
             () -> usage("--profile is instant, fast, normal, relaxed or watchdog, not '" + profile + "'"));
   }

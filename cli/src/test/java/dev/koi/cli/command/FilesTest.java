@@ -127,6 +127,17 @@ class FilesTest {
     assertThat(groups.cluster().electors()).containsExactly(A, B, C);
   }
 
+  @Test
+  void etcdGetsASectionAndAProfileThatOutlastsItsElections() {
+    Configuration on =
+        written("init", "--name=a", "--address=a=10.0.0.1", "--etcd=http://e1", "--etcd-prefix=/db");
+    assertThat(on.cluster().etcd()).isNotNull();
+    assertThat(on.cluster().etcd().endpoints()).hasToString("[http://e1:2379]");
+    assertThat(on.cluster().etcd().prefix()).isEqualTo("/db/");
+    assertThat(on.time().profile()).isEqualTo("relaxed");
+    assertThat(Run.koi("init", "--etcd-prefix", "/db").err()).contains("--etcd-prefix needs --etcd");
+  }
+
   /** What a command line writes, which has to be valid. */
   private Configuration written(String... arguments) {
     Path file = folder.resolve("written.conf");

@@ -18,6 +18,9 @@ public final class InitFile {
             + " bounds.\n\n");
     node(options, out);
     cluster(options, out);
+    if (options.etcd() != null) {
+      etcd(options.etcd(), out);
+    }
     if (options.runner()) {
       out.append("service {\n");
       pair(out, "folder", options.folders().services(), "");
@@ -56,7 +59,7 @@ public final class InitFile {
     pair(out, "id", String.valueOf(options.clusterId()), "");
     line(out, "transport", InfoText.quote(transport), "all nodes");
     switch (options.voters()) {
-      case InitOptions.Named(List<NodeName> names) -> electors(names, out);
+      case InitOptions.Named(List<NodeName> names) -> electors(names, options.etcd() != null, out);
       case InitOptions.Counted counted ->
           pair(out, "quorum", String.valueOf(counted.quorum()), majority(counted.electors()));
     }
@@ -68,13 +71,23 @@ public final class InitFile {
     out.append("}\n\n");
   }
 
-  private static void electors(List<NodeName> names, StringBuilder out) {
-    if (names.size() == 2) {
+  private static void etcd(InitOptions.Etcd etcd, StringBuilder out) {
+    out.append("; For TLS add tls_ca, tls_cert and tls_key; for a login, user and password_file.\nstore {\n");
+    pair(out, "backend", "etcd", "");
+    line(out, "endpoints", InfoText.quote(etcd.endpoints()), "");
+    String prefix = etcd.prefix() == null ? StoreSettings.PREFIX.shown() : etcd.prefix();
+    pair(out, "prefix", prefix, "each cluster needs its own");
+    out.append("}\n\n");
+  }
+
+  private static void electors(List<NodeName> names, boolean onEtcd, StringBuilder out) {
+    if (names.size() == 2 && !onEtcd) {
       out.append("  ; Of two both are needed; a third that only votes is the cure: see \"A witness\" in"
           + " docs/guide.md.\n");
     }
     String text = names.stream().map(NodeName::text).collect(Collectors.joining(", "));
-    line(out, "electors", InfoText.quote(text), "they vote and keep the store; later: koi member");
+    String role = onEtcd ? "etcd's clients" : "they vote and keep the store; later: koi member";
+    line(out, "electors", InfoText.quote(text), role);
   }
 
   private static String majority(int electors) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param transport every node, this one too; written without ports if all have this node's
  * @param voters who is asked before anyone is master
  * @param lastResortReboot whether the guard may reboot this node
+ * @param etcd null: the embedded store
  */
 public record InitOptions(
     @Nullable NodeName name,
@@ -26,7 +27,21 @@ public record InitOptions(
     Secret secret,
     Profile profile,
     Folders folders,
-    boolean lastResortReboot) {
+    boolean lastResortReboot,
+    @Nullable Etcd etcd) {
+
+  /** Without etcd. */
+  public InitOptions(
+      @Nullable NodeName name, boolean elector, boolean runner, int port, int clusterId,
+      List<Endpoint> transport, Voters voters, Secret secret, Profile profile, Folders folders,
+      boolean lastResortReboot) {
+    this(
+        name, elector, runner, port, clusterId, transport, voters, secret, profile, folders, lastResortReboot,
+        null);
+  }
+
+  /** Section {@code store}, as it was typed; the loader checks it. */
+  public record Etcd(String endpoints, @Nullable String prefix) {}
 
   /** Who votes. */
   public sealed interface Voters {}
