@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -67,7 +68,17 @@ final class Failures {
     } else if (has(error, UnknownHostException.class)) {
       return new EtcdFailure(Cause.UNREACHABLE, "the host name cannot be resolved");
     } else if (error != null) {
+      if (has(error, CertificateException.class)) {
+        return new EtcdFailure(
+            Cause.TLS, "its certificate is not accepted: " + innermostMessage(error));
+      }
       boolean tls = has(error, SSLException.class);
+      if (tls
+          && innermostMessage(error)
+              .matches(".*Received fatal alert: .*(certificate|unknown_ca).*")) {
+        return new EtcdFailure(
+            Cause.TLS, "it wants another client certificate: " + innermostMessage(error));
+      }
       boolean network = status.getCode() == Status.Code.UNAVAILABLE || !connected;
       return new EtcdFailure(
           tls ? Cause.TLS : network ? Cause.UNREACHABLE : Cause.OTHER, innermostMessage(error));
@@ -84,7 +95,10 @@ final class Failures {
           connected
               ? new EtcdFailure(Cause.TIMEOUT, "no answer in time")
               : new EtcdFailure(Cause.UNREACHABLE, "no connection in time");
-      case UNAVAILABLE -> new EtcdFailure(Cause.UNREACHABLE, text);
+      case UNAVAILABLE ->
+          new EtcdFailure(
+              Cause.UNREACHABLE,
+              text.startsWith("Network closed") ? "it closed the connection" : text);
       case UNAUTHENTICATED -> new EtcdFailure(Cause.AUTHENTICATION, text);
       case PERMISSION_DENIED -> new EtcdFailure(Cause.PERMISSION, text);
       default -> new EtcdFailure(Cause.OTHER, text);
