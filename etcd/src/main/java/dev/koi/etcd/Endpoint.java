@@ -1,5 +1,6 @@
 package dev.koi.etcd;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import dev.koi.core.etcd.EtcdFailure;
@@ -18,6 +19,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,9 @@ final class Endpoint {
    */
   private static final long RECONNECT_AFTER_NANOS = SECONDS.toNanos(3);
 
+  /** gRPC would wait for ever for the greeting of a member that accepted the connection and died. */
+  private static final int CHECKS_PER_ATTEMPT = 30;
+
   private static final Metadata.Key<String> TOKEN = header("token");
   private static final Metadata.Key<String> REQUIRE_LEADER = header("hasleader");
 
@@ -48,11 +53,12 @@ final class Endpoint {
   /** When the first request since the last answer timed out. */
   private @Nullable Long silentSince;
 
+  private long checksWithoutConnection;
+
   Endpoint(URI url, @Nullable SslContext tls, EventLoop thread, Executor blocking) {
     this.url = url;
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forTarget(
-                "dns:///" + url.getRawAuthority().replace("[", "%5B").replace("]", "%5D"))
+        NettyChannelBuilder.forTarget("dns:///" + URLEncoder.encode(url.getRawAuthority(), UTF_8))
             .eventLoopGroup(thread.parent())
             .channelType(NioSocketChannel.class)
             .executor(thread)
@@ -144,6 +150,10 @@ final class Endpoint {
 
   /** Connects now if there is no connection: gRPC's own back-off grows to two minutes. */
   void connect() {
+    checksWithoutConnection = isConnected() ? 0 : checksWithoutConnection + 1;
+    if (checksWithoutConnection % CHECKS_PER_ATTEMPT == CHECKS_PER_ATTEMPT - 1) {
+      channel.enterIdle();
+    }
     if (channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE) {
       channel.resetConnectBackoff();
     }

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import dev.koi.core.etcd.EtcdFailure;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Journal;
 import dev.koi.node.real.BackgroundThreads;
@@ -119,6 +120,14 @@ public final class JetcdClient implements EtcdClient {
     closed = true;
   }
 
+  private Session connect(ClientSettings settings) throws UnusableSettings {
+    try {
+      return new EtcdSession(settings, thread, blocking, settled::countDown);
+    } catch (RuntimeException | LinkageError e) {
+      throw new UnusableSettings(EtcdFailure.Cause.OTHER, "the client cannot start: " + e);
+    }
+  }
+
   private Consumer<Reply> replyTo(long ticket) {
     return reply -> {
       if (!closed) {
@@ -170,7 +179,7 @@ public final class JetcdClient implements EtcdClient {
     lastRead = read;
     Session old = session;
     try {
-      session = new EtcdSession(read, thread, blocking, settled::countDown);
+      session = connect(read);
     } catch (UnusableSettings e) {
       settled.countDown();
       if (old instanceof EtcdSession) {
