@@ -1,6 +1,6 @@
 """Lists what a package contains: sbom.cdx.json (CycloneDX) and third-party.txt.
 
-usage: sbom.py VERSION JDK_RELEASE_FILE FOLDER, with the paths of the jars on standard input.
+usage: sbom.py PACKAGE VERSION FOLDER [JDK_RELEASE_FILE], with the paths of the jars on standard input.
 A library's coordinates and licenses come from the POM beside its jar, or from that POM's parents.
 """
 
@@ -60,13 +60,11 @@ def component(library: Library) -> dict[str, object]:
     }
 
 
-def main(version: str, release_file: str, folder: str) -> None:
+def java_runtime(release_file: str) -> dict[str, object]:
     pairs = (line.partition("=") for line in Path(release_file).read_text(encoding="utf-8").splitlines())
     release = {key: value.strip('"') for key, _, value in pairs}
     java = release["JAVA_VERSION"]
-    jars = sorted(Path(line) for line in sys.stdin.read().splitlines())
-    libraries = [read_library(jar) for jar in jars if jar.parent.name != "target"]
-    runtime = {
+    return {
         "type": "platform",
         "name": "openjdk",
         "version": java,
@@ -74,9 +72,15 @@ def main(version: str, release_file: str, folder: str) -> None:
         "purl": f"pkg:generic/openjdk@{java}",
         "licenses": [{"expression": "GPL-2.0-only WITH Classpath-exception-2.0"}],
     }
+
+
+def main(package: str, version: str, folder: str, *release_files: str) -> None:
+    jars = sorted(Path(line) for line in sys.stdin.read().splitlines())
+    libraries = [read_library(jar) for jar in jars if jar.parent.name != "target"]
+    runtimes = [java_runtime(file) for file in release_files]
     koi = {
         "type": "application",
-        "name": "koi",
+        "name": package,
         "version": version,
         "licenses": [{"expression": "Apache-2.0"}],
     }
@@ -85,11 +89,14 @@ def main(version: str, release_file: str, folder: str) -> None:
         "specVersion": "1.5",
         "version": 1,
         "metadata": {"component": koi},
-        "components": [runtime, *map(component, libraries)],
+        "components": [*runtimes, *map(component, libraries)],
     }
     Path(folder, "sbom.cdx.json").write_text(json.dumps(sbom, indent=2) + "\n", encoding="utf-8")
 
-    lines = [f"OpenJDK {java}", "  GPL version 2 with the Classpath Exception; see lib/*/runtime/legal"]
+    lines = []
+    for runtime in runtimes:
+        lines.append(f"OpenJDK {runtime['version']}")
+        lines.append("  GPL version 2 with the Classpath Exception; see lib/*/runtime/legal")
     for library in libraries:
         lines.append(f"{library.group}:{library.name} {library.version}")
         lines.extend(f"  {name} {url}".rstrip() for name, url in library.licenses.items())

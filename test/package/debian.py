@@ -45,7 +45,7 @@ def require(*programs, root=True):
 
 def packages_in(folder):
     """The .deb and the tarball."""
-    (deb,), (tarball,) = folder.glob("koi_*.deb"), folder.glob("koi-*.tar.gz")
+    (deb,), (tarball,) = folder.glob("koi_*.deb"), folder.glob("koi-*-linux-*.tar.gz")
     return deb, tarball
 
 

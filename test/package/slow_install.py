@@ -16,17 +16,18 @@ from container import Container, cgroup_mount
 from debian import ROOT, eventually, require, run
 
 sys.path.append(str(ROOT / "test/cluster"))
+from etcd_site import EtcdSite
 from network import Network
 
 ALONE = True
 
 VIP = "192.0.2.10"
-DEB = TARBALL = None
+DEB = TARBALL = ETCD_DEB = ETCD_TARBALL = None
 
 
 def setUpModule():
     """$KOI_DIST names packages to use instead. The clone has what is committed, not the working tree."""
-    global DEB, TARBALL
+    global DEB, TARBALL, ETCD_DEB, ETCD_TARBALL
     require("git", "dpkg-deb", root=False)
     if not (folder := os.environ.get("KOI_DIST")):
         if not (ROOT / ".git").exists():
@@ -38,12 +39,13 @@ def setUpModule():
         folder = shutil.move(clone / "build/dist", clone.parent)
         shutil.rmtree(clone)
     DEB, TARBALL = debian.packages_in(Path(folder).resolve())
+    (ETCD_DEB,), (ETCD_TARBALL,) = DEB.parent.glob("koi-etcd_*.deb"), DEB.parent.glob("koi-etcd-*.tar.gz")
 
 
 class ContentTest(unittest.TestCase):
     def test_lintian_finds_no_error(self):
         require("lintian", root=False)
-        run("lintian", "--fail-on", "error", DEB)
+        run("lintian", "--fail-on", "error", DEB, ETCD_DEB)
 
     def test_it_is_complete_and_takes_at_most_100_mb(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -63,6 +65,16 @@ class ContentTest(unittest.TestCase):
         listed = {f"{c['name']}-{c['version']}.jar" for c in sbom["components"] if c["type"] == "library"}
         jars = {jar.name for jar in folder.glob("usr/lib/koi/lib/*/*.jar")}
         self.assertEqual(listed, {jar for jar in jars if not re.match(r"(core|wire|node|cli)-\d", jar)})
+
+    def test_koi_etcd_puts_the_module_where_koi_looks(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for package in (DEB, ETCD_DEB):
+            run("dpkg-deb", "--extract", package, folder)
+        conf, koi = folder / "a/koi.conf", folder / "usr/bin/koi"
+        run(koi, "init", "--loopback", "1", "--folder", folder, "--etcd", "http://etcd.invalid")
+        self.assertIn("etcd loses its leader", run(koi, "-f", conf, "config", "check"))
+        sbom = json.loads((folder / "usr/share/doc/koi-etcd/sbom.cdx.json").read_text())
+        self.assertEqual(len(list(folder.glob("usr/lib/koi/etcd/*/*.jar"))), 1 + len(sbom["components"]))
 
 
 class TarballTest(unittest.TestCase):
@@ -108,6 +120,31 @@ class TarballTest(unittest.TestCase):
             lambda: re.search(rb'"master": ?"a"', subprocess.run(status, capture_output=True).stdout),
             "master",
         )
+
+    def test_etcd_works_on_the_linked_runtime_once_its_module_is_unpacked(self):
+        require("ip", "nsenter", "etcd", "etcdctl", "openssl")
+        network = Network()
+        self.addCleanup(network.remove)
+        network.connect("a", "lan", "10.9.0.1/24")
+        etcd = EtcdSite(network, tls=True, auth=True)
+        self.addCleanup(etcd.remove)
+        etcd.start()
+        inside = ["ip", "netns", "exec", network.machine("a")]
+        conf = self.folder / "a/koi.conf"
+        koi, koinode = ([*inside, self.folder / program, "-f", conf] for program in ("koi", "koinode"))
+        run(*koi[:-2], "init", "--loopback", "1", "--folder", self.folder, "--etcd", etcd.endpoints)
+        conf.write_text(conf.read_text() + etcd.section(backend=None, endpoints=None, prefix=None))
+        for command in ([*koi, "config", "check"], koinode):
+            refused = subprocess.run(command, capture_output=True, text=True, timeout=120)
+            self.assertEqual(1, refused.returncode)
+            self.assertIn("install koi-etcd", refused.stdout + refused.stderr)
+        run("tar", "-xf", ETCD_TARBALL, "--strip-components=1", "-C", self.home)
+        daemon = subprocess.Popen(koinode, env=debian.ENVIRONMENT)
+        self.addCleanup(daemon.wait, 120)
+        self.addCleanup(daemon.terminate)
+        write = [*koi, "kv", "set", "k", "v"]
+        eventually(lambda: subprocess.run(write, capture_output=True).returncode == 0, "a write")
+        self.assertTrue(etcd.keys())
 
 
 def quick_start():
