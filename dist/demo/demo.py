@@ -16,6 +16,7 @@ from pathlib import Path
 import postgres_demo
 from cluster import LATENESS_IS_TOLD, ROOT, Cluster, Failure, ScriptsLog
 from cluster import await_that, free_ports, is_ours, remove
+from etcd_members import EtcdCluster, missing_programs, on_loopback
 
 ASK_EVERY = 0.010
 POLL = 0.05
@@ -30,6 +31,15 @@ TOLERANT_TIMES = """profile fast
   renew_interval 300ms
   lease_soft 1500ms
   lease_hard 2s
+  guard_budget 1500ms"""
+
+# The lease outlasts an election inside etcd, which takes up to 2 s.
+ETCD_TIMES = """profile fast
+  heartbeat_interval 250ms
+  election_timeout 1s
+  renew_interval 300ms
+  lease_soft 4s
+  lease_hard 4500ms
   guard_budget 1500ms"""
 
 GROUPS = """\
@@ -166,11 +176,12 @@ class Reasons:
 class Story:
     """The demo's run: prints as it goes."""
 
-    def __init__(self):
+    def __init__(self, rule="quorum 2", times=None):
         self.paint = Paint(sys.stdout)
         self.real_time = has_real_time_priority()
-        self.cluster = Cluster(["a", "b", "c"], Path(__file__).parent / "services",
-                               times="profile fast" if self.real_time else TOLERANT_TIMES)
+        self.fast = self.real_time and times is None
+        self.cluster = Cluster(["a", "b", "c"], Path(__file__).parent / "services", rule=rule,
+                               times=times or ("profile fast" if self.fast else TOLERANT_TIMES))
         self.configure_groups()
         port = free_ports(socket.SOCK_STREAM, 1)[0]
         (self.cluster.folder / "http.port").write_text(f"{port}\n")
@@ -187,7 +198,7 @@ class Story:
         (folder / "services").mkdir()
         for name in ("mail", "packages"):
             shutil.copytree(Path(__file__).parent / name, folder / name)
-        groups = GROUPS.format(folder=folder, package_profile="profile fast" if self.real_time else "")
+        groups = GROUPS.format(folder=folder, package_profile="profile fast" if self.fast else "")
         for node in self.cluster.nodes.values():
             node.conf.write_text(node.conf.read_text() + groups)
 
@@ -374,6 +385,47 @@ class Story:
         print(text, flush=True)
 
 
+class EtcdStory(Story):
+    """The same cluster with its store in three members of etcd, of which one is killed too."""
+
+    def __init__(self) -> None:
+        super().__init__('electors "a, b, c"', ETCD_TIMES)
+        self.etcd = EtcdCluster(on_loopback(self.cluster.folder), self.cluster.environment)
+        package = self.cluster.folder / "packages/reports"  # its time-out is its lease
+        package.write_text(package.read_text().replace("timeout) echo 1.5", "timeout) echo 4"))
+        section = f'store {{\n  backend etcd\n  endpoints "{self.etcd.endpoints}"\n  prefix /koi/demo/\n}}\n'
+        for node in self.cluster.nodes.values():
+            node.conf.write_text(node.conf.read_text() + section)
+
+    def tell(self) -> None:
+        self.say(self.paint.title("koi: three nodes on this machine, with their store in etcd"))
+        self.say(f"The folder is {self.cluster.folder}; web answers at http://127.0.0.1:{self.client.port}")
+        self.say("A lease here outlasts an election in etcd, so a lost machine is replaced in 6 to 9 s.")
+        self.chapter("Start three members of etcd")
+        self.etcd.start()
+        self.say(f"  {self.etcd.endpoints}")
+        self.start()
+        self.show_status(self.cluster.nodes["a"])
+        self.lose_etcd_leader()
+        self.come_back(self.fail_over("web", whole=True))
+        self.show_status(self.cluster.nodes["a"])
+
+    def lose_etcd_leader(self) -> None:
+        before = self.await_settled()
+        leader = self.etcd.leader()
+        self.chapter(f"Kill {leader.name}, etcd's leader; the other two members go on")
+        zero = time.time()
+        leader.kill()
+
+        def written() -> bool:
+            return self.cluster.koi(self.cluster.nodes["a"], "kv", "set", "demo", "written").returncode == 0
+
+        self.follow(zero, written, PATIENCE, "the store takes a write")
+        self.say(f"  `koi kv set` succeeds after {1000 * (time.time() - zero):.0f} ms")
+        self.await_settled()
+        self.sum_up(zero, before)
+
+
 def dashboard(cluster: Cluster) -> str:
     """Switches HTTP on, and returns a line with each node's address and a token."""
     ports = dict(zip(cluster.nodes, free_ports(socket.SOCK_STREAM, len(cluster.nodes))))
@@ -425,10 +477,10 @@ def interrupt(number, _frame):
     raise KeyboardInterrupt(signal.Signals(number).name)
 
 
-def run(kept):
+def run(kept, on_etcd):
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, interrupt)
-    story = Story()
+    story = EtcdStory() if on_etcd else Story()
     leave = False
     try:
         story.tell()
@@ -464,13 +516,20 @@ def main():
     choice.add_argument("--stop", metavar="FOLDER", type=Path, help="end what --keep left running")
     choice.add_argument("--postgres", action="store_true",
                         help="instead: kill a PostgreSQL primary under load, and count the rows")
+    parser.add_argument("--etcd", action="store_true",
+                        help="keep the store in three members of etcd, and kill their leader too")
     arguments = parser.parse_args()
+    if arguments.etcd and (arguments.postgres or arguments.stop):
+        parser.error("--etcd goes alone, or with --keep")
+    if arguments.etcd and (missing := missing_programs()):
+        print(f"bin/demo: {missing}", file=sys.stderr)
+        return 1
     if arguments.postgres:
         for number in (signal.SIGTERM, signal.SIGHUP):
             signal.signal(number, interrupt)
         tolerant = f"{TOLERANT_TIMES}\n  election_timeout 1s"  # its nodes keep a store
         return postgres_demo.run("profile fast" if has_real_time_priority() else tolerant)
-    return stop(arguments.stop) if arguments.stop else run(arguments.keep)
+    return stop(arguments.stop) if arguments.stop else run(arguments.keep, arguments.etcd)
 
 
 if __name__ == "__main__":
