@@ -38,28 +38,20 @@ class Authority:
         folder.mkdir(mode=0o700)
         self.certificate, self.key = self._create("ca")
 
-    def _create(self, name, *options):
+    def _create(self, name, *options, rsa=False):
         certificate, key = self.folder / f"{name}.crt", self.folder / f"{name}.key"
-        command = [
-            "openssl",
-            "req",
-            "-x509",
-            "-newkey",
-            "ec",
-            "-pkeyopt",
-            "ec_paramgen_curve:P-256",
-            "-nodes",
-        ]
-        command += ["-days", "2", "-subj", f"/CN={name}", "-out", certificate, "-keyout", key, *options]
+        kind = ["rsa:2048"] if rsa else ["ec", "-pkeyopt", "ec_paramgen_curve:P-256"]
+        command = ["openssl", "req", "-x509", "-newkey", *kind, "-nodes", "-days", "2"]
+        command += ["-subj", f"/CN={name}", "-out", certificate, "-keyout", key, *options]
         subprocess.run(command, check=True, capture_output=True)
         return certificate, key
 
-    def sign(self, name, addresses=()):
+    def sign(self, name, addresses=(), rsa=False):
         """Returns the files of a new certificate and its key."""
         options = ["-CA", self.certificate, "-CAkey", self.key, "-addext", "basicConstraints=CA:FALSE"]
         if addresses:
             options += ["-addext", "subjectAltName=" + ",".join(f"IP:{address}" for address in addresses)]
-        return self._create(name, *options)
+        return self._create(name, *options, rsa=rsa)
 
 
 class EtcdSite(EtcdCluster):
