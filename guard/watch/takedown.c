@@ -94,7 +94,6 @@ static enum kind run(struct watch *w, uint64_t end, bool hasty) {
 void enter(struct watch *w, enum stage stage) {
   stop_jobs(w);
   w->stage = stage;
-  w->rests = 0;
   EACH_JOB(j, w) j->verdict = next(j, stage, true, 0) == GOOD ? GOOD : 0;
 }
 
@@ -174,16 +173,10 @@ static void proceed(struct watch *w) {
   if (r == BAD && w->stage < KILL_ALL) move(w, ORDERLY, CUTTING);
 }
 
-/* An unconfirmed cell is looked at only every 100 ms while no script runs. With one stage a look, a repeated
-   cut would have used up its time before it came to its scripts. */
-static bool continues_at_once(const struct watch *w) {
-  return w->stage < KILL_ALL || (w->stage != REST && phase_of(w) == UNCONFIRMED);
-}
-
 void advance(struct watch *w) {
   enum stage before;
   do {
     before = w->stage;
     proceed(w);
-  } while (w->stage != before && continues_at_once(w));
+  } while (w->stage != before && w->stage < KILL_ALL);
 }

@@ -113,15 +113,20 @@ final class Takedown {
     return emptied;
   }
 
-  /** The first attempt of a cut takes one stage a turn; everything else goes as far as it can. */
+  /** A cut takes one stage a turn; an orderly demotion goes as far as it can. */
   void advance(Duration elapsed) {
     lastStep = elapsed;
     Stage before;
     do {
       before = stage;
       step(elapsed);
-    } while (stage != before
-        && (!stage.isOfCut || (stage != Stage.REST && vigil.phase() == GuardPhase.UNCONFIRMED)));
+    } while (stage != before && !stage.isOfCut);
+  }
+
+  /** Between two stages of a repeated cut: a small part of its time. */
+  Duration pause(Duration longest) {
+    boolean rests = stage == Stage.NONE || stage == Stage.REST;
+    return rests ? longest : Vigil.least(longest, end.minus(begun).dividedBy(32));
   }
 
   private void step(Duration elapsed) {
@@ -228,7 +233,6 @@ final class Takedown {
   private void enter(Stage next) {
     jobs.forEach(Job::kill);
     stage = next;
-    vigil.lookAgain();
     for (Job job : jobs) {
       job.isStopped &= next != Stage.DEMOTE_ALL;
       if (next == Stage.CUT_CLEAR) {

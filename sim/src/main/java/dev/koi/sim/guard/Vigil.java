@@ -134,7 +134,8 @@ final class Vigil {
     long boot = guard.machine.now().boot();
     boolean waits = cell.phase == GuardPhase.UNCONFIRMED && !work.isBusy();
     if (waits && boot < restsUntil) {
-      return owns() ? least(longest, announce(mine)) : longest;
+      Duration rest = least(longest, Duration.ofNanos(restsUntil - boot));
+      return owns() ? least(rest, announce(mine)) : rest;
     }
     if (waits) {
       restsUntil = boot + WHILE_UNCONFIRMED.toNanos();
@@ -163,7 +164,7 @@ final class Vigil {
     }
   }
 
-  /** Both latch and kill; who owns it runs the scripts. Returns how long until the next datagram. */
+  /** Both latch and kill; who owns it runs the scripts. Returns how long it may sleep. */
   private Duration work(Handover mine, Takedown work, Duration elapsed, boolean waits) {
     if (cell.isCut()) {
       latch();
@@ -181,6 +182,11 @@ final class Vigil {
     }
     Duration next = announce(mine);
     work.advance(elapsed);
+    if (waits) {
+      Duration pause = work.pause(WHILE_UNCONFIRMED);
+      restsUntil = guard.machine.now().boot() + pause.toNanos();
+      next = least(next, pause);
+    }
     return cell.phase == GuardPhase.CONFIRMED ? least(next, announce(mine)) : next;
   }
 
