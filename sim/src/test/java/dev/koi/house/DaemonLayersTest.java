@@ -30,6 +30,7 @@ class DaemonLayersTest {
           entry("runner", 4),
           entry("quorum.raft", 4),
           entry("quorum.bully", 4),
+          entry("quorum.etcd", 4),
           entry("quorum", 3),
           entry("guarding", 3),
           entry("membership", 2),

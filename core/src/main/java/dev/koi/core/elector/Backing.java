@@ -1,5 +1,6 @@
 package dev.koi.core.elector;
 
+import dev.koi.core.etcd.RestoreGuard;
 import java.util.UUID;
 
 /** What confirms the leases of a cluster, and so what a leader must know before it grants the next. */
@@ -16,6 +17,13 @@ public sealed interface Backing {
    * The voters of a store confirm its leader, and who holds what is agreed in its log (SAFETY E2 to E5b).
    *
    * @param cluster the store's uuid
+   * @param guard against grants that a restore of etcd has removed from the log
    */
-  record Store(UUID cluster) implements Backing {}
+  record Store(UUID cluster, RestoreGuard guard) implements Backing {
+
+    /** Of the embedded store. */
+    public Store(UUID cluster) {
+      this(cluster, RestoreGuard.NONE);
+    }
+  }
 }

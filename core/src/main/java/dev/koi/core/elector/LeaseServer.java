@@ -4,6 +4,8 @@ import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.Holder;
+import dev.koi.core.agreed.Recall;
+import dev.koi.core.etcd.RestoreRules;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.Arming;
 import dev.koi.core.lease.Timing;
@@ -232,6 +234,9 @@ public final class LeaseServer {
   /** Whether a later leader would know all that the answer tells the holder. */
   private boolean isRecorded(LeaseView view, Renewal renewal, GroupState state, List<Output> out) {
     Renew renew = renewal.renew();
+    if (!isLatestGrant(view, renewal, state, out)) {
+      return false;
+    }
     Arming hold = state.hold().asked(Arming.of(renew.arming(), renewal.maintenance()));
     if (!hold.equals(state.hold())) {
       // M2, M3: the log first. The holder asks again.
@@ -243,6 +248,20 @@ public final class LeaseServer {
       return false;
     }
     return true;
+  }
+
+  /** E12: whether a restore of etcd cannot have removed a later grant. */
+  private static boolean isLatestGrant(LeaseView view, Renewal renewal, GroupState state, List<Output> out) {
+    Situation at = view.situation();
+    if (at == null || !(at.settings().backing() instanceof Backing.Store store)) {
+      return true;
+    }
+    Renew renew = renewal.renew();
+    RestoreRules.Renewal verdict = RestoreRules.judge(store.guard(), renew, view.heard());
+    if (verdict == RestoreRules.Renewal.RECALL && state.recall() == null && !renewal.maintenance()) {
+      out.add(new Output.Propose(new Change.Recalled(renew.group(), renew.epoch(), Recall.MOVE), null));
+    }
+    return verdict == RestoreRules.Renewal.ANSWER;
   }
 
   /**

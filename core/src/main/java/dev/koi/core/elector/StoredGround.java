@@ -3,6 +3,7 @@ package dev.koi.core.elector;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
+import dev.koi.core.etcd.RestoreGuard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Seat;
@@ -19,13 +20,15 @@ final class StoredGround implements Ground {
 
   private final Situation at;
   private final UUID cluster;
+  private final RestoreGuard guard;
   private @Nullable Duration largestWait;
   private @Nullable Peer firstStranger;
   private boolean strangerSought;
 
-  StoredGround(Situation at, UUID cluster) {
+  StoredGround(Situation at, UUID cluster, RestoreGuard guard) {
     this.at = at;
     this.cluster = cluster;
+    this.guard = guard;
   }
 
   /** Nothing is granted here before it is agreed, so an epoch that is not was granted elsewhere. */
@@ -69,7 +72,7 @@ final class StoredGround implements Ground {
     if (otherBackend != null) {
       return otherBackend;
     }
-    boolean first = group.epoch().equals(Epoch.NONE);
+    boolean first = group.epoch().equals(Epoch.NONE) || guard.waiting(); // E12
     Duration longest = first ? largestWait() : Duration.ZERO;
     Peer outsider = first ? firstStranger() : null;
     for (Peer peer : at.heard().freshReporting(name, at.now(), at.settings().patience())) {
@@ -133,10 +136,11 @@ final class StoredGround implements Ground {
   @Override
   public Epoch next(GroupState group, Epoch highest) {
     if (!group.epoch().equals(Epoch.NONE)) {
-      return highest.next();
+      boolean stale = guard.covers(group.epoch()); // E12
+      return (stale ? highest.max(guard.floor()).max(before().epoch()) : highest).next();
     }
     Epoch known = highest.max(before().epoch());
-    return Epoch.of(known.generation() + 1, 1).max(Epoch.dated(at.wallMillis()));
+    return Epoch.of(known.generation() + 1, 1).max(Epoch.dated(at.wallMillis())).max(guard.floor().next());
   }
 
   /** What anyone who was heard has heard to be agreed, by this store or by one before it. */

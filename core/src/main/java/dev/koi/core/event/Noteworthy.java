@@ -165,7 +165,7 @@ public final class Noteworthy {
     return switch (reason) {
       case RaftReason.NobodyLeads n when n.lost() == null -> null;
       case RaftReason.NobodyLeads n -> new Matter(What.LEADER_LOST, about(n.lost()));
-      case RaftReason.Won _ -> new Matter(What.LEADER, Subject.NONE);
+      case RaftReason.Won _, RaftReason.WonInEtcd _ -> new Matter(What.LEADER, Subject.NONE);
       case RaftReason.QuorumLost _, RaftReason.Removed _ -> new Matter(What.LEADER_LOST, Subject.NONE);
       case RaftReason.HandsOver h -> new Matter(What.LEADER_MOVES, about(h.to()));
       case RaftReason.HandoverFailed h -> new Matter(What.LEADER_MOVES, about(h.to()));

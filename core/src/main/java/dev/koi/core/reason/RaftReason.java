@@ -23,6 +23,13 @@ public sealed interface RaftReason extends Reason {
   /** It is elected. */
   record Won(long term, int votes, int voters) implements RaftReason {}
 
+  /**
+   * It has taken the leader key in etcd.
+   *
+   * @param waiting it grants nothing until every earlier lease has ended (SAFETY E12)
+   */
+  record WonInEtcd(long term, boolean waiting) implements RaftReason {}
+
   /** Someone leads, and it follows. */
   record Follows(long term, MemberId leader) implements RaftReason {}
 

@@ -23,6 +23,9 @@ final class RaftWords {
       case RaftReason.Bidden b -> "candidate in term " + b.term() + ": " + name(b.by()) + " hands over";
       case RaftReason.Succeeds s ->
           "candidate in term " + s.term() + ": the daemon of leader " + name(s.lost()) + " is gone";
+      case RaftReason.WonInEtcd w ->
+          "Elected leader in etcd, term " + w.term()
+              + (w.waiting() ? "; new masters wait until all earlier leases have ended" : "");
       case RaftReason.Won w ->
           "leads term " + w.term() + ": " + w.votes() + " of " + w.voters() + " votes";
       case RaftReason.Follows f -> "follows " + name(f.leader()) + " in term " + f.term();

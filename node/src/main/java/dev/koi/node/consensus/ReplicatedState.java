@@ -86,6 +86,15 @@ public final class ReplicatedState implements StateMachine<Outcome> {
     return () -> SnapshotCodec.encode(image);
   }
 
+  /** Replaces who holds what by that of a snapshot; the keys stay. */
+  public void restoreAgreed(Bytes snapshot) {
+    try {
+      agreed = SnapshotCodec.decode(snapshot).agreed();
+    } catch (MalformedSnapshot e) {
+      throw new IllegalStateException("the agreed state in an entry of the log: " + e.getMessage(), e);
+    }
+  }
+
   @Override
   public void restore(long index, Bytes state) {
     try {

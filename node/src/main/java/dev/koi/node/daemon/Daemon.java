@@ -69,6 +69,7 @@ import dev.koi.node.quorum.ReadIndexConfirmer;
 import dev.koi.node.quorum.StoreAgreement;
 import dev.koi.node.quorum.bully.BullyAgreement;
 import dev.koi.node.quorum.bully.PromisedLeases;
+import dev.koi.node.quorum.etcd.EtcdBackend;
 import dev.koi.node.quorum.raft.StoreSide;
 import dev.koi.node.runner.GroupSupervisor;
 import dev.koi.node.runner.Reporting;
@@ -86,6 +87,7 @@ import dev.koi.node.status.PackageList;
 import dev.koi.node.status.StatusBuilder;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import dev.koi.wire.config.EtcdConfig;
 import dev.koi.wire.datagram.MalformedMessage;
 import dev.koi.wire.join.JoinExchange;
 import java.io.IOException;
@@ -254,7 +256,10 @@ public final class Daemon implements Handler {
   }
 
   private Backend backend() {
-    return new StoreSide(self, ports, post, diary, memory);
+    EtcdConfig etcd = self.configuration().cluster().etcd();
+    return etcd != null && self.isElector()
+        ? new EtcdBackend(self, ports, etcd, diary, memory)
+        : new StoreSide(self, ports, post, diary, memory);
   }
 
   private static Self self(Settings settings, Ports ports, DurableState loaded, Moment now)

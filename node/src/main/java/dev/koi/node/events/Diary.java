@@ -85,7 +85,7 @@ public final class Diary {
         yield news;
       }
       case RaftReason.VoteRefused v -> objections.add(v);
-      case RaftReason.Follows _, RaftReason.Won _ -> {
+      case RaftReason.Follows _, RaftReason.Won _, RaftReason.WonInEtcd _ -> {
         silence = null;
         objections.clear();
         yield true;

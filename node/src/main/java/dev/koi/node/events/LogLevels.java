@@ -162,6 +162,7 @@ final class LogLevels {
           RaftReason.Bidden _,
           RaftReason.Succeeds _,
           RaftReason.Won _,
+          RaftReason.WonInEtcd _,
           RaftReason.Follows _,
           RaftReason.LaterTerm _,
           RaftReason.VoteGiven _,

@@ -3,6 +3,7 @@ package dev.koi.node.quorum;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.ChangeHistory;
+import dev.koi.core.etcd.RestoreGuard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Message.Letter;
 import dev.koi.core.message.NodeHealth.Finding;
@@ -54,6 +55,11 @@ public interface Backend extends MetadataLog {
   /** On the leader: the latest moment at which an earlier leader can have been confirmed (E5). */
   Moment confirmed();
 
+  /** What protects the leader from entries that its log may have lost (SAFETY E12). */
+  default RestoreGuard restoreGuard() {
+    return RestoreGuard.NONE;
+  }
+
   /** How many electors must run for the cluster to have a leader. */
   int needed();
 
@@ -68,6 +74,9 @@ public interface Backend extends MetadataLog {
 
   /** The daemon of that node has ended. */
   void gone(NodeId node, Moment now);
+
+  /** That node has stopped in good order. */
+  default void left(NodeId node, Moment now) {}
 
   /** Takes a message of the embedded store from another node. */
   default boolean received(NodeId from, Letter letter, Moment now) throws MalformedMessage {

@@ -48,7 +48,7 @@ public final class StoreAgreement implements Agreement {
   @Override
   public Backing backing() {
     UUID cluster = cluster();
-    return new Backing.Store(cluster == null ? NOWHERE : cluster);
+    return new Backing.Store(cluster == null ? NOWHERE : cluster, store.restoreGuard());
   }
 
   private @Nullable UUID cluster() {
@@ -152,6 +152,7 @@ public final class StoreAgreement implements Agreement {
 
   @Override
   public void farewell(NodeId from, @Nullable NodeId successor, Moment now) {
+    store.left(from, now);
     Bully.Step step = following.farewell(settings(), from, successor, now);
     following = step.bully();
     if (step.reason() != null) {
