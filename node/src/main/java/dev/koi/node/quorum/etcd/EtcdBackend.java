@@ -41,6 +41,9 @@ public final class EtcdBackend implements Backend {
   /** How long status names a loss of entries. */
   private static final Duration LOSS_SHOWN = Duration.ofMinutes(1);
 
+  /** While the leader waits for lost leases: each review looks at every node. */
+  private static final Duration REVIEW_INTERVAL = Duration.ofMillis(50);
+
   private final Self self;
   private final Diary diary;
   private final Memory memory;
@@ -58,6 +61,7 @@ public final class EtcdBackend implements Backend {
   private Heard heard = Heard.NOBODY;
   private @Nullable LeaderTerm term;
   private long highestTerm;
+  private Moment nextReview;
 
   /** The latest read, unless this node has written since; and its leader key. */
   private @Nullable Observation seen;
@@ -90,6 +94,7 @@ public final class EtcdBackend implements Backend {
     this.memory = memory;
     this.origin = ledger.origin().highWater().epoch();
     this.ttl = config.leaderTtl();
+    this.nextReview = self.began();
     this.client = new EtcdClient(etcd, ledger, ports.clock(), ports.entropy(), new EtcdKeys(config.prefix()));
     this.continuity = new Continuity(ttl);
     this.reader = new StateReader(client, ttl.dividedBy(4), replica::head, this::isNews, this::observe);
@@ -221,7 +226,8 @@ public final class EtcdBackend implements Backend {
     LeaderTerm leading = term;
     if (leading == null) {
       consider(now);
-    } else if (restoreGuard().waiting()) {
+    } else if (restoreGuard().waiting() && !now.isBefore(nextReview)) {
+      nextReview = now.plus(REVIEW_INTERVAL);
       // Others may read a grant in etcd before the answer to its write arrives here.
       boolean settled = replica.log().pending().isEmpty();
       Epoch epoch = settled ? RestoreRules.lostEpoch(replica.agreed(), restoreGuard(), heard) : null;
@@ -286,6 +292,7 @@ public final class EtcdBackend implements Backend {
     if (continuity.isBroken(now)) {
       stepDown("etcd has not answered for " + ttl.toSeconds() + " s");
       seen = null;
+      led = false; // others may have written since
       follow(null);
     }
   }
