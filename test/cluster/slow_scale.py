@@ -1,0 +1,56 @@
+"""bench/scale comes to its end with real and with light runners, and can tell two masters from one."""
+
+import json
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from xml.etree import ElementTree
+
+from case import lacking
+from machines import ROOT
+
+sys.path.append(str(ROOT / "bench"))
+
+from scale_masters import Masters  # noqa: E402
+
+# Its daemons must keep their leases: see test/side_by_side.py.
+ALONE = True
+
+
+def scale(*words):
+    return subprocess.run([ROOT / "bench/scale", *words], text=True, capture_output=True, check=False)
+
+
+class ScaleTest(unittest.TestCase):
+    @unittest.skipIf(lacking(), lacking())
+    def test_it_measures_and_reports_saved_results_alike(self):
+        with tempfile.TemporaryDirectory() as folder:
+            saved, plot = Path(folder, "results.json"), Path(folder, "plot.svg")
+            shortest = ["--sizes", "2,40", "--rest", "1", "--seconds", "1"]
+            done = scale(*shortest, "--json", saved, "--svg", plot)
+            self.assertEqual(0, done.returncode, done.stderr)
+            real, light = json.loads(saved.read_text())["results"]
+            self.assertEqual((False, 1, 0), (real["light"], real["lost_masters"], real["overlaps"]))
+            self.assertEqual((True, 4, 0), (light["light"], light["lost_masters"], light["overlaps"]))
+            self.assertGreater(light["runner_datagrams"], 0)
+
+            plot.unlink()
+            again = scale("--from-json", saved, "--svg", plot)
+            self.assertEqual(done.stdout.split("\n\n")[:2], again.stdout.split("\n\n")[:2])
+            self.assertEqual(12, len(ElementTree.parse(plot).findall(".//{*}circle")))
+
+    def test_a_promote_before_the_other_master_has_ended_is_an_overlap(self):
+        masters = Masters({"a": "db", "b": "db", "c": "db", "d": "web"})
+        masters.script(1, "a", "promote-begins")
+        masters.script(2, "d", "promote-begins")
+        masters.killed("a", 3)
+        masters.script(4, "b", "promote-begins")
+        self.assertEqual([], masters.overlaps())
+
+        masters.script(5, "b", "demote-begins")
+        masters.script(6, "c", "promote-begins")
+        masters.script(7, "b", "demote-ends")
+        self.assertEqual([("b", "c")], [(first.node, second.node) for first, second in masters.overlaps()])
+        self.assertEqual(1, masters.demotions(since=0))
