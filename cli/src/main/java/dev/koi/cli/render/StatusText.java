@@ -23,6 +23,9 @@ public final class StatusText {
   /** Of each list in that case. */
   private static final int MAX_ROWS = 12;
 
+  /** With more nodes in that case, healthy runners are only counted. */
+  private static final int MANY_NODES = 24;
+
   private final StatusView view;
   private final Look look;
   private final boolean brief;
@@ -151,7 +154,8 @@ public final class StatusText {
       headers.add("SERVICES"); // a summary does not have them all
     }
     Table table = new Table(headers);
-    for (StatusView.Node node : view.nodes()) {
+    boolean many = brief && view.nodes().size() > MANY_NODES;
+    for (StatusView.Node node : many ? notableNodes() : view.nodes()) {
       List<Cell> row = new ArrayList<>();
       Long up = node.uptimeSeconds();
       row.add(Cell.of(node.name()));
@@ -172,7 +176,31 @@ public final class StatusText {
       }
       table.row(row);
     }
-    section(table);
+    if (many) {
+      Map<String, Integer> counts = new TreeMap<>();
+      view.nodes().forEach(node -> counts.merge(node.state().word(), 1, Integer::sum));
+      String line = view.nodes().size() + " nodes: " + counted(counts) + " (-o wide shows all)";
+      out.append('\n').append(folded(line, 2)).append('\n');
+      shortened(table);
+    } else {
+      section(table);
+    }
+  }
+
+  /** The electors, then the runners that are neither master nor standby, or that an operator has marked. */
+  private List<StatusView.Node> notableNodes() {
+    List<StatusView.Node> electors = new ArrayList<>();
+    List<StatusView.Node> runners = new ArrayList<>();
+    for (StatusView.Node node : view.nodes()) {
+      boolean serves = node.state() == NodeState.MASTER || node.state() == NodeState.SLAVE;
+      if (node.elector()) {
+        electors.add(node);
+      } else if (!serves || !marks(node, look).isEmpty()) {
+        runners.add(node);
+      }
+    }
+    electors.addAll(runners);
+    return electors;
   }
 
   private int masters(StatusView.Node node) {

@@ -2,12 +2,15 @@ package dev.koi.cli.render;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.message.NodeState;
 import dev.koi.wire.api.GroupsView;
 import dev.koi.wire.api.PackagesView;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class GroupsTextTest {
@@ -25,6 +28,27 @@ class GroupsTextTest {
             GroupsText.list(view, PLAIN),
             GroupsText.list(view, WIDE),
             GroupsText.show(view, PLAIN)));
+  }
+
+  @Test
+  void ofManyNodesOnlyElectorsAndThoseThatNeedAttentionAreListed() {
+    StatusView few = GroupViews.cluster(20, 0);
+    List<StatusView.Node> nodes = new ArrayList<>(few.nodes());
+    for (int i = 0; i < 100; i++) {
+      NodeState state = i == 70 ? NodeState.DISCONNECTED : NodeState.SLAVE;
+      nodes.add(
+          new StatusView.Node(
+              "runner" + i, "id" + i, false, true, state, null, 20L, 60L, "0.1.0", List.of(), List.of(),
+              List.of(), false, null));
+    }
+    StatusView many =
+        new StatusView(
+            1, 13, "a", few.verdict(), "a", 4, few.electors(), false, List.of(), few.groups(), nodes, 2);
+
+    assertThat(StatusText.render(many, PLAIN))
+        .contains("103 nodes: 1 Disconnected, 2 Master, 100 Slave", "runner70", "(drained)")
+        .doesNotContain("runner69");
+    assertThat(StatusText.render(many, WIDE)).contains("runner69");
   }
 
   @Test

@@ -1,8 +1,10 @@
 package dev.koi.core.elector;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
@@ -32,6 +34,9 @@ public final class GroupScheduler {
               .thenComparing(Deadline::group));
   private final SortedSet<GroupName> withoutCandidate = new TreeSet<>();
 
+  /** Vacant groups that wait for something other than time or a runner of their own. */
+  private final SortedSet<GroupName> obstructed = new TreeSet<>();
+
   /** The distinct W of the groups' settings. */
   private final SortedSet<Duration> waits = new TreeSet<>();
 
@@ -60,11 +65,13 @@ public final class GroupScheduler {
   private void markDirty(Situation at) {
     boolean all = last == null || concernsAll(last, at);
     if (all) {
+      peers.reset();
       waits.clear();
       waits.add(at.settings().timing().electorWait());
       at.agreed().spec().groups().values().forEach(spec -> waits.add(spec.timing().electorWait()));
     }
-    all |= peers.collect(at, waits, dirty);
+    SortedSet<NodeId> runners = new TreeSet<>();
+    all |= peers.collect(at, waits, dirty, runners);
     // Promises age without an event. Bully has few groups, so all are evaluated.
     if (last == null || all || at.settings().backing() instanceof Backing.Promises) {
       dirty.addAll(Elector.known(at));
@@ -72,6 +79,9 @@ public final class GroupScheduler {
       return;
     }
     markChanged(last.agreed(), at.agreed());
+    if (!runners.isEmpty()) {
+      markConcerned(at.agreed(), runners);
+    }
     // Renewals move a deadline without an event. Looking two heartbeats ahead finds the new one
     // before
     // the old one wakes the daemon; the rest covers the margin of Elector.earliestLapse.
@@ -105,6 +115,18 @@ public final class GroupScheduler {
     }
   }
 
+  /** The groups whose rules read of a runner even if it does not report them. */
+  private void markConcerned(Agreed agreed, SortedSet<NodeId> runners) {
+    dirty.addAll(obstructed);
+    for (var entry : agreed.groups().entrySet()) {
+      Holder holder = entry.getValue().holder();
+      if (entry.getValue().replicas() != null
+          || (holder != null && runners.contains(holder.node()))) {
+        dirty.add(entry.getKey());
+      }
+    }
+  }
+
   private void schedule(GroupName name, Elector.Result result) {
     Deadline old = deadlines.remove(name);
     if (old != null) {
@@ -117,6 +139,13 @@ public final class GroupScheduler {
       Deadline next = new Deadline(result.recheck(), name);
       deadlines.put(name, next);
       queue.add(next);
+    }
+    if (result.obstacle() == null
+        || result.obstacle() instanceof Obstacle.NoCandidate
+        || result.obstacle() instanceof Obstacle.LeaseBefore) {
+      obstructed.remove(name);
+    } else {
+      obstructed.add(name);
     }
     // Another leader may hear the runner or the replica that this one lacks: see Impasse.
     if (result.obstacle() instanceof Obstacle.NoCandidate

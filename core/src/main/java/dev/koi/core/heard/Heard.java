@@ -35,17 +35,14 @@ public final class Heard {
   /** Heartbeats that may be missing in a row before a node counts as silent. */
   private static final int PATIENCE_HEARTBEATS = 4;
 
-  public static final Heard NOBODY = new Heard(PersistentMap.empty(), PersistentMap.empty(), Reporters.NONE);
+  public static final Heard NOBODY = new Heard(PersistentMap.empty(), PeerIndexes.EMPTY);
 
   private final PersistentMap<NodeId, Peer> peers;
-  private final PersistentMap<NodeId, Peer> electors;
-  private final Reporters reporters;
+  private final PeerIndexes indexes;
 
-  private Heard(
-      PersistentMap<NodeId, Peer> peers, PersistentMap<NodeId, Peer> electors, Reporters reporters) {
+  private Heard(PersistentMap<NodeId, Peer> peers, PeerIndexes indexes) {
     this.peers = peers;
-    this.electors = electors;
-    this.reporters = reporters;
+    this.indexes = indexes;
   }
 
   /** In the order of their ids. */
@@ -55,11 +52,7 @@ public final class Heard {
 
   /** The nodes whose latest report names the group, however long ago they were heard; in id order. */
   public List<Peer> reporting(GroupName group) {
-    List<Peer> reporting = new ArrayList<>();
-    for (NodeId id : reporters.of(group)) {
-      reporting.add(Objects.requireNonNull(peers.get(id)));
-    }
-    return reporting;
+    return peers(indexes.byGroup().of(group));
   }
 
   /** Those of them that are not silent. */
@@ -67,9 +60,27 @@ public final class Heard {
     return fresh(reporting(group), now, patience);
   }
 
+  /** The nodes of this name, in id order: more than one after a node has lost its state. */
+  public List<Peer> called(NodeName name) {
+    return peers(indexes.byName().of(name));
+  }
+
+  private List<Peer> peers(Collection<NodeId> ids) {
+    List<Peer> found = new ArrayList<>(ids.size());
+    for (NodeId id : ids) {
+      found.add(Objects.requireNonNull(peers.get(id)));
+    }
+    return found;
+  }
+
+  /** The electors and the nodes that keep a store, however long ago they were heard; in id order. */
+  public Collection<Peer> members() {
+    return indexes.members().values();
+  }
+
   /** The groups that any node's latest report names. */
   public Set<GroupName> reportedGroups() {
-    return reporters.groups();
+    return indexes.byGroup().keys();
   }
 
   /** Names each node whose entry was added, replaced or removed since an earlier table. */
@@ -130,7 +141,7 @@ public final class Heard {
     Peer before = peers.get(id);
     return before == null
         ? this
-        : new Heard(peers.without(id), electors.without(id), reporters.replace(id, before, null));
+        : new Heard(peers.without(id), indexes.replace(id, before, null));
   }
 
   /** It will not be heard any more, so it counts as silent from now on. */
@@ -184,11 +195,17 @@ public final class Heard {
 
   /** However long ago they were heard. */
   public List<Peer> electors() {
-    return List.copyOf(electors.values());
+    List<Peer> electors = new ArrayList<>();
+    for (Peer peer : members()) {
+      if (peer.card().elector()) {
+        electors.add(peer);
+      }
+    }
+    return Collections.unmodifiableList(electors);
   }
 
   public List<Peer> freshElectors(Moment now, Duration patience) {
-    return fresh(electors.values(), now, patience);
+    return fresh(electors(), now, patience);
   }
 
   /** A loop: this is asked ten times in a heartbeat, and a stream of it cost a fortieth of the idle CPU. */
@@ -225,7 +242,7 @@ public final class Heard {
     List<NodeId> ids = new ArrayList<>();
     Duration soon = heartbeat.plus(heartbeat);
     boolean vacant = agreed.isVacant();
-    for (Peer peer : fresh(now, patience(heartbeat))) {
+    for (Peer peer : fresh(indexes.broadcasters().values(), now, patience(heartbeat))) {
       boolean counts = peer.card().elector() || agreed.isHolder(peer.id());
       if (peer.heartbeat().isPoll() || (!counts && !(vacant && peer.card().runner()))) {
         continue;
@@ -240,9 +257,6 @@ public final class Heard {
 
   private Heard with(Peer peer) {
     NodeId id = peer.id();
-    return new Heard(
-        peers.with(id, peer),
-        peer.card().elector() ? electors.with(id, peer) : electors.without(id),
-        reporters.replace(id, peers.get(id), peer));
+    return new Heard(peers.with(id, peer), indexes.replace(id, peers.get(id), peer));
   }
 }

@@ -105,6 +105,11 @@ public record Peer(
     return now.since(heardAt).minus(heartbeat.interval()).compareTo(patience) <= 0;
   }
 
+  /** The last moment at which {@link #isFresh} holds. */
+  public Moment freshUntil(Duration patience) {
+    return heardAt.plus(heartbeat.interval()).plus(patience);
+  }
+
   /** What it said about a group, null if nothing. */
   public @Nullable GroupReport group(GroupName name) {
     return report == null ? null : report.group(name);

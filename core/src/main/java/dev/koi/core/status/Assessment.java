@@ -161,7 +161,7 @@ public record Assessment(Level level, List<Cause> causes) {
         causes.add(new Cause.DemotionUnconfirmed(group));
       }
       if (facts.promoted().contains(group) && Groups.needsMaster(facts.agreed(), group)) {
-        SortedMap<NodeId, Fitness> standbys = standbys(group, runners, facts);
+        SortedMap<NodeId, Fitness> standbys = standbys(group, facts);
         if (!standbys.isEmpty() && standbys.values().stream().noneMatch(Candidates::mayServe)) {
           causes.add(new Cause.NoStandby(group, standbys));
         }
@@ -214,13 +214,12 @@ public record Assessment(Level level, List<Cause> causes) {
    * The standbys up to the first that could take over. A node that was stopped, drained or put into
    * maintenance is not expected to.
    */
-  private static SortedMap<NodeId, Fitness> standbys(
-      GroupName group, List<Peer> runners, Facts facts) {
+  private static SortedMap<NodeId, Fitness> standbys(GroupName group, Facts facts) {
     SortedMap<NodeId, Fitness> standbys = new TreeMap<>();
     Candidates candidates = facts.candidates();
-    for (Peer peer : runners) {
+    for (Peer peer : Groups.concerned(facts.agreed(), group, facts.heard())) {
       if (!facts.agreed().group(group).isHeldBy(peer.id())
-          && Groups.concerns(facts.agreed(), group, peer)
+          && peer.isFresh(facts.now(), facts.patience())
           && !facts.agreed().wish(group, peer.id()).stopped()
           && !facts.agreed().spec().drained().contains(peer.id())
           && !facts.agreed().maintenance(group, peer.id())) {

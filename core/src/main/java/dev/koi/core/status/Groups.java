@@ -3,6 +3,7 @@ package dev.koi.core.status;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Wish;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Which groups a cluster has, and what is expected of them, as status and orders see it. */
@@ -63,8 +65,8 @@ public final class Groups {
                 names.add(name);
               }
             });
-    for (Peer peer : heard.peers().values()) {
-      if (peer.card().runner() && peer.group(GroupName.DEFAULT) != null) {
+    for (Peer peer : heard.reporting(GroupName.DEFAULT)) {
+      if (peer.card().runner()) {
         names.add(GroupName.DEFAULT);
       }
     }
@@ -100,11 +102,34 @@ public final class Groups {
       return false;
     }
     GroupSpec spec = agreed.spec().group(name);
-    boolean onlyGroup = agreed.level() < FeatureLevel.GROUPS || agreed.spec().groups().isEmpty();
-    return onlyGroup
+    return hasOnlyDefault(agreed)
         || peer.group(name) != null
         || agreed.group(name).isHeldBy(peer.id())
         || (spec != null && spec.runners().contains(peer.card().name()));
+  }
+
+  /**
+   * The nodes that the group {@link #concerns}, in id order, found without looking at the others.
+   */
+  public static List<Peer> concerned(Agreed agreed, GroupName name, Heard heard) {
+    SortedMap<NodeId, Peer> found = new TreeMap<>();
+    (hasOnlyDefault(agreed) ? heard.peers().values() : heard.reporting(name))
+        .forEach(peer -> found.put(peer.id(), peer));
+    GroupSpec spec = agreed.spec().group(name);
+    if (spec != null) {
+      spec.runners()
+          .forEach(listed -> heard.called(listed).forEach(peer -> found.put(peer.id(), peer)));
+    }
+    Holder holder = agreed.group(name).holder();
+    Peer holding = holder == null ? null : heard.peer(holder.node());
+    if (holding != null) {
+      found.put(holding.id(), holding);
+    }
+    return found.values().stream().filter(peer -> peer.card().runner()).toList();
+  }
+
+  private static boolean hasOnlyDefault(Agreed agreed) {
+    return agreed.level() < FeatureLevel.GROUPS || agreed.spec().groups().isEmpty();
   }
 
   /** The lease of the group's next grant; {@code ofDefault} if the group has no settings. */

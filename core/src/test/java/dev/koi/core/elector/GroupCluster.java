@@ -52,6 +52,7 @@ import java.util.TreeSet;
  *
  * <pre>
  *   nodes a b c          the runners; an earlier one has been up longer
+ *   runners d e          these are no electors; a new one has none of the groups that are declared by now
  *   group db [KEY=V]...  declares or changes it, and every node has it: runners=a,b prefer=b,a failback=MS
  *                        resources=x,y profile=normal class=fence type=package origin=command
  *   has db               every node reports a group that is not declared
@@ -83,6 +84,7 @@ final class GroupCluster {
     final SortedMap<GroupName, Worker> workers = new TreeMap<>();
     boolean silent;
     boolean late;
+    boolean elector = true;
   }
 
   final PendingChanges pending = new PendingChanges();
@@ -123,6 +125,10 @@ final class GroupCluster {
     said.clear();
     switch (w[0]) {
       case "nodes" -> Arrays.stream(w).skip(1).forEach(name -> nodes.put(name, new Node()));
+      case "runners" ->
+          Arrays.stream(w)
+              .skip(1)
+              .forEach(name -> nodes.computeIfAbsent(name, _ -> new Node()).elector = false);
       case "group" -> commit(new Change.GroupDeclared(has(w[1]), spec(w)));
       case "has" -> has(w[1]);
       case "remove" ->
@@ -247,7 +253,7 @@ final class GroupCluster {
         new Card(
             Cast.run(name),
             new NodeName(name),
-            true,
+            node.elector,
             true,
             0,
             "1",
@@ -256,7 +262,7 @@ final class GroupCluster {
             HighWater.NONE);
     Claim claim =
         name.equals("a") ? new Claim.Leading(3, true, 1) : new Claim.Following(Cast.node("a"));
-    Seat seat = new Seat(Cast.node(name).uuid(), Subject.STORE, true);
+    Seat seat = node.elector ? new Seat(Cast.node(name).uuid(), Subject.STORE, true) : null;
     Heartbeat beat =
         new Heartbeat(card, claim, null, List.of(), Duration.ZERO, List.of(), millis, millis, seat);
     Report report = new Report(millis, reports, new Safeguards(true, null, node.late));

@@ -65,6 +65,16 @@ class GroupSchedulerTest {
   }
 
   @Test
+  void aRunnerThatHasNoGroupCausesNoEvaluation() {
+    GroupCluster cluster = settled(20);
+    long before = cluster.scheduler.evaluations();
+
+    cluster.run("runners d", "+20", "d late", "+20");
+
+    assertThat(cluster.scheduler.evaluations() - before).isZero();
+  }
+
+  @Test
   void aRenewedLeaseDoesNotWakeTheLeaderButASilentHolderDoes() {
     GroupCluster cluster = settled(3);
     for (int i = 0; i < 100; i++) {
@@ -98,7 +108,7 @@ class GroupSchedulerTest {
 
   /** {@link GroupCluster} compares with a full scan after every step. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @ValueSource(longs = {1, 2, 3, 4})
   void randomEventsGiveWhatAFullScanGivesAndNoResourceIsGrantedTwice(long seed) {
     List<String> events =
         List.of(
@@ -135,6 +145,9 @@ class GroupSchedulerTest {
             "maintenance N off");
     Random random = new Random(seed);
     GroupCluster cluster = settled(4);
+    if (seed % 2 == 0) {
+      cluster.run("runners b c");
+    }
     for (int i = 0; i < 300; i++) {
       String event = events.get(random.nextInt(events.size()));
       String node = Character.toString('a' + random.nextInt(3));

@@ -8,11 +8,17 @@ import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.lease.Profile;
+import dev.koi.core.lease.Safeguards;
 import dev.koi.core.message.Card;
 import dev.koi.core.message.Claim;
+import dev.koi.core.message.GroupDigests;
+import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Heartbeat;
+import dev.koi.core.message.Message.Report;
+import dev.koi.core.message.NodeState;
 import dev.koi.core.name.Cast;
 import dev.koi.core.name.Epoch;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
@@ -53,6 +59,31 @@ class HeardTest {
     Agreed agreed = Agreed.EMPTY.replay(new Change.Granted(Cast.DB, new Epoch(1), holder));
     assertThat(more.whoIsHeard(agreed, Duration.ofMillis(50), false, BEGIN))
         .containsExactlyInAnyOrder(Cast.node("a"), Cast.node("b"), Cast.node("d"));
+  }
+
+  @Test
+  void theIndexesFollowReportsAndFarewells() {
+    GroupReport db =
+        new GroupReport(
+            Cast.DB, NodeState.SLAVE, Epoch.NONE, Epoch.NONE, null, true, false, false, false, null,
+            List.of(), List.of(), List.of(), GroupDigests.NONE);
+    NodeId c = Cast.node("c");
+    Heard reported =
+        heard
+            .heartbeat(heartbeat("c", false), BEGIN)
+            .report(c, new Report(1, List.of(db), Safeguards.NONE), BEGIN)
+            .heartbeat(heartbeat("c", false), BEGIN.plus(Duration.ofSeconds(1)));
+    assertThat(reported.reporting(Cast.DB)).containsExactly(reported.peer(c));
+    assertThat(reported.called(new NodeName("c"))).containsExactly(reported.peer(c));
+    assertThat(reported.electors()).extracting(Peer::id).containsOnly(Cast.node("a"), Cast.node("b"));
+    assertThat(reported.heartbeat(heartbeat("a", false), BEGIN).electors()).hasSize(1);
+
+    Heard withdrawn = reported.report(c, new Report(2, List.of(), Safeguards.NONE), BEGIN);
+    for (Heard later : List.of(withdrawn, reported.without(c))) {
+      assertThat(later.reporting(Cast.DB)).isEmpty();
+      assertThat(later.reportedGroups()).isEmpty();
+    }
+    assertThat(reported.without(c).called(new NodeName("c"))).isEmpty();
   }
 
   /** SAFETY, Clocks: no lease is safe where two of them are apart by more than it allows for. */

@@ -321,9 +321,9 @@ public final class Daemon implements Handler {
     news |= owing ? mail.toSelf(now) : settle(now);
     neighbourhood.step(now);
     post.send(links.tick(now));
-    // When hundreds of scripts end at once, the conclusions are drawn once for all that are queued.
+    // When hundreds of scripts end or runners report at once, conclusions are drawn once for all of them.
     news |= deferred;
-    deferred = news && owing && isOfWorker(event);
+    deferred = news && owing && (isOfWorker(event) || isOfRunner(inbound));
     if (news && !deferred && begun && !departure.hasEnded()) {
       if (!departure.hasLeft()) {
         conclude(now);
@@ -526,6 +526,15 @@ public final class Daemon implements Handler {
         || event instanceof Event.Surveyed
         || event instanceof Event.Left
         || event instanceof Event.Look;
+  }
+
+  /** Whether an elector got it from a node that is none: no election or lease of its own depends on it. */
+  private boolean isOfRunner(@Nullable Inbound inbound) {
+    if (inbound == null || inbound.deliveries().isEmpty() || !self.isElector()) {
+      return false;
+    }
+    Peer sender = heard().peer(inbound.deliveries().getFirst().from());
+    return sender != null && !sender.card().elector();
   }
 
   private void saveFailed(Event.SaveFailed failure, Moment now) {

@@ -38,6 +38,9 @@ public final class Chronicle {
   /** In the order in which they became known. */
   private final List<Told> all = new ArrayList<>();
 
+  /** How many of them each node told. */
+  private final Map<NodeId, Integer> counts = new HashMap<>();
+
   /** How many were known before the first that is kept. */
   private long forgotten;
 
@@ -155,13 +158,20 @@ public final class Chronicle {
     observer.accept(told);
     all.add(told);
     NodeId node = told.by().node();
-    long ofOne = all.stream().filter(t -> t.by().node().equals(node)).count();
-    if (ofOne > MOST_OF_ONE) {
-      all.remove(all.stream().filter(t -> t.by().node().equals(node)).findFirst().orElseThrow());
-      forgotten++;
+    if (counts.merge(node, 1, Integer::sum) > MOST_OF_ONE) {
+      int oldest = 0;
+      while (!all.get(oldest).by().node().equals(node)) {
+        oldest++;
+      }
+      forget(oldest);
     } else if (all.size() > EventsRequest.MOST) {
-      all.removeFirst();
-      forgotten++;
+      forget(0);
     }
+  }
+
+  private void forget(int index) {
+    Told told = all.remove(index);
+    counts.computeIfPresent(told.by().node(), (_, count) -> count == 1 ? null : count - 1);
+    forgotten++;
   }
 }

@@ -40,6 +40,11 @@ final class AddressBook {
   private final Map<InetSocketAddress, Route> routes = new LinkedHashMap<>();
   private final Map<NodeId, Set<Route>> byPeer = new LinkedHashMap<>();
 
+  /** Of those, the ones that code which runs for each event looks at: there may be many polled ones. */
+  private final Set<Route> configured = new LinkedHashSet<>();
+
+  private final Set<Route> unpolled = new LinkedHashSet<>();
+
   private final List<Group> groups = new ArrayList<>();
   private final Set<InetSocketAddress> written;
   private final Set<NodeId> polled = new LinkedHashSet<>();
@@ -75,16 +80,41 @@ final class AddressBook {
       route.configured = written.contains(route.address) || named.contains(route.address);
     }
     named.forEach(this::configure);
+    configured.clear();
+    routes.values().stream().filter(route -> route.configured).forEach(configured::add);
   }
 
   private void configure(InetSocketAddress address) {
-    routes.putIfAbsent(address, new Route(address, true, Moment.ofNanos(Long.MIN_VALUE / 2)));
+    if (!routes.containsKey(address)) {
+      add(new Route(address, true, Moment.ofNanos(Long.MIN_VALUE / 2)));
+    }
+  }
+
+  private void add(Route route) {
+    routes.put(route.address, route);
+    unpolled.add(route);
+    if (route.configured) {
+      configured.add(route);
+    }
+  }
+
+  int size() {
+    return routes.size();
+  }
+
+  private void setPolled(Route route, boolean on) {
+    route.polled = on;
+    if (on) {
+      unpolled.remove(route);
+    } else {
+      unpolled.add(route);
+    }
   }
 
   /** See {@link Links#setPolled}. */
   void setPolled(NodeId peer, boolean on) {
     if (on ? polled.add(peer) : polled.remove(peer)) {
-      byPeer.getOrDefault(peer, Set.of()).forEach(route -> route.polled = on);
+      byPeer.getOrDefault(peer, Set.of()).forEach(route -> setPolled(route, on));
     }
   }
 
@@ -99,7 +129,7 @@ final class AddressBook {
     if (route == null) {
       route = new Route(from, false, now);
       makeRoom(peer);
-      routes.put(from, route);
+      add(route);
     }
     assign(route, peer);
     route.hear(now);
@@ -134,18 +164,18 @@ final class AddressBook {
    */
   void claim(InetSocketAddress from, @Nullable Long nonce, Moment now) {
     Asked probe = nonce == null ? null : asked.get(nonce);
-    for (Route route : routes.values()) {
+    for (Route route : configured) {
       boolean sentThere = probe != null && probe.route == route;
       boolean claimed = sentThere || route.address.equals(from);
-      if (route.configured && !route.isMulticast() && claimed) {
+      if (!route.isMulticast() && claimed) {
         route.claim(now);
       }
     }
   }
 
   List<InetSocketAddress> configured() {
-    return routes.values().stream()
-        .filter(route -> route.configured && !route.isMulticast())
+    return configured.stream()
+        .filter(route -> !route.isMulticast())
         .map(route -> route.address)
         .toList();
   }
@@ -194,10 +224,10 @@ final class AddressBook {
 
   /** The same; {@code complete} adds polled peers and all groups. */
   List<InetSocketAddress> everywhere(boolean complete, Moment now) {
-    List<InetSocketAddress> all = new ArrayList<>(routes.size());
+    List<InetSocketAddress> all = new ArrayList<>();
     boolean covered = groups.isEmpty() || (!complete && isEveryoneReached(now));
-    for (Route route : routes.values()) {
-      if (route.isMulticast() ? !covered : (complete || !route.polled) && !route.isOurs(OURS_KEPT, now)) {
+    for (Route route : complete ? routes.values() : unpolled) {
+      if (route.isMulticast() ? !covered : !route.isOurs(OURS_KEPT, now)) {
         all.add(route.address);
       }
     }
@@ -249,8 +279,8 @@ final class AddressBook {
   /** Who is behind a group, or a name that leads nowhere, cannot be known: never all, then. */
   boolean heardFromAllConfigured(Moment now, Duration within) {
     boolean all = groups.isEmpty() && everyNameIsKnown;
-    for (Route route : routes.values()) {
-      all &= !route.configured || route.isOurs(OURS_KEPT, now) || route.isHeardWithin(within, now);
+    for (Route route : configured) {
+      all &= route.isOurs(OURS_KEPT, now) || route.isHeardWithin(within, now);
     }
     return all;
   }
@@ -297,7 +327,8 @@ final class AddressBook {
 
   /** A probe with this number leaves on the route. */
   void probed(Route route, long nonce, Moment now) {
-    Duration spaced = PROBE_SPACING.multipliedBy(routes.size());
+    // Polled runners do not slow down the probes between electors.
+    Duration spaced = PROBE_SPACING.multipliedBy(route.polled ? routes.size() : unpolled.size());
     boolean rarely =
         route.polled && route.isLive(now) && byPeer.getOrDefault(route.peer, Set.of()).size() == 1;
     Duration least = rarely ? Route.POLLED_PROBE_INTERVAL : Route.PROBE_INTERVAL;
@@ -361,7 +392,7 @@ final class AddressBook {
     }
     leave(route);
     route.peer = peer;
-    route.polled = polled.contains(peer);
+    setPolled(route, polled.contains(peer));
     route.probes.clear();
     byPeer.computeIfAbsent(peer, _ -> new LinkedHashSet<>()).add(route);
     revision++;
@@ -388,6 +419,7 @@ final class AddressBook {
   private void remove(Route route) {
     leave(route);
     routes.remove(route.address);
+    unpolled.remove(route);
   }
 
   private void leave(Route route) {

@@ -3,6 +3,7 @@ package dev.koi.node.links;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Entropy;
+import dev.koi.wire.frame.DatagramSize;
 import dev.koi.wire.frame.Frame;
 import dev.koi.wire.seal.Header;
 import dev.koi.wire.seal.KeyRing;
@@ -12,8 +13,10 @@ import dev.koi.wire.seal.Start;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +48,11 @@ final class Gate {
   private final SourceLimits limits = new SourceLimits();
   private final Stubs stubs = new Stubs();
   private final Map<NodeId, Peer> peers = new LinkedHashMap<>();
+
+  /** Of those, the few that {@link #duplicates} and {@link #legacyPeers} must look at. */
+  private final Set<Peer> duplicated = new LinkedHashSet<>();
+
+  private final Set<Peer> legacy = new LinkedHashSet<>();
 
   /** Other starts with this node's own id. They are challenged, and never believed. */
   private final Peer ownId;
@@ -134,7 +142,7 @@ final class Gate {
   List<Duplicate> duplicates(Moment now) {
     List<Duplicate> all = new ArrayList<>();
     ownId.duplicates(all, () -> addresses.own(now));
-    for (Peer peer : peers.values()) {
+    for (Peer peer : duplicated) {
       peer.duplicates(all, () -> null);
     }
     return all;
@@ -143,6 +151,11 @@ final class Gate {
   /** All that are or may be there, in the order in which they came. */
   Iterable<Peer> peers() {
     return peers.values();
+  }
+
+  /** Among them are all whose session needs datagrams of the first release's size. */
+  Iterable<Peer> legacyPeers() {
+    return legacy;
   }
 
   /** A peer that is believed stays so: its datagrams say with which key they are sealed. */
@@ -167,6 +180,8 @@ final class Gate {
       }
     }
     gone.forEach(peers::remove);
+    duplicated.removeIf(peer -> peer.isUnknown() || !peer.hasDuplicates());
+    legacy.removeIf(Peer::isUnknown);
     return gone;
   }
 
@@ -239,11 +254,17 @@ final class Gate {
         && echo.nonce() == pending.nonce) {
       if (own || !peer.accepts(salt, arrival.from(), addresses::isConfigured, now)) {
         peer.refuse(pending, arrival.from(), now);
+        if (!own) {
+          duplicated.add(peer);
+        }
         return new Entry.Unproven(peer.id, opened.frame(), null);
       }
       peer.prove(pending, header.counter(), arrival.from(), now);
       addresses.heard(arrival.from(), peer.id, now);
       Peer.Session session = peer.session();
+      if (session != null && session.size == DatagramSize.LEGACY) {
+        legacy.add(peer);
+      }
       return session == null ? null : new Entry.Proven(peer, session, opened.frame());
     }
     if (peer.wasJustRefused(salt, now)) {

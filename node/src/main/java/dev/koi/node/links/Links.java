@@ -2,6 +2,7 @@ package dev.koi.node.links;
 
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
+import dev.koi.core.time.SweepTimer;
 import dev.koi.node.port.Entropy;
 import dev.koi.wire.frame.Assembler;
 import dev.koi.wire.frame.DatagramSize;
@@ -16,6 +17,7 @@ import dev.koi.wire.seal.Start;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,11 @@ public final class Links {
   private final Outbox outbox = new Outbox();
   private final Tickets tickets;
   private final Proofs proofs = new Proofs();
+  private final SweepTimer sweeps = new SweepTimer();
+
+  /** The peers of which a message may be incomplete. */
+  private final Set<Peer> assembling = new LinkedHashSet<>();
+
   private SizeProbes sizeProbes = new SizeProbes();
   private @Nullable Broadcast last;
 
@@ -172,6 +179,29 @@ public final class Links {
       return List.of();
     }
     List<Packet> out = new ArrayList<>();
+    Moment next = sweeps.tryStart(addresses.size(), now) ? sweep(out, now) : now;
+    due = sweeps.earliest(next);
+    late = due.plus(PROBE_SLACK);
+    for (Peer peer : List.copyOf(assembling)) {
+      Peer.Session session = peer.session();
+      if (session != null) {
+        ask(peer, session.assembler, out, now);
+      }
+      if (session == null || session.assembler.next() == null) {
+        assembling.remove(peer);
+      }
+    }
+    for (Callers.Caller caller : gate.callers.all()) {
+      for (Frame.Missing missing : caller.assembler.due(now)) {
+        out.add(packet(caller.id(), missing, caller.from()));
+      }
+      wakeFor(caller.assembler);
+    }
+    return out;
+  }
+
+  /** Looks at every route and peer; returns when the next probe is due. */
+  private Moment sweep(List<Packet> out, Moment now) {
     addresses.expire(now);
     gate.expire(now).forEach(addresses::forget);
     outbox.expire(now);
@@ -183,21 +213,7 @@ public final class Links {
       Priority priority = route.isLive(now) || route.isMulticast() ? Priority.CONTROL : Priority.DISCOVERY;
       out.add(packet(there, new Frame.Probe(nonce), route.address, priority));
     }
-    due = addresses.nextProbe(now);
-    late = due.plus(PROBE_SLACK);
-    for (Peer peer : gate.peers()) {
-      Peer.Session session = peer.session();
-      if (session != null) {
-        ask(peer, session.assembler, out, now);
-      }
-    }
-    for (Callers.Caller caller : gate.callers.all()) {
-      for (Frame.Missing missing : caller.assembler.due(now)) {
-        out.add(packet(caller.id(), missing, caller.from()));
-      }
-      wakeFor(caller.assembler);
-    }
-    return out;
+    return addresses.nextProbe(now);
   }
 
   /** Full-size probes for each live path to a node that knows them. Their answers go to {@code round}. */
@@ -317,6 +333,7 @@ public final class Links {
       case Frame.Whole whole -> message = whole.message();
       case Frame.Fragment fragment -> {
         message = entry.session().assembler.add(fragment, now);
+        assembling.add(entry.peer());
         wakeFor(entry.session().assembler);
       }
       case Frame.Missing missing -> {
@@ -416,7 +433,7 @@ public final class Links {
 
   /** One size for all: a receiver that got a broadcast in two sizes would deliver it twice. */
   private DatagramSize sizeForAll(Moment now) {
-    for (Peer peer : gate.peers()) {
+    for (Peer peer : gate.legacyPeers()) {
       Peer.Session session = peer.session();
       if (session != null
           && session.size == DatagramSize.LEGACY

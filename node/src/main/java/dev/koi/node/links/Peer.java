@@ -163,6 +163,10 @@ final class Peer {
     }
   }
 
+  boolean hasDuplicates() {
+    return !refused.isEmpty();
+  }
+
   boolean isUnknown() {
     return session == null && pending.isEmpty();
   }

@@ -40,10 +40,10 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
   private static final int MOST_INCREMENTS = 1000;
 
   /**
-   * What the kernel keeps for us while we are busy: two messages of 64 KiB and all that is said beside
-   * them. It counts 2,304 bytes for a datagram of 1,400, and gives at most net.core.rmem_max, twice.
+   * What the kernel keeps for us while we are busy: on an elector, a few datagrams from each of 1,000
+   * runners. It counts 2,304 bytes for a datagram of 1,400, and gives at most net.core.rmem_max, twice.
    */
-  private static final int BUFFER_BYTES = 1 << 20;
+  private static final int BUFFER_BYTES = 4 << 20;
 
   /** Datagrams of one sleep, so that what is due soon need not wait for the whole buffer. */
   private static final int MOST_AT_ONCE = 64;

@@ -20,7 +20,7 @@ final class FenceProblems {
   static List<Finding> findings(ClusterView cluster, Moment now) {
     Configuration configuration = cluster.self().configuration();
     Configuration.Fence fence = configuration.fence();
-    if (!cluster.self().isElector()) {
+    if (!cluster.self().isElector() || !usesFencing(cluster)) {
       return List.of();
     }
     List<String> names =
@@ -41,6 +41,12 @@ final class FenceProblems {
                 "Add fence { node NAME { ... } } to koi.conf on every elector, then run `koi"
                     + " reconfigure`",
                 true));
+  }
+
+  private static boolean usesFencing(ClusterView cluster) {
+    return cluster.self().configuration().time().lease().kind() == GroupClass.FENCE
+        || cluster.agreed().spec().groups().values().stream()
+            .anyMatch(spec -> spec.timing().kind() == GroupClass.FENCE);
   }
 
   private static boolean mayNeedFencing(ClusterView cluster, Peer peer) {

@@ -42,11 +42,11 @@ final class GroupProblems {
 
   static List<Problem> of(ClusterView cluster, SortedSet<GroupName> groups, Moment now) {
     GroupProblems problems = new GroupProblems(cluster, now);
-    List<Peer> runners =
-        cluster.heard().fresh(now, cluster.self().patience()).stream()
-            .filter(peer -> peer.card().runner())
-            .toList();
     for (GroupName group : groups) {
+      List<Peer> runners =
+          Groups.concerned(cluster.agreed(), group, cluster.heard()).stream()
+              .filter(peer -> peer.isFresh(now, cluster.self().patience()))
+              .toList();
       problems.maintenance(group);
       problems.settings(group, runners);
       problems.compare(

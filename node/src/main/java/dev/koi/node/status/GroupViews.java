@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Describes groups at one moment, for {@code koi status} and {@code koi group}. */
@@ -37,7 +38,6 @@ final class GroupViews {
   private final PhaseTracker phases;
   private final Moment now;
   private final Agreed agreed;
-  private final List<Peer> peers;
 
   /** Both null unless this node leads: only the leader knows who echoes it. */
   private final @Nullable Situation at;
@@ -49,10 +49,6 @@ final class GroupViews {
     this.phases = phases;
     this.now = now;
     this.agreed = cluster.agreed();
-    this.peers =
-        cluster.heard().peers().values().stream()
-            .sorted(Comparator.comparing(peer -> peer.card().name().text()))
-            .toList();
     Situation situation = cluster.situation(now);
     this.at = situation;
     this.candidates = situation == null ? null : new Candidates(situation);
@@ -65,10 +61,11 @@ final class GroupViews {
     List<StatusView.Candidate> listed = new ArrayList<>();
     long failures = 0;
     int standbys = 0;
-    for (Peer peer : peers) {
-      GroupReport report = peer.group(name);
-      failures += report == null ? 0 : Groups.failures(report);
-      if (candidates != null && Groups.concerns(agreed, name, peer)) {
+    for (Peer peer : cluster.heard().reporting(name)) {
+      failures += Groups.failures(Objects.requireNonNull(peer.group(name)));
+    }
+    if (candidates != null) {
+      for (Peer peer : concerned(name)) {
         Fitness fitness = candidates.fitness(peer, name);
         standbys += Candidates.mayServe(fitness) && !state.isHeldBy(peer.id()) ? 1 : 0;
         if (withCandidates) {
@@ -125,9 +122,12 @@ final class GroupViews {
   }
 
   List<GroupsView.Runner> runners(GroupName name) {
-    return peers.stream()
-        .filter(peer -> Groups.concerns(agreed, name, peer))
-        .map(peer -> runner(peer, name))
+    return concerned(name).stream().map(peer -> runner(peer, name)).toList();
+  }
+
+  private List<Peer> concerned(GroupName name) {
+    return Groups.concerned(agreed, name, cluster.heard()).stream()
+        .sorted(Comparator.comparing(peer -> peer.card().name().text()))
         .toList();
   }
 

@@ -9,6 +9,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.time.Moment;
+import dev.koi.core.time.SweepTimer;
 import dev.koi.node.base.Self;
 import dev.koi.node.controller.ElectionSide;
 import dev.koi.node.events.Diary;
@@ -32,6 +33,7 @@ public final class Onlooker {
   /** The reason for a demotion may become known without a change of the report. */
   private boolean demoting;
 
+  private final SweepTimer rollCalls = new SweepTimer();
   private Attendance attendance = Attendance.FULL;
 
   public Onlooker(
@@ -48,7 +50,7 @@ public final class Onlooker {
     if (own.groups() != followed || demoting) {
       follow(own.groups(), now);
     }
-    if (election.beats(now)) {
+    if (election.beats(now) && rollCalls.tryStart(election.heard().peers().size(), now)) {
       callTheRoll(now);
     }
   }

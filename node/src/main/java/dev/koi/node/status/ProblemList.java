@@ -118,8 +118,8 @@ final class ProblemList {
       return problem(English.of(obstacle, id -> cluster.nameOf(id).text()), null, next(group, obstacle));
     }
     boolean reported =
-        cluster.heard().fresh(now, cluster.self().patience()).stream()
-            .anyMatch(peer -> peer.group(group) != null && spec.allows(peer.card().name()));
+        cluster.heard().freshReporting(group, now, cluster.self().patience()).stream()
+            .anyMatch(peer -> spec.allows(peer.card().name()));
     if (reported) {
       return problem(English.of(obstacle, id -> cluster.nameOf(id).text()), null,
           "`koi group show GROUP` says why no node is a candidate");
@@ -197,8 +197,8 @@ final class ProblemList {
   boolean isReplaced(Peer peer, Moment now) {
     Duration patience = cluster.self().patience();
     return !peer.isFresh(now, patience)
-        && cluster.heard().fresh(now, patience).stream()
-            .anyMatch(other -> other.card().name().equals(peer.card().name()));
+        && cluster.heard().called(peer.card().name()).stream()
+            .anyMatch(other -> other.isFresh(now, patience));
   }
 
   /** What the holder reports itself, {@link ServiceProblems} tells. */

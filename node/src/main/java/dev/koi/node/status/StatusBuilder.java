@@ -36,10 +36,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster as this node sees it (DESIGN, section 7). */
@@ -82,9 +84,10 @@ public final class StatusBuilder {
           Refusal.UNKNOWN_NODE, "no node " + node + " is known in this cluster");
     }
     List<StatusView.Node> nodes = new ArrayList<>();
+    Map<NodeId, List<Path>> paths = cluster.paths(now).stream().collect(Collectors.groupingBy(Path::peer));
     for (Peer peer : heard().peers().values()) {
       if (only.isEmpty() || only.get().id().equals(peer.id())) {
-        nodes.add(node(peer, names, summary, now));
+        nodes.add(node(peer, paths.getOrDefault(peer.id(), List.of()), names, summary, now));
       }
     }
     nodes.sort((a, b) -> a.name().compareTo(b.name()));
@@ -250,7 +253,7 @@ public final class StatusBuilder {
     List<NodeName> listed = self().configuration().cluster().electors();
     int all = listed.size();
     int fresh = 0;
-    for (Peer peer : heard().peers().values()) {
+    for (Peer peer : heard().electors()) {
       boolean keeps = peer.id().equals(self().id()) || peer.heartbeat().seat() != null;
       boolean counts = listed.isEmpty() || (listed.contains(peer.card().name()) && keeps);
       boolean known = peer.card().elector() && !problems.isReplaced(peer, now);
@@ -260,7 +263,8 @@ public final class StatusBuilder {
     return new StatusView.Electors(all, fresh);
   }
 
-  private StatusView.Node node(Peer peer, SortedSet<GroupName> groups, boolean summary, Moment now) {
+  private StatusView.Node node(
+      Peer peer, List<Path> paths, SortedSet<GroupName> groups, boolean summary, Moment now) {
     List<GroupReport> reports =
         Groups.reports(peer).stream().filter(report -> groups.contains(report.group())).toList();
     List<StatusView.Service> services = new ArrayList<>();
@@ -273,8 +277,6 @@ public final class StatusBuilder {
     }
     ClusterSpec spec = cluster.agreed().spec();
     boolean me = peer.id().equals(self().id());
-    List<Path> paths =
-        cluster.paths(now).stream().filter(path -> path.peer().equals(peer.id())).toList();
     return new StatusView.Node(
         peer.card().name().text(),
         peer.id().toString(),

@@ -207,14 +207,18 @@ final class GroupChecks {
 
   /**
    * All nodes of the cluster; null if the file cannot tell. It can if it names as many nodes as
-   * cluster.transport has addresses.
+   * cluster.transport has addresses. Electors that run nothing need not list their runners.
    */
   private @Nullable SortedSet<NodeName> allNodes() {
     List<NodeName> electors = values.get(ClusterSettings.ELECTORS);
     List<Address> addresses = values.get(ClusterSettings.TRANSPORT);
     boolean unlisted =
         self != null && !electors.contains(self) && !values.get(NodeSettings.ELECTOR);
-    if (electors.isEmpty() || unlisted || addresses.stream().anyMatch(Address::multicast)) {
+    boolean dedicated = !values.get(NodeSettings.RUNNER);
+    if (electors.isEmpty()
+        || unlisted
+        || dedicated
+        || addresses.stream().anyMatch(Address::multicast)) {
       return null;
     }
     SortedSet<NodeName> names = new TreeSet<>(electors);

@@ -120,6 +120,13 @@ class GroupSectionsTest {
   }
 
   @Test
+  void anElectorThatRunsNothingNeedsNoAddressesOfRunners() {
+    Loaded loaded =
+        Loader.parse("c", STORE.replace("runner true", "") + "group web { runners \"x, y\" }");
+    assertThat(errors(loaded)).isEmpty();
+  }
+
+  @Test
   void aGroupWhoseOnlyNodeRunsNoServicesIsRefused() {
     Loaded loaded = Loader.parse("c", STORE.replace("runner true", "") + "group web { runners a }");
     assertThat(errors(loaded))

@@ -342,7 +342,7 @@ public final class Member implements World, KeyValueStore {
       return;
     }
     Map<MemberId, Moment> followers = new HashMap<>();
-    for (Peer peer : heard.peers().values()) {
+    for (Peer peer : heard.members()) {
       Seat seat = peer.heartbeat().seat();
       if (seat != null && cluster.equals(seat.home()) && seat.follows() == term()) {
         followers.merge(new MemberId(peer.card().name(), seat.member()), peer.heardAt(), Moment::max);

@@ -23,7 +23,7 @@ final class Places {
   private record Place(NodeId node, Moment heardAt) {}
 
   void learn(Heard heard) {
-    for (Peer peer : heard.peers().values()) {
+    for (Peer peer : heard.members()) {
       Seat seat = peer.heartbeat().seat();
       if (seat != null) {
         learn(seat.member(), new Place(peer.id(), peer.heardAt()));
