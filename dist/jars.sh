@@ -13,6 +13,12 @@ jars_of() {
 # copy_jars MODULES FOLDER
 copy_jars() { jars_of "$1" | xargs -d '\n' cp -t "$2"; }
 
+# desugar FOLDER: rewrites our own jars there, so that a failover generates no code (dist/Desugar.java).
+desugar() {
+  "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$1/*" dist/Desugar.java \
+    "$1"/core-[0-9]*.jar "$1"/wire-[0-9]*.jar "$1"/node-[0-9]*.jar
+}
+
 # class_path MODULES FOLDER: the same jars where they were copied to.
 class_path() {
   jars_of "$1" | while IFS= read -r jar; do printf '%s\n' "$2/${jar##*/}"; done | paste -s -d : -
@@ -23,6 +29,6 @@ build_id() {
   {
     jars_of "$1" | xargs -d '\n' cat
     shift
-    cat build/koi-guard "$JAVA_HOME/release" dist/*.sh "$@"
+    cat build/koi-guard "$JAVA_HOME/release" dist/*.sh dist/Desugar.java "$@"
   } | sha256sum | cut -c 1-16
 }

@@ -16,14 +16,17 @@ class InstantProfileTest {
 
   private static final Duration MILLI = Duration.ofMillis(1);
 
-  /** The lease wait, and the simulated disks and round trips from its end to the start of promote. */
+  /**
+   * The lease wait, and the simulated disks and round trips from its end to the start of promote.
+   */
   private static final Duration BOUND = Profile.INSTANT.lease().electorWait().plusMillis(45);
 
   @Test
   @Tag("slow")
   void aSilentMasterIsReplacedWithinTheLeaseWaitAlsoWhenItLed() {
     Site site = new Site(3, List.of(Distance.service("s", null, Distance.ALL)), true, true);
-    GroupCluster cluster = new GroupCluster(site, world -> world.configures = InstantProfileTest::instant);
+    GroupCluster cluster =
+        new GroupCluster(site, world -> world.configures = InstantProfileTest::instant);
     Distance world = cluster.world;
     assertThat(world.said).noneMatch(line -> line.contains("expired") || line.contains("demoting"));
     for (boolean leads : List.of(false, true)) {
@@ -50,11 +53,28 @@ class InstantProfileTest {
     world.end();
   }
 
+  @Test
+  @Tag("slow")
+  void aRunnerThatIsNoElectorHoldsTheLease() {
+    List<Shape.Service> services = List.of(Distance.service("s", null, Distance.ALL));
+    Site site = new Site(4, 3, services, true, true, true, false, 0);
+    GroupCluster cluster =
+        new GroupCluster(site, world -> world.configures = InstantProfileTest::instant);
+    for (int i = 0; i < 4; i++) {
+      cluster.move("default", i % 2 == 0 ? "d" : "a");
+      cluster.world.said.clear();
+      cluster.world.pass(Duration.ofMillis(730));
+      assertThat(cluster.world.master().name()).isEqualTo(i % 2 == 0 ? "d" : "a");
+      assertThat(cluster.world.said).noneMatch(line -> line.contains("expired"));
+    }
+  }
+
   private static Settings instant(Settings s) {
     Configuration c = s.configuration();
     Configuration changed =
         new Configuration(
             c.node(), c.cluster(), c.service(), Setup.time(Profile.INSTANT), c.fence(), c.groups());
-    return new Settings(changed, s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());
+    return new Settings(
+        changed, s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());
   }
 }

@@ -105,6 +105,7 @@ final class Training {
             %s }
           service { folder "%s/services"
             workingdir "%s/services" }
+          group default { leftovers /nonexistent/koi-train }
           time { profile fast }
           """
               .formatted(names.get(i), ports.get(i), home, home, transport, rule, folder, folder);
