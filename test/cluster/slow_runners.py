@@ -20,8 +20,8 @@ class RunnersTest(StoreCase):
 
     def datagrams(self, machine):
         """Sent and received in its network namespace, by the kernel's count."""
-        names, counts = [line.split() for line in machine.run("/bin/cat", "/proc/net/snmp").stdout.splitlines()
-                         if line.startswith("Udp:")]
+        lines = machine.run("/bin/cat", "/proc/net/snmp").stdout.splitlines()
+        names, counts = [line.split() for line in lines if line.startswith("Udp:")]
         udp = dict(zip(names, counts, strict=True))
         return int(udp["InDatagrams"]) + int(udp["OutDatagrams"])
 

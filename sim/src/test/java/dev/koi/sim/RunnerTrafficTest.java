@@ -151,25 +151,41 @@ class RunnerTrafficTest {
 
     assertThat(world.master().name()).isEqualTo("d");
     Request dead =
-        new Request(1, Command.CONFIRM_DEAD, "d", null, "it burnt", false, false, 0, null, null, null, null);
-    assertThat(cluster.ask(dead).message())
-        .contains("is heard by");
+        new Request(
+            1,
+            Command.CONFIRM_DEAD,
+            "d",
+            null,
+            "it burnt",
+            false,
+            false,
+            0,
+            null,
+            null,
+            null,
+            null);
+    assertThat(cluster.ask(dead).message()).contains("is heard by");
   }
 
   @Test
   @Tag("slow")
   void leaseRoundsShareTheDatagramsOfHeartbeats() {
     GroupCluster cluster = cluster(4);
-    for (SimNode holder : List.of(requireNonNull(leader(cluster.world)), follower(cluster.world), cluster.node("d"))) {
+    for (SimNode holder :
+        List.of(
+            requireNonNull(leader(cluster.world)), follower(cluster.world), cluster.node("d"))) {
       cluster.move("default", holder.name());
       cluster.world.pass(Duration.ofSeconds(1));
       tap.clear();
       cluster.world.pass(Duration.ofMillis(1_500));
 
+      // Ten rounds of four letters. Those that leave with a whole heartbeat need a datagram of
+      // their own.
       assertThat(tap.of(Message.Pulse.class))
           .as(holder.name())
           .filteredOn(sent -> !((Message.Pulse) sent.message()).letters().isEmpty())
           .hasSizeGreaterThan(20);
+      assertThat(tap.of(Message.Letter.class)).as(holder.name()).hasSizeLessThan(20);
     }
   }
 
@@ -203,7 +219,9 @@ class RunnerTrafficTest {
 
   private long datagramsFromTo(GroupCluster cluster, String from, String to) {
     var address = cluster.world.address(cluster.node(to).index());
-    return tap.datagrams.stream().filter(sent -> sent.from().equals(from) && sent.to().equals(address)).count();
+    return tap.datagrams.stream()
+        .filter(sent -> sent.from().equals(from) && sent.to().equals(address))
+        .count();
   }
 
   private Rate idle(int nodes) {

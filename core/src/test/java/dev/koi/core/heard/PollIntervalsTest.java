@@ -2,6 +2,7 @@ package dev.koi.core.heard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.GroupSpec;
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class PollIntervalsTest {
 
   private static PollIntervals of(Profile profile, ClusterSpec spec) {
-    return PollIntervals.of(new NodeName("d"), profile.lease().electorWait(), spec, profile.heartbeat());
+    return PollIntervals.of(
+        new NodeName("d"), profile.lease().electorWait(), spec, profile.heartbeat());
   }
 
   @Test
@@ -23,7 +25,12 @@ class PollIntervalsTest {
     for (Profile profile : Profile.ALL) {
       PollIntervals intervals = of(profile, ClusterSpec.INITIAL);
       Duration oldest =
-          intervals.leader().multipliedBy(2).plus(profile.heartbeat()).plus(intervals.retry(1)).plus(intervals.retry(2));
+          intervals
+              .leader()
+              .multipliedBy(2)
+              .plus(profile.heartbeat())
+              .plus(intervals.retry(1))
+              .plus(intervals.retry(2));
 
       assertThat(oldest).as(profile.name()).isLessThan(profile.lease().electorWait());
       assertThat(intervals.follower()).isLessThanOrEqualTo(Duration.ofSeconds(1));
@@ -32,12 +39,15 @@ class PollIntervalsTest {
 
   @Test
   void aGroupWithAShorterLeaseShortensThem() {
+    GroupSpec web = GroupSpec.of(Profile.FAST.lease());
     ClusterSpec spec =
-        ClusterSpec.INITIAL
-            .apply(new Change.LevelRaised(2))
-            .apply(new Change.GroupDeclared(new GroupName("web"), GroupSpec.of(Profile.FAST.lease())));
+        Agreed.EMPTY
+            .replay(new Change.LevelRaised(2))
+            .replay(new Change.GroupDeclared(new GroupName("web"), web))
+            .spec();
 
-    assertThat(of(Profile.NORMAL, spec).leader()).isEqualTo(Profile.FAST.lease().electorWait().dividedBy(4));
+    assertThat(of(Profile.NORMAL, spec).leader())
+        .isEqualTo(Profile.FAST.lease().electorWait().dividedBy(4));
   }
 
   @Test

@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the small Raft letters of one event into the datagram of that event's pulse. Nothing waits beyond the
- * event, so a lease round is still sent after the RENEW that asked for it (SAFETY E3), and no later.
+ * Puts the small Raft letters of one event into the datagram of that event's pulse. Nothing waits
+ * beyond the event, so a lease round is still sent after the RENEW that asked for it (SAFETY E3),
+ * and no later.
  */
 final class PulseCarrier {
 

@@ -236,6 +236,16 @@ public final class ElectionSide {
     return beats(now) && (leads() || !carriesLetters() || !agreed().isOnlyHolder(self.id()));
   }
 
+  /**
+   * A pulse brought letters. The heartbeat that carried a round could not stand for Raft's own while that
+   * round was open; now that it is answered, it can.
+   */
+  public void lettersArrived(Moment now) {
+    if (leads() && now.since(heartbeats.sentAt()).compareTo(self.heartbeat().dividedBy(4)) < 0) {
+      store.beat(heard(), now);
+    }
+  }
+
   private void gatherLetters() {
     if (carriesLetters()) {
       post.gather();

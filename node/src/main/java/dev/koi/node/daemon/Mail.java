@@ -113,6 +113,7 @@ final class Mail {
       for (Message.Letter letter : pulse.letters()) {
         news |= store.received(from, letter, now);
       }
+      election.lettersArrived(now);
     }
     return news;
   }
