@@ -19,13 +19,15 @@ SOCKET = "/run/koi/koi.sock"
 class Koi(VipProduct, StoreProduct):
     name = "koi"
 
-    def __init__(self, profile: str, runners: Sequence[str] = ()) -> None:
+    def __init__(self, profile: str, runners: Sequence[str] = (), probe_millis: int | None = None) -> None:
         """`runners` are further nodes that are not electors."""
         super().__init__((*NAMES, *runners))
         self.profile = profile
+        self.vip_settings = [] if probe_millis is None else [f"probe_time {probe_millis}ms"]
 
     def describe(self) -> str:
-        return f"profile {self.profile}, three electors with the embedded store, a service of type vip"
+        service = ", ".join(["a service of type vip", *self.vip_settings])
+        return f"profile {self.profile}, three electors with the embedded store, {service}"
 
     def configure(self, host: Host) -> None:
         text = configuration(
@@ -35,7 +37,8 @@ class Koi(VipProduct, StoreProduct):
             rest=f"time {{\n  profile {self.profile}\n}}",
         )
         host.write("/etc/koi/koi.conf", text, 0o600)
-        host.write("/etc/koi/services/50-vip/service.conf", f"type vip\naddress {VIP}/24\n")
+        service = ["type vip", f"address {VIP}/24", *self.vip_settings]
+        host.write("/etc/koi/services/50-vip/service.conf", "\n".join(service) + "\n")
 
     def start(self, host: Host) -> None:
         host.spawn(ROOT / "bin/koinode", "-C", "--log", "console")

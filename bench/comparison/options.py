@@ -14,6 +14,7 @@ class Options:
     products: tuple[str, ...] = PRODUCTS
     faults: tuple[str, ...] = ()  # of the part vip; none means all
     profile: str = "instant"
+    probe_millis: int | None = None
     token_millis: int = 200
     vip_rounds: int = 5
     cold_rounds: int = 3

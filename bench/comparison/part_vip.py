@@ -18,7 +18,8 @@ from comparison.results import Part
 
 
 def vip_products(options: Options, part: Part) -> list[VipProduct]:
-    known = (Koi(options.profile), Keepalived(), Pacemaker(options.token_millis))
+    koi = Koi(options.profile, probe_millis=options.probe_millis)
+    known = (koi, Keepalived(), Pacemaker(options.token_millis))
     products: list[VipProduct] = [product for product in known if options.runs(product.name, part)]
     part.configurations |= {product.name: product.describe() for product in products}
     return products
