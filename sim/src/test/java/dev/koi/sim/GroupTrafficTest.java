@@ -63,7 +63,7 @@ class GroupTrafficTest {
     assertUnansweredRenewalsAreSpacedOut(far);
   }
 
-  /** A node with about 67 masters repeats every 17 ms instead of every 10 ms. */
+  /** With 200 groups in the cluster a node repeats three times in an interval, not every 10 ms. */
   private void assertUnansweredRenewalsAreSpacedOut(Distance far) {
     SimNode follower =
         far.nodes.stream()
@@ -81,7 +81,7 @@ class GroupTrafficTest {
             .filter(renew -> renew.group().equals(group))
             .distinct()
             .count();
-    assertThat(nonces).isBetween(1L, 7L);
+    assertThat(nonces).isBetween(1L, 4L);
   }
 
   private static int limit(MessageTap.Sent sent) {

@@ -8,6 +8,7 @@ import dev.koi.core.message.Message.Pulse;
 import dev.koi.core.message.Message.Unheard;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
+import dev.koi.core.time.SweepTimer;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import java.time.Duration;
@@ -27,6 +28,7 @@ public final class HeartbeatManager {
   private final Post post;
   private final PeerTracker peers;
   private final Pulses pulses;
+  private final SweepTimer sweeps = new SweepTimer();
 
   private long pulse;
   private Moment sentAt;
@@ -167,8 +169,15 @@ public final class HeartbeatManager {
 
   /** A heartbeat is about to leave as a poll, in place of {@link #send}. */
   public void polling(Heartbeat heartbeat, Moment now) {
+    sending(heartbeat, now);
+  }
+
+  private void sending(Heartbeat heartbeat, Moment now) {
     peers.sending(heartbeat, now);
-    pulses.forgetAllBut(peers.heard().peers().keySet());
+    if (sweeps.tryStart(peers.heard().peers().size(), now)) {
+      peers.forgetSilent(now);
+      pulses.forgetAllBut(peers.heard().peers().keySet());
+    }
   }
 
   /**
@@ -178,7 +187,7 @@ public final class HeartbeatManager {
    * @param revision of the agreed state that this node has
    */
   public void send(Heartbeat heartbeat, long revision, @Nullable NodeId leader, Moment now) {
-    peers.sending(heartbeat, now);
+    sending(heartbeat, now);
     Message message = pulses.words(heartbeat, now);
     sentToLeaderOnly =
         message instanceof Pulse
@@ -191,7 +200,6 @@ public final class HeartbeatManager {
     } else {
       post.toOthers(message, now);
     }
-    pulses.forgetAllBut(peers.heard().peers().keySet());
     sentAt = now;
     dueNow = false;
     sentClaim = heartbeat.claim();

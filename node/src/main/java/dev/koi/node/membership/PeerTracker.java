@@ -76,11 +76,14 @@ public final class PeerTracker {
     heard = identities.withOtherRuns(heard.self(heartbeat, report, now), now);
   }
 
-  /**
-   * This node's heartbeat is about to leave. Nodes that have been silent for long are forgotten.
-   */
+  /** This node's heartbeat is about to leave. */
   void sending(Heartbeat heartbeat, Moment now) {
-    heard = heard.heartbeat(heartbeat, now).forgetSilent(now);
+    heard = heard.heartbeat(heartbeat, now);
+  }
+
+  /** Forgets the nodes that have been silent for long. */
+  void forgetSilent(Moment now) {
+    heard = heard.forgetSilent(now);
     ended.keySet().removeIf(node -> !links.isKnown(node));
     identities.forgetUnknown();
   }

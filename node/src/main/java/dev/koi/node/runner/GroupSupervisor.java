@@ -301,6 +301,7 @@ public final class GroupSupervisor {
     boolean first = agreed == null;
     agreed = next;
     quorate = hasQuorum;
+    renewals.groupsInCluster(next.groups().size());
     if (hasQuorum) {
       memory.markMaintained(next.maintenance());
     }

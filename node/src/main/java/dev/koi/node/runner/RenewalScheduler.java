@@ -22,6 +22,7 @@ final class RenewalScheduler {
 
   private final Set<GroupWorker> holders = new LinkedHashSet<>();
   private RoundTrip roundTrip = RoundTrip.UNKNOWN;
+  private int clusterGroups;
 
   /** Whether {@link #next} and {@link #shortestInterval} must be computed again. */
   private boolean stale;
@@ -37,6 +38,12 @@ final class RenewalScheduler {
       holders.add(worker);
       stale = true;
     }
+  }
+
+  /** The cluster has so many groups. When a leader is lost, all their holders repeat their renewals. */
+  void groupsInCluster(int count) {
+    stale |= count != clusterGroups;
+    clusterGroups = count;
   }
 
   /** An answer took this long. */
@@ -90,11 +97,18 @@ final class RenewalScheduler {
   }
 
   /**
-   * When an unanswered renewal is repeated (SAFETY R2). Beyond 40 leases the repetitions are spaced
-   * out: otherwise a slow leader gets so many that neither side catches up again.
+   * When an unanswered renewal is repeated (SAFETY R2). Beyond 40 leases in the cluster the repetitions
+   * are spaced out: otherwise a slow leader gets so many that neither side catches up again.
    */
   private Duration retry() {
     Duration spaced = RETRY_PER_LEASE.multipliedBy(holders.size());
+    if (shortestInterval != null) {
+      // The leases of other nodes never cost a short lease its three attempts in an interval.
+      Duration shared = RETRY_PER_LEASE.multipliedBy(clusterGroups);
+      Duration longest = shortestInterval.dividedBy(3);
+      shared = shared.compareTo(longest) < 0 ? shared : longest;
+      spaced = shared.compareTo(spaced) > 0 ? shared : spaced;
+    }
     Duration measured = roundTrip.retry();
     return spaced.compareTo(measured) > 0 ? spaced : measured;
   }
@@ -106,15 +120,17 @@ final class RenewalScheduler {
     stale = false;
     next = null;
     shortestInterval = null;
+    for (GroupWorker worker : holders) {
+      Duration interval = interval(worker);
+      if (shortestInterval == null || interval.compareTo(shortestInterval) < 0) {
+        shortestInterval = interval;
+      }
+    }
     Duration retry = retry();
     for (GroupWorker worker : holders) {
       Moment at = worker.renewAt(retry);
       if (at != null && (next == null || at.isBefore(next))) {
         next = at;
-      }
-      Duration interval = interval(worker);
-      if (shortestInterval == null || interval.compareTo(shortestInterval) < 0) {
-        shortestInterval = interval;
       }
     }
   }
