@@ -65,5 +65,7 @@ def compact(stage: Stage, draw: Draw) -> Repairs:
 
 
 kind("cut-etcd", "one node, or all, cannot reach etcd", **OF_ETCD)(cut_from_etcd)
-kind("split-etcd", "the leader of etcd is cut from the other members, not from koi", **OF_ETCD)(isolate_leader)
+kind("split-etcd", "the leader of etcd is cut from the other members, not from koi", **OF_ETCD)(
+    isolate_leader
+)
 kind("compact-etcd", "etcd drops its history while a node cannot reach it", **OF_ETCD)(compact)

@@ -162,7 +162,8 @@ static void read_setting(const char *word) {
     struct service *service = next_service();
     *(is(word, "rank") ? &service->rank : &service->timeout) = (uint32_t) next_number();
   } else {
-    int kind = is(word, "leftover") ? LEFTOVER : is(word, "demote") ? DEMOTE : is(word, "stop") ? STOP : STATUS;
+    int kind = is(word, "leftover") ? LEFTOVER : is(word, "demote") ? DEMOTE
+        : is(word, "stop") ? STOP : STATUS;
     if (kind == STATUS && !is(word, "status")) fail("not a setting", word);
     struct script *script = &next_service()->scripts[kind];
     while (*(word = next_word()) != 0 && script->count < MAX_OUTCOMES) {
