@@ -128,9 +128,9 @@ static void renew(struct cell *c, int millis) {
 static void arm(int number, uint64_t epoch) {
   struct cell *c = &world.board.cells[number];
   if (c->epoch != epoch) {
-    c->epoch = epoch, c->phase = ARMED, c->owner = 0, c->class = !crash_only;
-    c->soft = SOFT * MILLI, c->hard = HARD * MILLI, c->cut = (HARD + BUDGET) * MILLI;
-    c->w = WAIT * MILLI, c->retry = RETRY * MILLI;
+    c->epoch = epoch; c->phase = ARMED; c->owner = 0; c->class = !crash_only;
+    c->soft = SOFT * MILLI; c->hard = HARD * MILLI; c->cut = (HARD + BUDGET) * MILLI;
+    c->w = WAIT * MILLI; c->retry = RETRY * MILLI;
     strcpy(c->group, "default");
     renew(c, world.millis);
   }
@@ -157,7 +157,7 @@ static struct service *next_service(void) {
 static void read_setting(const char *word) {
   if (is(word, "crash-only")) crash_only = true;
   else if (is(word, "last-resort")) has_last_resort = true;
-  else if (is(word, "watchdog")) world.board.feed = FEED * MILLI, world.board.timeout = 1;
+  else if (is(word, "watchdog")) world.board.feed = FEED * MILLI;
   else if (is(word, "rank") || is(word, "timeout")) {
     struct service *service = next_service();
     *(is(word, "rank") ? &service->rank : &service->timeout) = (uint32_t) next_number();
@@ -216,7 +216,8 @@ static void read_input(const char *word) {
 
 static void play(char **lines, int count) {
   bool started = false;
-  world.board.daemon = DAEMON_PID, world.board.k = BUDGET * MILLI, world.board.mode = 2;
+  world.board.daemon = DAEMON_PID; world.board.k = BUDGET * MILLI; world.board.mode = 2;
+  world.board.timeout = 1;
   for (int i = 0; i < MAX_SERVICES; i++) world.services[i].timeout = 60000;
   for (int i = 0; i < count; i++) {
     char text[256];

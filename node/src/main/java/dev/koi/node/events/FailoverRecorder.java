@@ -123,7 +123,9 @@ public final class FailoverRecorder {
     due = now.plus(QUIET).min(since.plus(LATEST));
   }
 
-  /** Saves when that is due, and then forgets the events of groups that were removed a while ago. */
+  /**
+   * Saves when that is due, and then forgets the events of groups that were removed a while ago.
+   */
   public void step(Moment now, Predicate<GroupName> isRemoved) {
     if (due != null && !now.isBefore(due)) {
       save();

@@ -82,6 +82,7 @@ class GuardTranscriptTest {
           actual.lines().get(line),
           () -> who + " differs after these lines:\n" + String.join("\n", before) + "\n");
     }
-    assertEquals(expected.text(), actual.text(), () -> who + " differs at the end of " + expected.name());
+    assertEquals(
+        expected.text(), actual.text(), () -> who + " differs at the end of " + expected.name());
   }
 }

@@ -10,30 +10,53 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Compiles the C guard's decision code with the driver in test/guard/transcripts/driver, and runs it. */
+/**
+ * Compiles the C guard's decision code with the driver in test/guard/transcripts/driver, and runs
+ * it.
+ */
 final class NativeGuardPlayer {
 
   private static final List<String> UNITS =
-      List.of("watch/loop", "watch/armed", "watch/takedown", "watch/emergency", "watch/device",
-          "common/base", "common/board");
+      List.of(
+          "watch/loop",
+          "watch/armed",
+          "watch/takedown",
+          "watch/emergency",
+          "watch/device",
+          "common/base",
+          "common/board");
 
   /** What the driver replaces in those units. It also stands in for all other units. */
   private static final List<String> WRAPPED =
-      List.of("clock_gettime", "ppoll", "getpid", "getppid", "sendto", "socket", "mlockall", "flock", "kill", "prctl",
-          "start_job", "kill_job", "write_text");
+      List.of(
+          "clock_gettime",
+          "ppoll",
+          "getpid",
+          "getppid",
+          "sendto",
+          "socket",
+          "mlockall",
+          "flock",
+          "kill",
+          "prctl",
+          "start_job",
+          "kill_job",
+          "write_text");
 
   private final Path folder;
 
   NativeGuardPlayer(Path root, Path folder) throws IOException, InterruptedException {
     this.folder = folder;
-    String wrap = WRAPPED.stream().map(name -> ",--wrap=" + name).collect(Collectors.joining("", "-Wl", ""));
+    String wrap =
+        WRAPPED.stream().map(name -> ",--wrap=" + name).collect(Collectors.joining("", "-Wl", ""));
     // -Bsymbolic: libc has functions with the names of the guard's.
     compile(
         List.of("-shared", "-fPIC", wrap, "-Wl,-Bsymbolic,-z,lazy", "-o", "guard0.so"),
         UNITS.stream().map(unit -> root.resolve("guard/" + unit + ".c")));
     compile(
         List.of("-rdynamic", "-o", "driver"),
-        Stream.of("main.c", "system.c").map(root.resolve("test/guard/transcripts/driver")::resolve));
+        Stream.of("main.c", "system.c")
+            .map(root.resolve("test/guard/transcripts/driver")::resolve));
     Files.copy(folder.resolve("guard0.so"), folder.resolve("guard1.so"));
     Files.createFile(folder.resolve("device"));
   }
@@ -42,12 +65,15 @@ final class NativeGuardPlayer {
   List<Transcript> play(List<Transcript> cases) throws IOException, InterruptedException {
     Path input = folder.resolve("input");
     Files.write(input, cases.stream().flatMap(each -> each.inputs().stream()).toList());
-    ProcessBuilder driver = new ProcessBuilder(folder.resolve("driver").toString(), folder.toString());
+    ProcessBuilder driver =
+        new ProcessBuilder(folder.resolve("driver").toString(), folder.toString());
     return Transcript.split(run(driver.redirectInput(input.toFile())).lines().toList());
   }
 
-  private void compile(List<String> options, Stream<Path> sources) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("cc", "-std=c11", "-Wall", "-Wextra", "-DKOI_TEST"));
+  private void compile(List<String> options, Stream<Path> sources)
+      throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(List.of("cc", "-std=c11", "-Wall", "-Wextra", "-DKOI_TEST"));
     command.addAll(options);
     sources.forEach(source -> command.add(source.toString()));
     command.add("-ldl");

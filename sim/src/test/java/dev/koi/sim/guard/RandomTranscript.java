@@ -4,10 +4,13 @@ import dev.koi.sim.Chance;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Draws the inputs of a transcript: any services and faults, and what a daemon may ask in between. */
+/**
+ * Draws the inputs of a transcript: any services and faults, and what a daemon may ask in between.
+ */
 final class RandomTranscript {
 
-  private static final List<String> CODES = List.of("0", "1", "90", "91", "92", "93", "126", "127", "signal");
+  private static final List<String> CODES =
+      List.of("0", "1", "90", "91", "92", "93", "126", "127", "signal");
 
   private final Chance chance;
   private final List<String> lines = new ArrayList<>();
@@ -37,11 +40,18 @@ final class RandomTranscript {
       if (chance.once(0.3)) {
         lines.add("timeout " + service + " " + chance.between(10, 150));
       }
-      for (String use : chance.once(0.25) ? List.of("leftover") : List.of("demote", "stop", "status")) {
+      for (String use :
+          chance.once(0.25) ? List.of("leftover") : List.of("demote", "stop", "status")) {
         if (chance.once(0.8)) {
           String good = use.equals("status") ? "91" : "0";
-          lines.add(String.join(" ", use, service, outcome(good, trouble), outcome(good, trouble),
-              outcome(good, trouble)));
+          lines.add(
+              String.join(
+                  " ",
+                  use,
+                  service,
+                  outcome(good, trouble),
+                  outcome(good, trouble),
+                  outcome(good, trouble)));
         }
       }
     }

@@ -19,7 +19,8 @@ import java.util.function.Consumer;
 /** Plays one transcript against the simulation's guards; the counterpart of driver/main.c. */
 final class SimulatedGuardPlayer {
 
-  private static final Timing TIMING = Timing.of(millis(100), millis(300), millis(500), millis(200));
+  private static final Timing TIMING =
+      Timing.of(millis(100), millis(300), millis(500), millis(200));
   private static final Duration RETRY = millis(1000);
 
   private final List<String> lines = new ArrayList<>();
@@ -105,7 +106,8 @@ final class SimulatedGuardPlayer {
   private void setting(List<String> words) {
     switch (words.getFirst()) {
       case "crash-only" -> crashOnly = true;
-      case "rank", "timeout" -> numbers.put(words.get(1) + "/" + words.get(0), Integer.valueOf(words.get(2)));
+      case "rank", "timeout" ->
+          numbers.put(words.get(1) + "/" + words.get(0), Integer.valueOf(words.get(2)));
       case "demote", "stop", "status", "leftover" ->
           machine.outcomes.put(
               words.get(1) + "/" + words.get(0), new ArrayList<>(words.subList(2, words.size())));
@@ -116,7 +118,8 @@ final class SimulatedGuardPlayer {
   private void input(String word, List<String> arguments) {
     switch (word) {
       case "arm" -> arm(epoch(arguments));
-      case "renew" -> cell.answered = machine.now().plus(millis(number(arguments) - machine.millis));
+      case "renew" ->
+          cell.answered = machine.now().plus(millis(number(arguments) - machine.millis));
       case "disarm" -> request(vigil -> vigil.disarm(epoch(arguments)));
       case "cut" -> request(vigil -> vigil.cut(epoch(arguments)));
       case "recover" -> request(vigil -> vigil.recover(epoch(arguments)));
@@ -192,7 +195,8 @@ final class SimulatedGuardPlayer {
 
   private void arm(Epoch epoch) {
     if (!cell.epoch().equals(epoch)) {
-      List<Guards.Program> programs = machine.outcomes.keySet().stream().map(this::program).toList();
+      List<Guards.Program> programs =
+          machine.outcomes.keySet().stream().map(this::program).toList();
       Guards.Duties duties = new Guards.Duties(programs, ticket("RELEASED"), ticket("UNCONFIRMED"));
       cell.fill(
           new Guards.Handover(cell.group, epoch, TIMING, machine.now(), crashOnly, RETRY, duties),
@@ -223,7 +227,8 @@ final class SimulatedGuardPlayer {
           case GuardWord.Armed armed -> "arms " + armed.epoch();
           case GuardWord.Disarmed disarmed -> "disarms " + disarmed.epoch();
           case GuardWord.Refused refused -> "refuses " + refused.epoch() + ": " + refused.why();
-          case GuardWord.Entered entered -> "enters " + entered.phase().name().toLowerCase(Locale.ROOT);
+          case GuardWord.Entered entered ->
+              "enters " + entered.phase().name().toLowerCase(Locale.ROOT);
           case GuardWord.Hello _, GuardWord.Said _, GuardWord.Lost _ -> "says " + word;
         });
   }

@@ -3,7 +3,9 @@ package dev.koi.sim.guard;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One case of a transcript file: its lines up to the input {@code end}, and the outputs after that. */
+/**
+ * One case of a transcript file: its lines up to the input {@code end}, and the outputs after that.
+ */
 record Transcript(List<String> lines) {
 
   private static final List<String> NATIVE_ONLY = List.of("watchdog", "last-resort");

@@ -117,7 +117,8 @@ final class TranscriptMachine implements Machine {
     task.ended = ended;
     int at = outcome.indexOf('@');
     if (at >= 0) {
-      task.code = outcome.startsWith("signal") ? KILLED : Integer.parseInt(outcome.substring(0, at));
+      task.code =
+          outcome.startsWith("signal") ? KILLED : Integer.parseInt(outcome.substring(0, at));
       task.endsAt = millis + Integer.parseInt(outcome.substring(at + 1));
     } else if (outcome.equals("missing")) {
       task.code = NOT_STARTED;
