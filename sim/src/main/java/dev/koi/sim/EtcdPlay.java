@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Faults of etcd and of the nodes, one episode after the other. After each there must be one master again,
- * and writes must succeed. Most worlds have a lease that outlasts a restore of etcd.
+ * Faults of etcd and of the nodes, one episode after the other. After each there must be one master
+ * again, and writes must succeed. Most worlds have a lease that outlasts a restore of etcd.
  */
 final class EtcdPlay implements Play {
 
@@ -60,13 +60,24 @@ final class EtcdPlay implements Play {
     List<Shape.Machine> machines = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {
       int drift = chance.between(-Shape.MOST_DRIFT, Shape.MOST_DRIFT);
-      machines.add(new Shape.Machine(String.valueOf((char) ('a' + i)), i < electors, true, 0, drift));
+      machines.add(
+          new Shape.Machine(String.valueOf((char) ('a' + i)), i < electors, true, 0, drift));
     }
     Shape.Service service =
         new Shape.Service("s", null, false, EnumSet.allOf(Action.class), Shape.Carrier.PROMOTE);
     Profile profile = chance.once(0.7) ? LONG : Profile.NORMAL;
     return new Shape(
-        machines, electors / 2 + 1, profile, 1, false, List.of(service), true, true, true, false, Set.of(),
+        machines,
+        electors / 2 + 1,
+        profile,
+        1,
+        false,
+        List.of(service),
+        true,
+        true,
+        true,
+        false,
+        Set.of(),
         null);
   }
 
@@ -75,8 +86,20 @@ final class EtcdPlay implements Play {
     SimNode node = stage.nodes().get(settings.name().text().charAt(0) - 'a');
     Ports listened =
         new Ports(
-            p.clock(), p.entropy(), p.datagrams(), p.names(), p.disk(), p.ledger(), p.scripts(), p.folders(),
-            p.guards(), clients::answered, p.files(), p.journal(), p.measurements(), p.handovers());
+            p.clock(),
+            p.entropy(),
+            p.datagrams(),
+            p.names(),
+            p.disk(),
+            p.ledger(),
+            p.scripts(),
+            p.folders(),
+            p.guards(),
+            clients::answered,
+            p.files(),
+            p.journal(),
+            p.measurements(),
+            p.handovers());
     return Program.daemon(EtcdSite.configured(settings), EtcdSite.connected(etcd, node, listened));
   }
 
@@ -94,10 +117,14 @@ final class EtcdPlay implements Play {
     stage.heal();
     long writes = clients.acknowledged();
     await(
-        () -> stage.master() != null && stage.leader() != null && clients.acknowledged() > writes + 1,
+        () ->
+            stage.master() != null && stage.leader() != null && clients.acknowledged() > writes + 1,
         RECOVERS_WITHIN,
         () -> stage.after(chance.anyMillis(10, 3_000), this::next),
-        () -> violated("no master or no write 60 s after the last fault" + Seasons.beliefs(stage.nodes())));
+        () ->
+            violated(
+                "no master or no write 60 s after the last fault"
+                    + Seasons.beliefs(stage.nodes())));
   }
 
   private void next() {
@@ -112,7 +139,8 @@ final class EtcdPlay implements Play {
       harmless(own);
     } else {
       for (int i = own.between(1, 4); i > 0; i--) {
-        disturb(own.once(0.5) ? leader : own.once(0.5) ? master : own.pick(stage.nodes()), own.fork());
+        disturb(
+            own.once(0.5) ? leader : own.once(0.5) ? master : own.pick(stage.nodes()), own.fork());
       }
       stage.after(own.millis(3_000, 12_000), this::heal);
     }
@@ -134,7 +162,8 @@ final class EtcdPlay implements Play {
           switch (own.between(0, ridesOutElection ? 3 : 1)) {
             case 0 -> stage.strike(0, "etcd is compacted", etcd::compact);
             case 1 -> stage.strike(0, "etcd is full", () -> etcd.keyspace().fill(own.once(0.5)));
-            default -> outage(0, own.once(0.5) ? Cause.TIMEOUT : Cause.NO_LEADER, own.millis(500, 2_500));
+            default ->
+                outage(0, own.once(0.5) ? Cause.TIMEOUT : Cause.NO_LEADER, own.millis(500, 2_500));
           }
           stage.after(
               settled + 2 * SECOND,
@@ -152,15 +181,21 @@ final class EtcdPlay implements Play {
     String name = node.name();
     switch (own.between(0, 11)) {
       case 0 -> stage.strike(at, name + " is cut from etcd", () -> etcd.cut(name, true));
-      case 1 -> stage.strike(at, name + " is cut from the nodes", () -> stage.cut(stage.around(node.index())));
+      case 1 ->
+          stage.strike(
+              at, name + " is cut from the nodes", () -> stage.cut(stage.around(node.index())));
       case 2, 3 -> stage.strike(at, name + " is cut from everything", () -> isolate(node));
       case 4 -> stage.strike(at, name + " is killed", node::killDaemon);
       case 5 -> stage.strike(at, name + " stands still", node::pause);
-      case 6 -> stage.strike(at, name + " stops", () -> node.tell(new Event.Stop("simulated SIGTERM")));
-      case 7 -> outage(at, own.pick(List.of(Cause.TIMEOUT, Cause.UNREACHABLE)), own.anyMillis(50, 5_000));
-      case 8 -> stage.strike(at, "etcd is slow", () -> etcd.degrade(0.2, millis(own.between(5, 700))));
+      case 6 ->
+          stage.strike(at, name + " stops", () -> node.tell(new Event.Stop("simulated SIGTERM")));
+      case 7 ->
+          outage(at, own.pick(List.of(Cause.TIMEOUT, Cause.UNREACHABLE)), own.anyMillis(50, 5_000));
+      case 8 ->
+          stage.strike(at, "etcd is slow", () -> etcd.degrade(0.2, millis(own.between(5, 700))));
       case 9 -> stage.strike(at, "etcd is full", () -> etcd.keyspace().fill(true));
-      case 10 -> stage.strike(at, "promote " + name, () -> stage.order(node, Command.PROMOTE, name));
+      case 10 ->
+          stage.strike(at, "promote " + name, () -> stage.order(node, Command.PROMOTE, name));
       default -> stage.strike(at, name + " crashes", node::crash);
     }
   }
@@ -194,7 +229,8 @@ final class EtcdPlay implements Play {
           if (!deposes) { // often in the middle of the move
             stage.after(own.anyMillis(1, 400), () -> saved[0] = etcd.keyspace().snapshot());
           }
-          Runnable then = () -> stage.after(own.millis(400, 900), () -> restore(saved[0], target, own));
+          Runnable then =
+              () -> stage.after(own.millis(400, 900), () -> restore(saved[0], target, own));
           await(() -> stage.master() == target, 3 * SECOND, then, then);
         });
   }
@@ -232,9 +268,11 @@ final class EtcdPlay implements Play {
           List<String> keys = etcd.keyspace().keys();
           String key = own.pick(own.once(0.5) ? keys : keys.subList(keys.size() - 2, keys.size()));
           switch (own.between(0, 2)) {
-            case 0 -> stage.strike(0, "the prefix is deleted", () -> etcd.keyspace().delete("/koi/"));
+            case 0 ->
+                stage.strike(0, "the prefix is deleted", () -> etcd.keyspace().delete("/koi/"));
             case 1 -> stage.strike(0, key + " is deleted", () -> etcd.keyspace().delete(key));
-            default -> stage.strike(0, key + " is emptied", () -> etcd.keyspace().put(key, Bytes.NONE));
+            default ->
+                stage.strike(0, key + " is emptied", () -> etcd.keyspace().put(key, Bytes.NONE));
           }
           stage.after(5 * TTL, this::heal);
         });

@@ -11,7 +11,8 @@ import java.util.List;
 /** Puts the store of simulated daemons into a {@link SimEtcd}. */
 final class EtcdSite {
 
-  static final EtcdConfig CONFIG = EtcdConfig.of(List.of(URI.create("http://etcd.invalid:2379")), "/koi/");
+  static final EtcdConfig CONFIG =
+      EtcdConfig.of(List.of(URI.create("http://etcd.invalid:2379")), "/koi/");
 
   private EtcdSite() {}
 
@@ -19,8 +20,10 @@ final class EtcdSite {
   static Settings configured(Settings s) {
     Configuration c = s.configuration();
     Configuration with =
-        new Configuration(c.node(), c.cluster().with(CONFIG), c.service(), c.time(), c.fence(), c.groups());
-    return new Settings(with, s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());
+        new Configuration(
+            c.node(), c.cluster().with(CONFIG), c.service(), c.time(), c.fence(), c.groups());
+    return new Settings(
+        with, s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());
   }
 
   /** The same ports with a client, if the node is an elector. */

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Clients that read and write one key through any daemon, and check that its history is linearizable. */
+/**
+ * Clients that read and write one key through any daemon, and check that its history is
+ * linearizable.
+ */
 final class KvClients {
 
   /** Above the connections of other clients. */
@@ -66,7 +69,8 @@ final class KvClients {
 
   /** Checks the history so far, and goes on with another key. */
   void nextKey() {
-    openWrites().forEach(c -> history.add(new Linear.Operation(c.at(), null, new Linear.Wrote(c.value()))));
+    openWrites()
+        .forEach(c -> history.add(new Linear.Operation(c.at(), null, new Linear.Wrote(c.value()))));
     if (!Linear.holds(history)) {
       scene.oracle().violated(scene.now(), "the history of key k" + key + " is not linearizable");
     }

@@ -158,6 +158,8 @@ record Shape(
     RUNNERS,
     /** Clients write to a replicated service, whose replicas lag, diverge and lose their data. */
     REPLICAS,
+    /** The store is in etcd, which fails, fills up and is restored from old snapshots. */
+    ETCD,
     /** Daemons hand over to successors that come in time, late and never. */
     HANDOVERS;
 
@@ -190,6 +192,7 @@ record Shape(
       case GROUPS -> groups(chance);
       case RUNNERS -> runners(chance);
       case REPLICAS -> ReplicaShape.draw(chance);
+      case ETCD -> EtcdPlay.shape(chance);
       case HANDOVERS -> HandoverPlay.shape(chance);
     };
   }

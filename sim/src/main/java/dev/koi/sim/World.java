@@ -1,5 +1,8 @@
 package dev.koi.sim;
 
+import dev.koi.node.base.Settings;
+import dev.koi.node.port.Ports;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,8 +44,9 @@ final class World {
     scene = new Scene(shape, timeline, new Trace(timeline, reader), new Tally(), oracle);
     List<SimNode> nodes = new ArrayList<>();
     SimNetwork network = new SimNetwork(scene, chance.fork(), nodes::get);
+    Program.Maker made = scenario == Shape.Scenario.ETCD ? this::onEtcd : maker;
     for (int i = 0; i < shape.machines().size(); i++) {
-      nodes.add(new SimNode(scene, i, network, maker, chance.fork()));
+      nodes.add(new SimNode(scene, i, network, made, chance.fork()));
     }
     faults = new Faults(timeline, scene.trace(), only);
     Chaos chaos = new Chaos(scene, nodes, network, chance.fork(), faults);
@@ -51,6 +55,10 @@ final class World {
     Shape.Groups groups = shape.groups();
     if (scenario == Shape.Scenario.HANDOVERS) {
       play = new HandoverPlay(scene, stage, chance.fork());
+      return;
+    }
+    if (scenario == Shape.Scenario.ETCD) {
+      play = new EtcdPlay(scene, stage, chance.fork());
       return;
     }
     if (shape.isReplicated()) {
@@ -67,6 +75,10 @@ final class World {
               case INSTANTS -> new Instants(scene, stage, chance.fork());
               case AMBUSHES -> new Ambushes(stage, chance.fork());
             };
+  }
+
+  private Program onEtcd(Settings settings, Ports ports) throws IOException {
+    return ((EtcdPlay) play).daemon(settings, ports);
   }
 
   /**

@@ -169,7 +169,9 @@ class EtcdBackendTest {
       site.set("k", "v" + i);
       site.world.pass(Duration.ofMillis(20));
       Request stale = Request.ofStore(Command.KV_GET, KvRequest.of("k").staleToo());
-      assertThat(site.ask(site.other(site.leader()), stale).kv()).extracting("value").isEqualTo("v" + i);
+      assertThat(site.ask(site.other(site.leader()), stale).kv())
+          .extracting("value")
+          .isEqualTo("v" + i);
     }
   }
 
@@ -192,7 +194,9 @@ class EtcdBackendTest {
     assertThat(keys).isGreaterThan(500);
     assertThat(site.get("k0")).hasSize(value.length() - 599);
     assertThat(site.get("k" + (keys - 1))).isEqualTo(value);
-    assertThat(site.etcd().keyspace().keys()).filteredOn(key -> key.contains("/log/")).hasSizeLessThan(520);
+    assertThat(site.etcd().keyspace().keys())
+        .filteredOn(key -> key.contains("/log/"))
+        .hasSizeLessThan(520);
   }
 
   @Test
@@ -242,7 +246,9 @@ class EtcdBackendTest {
     site.set("k", "v");
     SimNode leader = site.leader();
     Keyspace keyspace = site.etcd().keyspace();
-    keyspace.keys().stream().filter(key -> key.contains("/log/")).forEach(k -> keyspace.put(k, Bytes.NONE));
+    keyspace.keys().stream()
+        .filter(key -> key.contains("/log/"))
+        .forEach(k -> keyspace.put(k, Bytes.NONE));
     site.cluster.restart(site.other(leader).name());
     site.restartAll();
 
@@ -256,7 +262,8 @@ class EtcdBackendTest {
     site.world.nodes.forEach(SimNode::killDaemon);
     site.world.pass(TTL.multipliedBy(2));
     List<String> keys = site.etcd().keyspace().keys();
-    site.world.configures = s -> EtcdSite.configured(EtcdCluster.with(s, Profile.FAST, CLUSTER + 1));
+    site.world.configures =
+        s -> EtcdSite.configured(EtcdCluster.with(s, Profile.FAST, CLUSTER + 1));
     site.restartAll();
     site.world.pass(Duration.ofSeconds(5));
 

@@ -62,10 +62,18 @@ final class EtcdCluster {
     Configuration.Cluster was = c.cluster();
     Configuration.Cluster cluster =
         new Configuration.Cluster(
-            clusterId, was.quorum(), was.password(), null, was.transport(), was.electors(), was.snapshotPeriod());
+            clusterId,
+            was.quorum(),
+            was.password(),
+            null,
+            was.transport(),
+            was.electors(),
+            was.snapshotPeriod());
     Configuration changed =
-        new Configuration(c.node(), cluster, c.service(), Setup.time(profile), c.fence(), c.groups());
-    return new Settings(changed, s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());
+        new Configuration(
+            c.node(), cluster, c.service(), Setup.time(profile), c.fence(), c.groups());
+    return new Settings(
+        changed, s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());
   }
 
   SimEtcd etcd() {
@@ -93,8 +101,14 @@ final class EtcdCluster {
 
   List<SimNode> leaders() {
     return world.nodes.stream()
-        .filter(node -> node.inspect() instanceof Inspection seen && seen.claim() instanceof Claim.Leading)
+        .filter(
+            EtcdCluster::leads)
         .toList();
+  }
+
+  private static boolean leads(SimNode node) {
+    Inspection seen = node.inspect();
+    return seen != null && seen.claim() instanceof Claim.Leading;
   }
 
   SimNode leader() {
@@ -103,7 +117,10 @@ final class EtcdCluster {
   }
 
   SimNode other(SimNode... than) {
-    return world.nodes.stream().filter(node -> !List.of(than).contains(node)).findFirst().orElseThrow();
+    return world.nodes.stream()
+        .filter(node -> !List.of(than).contains(node))
+        .findFirst()
+        .orElseThrow();
   }
 
   Epoch epoch() {

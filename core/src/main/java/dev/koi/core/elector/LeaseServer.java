@@ -251,15 +251,19 @@ public final class LeaseServer {
   }
 
   /** E12: whether a restore of etcd cannot have removed a later grant. */
-  private static boolean isLatestGrant(LeaseView view, Renewal renewal, GroupState state, List<Output> out) {
+  private static boolean isLatestGrant(
+      LeaseView view, Renewal renewal, GroupState state, List<Output> out) {
     Situation at = view.situation();
     if (at == null || !(at.settings().backing() instanceof Backing.Store store)) {
       return true;
     }
     Renew renew = renewal.renew();
     RestoreRules.Renewal verdict = RestoreRules.judge(store.guard(), renew, view.heard());
-    if (verdict == RestoreRules.Renewal.RECALL && state.recall() == null && !renewal.maintenance()) {
-      out.add(new Output.Propose(new Change.Recalled(renew.group(), renew.epoch(), Recall.MOVE), null));
+    if (verdict == RestoreRules.Renewal.RECALL
+        && state.recall() == null
+        && !renewal.maintenance()) {
+      out.add(
+          new Output.Propose(new Change.Recalled(renew.group(), renew.epoch(), Recall.MOVE), null));
     }
     return verdict == RestoreRules.Renewal.ANSWER;
   }

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When an elector takes the leader key. Taking it is safe at any time, because the previous leader's next
- * round or write fails; these rules only keep a useful leader in place.
+ * When an elector takes the leader key. Taking it is safe at any time, because the previous
+ * leader's next round or write fails; these rules only keep a useful leader in place.
  */
 public final class Candidacy {
 
@@ -34,7 +34,8 @@ public final class Candidacy {
   /**
    * How long the key must have been in this state; null: for ever.
    *
-   * @param connected whether this elector hears at least half of the electors; others let these go first
+   * @param connected whether this elector hears at least half of the electors; others let these go
+   *     first
    */
   public static @Nullable Duration delay(Holder holder, boolean connected, Duration ttl) {
     Duration behind = connected ? Duration.ZERO : ttl.dividedBy(4);

@@ -5,8 +5,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether an elector can rule out that etcd was restored (SAFETY E12). A restore keeps etcd from answering
- * for at least the limit, so none lies between two reads that are closer together than that.
+ * Whether an elector can rule out that etcd was restored (SAFETY E12). A restore keeps etcd from
+ * answering for at least the limit, so none lies between two reads that are closer together than
+ * that.
  */
 public final class Continuity {
 
@@ -39,8 +40,8 @@ public final class Continuity {
   }
 
   /**
-   * A leader of the current term was acting at that moment. If that was after the gap, it was elected after
-   * any restore in the gap, and the log has its {@link RestoreGuard}.
+   * A leader of the current term was acting at that moment. If that was after the gap, it was
+   * elected after any restore in the gap, and the log has its {@link RestoreGuard}.
    */
   public void leaderActed(Moment at) {
     vouched |= since != null && !at.isBefore(since);

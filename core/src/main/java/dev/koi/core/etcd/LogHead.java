@@ -11,7 +11,8 @@ import java.util.UUID;
  * @param id random: after a restore the same sequence may name another entry
  * @param index counts the commands
  * @param term of the leader that wrote it
- * @param restored the floor that was set when a loss of entries was last detected; {@link Epoch#NONE}: never
+ * @param restored the floor that was set when a loss of entries was last detected; {@link
+ *     Epoch#NONE}: never
  */
 public record LogHead(
     int cluster,
@@ -25,7 +26,8 @@ public record LogHead(
 
   /** The head after an entry with this many commands. */
   public LogHead next(long nextId, int commands, RestoreGuard nextGuard) {
-    return new LogHead(cluster, store, sequence + 1, nextId, index + commands, term, nextGuard, restored);
+    return new LogHead(
+        cluster, store, sequence + 1, nextId, index + commands, term, nextGuard, restored);
   }
 
   /** False if this head proves that the log no longer contains {@code earlier}. */

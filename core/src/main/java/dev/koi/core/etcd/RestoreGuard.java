@@ -3,7 +3,8 @@ package dev.koi.core.etcd;
 import dev.koi.core.name.Epoch;
 
 /**
- * What keeps a leader safe from grants that a restore of etcd may have removed from the log (SAFETY E12).
+ * What keeps a leader safe from grants that a restore of etcd may have removed from the log (SAFETY
+ * E12).
  *
  * @param floor every later grant has a higher epoch
  * @param waiting leases of such grants may still run, so nothing is granted
@@ -14,8 +15,8 @@ public record RestoreGuard(Epoch floor, boolean waiting) {
   public static final RestoreGuard NONE = new RestoreGuard(Epoch.NONE, false);
 
   /**
-   * A guard in the generation after {@code known}. Its counter is the time of day, so that it is also above a
-   * lost guard that was raised from the same epoch.
+   * A guard in the generation after {@code known}. Its counter is the time of day, so that it is
+   * also above a lost guard that was raised from the same epoch.
    */
   public static RestoreGuard above(Epoch known, long wallMillis) {
     Epoch dated = Epoch.dated(wallMillis);

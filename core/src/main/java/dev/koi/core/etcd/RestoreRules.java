@@ -31,7 +31,10 @@ public final class RestoreRules {
     RECALL,
   }
 
-  /** A holder that has promoted and still renews has had its lease all along, so no later grant exists. */
+  /**
+   * A holder that has promoted and still renews has had its lease all along, so no later grant
+   * exists.
+   */
   public static Renewal judge(RestoreGuard guard, Renew renew, Heard heard) {
     if (!guard.covers(renew.epoch())) {
       return Renewal.ANSWER;
@@ -59,7 +62,8 @@ public final class RestoreRules {
 
   /** Whether the leases of lost grants are over, so long after the election. */
   public static boolean hasWaited(Duration leading, Duration ownWait, Agreed agreed, Heard heard) {
-    return leading.compareTo(ownWait) > 0 && leading.compareTo(known(agreed, heard).electorWait()) > 0;
+    return leading.compareTo(ownWait) > 0
+        && leading.compareTo(known(agreed, heard).electorWait()) > 0;
   }
 
   /** An epoch that a node knows and the whole log does not; null if there is none. */
@@ -69,7 +73,8 @@ public final class RestoreRules {
       if (peer.card().highWater().epoch().isAfter(highest)) {
         return peer.card().highWater().epoch();
       }
-      for (GroupReport report : peer.report() == null ? List.<GroupReport>of() : peer.report().groups()) {
+      for (GroupReport report :
+          peer.report() == null ? List.<GroupReport>of() : peer.report().groups()) {
         Epoch logged = agreed.group(report.group()).epoch();
         if (!logged.equals(Epoch.NONE) && report.highest().isAfter(logged)) {
           return report.highest();
@@ -80,8 +85,8 @@ public final class RestoreRules {
   }
 
   /**
-   * The first state after a possible restore. Its revision is above every lost one, so that no node takes a
-   * lost state for a predecessor of this one.
+   * The first state after a possible restore. Its revision is above every lost one, so that no node
+   * takes a lost state for a predecessor of this one.
    *
    * @param lost entries are known to be lost: then nothing in the state says who is master
    */
@@ -92,12 +97,17 @@ public final class RestoreRules {
     Agreed next = lost ? Recovery.vacated(old) : old;
     long revision = Math.max(old.revision() + REVISION_GAP, wallMillis);
     return new Agreed(
-        revision, next.maintenance(), next.groups(), next.wishes(), next.fenceTargets(), next.spec());
+        revision,
+        next.maintenance(),
+        next.groups(),
+        next.wishes(),
+        next.fenceTargets(),
+        next.spec());
   }
 
   /**
-   * Whether an elector that had applied {@code had}, which the log no longer contains, must record the loss.
-   * It need not if another one did, or if a leader has finished its wait since.
+   * Whether an elector that had applied {@code had}, which the log no longer contains, must record
+   * the loss. It need not if another one did, or if a leader has finished its wait since.
    */
   public static boolean mustRecord(LogHead had, LogHead found) {
     boolean recorded = found.restored().isAfter(had.restored());

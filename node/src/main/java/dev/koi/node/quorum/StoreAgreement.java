@@ -23,10 +23,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a store elect their leader, and what it decides is agreed when it is in their log. Who
- * follows goes by the heartbeats, whether it is a member or not: the elected one claims to lead in them, as
- * soon as it may act. So a node that only runs services needs no more than these, and there is one way to
- * follow.
+ * The members of a store elect their leader, and what it decides is agreed when it is in their log.
+ * Who follows goes by the heartbeats, whether it is a member or not: the elected one claims to lead
+ * in them, as soon as it may act. So a node that only runs services needs no more than these, and
+ * there is one way to follow.
  */
 public final class StoreAgreement implements Agreement {
 
@@ -138,7 +138,9 @@ public final class StoreAgreement implements Agreement {
     return log == null ? List.of() : log.committed();
   }
 
-  /** Both are agreed; the one that is made of more changes knows more. Who is no member has none. */
+  /**
+   * Both are agreed; the one that is made of more changes knows more. Who is no member has none.
+   */
   @Override
   public Agreed copy(Agreed known, @Nullable Agreed leaders) {
     Agreed own = agreed();

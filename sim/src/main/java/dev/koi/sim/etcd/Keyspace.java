@@ -16,7 +16,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What etcd's members agree on: keys with revisions, leases, and the limits that refuse a request. */
+/**
+ * What etcd's members agree on: keys with revisions, leases, and the limits that refuse a request.
+ */
 public final class Keyspace {
 
   /** Of a request, besides keys and values. */
@@ -110,7 +112,9 @@ public final class Keyspace {
 
   /** The events from that revision on; null if they are compacted. */
   @Nullable List<KeyValue> since(long from) {
-    return from <= compacted ? null : history.stream().filter(event -> event.modRevision() >= from).toList();
+    return from <= compacted
+        ? null
+        : history.stream().filter(event -> event.modRevision() >= from).toList();
   }
 
   /** A new leader of etcd gives each lease its whole time again. */
@@ -155,7 +159,8 @@ public final class Keyspace {
   }
 
   private Reply transact(Request.Txn txn) {
-    if (Math.max(txn.when().size(), Math.max(txn.then().size(), txn.otherwise().size())) > maxOperations) {
+    if (Math.max(txn.when().size(), Math.max(txn.then().size(), txn.otherwise().size()))
+        > maxOperations) {
       return failed(Cause.TOO_MANY_OPERATIONS, "etcdserver: too many operations in txn request");
     }
     List<Op> all = new ArrayList<>(txn.then());
@@ -182,7 +187,9 @@ public final class Keyspace {
   private static long size(List<Compare> when, List<Op> ops) {
     long size = ENVELOPE_BYTES;
     for (Compare compare : when) {
-      size += compare.key().length() + (compare instanceof Compare.Value value ? value.value().size() : 0);
+      size +=
+          compare.key().length()
+              + (compare instanceof Compare.Value value ? value.value().size() : 0);
     }
     for (Op op : ops) {
       size += op instanceof Op.Put put ? put.key().length() + put.value().size() : ENVELOPE_BYTES;
@@ -193,7 +200,8 @@ public final class Keyspace {
   private boolean holds(Compare compare) {
     Item item = items.get(compare.key());
     return switch (compare) {
-      case Compare.CreateRevision c -> c.revision() == (item == null ? 0 : item.value().createRevision());
+      case Compare.CreateRevision c ->
+          c.revision() == (item == null ? 0 : item.value().createRevision());
       case Compare.Value c -> item != null && item.value().value().equals(c.value());
     };
   }

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of etcd as its clients see it. A request is carried out at one instant between its sending and
- * its answer, or never; the answer may be lost. Requests overtake each other.
+ * A cluster of etcd as its clients see it. A request is carried out at one instant between its
+ * sending and its answer, or never; the answer may be lost. Requests overtake each other.
  */
 public final class SimEtcd {
 
@@ -118,7 +118,9 @@ public final class SimEtcd {
   }
 
   private void changed(List<KeyValue> events) {
-    clients.values().forEach(client -> client.watches.values().forEach(watch -> client.tell(watch, events)));
+    clients
+        .values()
+        .forEach(client -> client.watches.values().forEach(watch -> client.tell(watch, events)));
   }
 
   private void failWatches(Cause cause) {
@@ -154,7 +156,8 @@ public final class SimEtcd {
     @Override
     public void send(long ticket, Request request, Duration timeout) {
       open.add(ticket);
-      timeline.after(timeout.toNanos(), () -> answer(ticket, Keyspace.failed(Cause.TIMEOUT, "no answer")));
+      timeline.after(
+          timeout.toNanos(), () -> answer(ticket, Keyspace.failed(Cause.TIMEOUT, "no answer")));
       long sentIn = run;
       timeline.after(
           way(),

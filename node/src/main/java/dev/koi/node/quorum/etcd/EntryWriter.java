@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one log entry or snapshot, and repeats its requests until the outcome is known. Content that does
- * not fit a request goes ahead in parts; the last transaction alone makes it count. No transaction has more
- * than three operations.
+ * Writes one log entry or snapshot, and repeats its requests until the outcome is known. Content
+ * that does not fit a request goes ahead in parts; the last transaction alone makes it count. No
+ * transaction has more than three operations.
  */
 final class EntryWriter {
 
@@ -46,7 +46,12 @@ final class EntryWriter {
    * @param also further operations of the last transaction
    */
   record Write(
-      boolean snapshot, LogHead head, long previous, Bytes content, List<Compare> when, List<Op> also) {}
+      boolean snapshot,
+      LogHead head,
+      long previous,
+      Bytes content,
+      List<Compare> when,
+      List<Op> also) {}
 
   private final EtcdClient client;
   private final EtcdClient.Task task;
@@ -71,7 +76,9 @@ final class EntryWriter {
 
   /** Where the parts of a blob are. */
   static String folder(EtcdKeys keys, boolean snapshot, LogHead head, Blob blob) {
-    return (snapshot ? keys.snapshots() : keys.parts(head.sequence())) + EtcdKeys.hex(blob.id()) + "/";
+    return (snapshot ? keys.snapshots() : keys.parts(head.sequence()))
+        + EtcdKeys.hex(blob.id())
+        + "/";
   }
 
   private void proceed() {
@@ -90,7 +97,8 @@ final class EntryWriter {
   private void upload(Blob into) {
     byte[] part = new byte[Math.min(client.partSize(), into.size() - uploaded)];
     write.content().view().get(uploaded, part);
-    String key = folder(client.keys(), write.snapshot(), write.head(), into) + EtcdKeys.hex(uploaded);
+    String key =
+        folder(client.keys(), write.snapshot(), write.head(), into) + EtcdKeys.hex(uploaded);
     task.send(
         new Request.Txn(write.when(), List.of(new Op.Put(key, Bytes.wrap(part), 0)), List.of()),
         TIMEOUT,
@@ -118,7 +126,8 @@ final class EntryWriter {
           if (reply instanceof Reply.Done done) {
             boolean written = done.succeeded() || isWritten(done, value);
             then.accept(written ? new Result.Written(value) : new Result.Conflict());
-          } else if (reply instanceof Reply.Failed failed && EtcdHealth.isRefusal(failed.failure())) {
+          } else if (reply instanceof Reply.Failed failed
+              && EtcdHealth.isRefusal(failed.failure())) {
             verify(failed.failure(), value);
           } else if (reply instanceof Reply.Failed failed) {
             unsure |= failed.failure().cause() != Cause.TOO_LARGE;
@@ -127,7 +136,10 @@ final class EntryWriter {
         });
   }
 
-  /** etcd carries out the write that fills its quota, and answers it with the same error as later ones. */
+  /**
+   * etcd carries out the write that fills its quota, and answers it with the same error as later
+   * ones.
+   */
   private void verify(EtcdFailure refusal, Bytes value) {
     task.read(
         List.of(new Op.Get(key(), null, 0)),
@@ -164,6 +176,8 @@ final class EntryWriter {
   }
 
   private String key() {
-    return write.snapshot() ? client.keys().snapshot() : client.keys().entry(write.head().sequence());
+    return write.snapshot()
+        ? client.keys().snapshot()
+        : client.keys().entry(write.head().sequence());
   }
 }

@@ -33,8 +33,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An elector's part in a store that is kept in etcd. It follows the log, stands for election, or leads. Only
- * linearizable reads and conditional transactions decide anything; see "The store in etcd" in docs/safety.md.
+ * An elector's part in a store that is kept in etcd. It follows the log, stands for election, or
+ * leads. Only linearizable reads and conditional transactions decide anything; see "The store in
+ * etcd" in docs/safety.md.
  */
 public final class EtcdBackend implements Backend {
 
@@ -84,7 +85,8 @@ public final class EtcdBackend implements Backend {
 
   private record Loss(String what, Moment at) {}
 
-  private record Summary(long leadsTerm, long revision, RestoreGuard guard, @Nullable Leader leader) {}
+  private record Summary(
+      long leadsTerm, long revision, RestoreGuard guard, @Nullable Leader leader) {}
 
   public EtcdBackend(Self self, Ports ports, EtcdConfig config, Diary diary, Memory memory) {
     Etcd etcd = Objects.requireNonNull(ports.etcd(), "an elector without a client of etcd");
@@ -95,12 +97,15 @@ public final class EtcdBackend implements Backend {
     this.origin = ledger.origin().highWater().epoch();
     this.ttl = config.leaderTtl();
     this.nextReview = self.began();
-    this.client = new EtcdClient(etcd, ledger, ports.clock(), ports.entropy(), new EtcdKeys(config.prefix()));
+    this.client =
+        new EtcdClient(etcd, ledger, ports.clock(), ports.entropy(), new EtcdKeys(config.prefix()));
     this.continuity = new Continuity(ttl);
-    this.reader = new StateReader(client, ttl.dividedBy(4), replica::head, this::isNews, this::observe);
+    this.reader =
+        new StateReader(client, ttl.dividedBy(4), replica::head, this::isNews, this::observe);
     this.loader = new LogLoader(client, replica, this::diverged, this::loaded);
     this.founder = new PrefixFounder(self, memory, diary, ledger, client, replica);
-    this.election = new LeaderElection(self, client, () -> stepDown("the lease of its key has expired"));
+    this.election =
+        new LeaderElection(self, client, () -> stepDown("the lease of its key has expired"));
     this.store = new EtcdStore(self, client, replica, () -> term, ports.measurements());
     memory.heard(ledger.origin().highWater());
   }
@@ -127,7 +132,9 @@ public final class EtcdBackend implements Backend {
     return Seat.ofEtcd(self.id().uuid(), founder.store(), follows ? term() : 0);
   }
 
-  /** etcd does not tell when it last confirmed a leader, so the whole wait counts from the election. */
+  /**
+   * etcd does not tell when it last confirmed a leader, so the whole wait counts from the election.
+   */
   @Override
   public Moment confirmed() {
     return term == null ? client.now() : term.began();
@@ -148,7 +155,8 @@ public final class EtcdBackend implements Backend {
     LeaderTerm current = term;
     Moment now = client.now();
     if (current != null && to != null && client.health().refusal(now) != null) {
-      diary.warn("The lead is not handed over: etcd refuses writes, so no other elector could be elected");
+      diary.warn(
+          "The lead is not handed over: etcd refuses writes, so no other elector could be elected");
     } else if (current != null) {
       election.resign(current.leading(), term(), to == null ? null : to.id(), ttl, now);
       stepDown(to == null ? "it resigned" : "it resigned in favour of " + to.card().name());
@@ -230,7 +238,8 @@ public final class EtcdBackend implements Backend {
       nextReview = now.plus(REVIEW_INTERVAL);
       // Others may read a grant in etcd before the answer to its write arrives here.
       boolean settled = replica.log().pending().isEmpty();
-      Epoch epoch = settled ? RestoreRules.lostEpoch(replica.agreed(), restoreGuard(), heard) : null;
+      Epoch epoch =
+          settled ? RestoreRules.lostEpoch(replica.agreed(), restoreGuard(), heard) : null;
       if (epoch != null) {
         lostHead = replica.head();
         noteLoss("its log lacks the grant of epoch " + epoch, now);
@@ -284,10 +293,15 @@ public final class EtcdBackend implements Backend {
 
   /** A leader's own writes need no round. */
   private boolean isNews(Etcd.KeyValue change) {
-    return term == null || change.createRevision() == 0 || !change.key().equals(client.keys().head());
+    return term == null
+        || change.createRevision() == 0
+        || !change.key().equals(client.keys().head());
   }
 
-  /** After so long, etcd may have been restored to a state in which this node still leads (SAFETY E12). */
+  /**
+   * After so long, etcd may have been restored to a state in which this node still leads (SAFETY
+   * E12).
+   */
   private void checkContinuity(Moment now) {
     if (continuity.isBroken(now)) {
       stepDown("etcd has not answered for " + ttl.toSeconds() + " s");
@@ -355,7 +369,8 @@ public final class EtcdBackend implements Backend {
 
   private void follow(@Nullable Leader current) {
     leader = current;
-    boolean other = current != null && current.successor() == null && !current.node().equals(self.id());
+    boolean other =
+        current != null && current.successor() == null && !current.node().equals(self.id());
     store.follow(other ? Objects.requireNonNull(current).node() : null);
   }
 
@@ -408,7 +423,8 @@ public final class EtcdBackend implements Backend {
     Function<TermStart.Inputs, TermStart> plan = null;
     if (head == null || !founder.accepts(head)) {
       plan = founder.plan(read, led, ttl, heard, now);
-    } else if (head.equals(replica.head()) && (election.isDue(leader, heard, ttl, now) || lostHead != null)) {
+    } else if (head.equals(replica.head())
+        && (election.isDue(leader, heard, ttl, now) || lostHead != null)) {
       plan = in -> succession(in, now);
     }
     if (plan != null && election.mayStand(now)) {
@@ -416,7 +432,8 @@ public final class EtcdBackend implements Backend {
       memory.heard(known); // a state that is vacated forgets its epochs and waits
       Epoch epoch = known.epoch().max(origin).max(head == null ? Epoch.NONE : head.guard().floor());
       int cluster = self.configuration().cluster().id();
-      TermStart.Inputs in = new TermStart.Inputs(cluster, ++highestTerm, client.draw(), epoch, client.wallMillis());
+      TermStart.Inputs in =
+          new TermStart.Inputs(cluster, ++highestTerm, client.draw(), epoch, client.wallMillis());
       election.stand(read, plan.apply(in), ttl, this::elected);
     }
   }

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** Matches replies, encoded snapshots and timers to the tasks that wait for them. */
 final class EtcdClient {
 
-  /** Far below etcd's default limit of 1.5 MiB, so that a large write does not hold up lease rounds. */
+  /**
+   * Far below etcd's default limit of 1.5 MiB, so that a large write does not hold up lease rounds.
+   */
   private static final int LARGEST_PART = 128 << 10;
 
   private static final int SMALLEST_PART = 256;
@@ -89,7 +91,8 @@ final class EtcdClient {
   }
 
   void replied(long ticket, Reply reply) {
-    Consumer<Reply> waiting = reply instanceof Reply.Changed ? replies.get(ticket) : replies.remove(ticket);
+    Consumer<Reply> waiting =
+        reply instanceof Reply.Changed ? replies.get(ticket) : replies.remove(ticket);
     if (waiting != null) {
       waiting.accept(reply);
     }

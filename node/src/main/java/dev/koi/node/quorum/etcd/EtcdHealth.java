@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** Turns failed requests into the cause that status shows. */
 final class EtcdHealth {
 
-  /** A single lost request, or a change of etcd's leader that is over by then, is not worth a line. */
+  /**
+   * A single lost request, or a change of etcd's leader that is over by then, is not worth a line.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   /** A write that still fails is repeated sooner than this. */
@@ -52,13 +54,15 @@ final class EtcdHealth {
     return writes == null || now.since(writes.last()).compareTo(WRITE_MEMORY) > 0 ? null : writes;
   }
 
-  private static @Nullable Streak extend(@Nullable Streak streak, @Nullable EtcdFailure failure, Moment now) {
+  private static @Nullable Streak extend(
+      @Nullable Streak streak, @Nullable EtcdFailure failure, Moment now) {
     return failure == null ? null : new Streak(failure, streak == null ? now : streak.first(), now);
   }
 
   private static @Nullable StoreTrouble lasting(@Nullable Streak streak) {
     if (streak == null
-        || (!isRefusal(streak.failure()) && streak.last().since(streak.first()).compareTo(PATIENCE) < 0)) {
+        || (!isRefusal(streak.failure())
+            && streak.last().since(streak.first()).compareTo(PATIENCE) < 0)) {
       return null;
     }
     StoreTrouble.Cause cause =

@@ -21,8 +21,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of the keys. Each is {@code koi/1 CHECKSUM name=value ...} on one line, which etcdctl shows
- * legibly, and may go on with bytes. A value that is missing or was changed by hand decodes to null.
+ * The values of the keys. Each is {@code koi/1 CHECKSUM name=value ...} on one line, which etcdctl
+ * shows legibly, and may go on with bytes. A value that is missing or was changed by hand decodes
+ * to null.
  */
 final class EtcdRecords {
 
@@ -69,7 +70,12 @@ final class EtcdRecords {
 
   static Bytes encode(Leader leader, String name) {
     String fields =
-        "node=" + leader.node().uuid() + " process=" + leader.process() + " term=" + leader.term()
+        "node="
+            + leader.node().uuid()
+            + " process="
+            + leader.process()
+            + " term="
+            + leader.term()
             + (leader.successor() == null ? "" : " successor=" + leader.successor().uuid());
     return seal(fields, Bytes.wrap(name.getBytes(UTF_8)));
   }
@@ -88,7 +94,9 @@ final class EtcdRecords {
   static Bytes encode(Entry entry) {
     Blob blob = entry.blob();
     String where =
-        blob == null ? "" : " blob=" + blob.id() + " size=" + blob.size() + " checksum=" + blob.checksum();
+        blob == null
+            ? ""
+            : " blob=" + blob.id() + " size=" + blob.size() + " checksum=" + blob.checksum();
     return seal(fields(entry.head()) + " previous=" + entry.previous() + where, entry.inline());
   }
 
@@ -99,7 +107,8 @@ final class EtcdRecords {
   static Bytes encode(Batch batch) {
     List<Bytes> all = new ArrayList<>(List.of(batch.agreed()));
     all.addAll(batch.commands());
-    ByteBuffer out = ByteBuffer.allocate(all.stream().mapToInt(item -> Integer.BYTES + item.size()).sum());
+    ByteBuffer out =
+        ByteBuffer.allocate(all.stream().mapToInt(item -> Integer.BYTES + item.size()).sum());
     all.forEach(item -> out.putInt(item.size()).put(item.view()));
     return Bytes.wrap(out.array());
   }
@@ -128,10 +137,24 @@ final class EtcdRecords {
   }
 
   private static String fields(LogHead head) {
-    return "cluster=" + head.cluster() + " store=" + head.store() + " sequence=" + head.sequence()
-        + " id=" + head.id() + " index=" + head.index() + " term=" + head.term()
-        + " floor=" + head.guard().floor() + " waiting=" + (head.guard().waiting() ? 1 : 0)
-        + " restored=" + head.restored();
+    return "cluster="
+        + head.cluster()
+        + " store="
+        + head.store()
+        + " sequence="
+        + head.sequence()
+        + " id="
+        + head.id()
+        + " index="
+        + head.index()
+        + " term="
+        + head.term()
+        + " floor="
+        + head.guard().floor()
+        + " waiting="
+        + (head.guard().waiting() ? 1 : 0)
+        + " restored="
+        + head.restored();
   }
 
   private static Bytes seal(String fields, Bytes rest) {
@@ -159,14 +182,16 @@ final class EtcdRecords {
       end++;
     }
     Map<String, String> fields = new HashMap<>();
-    for (String word : new String(bytes, CHECKED_FROM, end - CHECKED_FROM, ISO_8859_1).split(" ", -1)) {
+    for (String word :
+        new String(bytes, CHECKED_FROM, end - CHECKED_FROM, ISO_8859_1).split(" ", -1)) {
       int equals = word.indexOf('=');
       if (equals > 0) {
         fields.put(word.substring(0, equals), word.substring(equals + 1));
       }
     }
     try {
-      return read.apply(new Fields(fields), Bytes.wrap(Arrays.copyOfRange(bytes, end + 1, bytes.length)));
+      return read.apply(
+          new Fields(fields), Bytes.wrap(Arrays.copyOfRange(bytes, end + 1, bytes.length)));
     } catch (IllegalArgumentException _) {
       return null; // the value of another key was copied here; callers report it as damage
     }
@@ -187,7 +212,9 @@ final class EtcdRecords {
     }
 
     @Nullable Blob blob() {
-      return has("blob") ? new Blob(number("blob"), (int) number("size"), (int) number("checksum")) : null;
+      return has("blob")
+          ? new Blob(number("blob"), (int) number("size"), (int) number("checksum"))
+          : null;
     }
 
     LogHead head() {

@@ -38,7 +38,10 @@ final class LeaderElection {
   private Moment holderSince;
   private @Nullable Leader gone;
 
-  /** A key of this node's previous process is taken only once: a clone of the node would take it back. */
+  /**
+   * A key of this node's previous process is taken only once: a clone of the node would take it
+   * back.
+   */
   private boolean hasLed;
 
   /** {@code lost} runs when an attempt has failed, or the lease of a won one has expired. */
@@ -135,7 +138,10 @@ final class LeaderElection {
         lost);
   }
 
-  /** Ends an attempt. If its transaction is carried out all the same, the key is found to be this node's. */
+  /**
+   * Ends an attempt. If its transaction is carried out all the same, the key is found to be this
+   * node's.
+   */
   void abandon(Moment now) {
     if (attempt != null) {
       attempt.cancel();
@@ -146,8 +152,8 @@ final class LeaderElection {
   }
 
   /**
-   * Frees the key of a term that this node has ended, and lets the others go first. If the request fails,
-   * the key expires.
+   * Frees the key of a term that this node has ended, and lets the others go first. If the request
+   * fails, the key expires.
    *
    * @param successor null: any other elector
    */

@@ -10,7 +10,10 @@ final class LeaderLease {
 
   private LeaderLease() {}
 
-  /** Creates a lease and renews it until the task is cancelled; {@code lost} runs if either fails for good. */
+  /**
+   * Creates a lease and renews it until the task is cancelled; {@code lost} runs if either fails
+   * for good.
+   */
   static void hold(EtcdClient.Task task, Duration ttl, LongConsumer granted, Runnable lost) {
     task.send(
         new Request.Grant(ttl.toSeconds()),

@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** One term of this node as the leader: its writes, one entry at a time, and its linearizable reads. */
+/**
+ * One term of this node as the leader: its writes, one entry at a time, and its linearizable reads.
+ */
 final class LeaderTerm {
 
   /** Of writes that wait; beyond it, clients are told to ask later. */
@@ -122,7 +124,9 @@ final class LeaderTerm {
     return seen.round() >= firstRound;
   }
 
-  /** Whether a round of this term shows its leader key, and a log with all that it had applied (E3). */
+  /**
+   * Whether a round of this term shows its leader key, and a log with all that it had applied (E3).
+   */
   boolean isConfirmedBy(Observation seen) {
     LogHead found = seen.head();
     return key.equals(seen.leaderValue())
@@ -133,9 +137,14 @@ final class LeaderTerm {
 
   void confirm(Observation seen) {
     while (!reads.isEmpty() && reads.peek().round() <= seen.round()) {
-      reads.remove().then().accept(new Fate.Done<>(null));
+      reads.remove().then().accept(confirmed());
     }
     snapshots.observe(seen);
+  }
+
+  @SuppressWarnings("NullAway") // Void has no other value
+  private static Fate<Void> confirmed() {
+    return new Fate.Done<>(null);
   }
 
   void flush(Moment now) {
@@ -143,12 +152,15 @@ final class LeaderTerm {
     probe(refusal == null ? PROBE_INTERVAL : PROBE_INTERVAL_REFUSED, now);
     if (refusal != null) {
       take(writes, Long.MAX_VALUE).forEach(write -> write.then().accept(rejected(refusal)));
-    } else if (!writing && !(changes.isEmpty() && writes.isEmpty() && guard.equals(head().guard()))) {
+    } else if (!writing
+        && !(changes.isEmpty() && writes.isEmpty() && guard.equals(head().guard()))) {
       append();
     }
   }
 
-  /** A put whose condition never holds: etcd refuses it while its quota is full, and writes nothing. */
+  /**
+   * A put whose condition never holds: etcd refuses it while its quota is full, and writes nothing.
+   */
   private void probe(Duration interval, Moment now) {
     if (now.since(probed).compareTo(interval) >= 0) {
       probed = now;
@@ -224,7 +236,9 @@ final class LeaderTerm {
   private void refused(EtcdFailure failure) {
     List<Write> batch = finish();
     batch.reversed().stream().filter(Write::change).forEach(changes::addFirst);
-    batch.stream().filter(write -> !write.change()).forEach(write -> write.then().accept(rejected(failure)));
+    batch.stream()
+        .filter(write -> !write.change())
+        .forEach(write -> write.then().accept(rejected(failure)));
   }
 
   private static Fate<Outcome> rejected(EtcdFailure failure) {

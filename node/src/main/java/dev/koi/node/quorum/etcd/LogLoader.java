@@ -19,7 +19,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Brings the replica up to a head that was read: from the entries, or from the snapshot and the entries. */
+/**
+ * Brings the replica up to a head that was read: from the entries, or from the snapshot and the
+ * entries.
+ */
 final class LogLoader {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -58,7 +61,11 @@ final class LogLoader {
    * @param diverged is told the replica's head, and the one in etcd that does not descend from it
    * @param finished runs when a load has made progress, or needs another look at the state keys
    */
-  LogLoader(EtcdClient client, LogReplica replica, BiConsumer<LogHead, LogHead> diverged, Runnable finished) {
+  LogLoader(
+      EtcdClient client,
+      LogReplica replica,
+      BiConsumer<LogHead, LogHead> diverged,
+      Runnable finished) {
     this.client = client;
     this.keys = client.keys();
     this.replica = replica;
@@ -126,7 +133,10 @@ final class LogLoader {
     diverged.accept(had, found);
   }
 
-  /** One attempt. After a failed request it ends, and the next read of the state keys begins another. */
+  /**
+   * One attempt. After a failed request it ends, and the next read of the state keys begins
+   * another.
+   */
   private final class Load {
 
     private final EtcdClient.Task requests;
@@ -240,7 +250,8 @@ final class LogLoader {
           found -> {
             for (KeyValue part : found) {
               String name = part.key().substring(folder.length());
-              long offset = name.matches("0{8}[0-9a-f]{8}") ? Long.parseLong(name, 16) : whole.length + 1L;
+              long offset =
+                  name.matches("0{8}[0-9a-f]{8}") ? Long.parseLong(name, 16) : whole.length + 1L;
               if (offset + part.value().size() <= whole.length) {
                 part.value().view().get(whole, (int) offset, part.value().size());
               }
@@ -267,8 +278,11 @@ final class LogLoader {
     }
 
     private void missing(String what) {
-      boolean repeated = failure != null && Objects.equals(failure.snapshot(), seen.snapshotValue());
-      failure = new Failure(what + " is missing or was changed", seen.snapshotValue(), repeated, client.now());
+      boolean repeated =
+          failure != null && Objects.equals(failure.snapshot(), seen.snapshotValue());
+      failure =
+          new Failure(
+              what + " is missing or was changed", seen.snapshotValue(), repeated, client.now());
       if (repeated && !seen.repair()) {
         requests.send(
             new Request.Txn(

@@ -29,7 +29,10 @@ record Observation(
   /** Null unless it describes a snapshot of this log. */
   EtcdRecords.@Nullable Entry snapshot() {
     EtcdRecords.Entry snapshot = EtcdRecords.entry(snapshotValue);
-    return snapshot != null && snapshot.blob() != null && head != null && head.mayContinue(snapshot.head())
+    return snapshot != null
+            && snapshot.blob() != null
+            && head != null
+            && head.mayContinue(snapshot.head())
         ? snapshot
         : null;
   }

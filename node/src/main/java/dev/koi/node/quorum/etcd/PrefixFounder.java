@@ -27,7 +27,9 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether the prefix holds this cluster's store, and what this elector writes there if not. */
+/**
+ * Decides whether the prefix holds this cluster's store, and what this elector writes there if not.
+ */
 final class PrefixFounder {
 
   private final Self self;
@@ -41,7 +43,8 @@ final class PrefixFounder {
   private @Nullable StoreTrouble trouble;
   private @Nullable Moment headlessSince;
 
-  PrefixFounder(Self self, Memory memory, Diary diary, Ledger ledger, EtcdClient client, LogReplica replica) {
+  PrefixFounder(
+      Self self, Memory memory, Diary diary, Ledger ledger, EtcdClient client, LogReplica replica) {
     this.self = self;
     this.memory = memory;
     this.diary = diary;
@@ -78,7 +81,8 @@ final class PrefixFounder {
   /** Whether this elector takes part in the store with this head. */
   boolean accepts(LogHead head) {
     Ledger.Seed seed = start.seed();
-    boolean accepted = head.cluster() == cluster() && (seed == null || seed.store().equals(head.store()));
+    boolean accepted =
+        head.cluster() == cluster() && (seed == null || seed.store().equals(head.store()));
     if (accepted) {
       waits = null;
       trouble = null;
@@ -106,7 +110,8 @@ final class PrefixFounder {
     } else if (seed != null) {
       trouble = new StoreTrouble(Cause.OCCUPIED, "key " + key + " exists");
     } else if (head != null) {
-      String ids = "it belongs to cluster.id " + head.cluster() + ", and this node has " + cluster();
+      String ids =
+          "it belongs to cluster.id " + head.cluster() + ", and this node has " + cluster();
       trouble = new StoreTrouble(Cause.FOREIGN, ids);
     } else if (value != null && EtcdRecords.isOtherFormat(value)) {
       trouble = new StoreTrouble(Cause.FOREIGN, "another version of koi wrote key " + key);
@@ -128,18 +133,20 @@ final class PrefixFounder {
   }
 
   /**
-   * An empty store needs every listed elector, none of which may know a store (SAFETY E1a). Each first
-   * records what the others know of earlier epochs, and the feature level (E11).
+   * An empty store needs every listed elector, none of which may know a store (SAFETY E1a). Each
+   * first records what the others know of earlier epochs, and the feature level (E11).
    */
   private boolean areAllNew(Heard heard, Moment now) {
     List<NodeName> listed = self.configuration().cluster().electors();
     List<NodeName> missing = new ArrayList<>(listed);
     List<Peer> electors = heard.freshElectors(now, self.patience());
-    HighWater known = HighWater.ofLevel(LevelPolicy.ofFounders(listed, heard.fresh(now, self.patience())));
+    HighWater known =
+        HighWater.ofLevel(LevelPolicy.ofFounders(listed, heard.fresh(now, self.patience())));
     for (Peer peer : electors) {
       Seat seat = peer.heartbeat().seat();
       if (seat != null && seat.etcd() && seat.home() != null) {
-        trouble = new StoreTrouble(Cause.EMPTY, peer.card().name() + " has used store " + seat.home());
+        trouble =
+            new StoreTrouble(Cause.EMPTY, peer.card().name() + " has used store " + seat.home());
         return false;
       }
       if (seat != null && seat.etcd()) {

@@ -48,7 +48,10 @@ final class SnapshotWriter {
 
   void observe(Observation seen) {
     LogHead head = replica.head();
-    if (busy || seen.round() < fromRound || head == null || client.health().refusal(client.now()) != null) {
+    if (busy
+        || seen.round() < fromRound
+        || head == null
+        || client.health().refusal(client.now()) != null) {
       return;
     }
     Entry last = seen.snapshot();
@@ -58,7 +61,8 @@ final class SnapshotWriter {
     busy = true;
     replica.snapshotBegun();
     EtcdKeys keys = client.keys();
-    List<Compare> when = List.of(leading, EtcdKeys.unchanged(keys.snapshot(), seen.snapshotValue()));
+    List<Compare> when =
+        List.of(leading, EtcdKeys.unchanged(keys.snapshot(), seen.snapshotValue()));
     List<Op> also = List.of(new Op.Delete(keys.repair(), null));
     task.encode(
         replica.state().freeze(),
@@ -77,7 +81,10 @@ final class SnapshotWriter {
                 }));
   }
 
-  /** etcd keeps every version until it is compacted, so a large store is not rewritten for a small log. */
+  /**
+   * etcd keeps every version until it is compacted, so a large store is not rewritten for a small
+   * log.
+   */
   private boolean isDue(Entry last, LogHead head) {
     long size = Objects.requireNonNull(last.blob()).size();
     return replica.bytes() >= MAX_LOG_BYTES
@@ -90,8 +97,8 @@ final class SnapshotWriter {
   }
 
   /**
-   * Entries since the snapshot before stay, for electors that are a little behind. What a failed request
-   * leaves is deleted with the next snapshot.
+   * Entries since the snapshot before stay, for electors that are a little behind. What a failed
+   * request leaves is deleted with the next snapshot.
    */
   private void trim(Bytes value, @Nullable Entry before) {
     EtcdKeys keys = client.keys();
@@ -105,7 +112,9 @@ final class SnapshotWriter {
         new Op.Delete(keys.snapshots(), folder),
         new Op.Delete(EtcdKeys.end(folder), EtcdKeys.end(keys.snapshots())));
     delete(
-        when, new Op.Delete(keys.log(), keys.entry(first)), new Op.Delete(keys.parts(), keys.parts(first)));
+        when,
+        new Op.Delete(keys.log(), keys.entry(first)),
+        new Op.Delete(keys.parts(), keys.parts(first)));
   }
 
   private void delete(List<Compare> when, Op one, Op other) {

@@ -14,8 +14,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the state keys in linearizable rounds: on request, at an interval, and when a watch reports a change.
- * The watch is only a hint, so a compaction or a lost event costs one round and nothing else.
+ * Reads the state keys in linearizable rounds: on request, at an interval, and when a watch reports
+ * a change. The watch is only a hint, so a compaction or a lost event costs one round and nothing
+ * else.
  */
 final class StateReader {
 
@@ -126,8 +127,14 @@ final class StateReader {
     switch (failure.cause()) {
       case TIMEOUT -> timeout = within(timeout.plus(LAST_REPEAT), FIRST_TIMEOUT, LAST_TIMEOUT);
       case AUTHENTICATION, PERMISSION, TLS -> repeat = PAUSE;
-      case UNREACHABLE, NO_LEADER, QUOTA, TOO_LARGE, TOO_MANY_OPERATIONS, COMPACTED, LEASE_NOT_FOUND, OTHER ->
-          {}
+      case UNREACHABLE,
+          NO_LEADER,
+          QUOTA,
+          TOO_LARGE,
+          TOO_MANY_OPERATIONS,
+          COMPACTED,
+          LEASE_NOT_FOUND,
+          OTHER -> {}
     }
   }
 

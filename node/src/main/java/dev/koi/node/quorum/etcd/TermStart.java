@@ -69,7 +69,8 @@ record TermStart(boolean snapshot, LogHead head, long previous, Supplier<Bytes> 
     RestoreGuard guard = in.guardAbove(had.guard().floor());
     Image image =
         new Image(
-            replica.state().store().copy(), RestoreRules.restarted(replica.agreed(), lost, in.wallMillis()));
+            replica.state().store().copy(),
+            RestoreRules.restarted(replica.agreed(), lost, in.wallMillis()));
     LogHead head = next(had, in, Recovery.REVISION_GAP, guard, guard.floor());
     return new TermStart(true, head, 0, () -> SnapshotCodec.encode(image));
   }
@@ -78,16 +79,32 @@ record TermStart(boolean snapshot, LogHead head, long previous, Supplier<Bytes> 
   static TermStart founding(UUID store, long sequence, long index, Bytes state, Inputs in) {
     LogHead head =
         new LogHead(
-            in.cluster(), store, sequence, in.id(), index, in.term(), in.guardAbove(Epoch.NONE), Epoch.NONE);
+            in.cluster(),
+            store,
+            sequence,
+            in.id(),
+            index,
+            in.term(),
+            in.guardAbove(Epoch.NONE),
+            Epoch.NONE);
     return new TermStart(true, head, 0, () -> state);
   }
 
-  private static LogHead next(LogHead had, Inputs in, long gap, RestoreGuard guard, Epoch restored) {
+  private static LogHead next(
+      LogHead had, Inputs in, long gap, RestoreGuard guard, Epoch restored) {
     return new LogHead(
-        had.cluster(), had.store(), had.sequence() + 1, in.id(), had.index() + gap, in.term(), guard, restored);
+        had.cluster(),
+        had.store(),
+        had.sequence() + 1,
+        in.id(),
+        had.index() + gap,
+        in.term(),
+        guard,
+        restored);
   }
 
   private static TermStart entry(LogHead had, LogHead head, Bytes agreed) {
-    return new TermStart(false, head, had.id(), () -> EtcdRecords.encode(new Batch(agreed, List.of())));
+    return new TermStart(
+        false, head, had.id(), () -> EtcdRecords.encode(new Batch(agreed, List.of())));
   }
 }
