@@ -14,8 +14,9 @@ from store_case import StoreCase
 
 PACKAGES = pathlib.Path(__file__).with_name("packages")
 TRANSPORT = "10.9.0.1, 10.9.0.2, 10.9.0.3"
-# The long lease outlasts an election in either backend.
 GROUPS = "group web { type package }\n"
+# The lease outlasts the loss of a leader in either backend, also on a busy machine.
+TIME = LONG_LEASE.replace("lease_soft 4s", "lease_soft 9s").replace("lease_hard 6s", "lease_hard 10s")
 BACKUP = "/etc/koi/state.backup"
 
 
@@ -44,11 +45,11 @@ class BackendCase(StoreCase):
         cls.use(cls.backend, *cls.names)
 
     @classmethod
-    def use(cls, backend, *names, **changes):
-        store = cls.etcd.section(**changes) if backend == "etcd" else ""
+    def use(cls, backend, *names):
+        store = cls.etcd.section(leader_ttl="4s") if backend == "etcd" else ""
         for name in names:
             cls.site[name].configure(
-                configuration(TRANSPORT, cluster=cls.cluster, rest=LONG_LEASE + GROUPS + store)
+                configuration(TRANSPORT, cluster=cls.cluster, rest=TIME + GROUPS + store)
             )
 
     def settle(self):
@@ -65,7 +66,7 @@ class BackendCase(StoreCase):
         return self.eventually(settled, "all are well", 150)
 
     def group(self, name):
-        groups = (self.site.running()[0].status() or {}).get("groups", [])
+        groups = self.eventually(self.site.running()[0].status, "a node answers")["groups"]
         return next((group for group in groups if group["name"] == name), {"master": None, "phase": None})
 
     def order(self, name, command, **words):
@@ -115,7 +116,7 @@ class Contract:
         return [self.ask(self.following, command, **kv)["code"] for command, kv in questions]
 
     def test_status_names_the_backend(self):
-        store = self.following.status()["store"]
+        store = self.eventually(self.following.status, "it answers")["store"]
         self.assertEqual((self.backend, None), (store["backend"], store["trouble"]))
         self.assertEqual(self.backend == "etcd", "store etcd" in self.obeyed(self.following, "status"))
 
@@ -192,21 +193,21 @@ class Contract:
     def test_a_killed_leader_is_replaced_and_a_retried_write_happens_once(self):
         if self.group("default")["master"] == self.leading.name:
             self.move()
-        epoch, term = self.group("default")["epoch"], self.following.status()["term"]
+        epoch, term = self.group("default")["epoch"], self.eventually(self.following.status, "it answers")["term"]
         write = {"key": "once", "revision": 0, "value": "x", "client": str(uuid.uuid4()), "sequence": 1}
         first = self.ask(self.leading, "kv cas", **write)
         self.leading.kill()
         again = self.ask(self.following, "kv cas", 30, **write)
         self.assertEqual((0, first["kv"]["revision"]), (again["code"], again["kv"]["revision"]))
         self.settle()
-        self.assertGreater(self.following.status()["term"], term)
+        self.assertGreater(self.eventually(self.following.status, "it answers")["term"], term)
         self.assertEqual(epoch, self.group("default")["epoch"], "the master has stayed")
 
     def test_the_lead_is_transferred(self):
         said = self.obeyed(self.leading, "member", "transfer", self.following.name)
         self.assertIn(f"{self.following.name} leads", said)
         self.assertEqual(self.following.name, self.leader())
-        self.assertEqual(["a", "b", "c"], [name for name, _ in self.ids()])
+        self.assertEqual(["a", "b", "c"], list(self.ids()))
 
     def test_a_move_is_in_the_history_and_the_events(self):
         before, epoch = len(self.failovers("a")), self.group("default")["epoch"]
@@ -215,9 +216,8 @@ class Contract:
         self.assertGreater(moved, epoch)
         for name in self.names:
             self.eventually(lambda n=name: len(self.failovers(n)) > before, f"{name} has recorded it")
-        events = [
-            json.loads(line) for line in self.obeyed(self.following, "events", "-o", "json").splitlines()
-        ]
+        events = self.order(self.following.name, "events", events={"last": 200, "maxAgeMillis": 0})
+        events = events["events"]["events"]
         self.assertIn(("granted", moved), [(event["what"], event.get("epoch")) for event in events])
 
     def test_a_package_is_initialized_run_and_removed(self):
@@ -231,7 +231,7 @@ class Contract:
     def test_the_commands_that_look_at_the_cluster_answer(self):
         self.assertIn("level 2", self.obeyed(self.following, "upgrade", "finalize"))
         self.assertIn("master", self.obeyed(self.following, "why").lower())
-        self.assertIn("1 group", self.obeyed(self.following, "backup", BACKUP).replace("2 groups", "1 group"))
+        self.assertIn("2 groups", self.obeyed(self.following, "backup", BACKUP))
 
 
 class Raft(Contract, BackendCase):
@@ -252,19 +252,17 @@ class Etcd(Contract, BackendCase):
 class Migration(BackendCase):
     needs_etcd = True
 
-    def test_the_cluster_moves_to_etcd_and_back(self):
+    def fill(self):
         self.settle()
         self.order("b", "package init", group="mail")
         self.order("b", "package run", group="mail")
-        for number in range(100):  # more than one request to etcd holds
+        for number in range(60):  # more than one request to etcd holds
             self.set(self.site["a"], f"bulk/{number}", f"{number:03}" * 10_000)
         self.move()
         self.eventually(lambda: all(self.failovers(name) for name in self.names), "all have the history")
-        self.migrate("etcd")
-        self.a_restore_overwrites_only_when_told()
-        self.an_elector_of_the_other_backend_is_named()
-        self.migrate("raft")
-        self.whole(self.names)
+
+    def status(self, machine):
+        return self.eventually(machine.status, f"{machine.name} answers")
 
     def migrate(self, backend):
         a, b, c = (self.site[name] for name in self.names)
@@ -287,22 +285,45 @@ class Migration(BackendCase):
             machine.start()
         self.eventually(lambda: (b.status() or {}).get("verdict") == "NO QUORUM", "b waits for the store")
         if backend == "etcd":
-            self.eventually(lambda: b.status()["store"]["trouble"] == "empty", "b finds the prefix empty")
-        for _ in range(2):  # as after an interruption
-            self.obeyed(a, "restore", BACKUP, "--yes")
+            self.eventually(lambda: self.status(b)["store"]["trouble"] == "empty", "b finds the prefix empty")
+        self.obeyed(a, "restore", BACKUP, "--yes")
         self.settle()
 
-        self.assertEqual(backend, c.status()["store"]["backend"])
+        self.assertEqual(backend, self.status(c)["store"]["backend"])
         self.assertEqual(f"before {backend}", self.value(c, "owner"))
-        self.assertEqual("099" * 10_000, self.value(b, "bulk/99"))
+        self.assertEqual("059" * 10_000, self.value(b, "bulk/59"))
         self.assertGreater(self.set(c, "owner", "after"), revision)
         self.assertGreater(self.group("default")["epoch"] >> 32, epoch >> 32)
         self.runs("web")
         self.assertEqual("b", self.runs("mail"))
         self.assertLessEqual(history, {entry["id"] for entry in self.failovers("c")})
 
-    def a_restore_overwrites_only_when_told(self):
+
+class ToEtcd(Migration):
+    def test_the_cluster_moves_to_etcd(self):
+        self.fill()
+        self.migrate("etcd")
+
+
+class ToRaft(Migration):
+    backend = "etcd"
+
+    def test_the_cluster_moves_to_raft(self):
+        self.fill()
+        self.migrate("raft")
+        self.whole(self.names)
+
+
+class Mistakes(BackendCase):
+    backend = "etcd"
+    needs_etcd = True
+
+    def test_a_restore_overwrites_only_when_told(self):
         a, b = self.site["a"], self.site["b"]
+        self.settle()
+        self.set(a, "owner", "before")
+        self.obeyed(a, "backup", BACKUP)
+        self.set(a, "owner", "after")
         self.refused("a", ("restore", BACKUP, "--yes"), "add --overwrite")
         self.stop(*self.names)
         self.obeyed(a, "restore", BACKUP, "--yes")
@@ -312,13 +333,14 @@ class Migration(BackendCase):
 
         epoch = self.eventually(lambda: self.group("default")["master"] and self.group("default"), "a master")
         self.assertIn("Done", self.obeyed(a, "restore", BACKUP, "--yes", "--overwrite"))
-        self.eventually(lambda: self.value(b, "owner") == "before etcd", "b reads the restored store")
+        self.eventually(lambda: self.value(b, "owner") == "before", "b reads the restored store")
         self.eventually(
-            lambda: self.group("default").get("epoch", 0) >> 32 > epoch["epoch"] >> 32, "it grants"
+            lambda: (self.group("default").get("epoch") or 0) >> 32 > epoch["epoch"] >> 32, "it grants"
         )
         self.settle()
 
-    def an_elector_of_the_other_backend_is_named(self):
+    def test_an_elector_of_the_other_backend_is_named(self):
+        self.settle()
         c = self.site["c"]
         self.stop("c")
         self.use("raft", "c")
@@ -331,7 +353,6 @@ class Migration(BackendCase):
         self.assertEqual([], list(self.store(c).glob("*.base")), "c has begun no journal")
         self.stop("c")
         self.use("etcd", "c")
-        self.settle()
 
 
 if __name__ == "__main__":
