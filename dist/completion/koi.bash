@@ -195,7 +195,7 @@ _koi_options() {
     'koi key new') echo '-c --color -d --debug -f --file -h --help --id -C --no-color -o --output' ;;
     'koi key rotate') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --without' ;;
     'koi backup') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
-    'koi restore') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --yes' ;;
+    'koi restore') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --overwrite --yes' ;;
     'koi force-new-cluster') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --yes' ;;
     'koi rejoin') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --yes' ;;
     'koi token') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
