@@ -193,7 +193,10 @@ class Contract:
     def test_a_killed_leader_is_replaced_and_a_retried_write_happens_once(self):
         if self.group("default")["master"] == self.leading.name:
             self.move()
-        epoch, term = self.group("default")["epoch"], self.eventually(self.following.status, "it answers")["term"]
+        epoch, term = (
+            self.group("default")["epoch"],
+            self.eventually(self.following.status, "it answers")["term"],
+        )
         write = {"key": "once", "revision": 0, "value": "x", "client": str(uuid.uuid4()), "sequence": 1}
         first = self.ask(self.leading, "kv cas", **write)
         self.leading.kill()
