@@ -33,13 +33,13 @@ TOLERANT_TIMES = """profile fast
   lease_hard 2s
   guard_budget 1500ms"""
 
-# The lease outlasts an election inside etcd, which takes up to 2 s.
+# The lease outlasts an election inside etcd, and koi's own after it: about 3.5 s.
 ETCD_TIMES = """profile fast
   heartbeat_interval 250ms
   election_timeout 1s
   renew_interval 300ms
-  lease_soft 4s
-  lease_hard 4500ms
+  lease_soft 5s
+  lease_hard 5500ms
   guard_budget 1500ms"""
 
 GROUPS = """\
@@ -392,7 +392,7 @@ class EtcdStory(Story):
         super().__init__('electors "a, b, c"', ETCD_TIMES)
         self.etcd = EtcdCluster(on_loopback(self.cluster.folder), self.cluster.environment)
         package = self.cluster.folder / "packages/reports"  # its time-out is its lease
-        package.write_text(package.read_text().replace("timeout) echo 1.5", "timeout) echo 4"))
+        package.write_text(package.read_text().replace("timeout) echo 1.5", "timeout) echo 8"))
         section = f'store {{\n  backend etcd\n  endpoints "{self.etcd.endpoints}"\n  prefix /koi/demo/\n}}\n'
         for node in self.cluster.nodes.values():
             node.conf.write_text(node.conf.read_text() + section)
@@ -400,7 +400,7 @@ class EtcdStory(Story):
     def tell(self) -> None:
         self.say(self.paint.title("koi: three nodes on this machine, with their store in etcd"))
         self.say(f"The folder is {self.cluster.folder}; web answers at http://127.0.0.1:{self.client.port}")
-        self.say("A lease here outlasts an election in etcd, so a lost machine is replaced in 6 to 9 s.")
+        self.say("A lease here outlasts an election in etcd, so a lost machine is replaced in 7 to 10 s.")
         self.chapter("Start three members of etcd")
         self.etcd.start()
         self.say(f"  {self.etcd.endpoints}")

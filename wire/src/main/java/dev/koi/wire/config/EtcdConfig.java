@@ -29,6 +29,9 @@ public record EtcdConfig(
     Duration electionTimeout,
     Credentials credentials) {
 
+  /** After etcd's election: requests to the old leader time out, and koi's leader takes its key anew. */
+  private static final Duration RECOVERY = Duration.ofMillis(1500);
+
   /** etcd looks for expired leases this often. */
   private static final Duration EXPIRY_SCAN = Duration.ofMillis(500);
 
@@ -102,10 +105,10 @@ public record EtcdConfig(
   }
 
   /**
-   * How long etcd answers nothing when its leader is lost: members wait up to twice the time-out.
+   * How long no lease is confirmed when etcd's leader is lost. Its members wait up to twice the time-out.
    */
   public Duration etcdElection() {
-    return electionTimeout.multipliedBy(2).plus(Outage.ROUND_TRIPS);
+    return electionTimeout.multipliedBy(2).plus(RECOVERY).plus(Outage.ROUND_TRIPS);
   }
 
   /** From the loss of koi's leader until another elector has the leader key. */

@@ -85,7 +85,7 @@ class EtcdSettingsTest {
     String relaxed = ETCD + "time { profile relaxed }\n";
     assertThat(Bounds.describe(configuration(relaxed)))
         .anyMatch(line -> line.contains("(2520ms to elect a leader)"))
-        .anyMatch(line -> line.endsWith("up to 2020ms, and no master notices"));
+        .anyMatch(line -> line.endsWith("up to 3520ms, and no master notices"));
     assertThat(Bounds.describe(configuration(relaxed + "group web { profile fast }")))
         .anyMatch(
             line -> line.startsWith("warning: etcd loses") && line.contains("demotes group web:"));
