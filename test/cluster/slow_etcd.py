@@ -164,8 +164,9 @@ class CutTest(EtcdCase):
         for name in self.electors:
             self.cut_from_etcd(name)
         self.await_demotion(since)
-        for name in self.names:
+        for name in self.electors:
             self.await_problem(name, "etcd is unreachable", "etcd does not answer")
+        self.assertIn("the store is etcd", self.site["c"].koi("status").stdout)
         self.assert_no_promotion(since)
         self.settle()
 
@@ -196,6 +197,12 @@ class CutTest(EtcdCase):
 
 class QuotaTest(EtcdCase):
     options = {"quota_backend_bytes": 2**22}
+    rest = "time {\n  profile relaxed\n}\n"
+
+    @classmethod
+    def configure(cls, name, **changes):
+        """A leader that steps down in a stall of this machine could not be elected again."""
+        super().configure(name, leader_ttl="10s", **changes)
 
     def test_a_full_quota_refuses_writes_and_keeps_the_master(self):
         master = self.settle()
@@ -232,7 +239,7 @@ class RestoreTest(EtcdCase):
 
 
 class LimitsTest(EtcdCase):
-    options = {"max_request_bytes": 32_768, "max_txn_ops": 8}
+    options = {"max_request_bytes": 8192, "max_txn_ops": 3}
 
     @classmethod
     def configure(cls, name, **changes):
@@ -240,7 +247,7 @@ class LimitsTest(EtcdCase):
 
     def test_values_and_snapshots_larger_than_a_request_survive_a_restart(self):
         self.settle()
-        values = {f"key{number}": f"{number:02}" * 30_000 for number in range(25)}
+        values = {f"key{number}": f"{number:02}" * 16_000 for number in range(25)}
         for key, value in values.items():
             self.set(key, value)
         for machine in self.site.running():

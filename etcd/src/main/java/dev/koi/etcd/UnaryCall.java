@@ -47,7 +47,7 @@ final class UnaryCall<Q, A> {
     if (deadline.isExpired()) { // here, so the member is not to blame
       answer(
           new Reply.Failed(
-              new EtcdFailure(EtcdFailure.Cause.TIMEOUT, "the request was not sent in time")));
+              new EtcdFailure(EtcdFailure.Cause.TIMEOUT, "this node was too busy to ask")));
       return;
     }
     long answersBefore = endpoint.answers();

@@ -29,7 +29,10 @@ public record EtcdConfig(
     Duration electionTimeout,
     Credentials credentials) {
 
-  /** After etcd's election: requests to the old leader time out, and koi's leader takes its key anew. */
+  /**
+   * After etcd's election: requests to the old leader time out, and koi's leader takes its key
+   * anew.
+   */
   private static final Duration RECOVERY = Duration.ofMillis(1500);
 
   /** etcd looks for expired leases this often. */
@@ -105,7 +108,8 @@ public record EtcdConfig(
   }
 
   /**
-   * How long no lease is confirmed when etcd's leader is lost. Its members wait up to twice the time-out.
+   * How long no lease is confirmed when etcd's leader is lost. Its members wait up to twice the
+   * time-out.
    */
   public Duration etcdElection() {
     return electionTimeout.multipliedBy(2).plus(RECOVERY).plus(Outage.ROUND_TRIPS);
