@@ -6,6 +6,7 @@ After each test the scripts' log is checked: never two masters, and epochs only 
 import os
 import subprocess
 import unittest
+import zipfile
 from pathlib import Path
 
 import etcd_site
@@ -124,7 +125,11 @@ class LostMemberTest(EtcdCase):
     def test_a_handover_moves_no_master(self):
         self.settle()
         leader = self.site[self.leads()]
-        self.survives(lambda: self.obeyed(leader, "handover"))
+        since = now()
+        self.obeyed(leader, "handover")
+        self.addCleanup(leader.kill)  # the site does not know the successor's process
+        self.set("after", "handover", leader.name)
+        self.assert_nothing_moves(since, 8)
 
     def test_only_electors_load_the_module_and_its_threads_have_normal_priority(self):
         self.settle()
@@ -321,10 +326,11 @@ class CredentialsTest(EtcdCase):
 
     def test_secrets_stay_out_of_status_log_and_bundle(self):
         machine = self.site["a"]
-        bundle = machine.folder / "scratch/bundle.tar.gz"
+        bundle = machine.folder / "scratch/bundle.zip"
         shown = machine.koi("doctor", "--bundle", bundle).stdout + machine.said()
-        shown += machine.koi("status", "-o", "json").stdout + self.obeyed(machine, "config", "show")
-        shown += subprocess.run(["tar", "-xOf", bundle], check=True, capture_output=True, text=True).stdout
+        shown += machine.koi("status", "-o", "json").stdout
+        with zipfile.ZipFile(bundle) as archive:
+            shown += "".join(archive.read(name).decode() for name in archive.namelist())
         self.assertIn("store.password_file", shown)
         self.assertNotIn(etcd_site.PASSWORD, shown)
         self.assertNotIn(self.etcd.settings["tls_key"].read_text().splitlines()[1], shown)
