@@ -82,6 +82,7 @@ class EtcdSite(EtcdCluster):
         if tls:
             self._use_tls(addresses)
         if auth:
+            self.flags.append("--bcrypt-cost=4")  # on a busy machine the default outlasts a request
             file = self.folder / "password"
             file.write_text(PASSWORD + "\n")
             self.settings |= {"user": USER, "password_file": file}
