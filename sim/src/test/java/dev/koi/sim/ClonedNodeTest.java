@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClonedNodeTest {
 
   private static final int SEEDS = 2;
+  private static final List<Shape.Service> SERVICES =
+      List.of(Distance.service("s", null, Distance.ALL));
 
   @ParameterizedTest
   @CsvSource({"false,false", "false,true", "true,false", "true,true"})
@@ -65,6 +68,30 @@ class ClonedNodeTest {
       assertThat(lab.duplicates(master)).isEmpty();
       assertThat(epoch(master)).isEqualTo(epoch);
     }
+  }
+
+  /** The master is no elector, so it polls and hears no other runner. */
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(booleans = {false, true})
+  void aCloneOfAPollingMasterIsReportedAndDoesNotShortenItsLease(boolean sameAddress)
+      throws Exception {
+    Lab lab = new Lab(0, new Site(7, 5, SERVICES, true, false, true, false, 0), null);
+    lab.far.ask(Request.ofGroup(Command.MOVE, "default", "g"), List.of(lab.far.address(0)));
+    SimNode master = lab.far.master();
+    assertThat(master.name()).isEqualTo("g");
+    Epoch epoch = epoch(master);
+    lab.bootCloneOf(master, sameAddress);
+    lab.far.pass(Duration.ofSeconds(10));
+
+    assertThat(lab.far.master()).isSameAs(master);
+    assertThat(epoch(master)).isEqualTo(epoch);
+    assertThat(lab.duplicates(lab.far.nodes.get(5))).isNotEmpty();
+
+    lab.far.cut(master, true);
+    lab.far.pass(Duration.ofSeconds(5));
+    lab.far.end();
+    assertThat(lab.far.master()).isNotSameAs(master);
   }
 
   @Test
@@ -160,8 +187,11 @@ class ClonedNodeTest {
     private @Nullable InetSocketAddress shared;
 
     Lab(long seed, boolean store, @Nullable Agent agent) {
-      var service = Distance.service("s", null, Distance.ALL);
-      far = new Distance(seed, new Site(5, List.of(service), store, false), agent);
+      this(seed, new Site(5, SERVICES, store, false), agent);
+    }
+
+    Lab(long seed, Site site, @Nullable Agent agent) {
+      far = new Distance(seed, site, agent);
       far.configures =
           given -> {
             settings.put(given.name().text(), given);
@@ -244,7 +274,9 @@ class ClonedNodeTest {
           };
       Ledger own = p.ledger();
       Ledger ledger =
-          own == null ? null : new CopiedLedger(own, requireNonNull(journals.get(source)));
+          own == null || !journals.containsKey(source)
+              ? null
+              : new CopiedLedger(own, requireNonNull(journals.get(source)));
       InetSocketAddress from = shared;
       Datagrams datagrams =
           from == null

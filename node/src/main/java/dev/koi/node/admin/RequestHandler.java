@@ -1,5 +1,6 @@
 package dev.koi.node.admin;
 
+import dev.koi.core.message.Message.Answer;
 import dev.koi.core.time.Moment;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.Command;
@@ -42,6 +43,11 @@ public interface RequestHandler {
   /** The line that another node answered, with what only this node can add. */
   default String complete(Request request, String answer, Moment now) {
     return answer;
+  }
+
+  /** Returns whether this answers a request that the handler itself sent to another node. */
+  default boolean answered(Answer answer, Moment now) {
+    return false;
   }
 
   /** Called after each event that may have changed the cluster's state. */

@@ -1,6 +1,5 @@
 package dev.koi.node.admin;
 
-import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Message.Answer;
 import dev.koi.core.message.Message.Ask;
@@ -303,7 +302,9 @@ public final class RequestRouter {
   public void answer(Answer answer, Moment now) {
     Passed question = passed.remove(answer.id());
     if (question == null) {
-      relay.answer(answer, now);
+      if (handlers.stream().noneMatch(handler -> handler.answered(answer, now))) {
+        relay.answer(answer, now);
+      }
       return;
     }
     Request request = question.request();
@@ -428,7 +429,7 @@ public final class RequestRouter {
     // An order is known by the node that it comes from: through a second relay it would be done
     // twice.
     boolean pinned =
-        usesRelays()
+        cluster.mayMissRunners()
             && question.request().command().answeredBy() == AnsweredBy.NODE
             && question.to() != null;
     NodeId there = pinned && !mine ? question.to() : whoAnswers(question.request(), now);
@@ -505,20 +506,13 @@ public final class RequestRouter {
       return cluster.leader();
     }
     NodeId target = named(request);
-    if (target != null || !usesRelays()) {
+    if (target != null || !cluster.mayMissRunners()) {
       return target;
     }
     List<Peer> electors = cluster.heard().freshElectors(now, self.patience());
     return cluster.hearsLeader(now) || electors.isEmpty()
         ? cluster.leader()
         : electors.getFirst().id();
-  }
-
-  /** Whether there may be runners that this node does not hear, and reaches through an elector. */
-  private boolean usesRelays() {
-    return !self.isElector()
-        && self.configuration().cluster().hasStore()
-        && cluster.agreed().level() >= FeatureLevel.GROUPS;
   }
 
   private @Nullable NodeId named(Request request) {

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Finds the names of the cluster's runners. A node that hears only electors asks the leader for
+ * Finds the names of the cluster's runners. A node that may not hear them all asks the leader for
  * them.
  */
 final class RunnerNames {
@@ -41,7 +41,7 @@ final class RunnerNames {
 
   /** Calls {@code then} at once or when the leader has answered; {@code id} is random. */
   void find(long id, Consumer<Set<NodeName>> then, Moment now) {
-    if (cluster.hearsElectorsOnly()) {
+    if (cluster.hearsElectorsOnly() || cluster.mayMissRunners()) {
       waiting.put(id, then);
       nextSend = now;
     } else {

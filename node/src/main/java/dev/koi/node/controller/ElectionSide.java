@@ -47,6 +47,9 @@ import org.jspecify.annotations.Nullable;
 /** Who is heard, who leads, and (on the leader) who holds each group. */
 public final class ElectionSide {
 
+  /** So long after its start a runner that polls may still be found by an elector that it does not list. */
+  private static final Duration DISCOVERY = Duration.ofSeconds(2);
+
   private final Self self;
   private final Post post;
   private final Diary diary;
@@ -67,6 +70,8 @@ public final class ElectionSide {
 
   /** Whether this node polls the electors instead of broadcasting its heartbeats. */
   private boolean polls;
+
+  private boolean pollingSuspended;
 
   /** Until then a node that polls is stepped every heartbeat, like any other. */
   private Moment awakeUntil;
@@ -180,13 +185,23 @@ public final class ElectionSide {
     if (polls && !poller.reads(from, pulse.interval(), now)) {
       return false;
     }
-    Heartbeat whole = heartbeats.expand(from, pulse, !polls, now);
+    boolean request =
+        !polls || (pulse.interval().isZero() && now.since(self.began()).compareTo(DISCOVERY) < 0);
+    Heartbeat whole = heartbeats.expand(from, pulse, request, now);
     return whole != null && hear(from, whole, false, now);
   }
 
   /** A heartbeat of ours did not reach someone: the next one leaves at once, and whole. */
   public boolean unheard(NodeId from, Unheard word, Moment now) {
     return polls ? poller.unheard(from, word, now) : heartbeats.unheard(word, now);
+  }
+
+  /**
+   * A runner broadcasts during a handover, so that the electors broadcast to it: its successor knows only the
+   * configured addresses, and must hear the leader before the leases end.
+   */
+  public void suspendPolling(boolean suspended) {
+    pollingSuspended = suspended;
   }
 
   /** Something is under way that has no deadline of its own, and counts on a step every heartbeat. */
@@ -356,7 +371,7 @@ public final class ElectionSide {
     }
     leases.step(this, now);
     Peer heardLeader = hearsLeader(now) ? leader : null;
-    setPolling(mode.update(heard(), heardLeader, agreed(), own, now), now);
+    setPolling(mode.update(heard(), heardLeader, agreed(), own, now) && !pollingSuspended, now);
     if (polls) {
       poll(heardLeader, now);
     } else if (heartbeats.isDue(claim(now), agreed().revision(), leader(), now)) {

@@ -225,7 +225,7 @@ public final class Daemon implements Handler {
         new RequestRouter(cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store);
     StatusBuilder status = new StatusBuilder(cluster, ports.clock(), health);
     counter.register(new StatusHandler(status, new FailureList(cluster)));
-    counter.register(new LocalHandler(cluster, status, runner::leaseView));
+    counter.register(new LocalHandler(cluster, status, runner::leaseView, post, ports.entropy()));
     counter.register(new ExplainHandler(cluster, ports.clock(), failovers));
     counter.register(new EventsHandler(new EventList(cluster, chronicle)));
     counter.register(new Orders(cluster, election, diary));
@@ -588,6 +588,7 @@ public final class Daemon implements Handler {
       declare(now);
       Message.Report own = reporting.current(runner, now);
       leases.reported(election, self.id(), own, now);
+      election.suspendPolling(handover.isUnderWay());
       election.step(now, own);
       fences.step(now);
       if (election.knowsState(now)) {

@@ -210,6 +210,10 @@ final class HandoverHandler implements RequestHandler {
     current.reply.with(Response.refused(Refusal.FAILED, text + "\nnext: " + why.advice()));
   }
 
+  boolean isUnderWay() {
+    return attempt != null;
+  }
+
   /** Whether the successor has the state. */
   boolean hasCommitted() {
     return committed;

@@ -21,12 +21,12 @@ final class HealthChecks {
   }
 
   CompletableFuture<HttpAnswer> live() {
-    return ask(Request.of(Command.LOCAL), _ -> HttpAnswer.text(200, "live"));
+    return ask(Request.of(Command.LOCAL).summarized(), _ -> HttpAnswer.text(200, "live"));
   }
 
   CompletableFuture<HttpAnswer> ready() {
     return ask(
-        Request.of(Command.LOCAL),
+        Request.of(Command.LOCAL).summarized(),
         local -> {
           if (local.leader() == null) {
             return HttpAnswer.text(503, "This node hears no leader.");

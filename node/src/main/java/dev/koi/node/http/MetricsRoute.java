@@ -56,7 +56,7 @@ final class MetricsRoute {
   }
 
   private CompletableFuture<HttpAnswer.Whole> collect() {
-    CompletableFuture<DaemonAnswer> own = daemon.ask(Request.of(Command.LOCAL), LIMIT);
+    CompletableFuture<DaemonAnswer> own = daemon.ask(Request.of(Command.LOCAL).summarized(), LIMIT);
     return daemon
         .ask(Request.of(Command.STATUS).summarized(), LIMIT)
         .thenCompose(

@@ -28,6 +28,9 @@ final class AddressBook {
   static final Duration LEARNED_KEPT = Duration.ofSeconds(60);
   static final Duration OURS_KEPT = Duration.ofSeconds(60);
 
+  /** Longer than the time between two polls. */
+  private static final Duration POLL_OVERDUE = Duration.ofMillis(1_200);
+
   /** With many routes each is probed less often: 200 probes a second at most. */
   private static final Duration PROBE_SPACING = Duration.ofMillis(5);
 
@@ -216,7 +219,8 @@ final class AddressBook {
   /**
    * Every address but our own. A group is one of them only while some node that is heard has no
    * address that answers, or none is heard at all: then it is the only way, and else it would double
-   * every heartbeat.
+   * every heartbeat. A polled peer is left out, unless its address is configured and silent: it may have
+   * restarted with a file that does not list this node.
    */
   List<InetSocketAddress> everywhere(Moment now) {
     return everywhere(false, now);
@@ -229,6 +233,13 @@ final class AddressBook {
     for (Route route : complete ? routes.values() : unpolled) {
       if (route.isMulticast() ? !covered : !route.isOurs(OURS_KEPT, now)) {
         all.add(route.address);
+      }
+    }
+    if (!complete) {
+      for (Route route : configured) {
+        if (route.polled && !route.isHeardWithin(POLL_OVERDUE, now) && !route.isOurs(OURS_KEPT, now)) {
+          all.add(route.address);
+        }
       }
     }
     return all;

@@ -1,6 +1,7 @@
 package dev.koi.node.status;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
@@ -48,6 +49,16 @@ public interface ClusterView {
   default boolean hearsElectorsOnly() {
     Peer own = heard().peer(self().id());
     return own != null && own.heartbeat().isPoll();
+  }
+
+  /**
+   * Whether there may be runners that poll, which this node does not hear even if it broadcasts
+   * itself.
+   */
+  default boolean mayMissRunners() {
+    return !self().isElector()
+        && self().configuration().cluster().hasStore()
+        && agreed().level() >= FeatureLevel.GROUPS;
   }
 
   /** Whether the node's daemon is known to have ended. */

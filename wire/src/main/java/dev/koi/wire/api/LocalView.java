@@ -52,6 +52,13 @@ public record LocalView(
     nodes = Checks.list(nodes, "nodes");
   }
 
+  /** The same with other names of nodes. */
+  public LocalView withNodes(List<String> names) {
+    return new LocalView(
+        version, uuid, name, port, maintenance, runner, elector, started, program, state, cluster, leader,
+        quorum, seen, names, lease);
+  }
+
   /** The same with the lease of one group. */
   public LocalView with(LeaseView ofGroup) {
     return new LocalView(

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param events for {@link Command#EVENTS}: which; null: the latest ones, and for all others
  * @param by who asks, for the log. The daemon that is asked writes it, whatever stood there
  * @param forMillis for maintenance of a group or node: when it ends by itself; 0: it does not
- * @param summary for a status of many groups: omit the candidates, and the services that are well and idle
+ * @param summary for a status of many groups: omit the candidates, and the services that are well and idle.
+ *     For local: list only the nodes that are heard here
  * @param page the {@link PageView#next} of an answer to the same request; null: the answer from its start
  * @param acceptDataLoss for promote, move and elect: the next master may lack acknowledged writes
  * @param argument of a {@link Command#isStep step}; null for all other commands
