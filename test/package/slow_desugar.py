@@ -19,6 +19,23 @@ public class Sample {
   record Box(boolean z, byte b, char c, short s, int i, long l, float f, double d, String t, Shape in)
       implements Shape {}
 
+  record Bag(int[] items) {}
+  enum Colour { RED, GREEN }
+
+  static String withoutNullLabel(Shape shape) {
+    try {
+      return switch (shape) { case Dot _ -> "dot"; case Box _ -> "box"; };
+    } catch (NullPointerException e) {
+      return "thrown";
+    }
+  }
+
+  /** These switches are not rewritten, so they run only on request. */
+  static int constants(Object o, Integer number) {
+    int first = switch (o) { case Colour.RED -> 1; case Colour _ -> 2; case null, default -> 3; };
+    return first + switch (number) { case 7 -> 10; case Integer n when n < 0 -> 20; case Integer _ -> 30; };
+  }
+
   static int classify(Object o) {
     return switch (o) {
       case null -> 0;
@@ -31,6 +48,14 @@ public class Sample {
   }
 
   public static void main(String[] arguments) {
+    if (arguments.length > 0) {
+      System.out.print(List.of(constants(Colour.RED, 7), constants(Colour.GREEN, -1), constants(null, 1)));
+      return;
+    }
+    int[] items = {1};
+    Bag bag = new Bag(items);
+    System.out.println(List.of(bag.equals(new Bag(items)), bag.equals(new Bag(items.clone())),
+        bag.hashCode() == items.hashCode(), withoutNullLabel(null), withoutNullLabel(new Dot())));
     List<Object> all = new ArrayList<>(Arrays.asList(null, "text", 7, new Dot(), new Dot()));
     for (int n = -2; n <= 10; n++) {
       all.add(new Box(n == 0, (byte) (n == 1 ? -1 : 0), n == 2 ? 'x' : 'y', (short) (n == 3 ? -1 : 0),
@@ -71,6 +96,7 @@ class DesugarTest(unittest.TestCase):
         run(tools / "java", "-cp", jar, "dist/Desugar.java", jar)
         after, loaded_after = results_and_classes()
         self.assertEqual(before, after)
+        self.assertEqual(run(tools / "java", "-cp", jar, "Sample", "constants"), "[11, 22, 33]")
         for bootstrap in ("java.lang.runtime.SwitchBootstraps", "java.lang.runtime.ObjectMethods"):
             self.assertIn(bootstrap, loaded_before)
             self.assertNotIn(bootstrap, loaded_after)
