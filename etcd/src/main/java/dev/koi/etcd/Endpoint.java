@@ -38,7 +38,9 @@ final class Endpoint {
    */
   private static final long RECONNECT_AFTER_NANOS = SECONDS.toNanos(3);
 
-  /** gRPC would wait for ever for the greeting of a member that accepted the connection and died. */
+  /**
+   * gRPC would wait for ever for the greeting of a member that accepted the connection and died.
+   */
   private static final int CHECKS_PER_ATTEMPT = 30;
 
   private static final Metadata.Key<String> TOKEN = header("token");

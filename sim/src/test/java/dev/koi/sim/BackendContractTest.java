@@ -64,7 +64,8 @@ class BackendContractTest {
       assertThat(set("plain/sub/two", "2")).isGreaterThan(first);
       assertThat(code(Command.KV_IMPORT, KvRequest.importing(Map.of("plain/sub/three", "3"))))
           .isZero();
-      assertThat(view(Command.KV_LIST, KvRequest.of("plain")).names()).containsExactly("one", "sub/");
+      assertThat(view(Command.KV_LIST, KvRequest.of("plain")).names())
+          .containsExactly("one", "sub/");
       assertThat(view(Command.KV_EXPORT, KvRequest.of("plain/sub")).items())
           .extracting(KvView.Item::value)
           .containsExactly("3", "2");
@@ -95,7 +96,10 @@ class BackendContractTest {
           .containsExactly(6, 0, 6, 5, 0, 7);
       List<Long> racing =
           List.of("a", "b", "c").stream()
-              .map(n -> cluster.send(n, Request.ofStore(Command.KV_CAS, KvRequest.swap("race", 0, n))))
+              .map(
+                  n ->
+                      cluster.send(
+                          n, Request.ofStore(Command.KV_CAS, KvRequest.swap("race", 0, n))))
               .toList();
       assertThat(racing).map(sent -> cluster.await(sent).code()).containsExactlyInAnyOrder(0, 6, 6);
     }
@@ -115,26 +119,30 @@ class BackendContractTest {
       cluster.move("web", "c");
       cluster.world.pass(Duration.ofMillis(300));
       assertThat(cluster.masters("web")).containsExactly("c");
-      assertThat(requireNonNull(ask(Request.of(Command.FAILOVERS)).failovers()).failovers().getFirst())
+      assertThat(
+              requireNonNull(ask(Request.of(Command.FAILOVERS)).failovers()).failovers().getFirst())
           .extracting(Failover::cause, Failover::from, Failover::to)
           .containsExactly("move", "a", "c");
       EventsRequest which = new EventsRequest(50, 0, null);
       Request events =
-          new Request(1, Command.EVENTS, null, null, null, false, false, 0, null, null, which, null);
+          new Request(
+              1, Command.EVENTS, null, null, null, false, false, 0, null, null, which, null);
       assertThat(requireNonNull(ask(events).events()).events())
           .extracting(EventView::what)
           .containsSubsequence("leader", "recalled", "demoted", "granted", "promoted");
     }
 
     void anUpgradeAndAKeyRotationCountAllElectors() {
-      assertThat(requireNonNull(ask(Request.of(Command.UPGRADE_STATUS)).upgrade()).nodes()).hasSize(3);
+      assertThat(requireNonNull(ask(Request.of(Command.UPGRADE_STATUS)).upgrade()).nodes())
+          .hasSize(3);
       assertThat(cluster.order(Request.of(Command.UPGRADE_FINALIZE))).contains("level 2");
       assertThat(cluster.order(Request.of(Command.KEY_PLAN))).hasLineCount(3);
     }
 
     void theLeadIsTransferred() {
       String next = follower();
-      assertThat(cluster.order(Request.about(Command.MEMBER_TRANSFER, next))).startsWith(next + " leads");
+      assertThat(cluster.order(Request.about(Command.MEMBER_TRANSFER, next)))
+          .startsWith(next + " leads");
       assertThat(requireNonNull(ask(Request.of(Command.MEMBER_LIST)).members()).members())
           .hasSize(3)
           .filteredOn(member -> member.role() == MembersView.Role.LEADER)

@@ -35,7 +35,8 @@ class BackendStatusTest {
     StatusView status = status(site.cluster, "a");
     assertThat(status.verdict()).isEqualTo(Verdict.NO_QUORUM);
     assertThat(requireNonNull(status.store()).trouble()).isEqualTo("no-leader");
-    assertThat(status.problems()).anyMatch(problem -> problem.text().startsWith("etcd has no leader"));
+    assertThat(status.problems())
+        .anyMatch(problem -> problem.text().startsWith("etcd has no leader"));
     assertThat(site.problems(site.other(elector))).contains("`koi status` on an elector");
     Response read = site.ask(elector, Request.ofStore(Command.KV_GET, KvRequest.of("k")));
     assertThat(read.refusal()).isEqualTo(Refusal.NO_LEADER);
@@ -43,7 +44,9 @@ class BackendStatusTest {
 
     site.etcd().start();
     site.await(() -> site.world.said.contains("the store in etcd works again"));
-    assertThat(site.world.said).filteredOn(line -> line.startsWith("etcd has no leader")).hasSize(1);
+    assertThat(site.world.said)
+        .filteredOn(line -> line.startsWith("etcd has no leader"))
+        .hasSize(1);
   }
 
   @Test
@@ -71,7 +74,8 @@ class BackendStatusTest {
     cluster.send("a", Request.about(Command.STOP, master.name()));
     cluster.settle();
     assertThat(cluster.masters("default")).isEmpty();
-    assertThat(cluster.problems()).anyMatch(text -> text.contains("elector c has another store.backend"));
+    assertThat(cluster.problems())
+        .anyMatch(text -> text.contains("elector c has another store.backend"));
 
     stray.crash();
     cluster.settle();
@@ -82,7 +86,8 @@ class BackendStatusTest {
   private static Settings onlyElector(Settings s) {
     Configuration.Cluster was = s.configuration().cluster();
     List<NodeName> alone = List.of(s.name());
-    var cluster = new Configuration.Cluster(was.id(), 0, was.password(), null, was.transport(), alone, 50);
+    var cluster =
+        new Configuration.Cluster(was.id(), 0, was.password(), null, was.transport(), alone, 50);
     return s.with(s.configuration().with(cluster), s.keys());
   }
 

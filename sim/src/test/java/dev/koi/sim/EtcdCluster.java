@@ -100,10 +100,7 @@ final class EtcdCluster {
   }
 
   List<SimNode> leaders() {
-    return world.nodes.stream()
-        .filter(
-            EtcdCluster::leads)
-        .toList();
+    return world.nodes.stream().filter(EtcdCluster::leads).toList();
   }
 
   private static boolean leads(SimNode node) {

@@ -16,11 +16,13 @@ class EtcdSeedsTest {
   void noFaultOfEtcdMakesTwoMastersOrRepeatsAnEpoch() {
     List<String> faults = new ArrayList<>();
     for (long seed = 1; seed <= 12; seed++) {
-      World.Outcome outcome = World.of(seed, Shape.Scenario.ETCD, null, null).run(Duration.ofMinutes(2));
+      World.Outcome outcome =
+          World.of(seed, Shape.Scenario.ETCD, null, null).run(Duration.ofMinutes(2));
       assertThat(outcome.violations()).as("bin/sim --scenario etcd --trace %d", seed).isEmpty();
       faults.addAll(outcome.faults());
     }
 
-    assertThat(String.join("\n", faults)).contains("etcd is restored", "etcd is full", "etcd fails");
+    assertThat(String.join("\n", faults))
+        .contains("etcd is restored", "etcd is full", "etcd fails");
   }
 }

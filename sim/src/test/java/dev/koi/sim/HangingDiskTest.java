@@ -35,7 +35,7 @@ class HangingDiskTest {
   @ValueSource(booleans = {false, true})
   void aHealthyStandbyIsMasterThoughTheDiskOfABetterOneHangs(boolean store) {
     int leading = 0;
-    for (long seed : SeedRange.of(0, 8)) {
+    for (long seed = 0; seed < 8; seed++) {
       Distance far = new Distance(seed, store);
       far.restart(this::onDiskThatMayHang);
       SimNode master = far.master();

@@ -38,12 +38,35 @@ class GroupsTextTest {
       NodeState state = i == 70 ? NodeState.DISCONNECTED : NodeState.SLAVE;
       nodes.add(
           new StatusView.Node(
-              "runner" + i, "id" + i, false, true, state, null, 20L, 60L, "0.1.0", List.of(), List.of(),
-              List.of(), false, null));
+              "runner" + i,
+              "id" + i,
+              false,
+              true,
+              state,
+              null,
+              20L,
+              60L,
+              "0.1.0",
+              List.of(),
+              List.of(),
+              List.of(),
+              false,
+              null));
     }
     StatusView many =
         new StatusView(
-            1, 13, "a", few.verdict(), "a", 4, few.electors(), false, List.of(), few.groups(), nodes, 2);
+            1,
+            13,
+            "a",
+            few.verdict(),
+            "a",
+            4,
+            few.electors(),
+            false,
+            List.of(),
+            few.groups(),
+            nodes,
+            2);
 
     assertThat(StatusText.render(many, PLAIN))
         .contains("103 nodes: 1 Disconnected, 2 Master, 100 Slave", "runner70", "(drained)")

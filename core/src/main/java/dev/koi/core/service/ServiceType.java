@@ -27,9 +27,14 @@ public sealed interface ServiceType {
    * @param address without the prefix length
    * @param prefix null: that of the interface's subnet
    * @param device the interface; null: the one whose subnet holds the address
-   * @param probeTime how long to listen for another host with the address; null: koi-guard's default
+   * @param probeTime how long to listen for another host with the address; null: koi-guard's
+   *     default
    */
-  record Vip(String address, @Nullable Integer prefix, @Nullable String device, @Nullable Duration probeTime)
+  record Vip(
+      String address,
+      @Nullable Integer prefix,
+      @Nullable String device,
+      @Nullable Duration probeTime)
       implements ServiceType {
     public Vip(String address, @Nullable Integer prefix, @Nullable String device) {
       this(address, prefix, device, null);

@@ -77,7 +77,9 @@ public record UpgradeCheck(List<Node> nodes) {
     return census.withRunners(agreed);
   }
 
-  /** Of a cluster whose store is etcd: every elector applies the log, whether it is listed or not. */
+  /**
+   * Of a cluster whose store is etcd: every elector applies the log, whether it is listed or not.
+   */
   public static UpgradeCheck withElectors(
       Collection<NodeName> listed, Agreed agreed, Heard heard, Duration patience, Moment now) {
     Census census = new Census(heard, patience, now);

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ElectorCommands implements MemberCommands {
 
-  private static final String NO_VOTES = "the store is etcd, so electors have no votes to change\nnext: ";
+  private static final String NO_VOTES =
+      "the store is etcd, so electors have no votes to change\nnext: ";
 
   /** A transfer is a few requests to etcd. */
   private static final Duration TRANSFER_LIMIT = Duration.ofSeconds(5);
@@ -57,11 +58,15 @@ final class ElectorCommands implements MemberCommands {
           refuse(
               reply,
               Refusal.NOT_ELIGIBLE,
-              NO_VOTES + "give " + name + " the store section and `elector true`, and add it to"
-                  + " cluster.electors on every elector; etcd's own members change with `etcdctl member`");
+              NO_VOTES
+                  + "give "
+                  + name
+                  + " the store section and `elector true`, and add it to cluster.electors on every"
+                  + " elector; etcd's own members change with `etcdctl member`");
       case MEMBER_REMOVE -> remove(name, reply);
       case MEMBER_TRANSFER -> transfer(request.node(), heard, now, reply);
-      default -> throw new IllegalStateException(request.command().word() + " is not about members");
+      default ->
+          throw new IllegalStateException(request.command().word() + " is not about members");
     }
   }
 
@@ -72,7 +77,10 @@ final class ElectorCommands implements MemberCommands {
       refuse(
           reply,
           Refusal.NOT_ELIGIBLE,
-          NO_VOTES + "stop " + name + " or give it `elector false`, and remove it from cluster.electors"
+          NO_VOTES
+              + "stop "
+              + name
+              + " or give it `elector false`, and remove it from cluster.electors"
               + " on every elector");
     } else if (node == null || new JoinRecords(store.state().store()).node(node) == null) {
       unknown(name, reply);
@@ -82,7 +90,8 @@ final class ElectorCommands implements MemberCommands {
           JoinRecords.forget(node),
           done -> {
             if (done) {
-              reply.with(Response.done(name + " was no member, and the cluster no longer expects it"));
+              reply.with(
+                  Response.done(name + " was no member, and the cluster no longer expects it"));
             } else {
               reply.again();
             }
@@ -104,7 +113,8 @@ final class ElectorCommands implements MemberCommands {
     } else if (named != null && isSelf(named)) {
       reply.with(Response.done(name + " leads already"));
     } else if (able.isEmpty()) {
-      String who = name == null ? "no other elector is heard that" : name + " is not heard, or no longer";
+      String who =
+          name == null ? "no other elector is heard that" : name + " is not heard, or no longer";
       refuse(reply, Refusal.FAILED, "not handed over: " + who + " follows etcd; see `koi status`");
     } else {
       transfer = new Transfer(named == null ? null : named.id(), now.plus(TRANSFER_LIMIT), reply);
@@ -128,7 +138,10 @@ final class ElectorCommands implements MemberCommands {
       }
     } else if (!now.isBefore(waiting.until())) {
       transfer = null;
-      refuse(waiting.reply(), Refusal.FAILED, "not handed over: no other elector took the lead in time");
+      refuse(
+          waiting.reply(),
+          Refusal.FAILED,
+          "not handed over: no other elector took the lead in time");
     }
   }
 
@@ -149,7 +162,8 @@ final class ElectorCommands implements MemberCommands {
     rows.sort(Comparator.comparing(row -> String.valueOf(row.name())));
     List<String> warnings =
         rows.size() == 1
-            ? List.of("the one elector is needed: without it every master demotes; add a second one")
+            ? List.of(
+                "the one elector is needed: without it every master demotes; add a second one")
             : List.of();
     return new MembersView(MembersView.VERSION, store.term(), store.index(), rows, warnings);
   }
@@ -161,7 +175,8 @@ final class ElectorCommands implements MemberCommands {
     String id = seat == null ? "" : seat.member().toString();
     return isSelf(peer)
         ? new MembersView.Member(name, id, Role.LEADER, store.index(), 0L, null)
-        : new MembersView.Member(name, id, Role.VOTER, null, null, now.since(peer.heardAt()).toMillis());
+        : new MembersView.Member(
+            name, id, Role.VOTER, null, null, now.since(peer.heardAt()).toMillis());
   }
 
   private boolean isSelf(Peer peer) {
@@ -169,7 +184,10 @@ final class ElectorCommands implements MemberCommands {
   }
 
   private static void unknown(String name, Reply reply) {
-    refuse(reply, Refusal.UNKNOWN_NODE, "no member is called " + name + ": koi member list shows them");
+    refuse(
+        reply,
+        Refusal.UNKNOWN_NODE,
+        "no member is called " + name + ": koi member list shows them");
   }
 
   private static void refuse(Reply reply, Refusal refusal, String why) {

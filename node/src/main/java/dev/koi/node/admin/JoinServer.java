@@ -75,7 +75,8 @@ final class JoinServer {
   /** One join is decided at a time, so that each decision sees the entry of the one before. */
   private boolean writing;
 
-  JoinServer(ClusterView cluster, Supplier<@Nullable KeyValueStore> members, Ports ports, Diary diary) {
+  JoinServer(
+      ClusterView cluster, Supplier<@Nullable KeyValueStore> members, Ports ports, Diary diary) {
     this.cluster = cluster;
     this.members = members;
     this.ports = ports;
@@ -107,9 +108,9 @@ final class JoinServer {
       refuse(
           from,
           asked,
-          "this cluster's store is etcd, and joining copies no etcd settings or credentials. Join with"
-              + " --no-elector; to make the node an elector, copy the store section and its files there,"
-              + " set `elector true`, and add it to cluster.electors");
+          "this cluster's store is etcd, and joining copies no etcd settings or credentials. Join"
+              + " with --no-elector; to make the node an elector, copy the store section and its"
+              + " files there, set `elector true`, and add it to cluster.electors");
     } else if (member == null || !member.leads()) {
       answer(from, asked, redirect(now));
     } else if (member.requiredLevel() < FeatureLevel.GROUPS) {

@@ -39,7 +39,8 @@ public final class KeyPlanHandler implements RequestHandler {
   private final Supplier<@Nullable KeyValueStore> members;
   private final Links links;
 
-  public KeyPlanHandler(ClusterView cluster, Supplier<@Nullable KeyValueStore> members, Links links) {
+  public KeyPlanHandler(
+      ClusterView cluster, Supplier<@Nullable KeyValueStore> members, Links links) {
     this.cluster = cluster;
     this.members = members;
     this.links = links;

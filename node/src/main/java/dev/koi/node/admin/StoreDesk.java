@@ -107,7 +107,9 @@ final class StoreDesk implements RequestHandler {
     }
     if (open == null && member != null) {
       MemberCommands members =
-          member instanceof Member raft ? new MemberDesk(raft) : new ElectorCommands(cluster, backend, member);
+          member instanceof Member raft
+              ? new MemberDesk(raft)
+              : new ElectorCommands(cluster, backend, member);
       open = new Open(member, new KeyDesk(member), members);
     }
     return open;

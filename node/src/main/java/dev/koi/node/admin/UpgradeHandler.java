@@ -43,8 +43,7 @@ public final class UpgradeHandler implements RequestHandler {
   /** A finalize whose entry was proposed in this term and is not committed yet. */
   private record Waiter(long term, Moment deadline, Reply reply) {}
 
-  public UpgradeHandler(
-      Self self, ElectionSide election, Backend store, Links links, Diary diary) {
+  public UpgradeHandler(Self self, ElectionSide election, Backend store, Links links, Diary diary) {
     this.self = self;
     this.election = election;
     this.store = store;
@@ -146,7 +145,8 @@ public final class UpgradeHandler implements RequestHandler {
           member.raft().members(), election.agreed(), heard, self.patience(), now);
     }
     if (replica != null) {
-      return UpgradeCheck.withElectors(replica.voters(), election.agreed(), heard, self.patience(), now);
+      return UpgradeCheck.withElectors(
+          replica.voters(), election.agreed(), heard, self.patience(), now);
     }
     return UpgradeCheck.withoutStore(
         silentAddresses(heard, now), election.agreed(), heard, self.patience(), now);

@@ -98,8 +98,8 @@ public final class HeartbeatManager {
   }
 
   /**
-   * A RENEW arrived at the leader. Once per renewal interval the next heartbeat leaves at once, with the
-   * quorum round, so that the heartbeats fall into step with the holder's renewals.
+   * A RENEW arrived at the leader. Once per renewal interval the next heartbeat leaves at once,
+   * with the quorum round, so that the heartbeats fall into step with the holder's renewals.
    *
    * @return whether it does now
    */

@@ -7,18 +7,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of etcd's v3 API. No call blocks, and results arrive as {@link Event.FromEtcd}. Keys are complete,
- * with their prefix, and are encoded as UTF-8. Requests may overtake each other. The caller repeats what
- * failed, so an implementation need not; it tries another endpoint after a failure or a time-out.
+ * A client of etcd's v3 API. No call blocks, and results arrive as {@link Event.FromEtcd}. Keys are
+ * complete, with their prefix, and are encoded as UTF-8. Requests may overtake each other. The
+ * caller repeats what failed, so an implementation need not; it tries another endpoint after a
+ * failure or a time-out.
  */
 public interface Etcd {
 
-  /** Exactly one {@link Reply} with this ticket follows, a failure after {@code timeout} at the latest. */
+  /**
+   * Exactly one {@link Reply} with this ticket follows, a failure after {@code timeout} at the
+   * latest.
+   */
   void send(long ticket, Request request, Duration timeout);
 
   /**
-   * Watches the keys from {@code from} up to but excluding {@code to}, beginning with {@code revision}. Any
-   * number of {@link Reply.Changed} follow, and a {@link Reply.Failed} if the watch ends.
+   * Watches the keys from {@code from} up to but excluding {@code to}, beginning with {@code
+   * revision}. Any number of {@link Reply.Changed} follow, and a {@link Reply.Failed} if the watch
+   * ends.
    */
   void watch(long ticket, String from, String to, long revision);
 
@@ -47,7 +52,9 @@ public interface Etcd {
     record Value(String key, Bytes value) implements Compare {}
   }
 
-  /** One step of a transaction. A range excludes {@code to}; null means the key {@code from} alone. */
+  /**
+   * One step of a transaction. A range excludes {@code to}; null means the key {@code from} alone.
+   */
   sealed interface Op {
 
     /** Reads in ascending order of keys, at most {@code limit} of them; 0 is no limit. */

@@ -7,7 +7,9 @@ import dev.koi.node.consensus.ReplicatedState;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The state that a replica has applied, with the cluster changes on their way into and out of it. */
+/**
+ * The state that a replica has applied, with the cluster changes on their way into and out of it.
+ */
 public final class AppliedLog {
 
   private final ReplicatedState state = new ReplicatedState(this::record);

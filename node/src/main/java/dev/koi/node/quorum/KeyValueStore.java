@@ -30,7 +30,9 @@ public interface KeyValueStore {
   /** The other node that leads, if the store tells; otherwise the heartbeats do. */
   @Nullable NodeId leader();
 
-  /** Whether a leader is known, so that {@link #voters} and {@link #state} are being kept current. */
+  /**
+   * Whether a leader is known, so that {@link #voters} and {@link #state} are being kept current.
+   */
   default boolean knowsLeader() {
     return true;
   }

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Confirms renewals with a linearizable read: the store confirms this leader's term in a round
- * that is sent after the read was asked for. It answers all waiting reads with one round.
+ * Confirms renewals with a linearizable read: the store confirms this leader's term in a round that
+ * is sent after the read was asked for. It answers all waiting reads with one round.
  */
 public final class ReadIndexConfirmer implements Confirmer {
 

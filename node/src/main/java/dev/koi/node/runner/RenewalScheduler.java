@@ -40,7 +40,9 @@ final class RenewalScheduler {
     }
   }
 
-  /** The cluster has so many groups. When a leader is lost, all their holders repeat their renewals. */
+  /**
+   * The cluster has so many groups. When a leader is lost, all their holders repeat their renewals.
+   */
   void groupsInCluster(int count) {
     stale |= count != clusterGroups;
     clusterGroups = count;
@@ -97,8 +99,9 @@ final class RenewalScheduler {
   }
 
   /**
-   * When an unanswered renewal is repeated (SAFETY R2). Beyond 40 leases in the cluster the repetitions
-   * are spaced out: otherwise a slow leader gets so many that neither side catches up again.
+   * When an unanswered renewal is repeated (SAFETY R2). Beyond 40 leases in the cluster the
+   * repetitions are spaced out: otherwise a slow leader gets so many that neither side catches up
+   * again.
    */
   private Duration retry() {
     Duration spaced = RETRY_PER_LEASE.multipliedBy(holders.size());

@@ -139,7 +139,8 @@ final class Client {
                           answers.accept(new Answer.Saw(item == null ? null : item.value()));
                         }
                         case Fate.Refused<Void> r -> answers.accept(elsewhere(r.why()));
-                        case Fate.Busy<Void> _, Fate.Unsure<Void> _, Fate.Rejected<Void> _ -> {} // he asks again
+                        // he asks again
+                        case Fate.Busy<Void> _, Fate.Unsure<Void> _, Fate.Rejected<Void> _ -> {}
                       }
                     });
             case Wish.Write w -> {

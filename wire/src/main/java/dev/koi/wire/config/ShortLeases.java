@@ -43,20 +43,20 @@ public final class ShortLeases {
     List<String> lines = new ArrayList<>();
     lines.add(
         ("a lease wait of %s needs real-time priority, a quiet LAN and a fast disk: a stall of %s"
-             + " on the master or the leader demotes the group")
+                + " on the master or the leader demotes the group")
             .formatted(wait, Durations.text(lease.soft().minus(lease.renew()))));
     Duration heartbeat = configuration.time().heartbeat();
     if (heartbeat.multipliedBy(HEARTBEATS_PER_WAIT).compareTo(lease.electorWait()) > 0) {
       lines.add(
           ("warning: a heartbeat every %s is too slow for a lease wait of %s: healthy nodes may not"
-               + " count as candidates; set time.profile instant or a shorter"
-               + " time.heartbeat_interval")
+                  + " count as candidates; set time.profile instant or a shorter"
+                  + " time.heartbeat_interval")
               .formatted(Durations.text(heartbeat), wait));
     }
     if (election.compareTo(lease.electorWait()) > 0) {
       lines.add(
           ("warning: an election takes up to %s, longer than the lease wait of %s: a silent leader"
-               + " leaves the group without a master for that long; set time.profile instant")
+                  + " leaves the group without a master for that long; set time.profile instant")
               .formatted(Durations.text(election), wait));
     }
     return lines;
@@ -73,8 +73,8 @@ public final class ShortLeases {
       return null;
     }
     return ("the lease of %s is meant for virtual IPs: when it is lost, this service has %s to"
-                + " demote and %s more to stop before another node is promoted; use profile fast or"
-                + " normal unless that is enough")
+            + " demote and %s more to stop before another node is promoted; use profile fast or"
+            + " normal unless that is enough")
         .formatted(group, Durations.text(lease.demoteBound()), Durations.text(lease.budget()));
   }
 

@@ -81,7 +81,8 @@ class ServiceConfTest {
     assertError("role mastr", "did you mean 'master'?");
     assertError("user", "user has no value");
     assertError("address 192.0.2.1", "address needs 'type vip', but the type is script");
-    assertError("type vip\naddress 192.0.2.1\nprobe_time 0ms", "f:3:12: probe_time: expected a duration");
+    assertError(
+        "type vip\naddress 192.0.2.1\nprobe_time 0ms", "f:3:12: probe_time: expected a duration");
     assertError("sync_replicas 2", "it needs 'replicated true'");
     assertError("replicated true\nrole master", "runs on every node");
     assertError("type run\ncommand /bin/sleep 5", "put a value with spaces in double quotes");
