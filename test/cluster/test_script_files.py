@@ -89,6 +89,7 @@ class ScriptFilesTest(ClusterCase):
         self.master.kill_daemon()
         self.await_failover()
 
+    @slow
     def test_a_demote_that_was_not_executable_at_promote_blocks_a_move_until_it_is(self):
         self.master, self.standby = self.standby, self.master
         demote = self.master.folder / "etc/services/vip/demote"

@@ -3,7 +3,7 @@
 import itertools
 import threading
 
-from case import SLOW_TIER, also_quick, timing, slow
+from case import SLOW_TIER, timing, slow
 from store_case import FAST, StoreCase
 
 SLOW = True
@@ -20,7 +20,6 @@ class WordsTest(StoreCase):
                 self.assertEqual("b\n", self.obeyed(machine, "kv", "list", "a"))
                 self.assertEqual("2\n", self.obeyed(machine, "kv", "get", "a/b"))
 
-    @also_quick
     def test_any_node_answers_the_same_also_when_the_leader_is_killed_and_when_all_were(self):
         self.settle()
         a, b, c = self.site.machines.values()

@@ -48,7 +48,8 @@ class StateSyncTest {
   @Test
   void aFollowerSeesOnlyCommittedStatesWhateverIsLostDuplicatedOrReordered()
       throws MalformedMessage {
-    for (int seed = 0; seed < 5; seed++) {
+    int seeds = Boolean.getBoolean("koi.quick") ? 1 : 5;
+    for (int seed = 0; seed < seeds; seed++) {
       Pair pair = new Pair(seed, 200);
       Random random = new Random(seed);
       pair.out.faulty = true;
