@@ -39,6 +39,7 @@ import java.util.zip.ZipOutputStream;
  * those of {@code SwitchBootstraps.typeSwitch} and {@code ObjectMethods}. The jars and their
  * dependencies must be on the class path, for the stack maps.
  */
+@SuppressWarnings("DefaultPackage") // run from its source file
 public final class Desugar implements ClassTransform {
 
   private static final ClassDesc SWITCHES = ClassDesc.of("java.lang.runtime.SwitchBootstraps");
