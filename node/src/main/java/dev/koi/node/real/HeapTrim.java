@@ -11,6 +11,11 @@ final class HeapTrim {
   /** Beyond what is in use: for less, a collection is not worth the 25 ms for which it stops everything. */
   private static final long SPARE_BYTES = 4L << 20;
 
+  /** Under full load there is a snapshot each second, and a collection for each would slow the writes. */
+  private static final long INTERVAL_NANOS = 10_000_000_000L;
+
+  private long collectedAt = System.nanoTime() - INTERVAL_NANOS;
+
   /** What was in use after the last collection; before the first, what a small store has. */
   private long used = 8L << 20;
 
@@ -21,7 +26,8 @@ final class HeapTrim {
   synchronized void snapshot() {
     busy = true;
     Runtime heap = Runtime.getRuntime();
-    if (heap.totalMemory() > 2 * used + SPARE_BYTES) {
+    boolean due = System.nanoTime() - collectedAt >= INTERVAL_NANOS;
+    if (due && heap.totalMemory() > 2 * used + SPARE_BYTES) {
       collect(heap);
     }
   }
@@ -37,6 +43,7 @@ final class HeapTrim {
   /** The heap is left with as much room as is in use (MaxHeapFreeRatio in dist/flags.sh). */
   private void collect(Runtime heap) {
     System.gc();
+    collectedAt = System.nanoTime();
     used = heap.totalMemory() - heap.freeMemory();
   }
 }
