@@ -6,6 +6,7 @@ import dev.koi.core.name.MemberId;
 import dev.koi.core.raft.Bytes;
 import dev.koi.core.raft.RaftOutput.Persist;
 import dev.koi.core.raft.Stored;
+import java.time.Instant;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,9 +49,9 @@ public interface Ledger {
    * @param store its uuid, drawn once, so that a repeated attempt recognizes its own work
    * @param index of its last entry
    * @param state as {@link dev.koi.wire.store.SnapshotCodec} writes it
-   * @param overwrite whether it may replace another store under the prefix
+   * @param overwriteUntil until then it may replace another store under the prefix; null: never
    */
-  record Seed(UUID store, long index, Bytes state, boolean overwrite) {}
+  record Seed(UUID store, long index, Bytes state, @Nullable Instant overwriteUntil) {}
 
   /**
    * What an elector whose store is in etcd begins with.

@@ -39,8 +39,9 @@ final class EtcdFiles {
         Files.exists(folder.etcdOverwrite())
             && Duration.between(backup.created(), now).abs().compareTo(RecoveryRequest.LIFETIME)
                 <= 0;
+    Instant until = overwrite ? backup.created().plus(RecoveryRequest.LIFETIME) : null;
     return new EtcdStart(
-        known, false, new Seed(backup.store(), backup.index(), backup.state(), overwrite));
+        known, false, new Seed(backup.store(), backup.index(), backup.state(), until));
   }
 
   private @Nullable UUID known() throws IOException {

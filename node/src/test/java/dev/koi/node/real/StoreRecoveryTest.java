@@ -203,7 +203,7 @@ class StoreRecoveryTest {
     Image image = SnapshotCodec.decode(seed.state());
     assertThat(seed.store()).isNotEqualTo(OLD);
     assertThat(seed.index()).isEqualTo(5 + Recovery.REVISION_GAP);
-    assertThat(seed.overwrite()).isFalse();
+    assertThat(seed.overwriteUntil()).isNull();
     assertThat(etcdStart(NOW).mayFound()).isFalse();
     assertThat(image.store().get(KEY)).isEqualTo(new Store.Item("saved", 5));
     assertThat(image.agreed().group(GroupName.DEFAULT)).isEqualTo(GroupState.FRESH);
@@ -224,9 +224,10 @@ class StoreRecoveryTest {
 
   @Test
   void thePermissionToOverwriteExpires() throws Exception {
-    assertThat(restoreIntoEtcd("saved", true).overwrite()).isTrue();
+    assertThat(restoreIntoEtcd("saved", true).overwriteUntil())
+        .isEqualTo(NOW.plus(Duration.ofHours(1)));
     Seed later = requireNonNull(etcdStart(NOW.plus(Duration.ofMinutes(61))).seed());
-    assertThat(later.overwrite()).isFalse();
+    assertThat(later.overwriteUntil()).isNull();
   }
 
   @Test

@@ -76,7 +76,7 @@ final class EntryWriter {
 
   /** Where the parts of a blob are. */
   static String folder(EtcdKeys keys, boolean snapshot, LogHead head, Blob blob) {
-    return (snapshot ? keys.snapshots() : keys.parts(head.sequence()))
+    return (snapshot ? keys.snapshots(head.sequence()) : keys.parts(head.sequence()))
         + EtcdKeys.hex(blob.id())
         + "/";
   }

@@ -54,6 +54,11 @@ record EtcdKeys(String prefix) {
     return prefix + "snapshot/";
   }
 
+  /** The parts of the snapshots that end with this entry. */
+  String snapshots(long sequence) {
+    return snapshots() + hex(sequence) + "/";
+  }
+
   /** Of fixed width, so that keys sort as numbers do. */
   static String hex(long number) {
     return HexFormat.of().toHexDigits(number);

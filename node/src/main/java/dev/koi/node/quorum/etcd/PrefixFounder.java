@@ -21,6 +21,7 @@ import dev.koi.node.state.Memory;
 import dev.koi.wire.store.Image;
 import dev.koi.wire.store.SnapshotCodec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -104,8 +105,8 @@ final class PrefixFounder {
     Bytes value = seen.headValue();
     String key = client.keys().head();
     trouble = null;
-    if (seed != null && (value == null || seed.overwrite())) {
-      long sequence = head == null ? 1 : head.sequence() + 1;
+    if (seed != null && (value == null || mayOverwrite(seed))) {
+      long sequence = lastSequence(seen) + 1;
       return in -> TermStart.founding(seed.store(), sequence, seed.index(), seed.state(), in);
     } else if (seed != null) {
       trouble = new StoreTrouble(Cause.OCCUPIED, "key " + key + " exists");
@@ -130,6 +131,19 @@ final class PrefixFounder {
       return in -> TermStart.founding(store, 1, 0, empty, in);
     }
     return null;
+  }
+
+  private boolean mayOverwrite(Ledger.Seed seed) {
+    Instant until = seed.overwriteUntil();
+    return until != null && client.wallMillis() <= until.toEpochMilli();
+  }
+
+  /** A new store counts on from here, so that its snapshots delete those of the old one. */
+  private static long lastSequence(Observation seen) {
+    LogHead head = seen.head();
+    EtcdRecords.Entry snapshot = EtcdRecords.entry(seen.snapshotValue());
+    return Math.max(
+        head == null ? 0 : head.sequence(), snapshot == null ? 0 : snapshot.head().sequence());
   }
 
   /**

@@ -5,7 +5,6 @@ import dev.koi.core.raft.Bytes;
 import dev.koi.node.port.Etcd.Compare;
 import dev.koi.node.port.Etcd.Op;
 import dev.koi.node.port.Etcd.Request;
-import dev.koi.node.quorum.etcd.EtcdRecords.Blob;
 import dev.koi.node.quorum.etcd.EtcdRecords.Entry;
 import java.time.Duration;
 import java.util.List;
@@ -98,26 +97,19 @@ final class SnapshotWriter {
 
   /**
    * Entries since the snapshot before stay, for electors that are a little behind. What a failed
-   * request leaves is deleted with the next snapshot.
+   * request leaves is deleted with the next snapshot. A request may arrive late, while the next
+   * snapshot or a restore is being uploaded, so it only deletes snapshots of earlier entries.
    */
   private void trim(Bytes value, @Nullable Entry before) {
     EtcdKeys keys = client.keys();
     Entry snapshot = Objects.requireNonNull(EtcdRecords.entry(value));
-    Blob blob = Objects.requireNonNull(snapshot.blob());
-    String folder = EntryWriter.folder(keys, true, snapshot.head(), blob);
     long first = (before == null ? snapshot : before).head().sequence() + 1;
     List<Compare> when = List.of(leading, new Compare.Value(keys.snapshot(), value));
-    delete(
-        when,
-        new Op.Delete(keys.snapshots(), folder),
-        new Op.Delete(EtcdKeys.end(folder), EtcdKeys.end(keys.snapshots())));
-    delete(
-        when,
-        new Op.Delete(keys.log(), keys.entry(first)),
-        new Op.Delete(keys.parts(), keys.parts(first)));
-  }
-
-  private void delete(List<Compare> when, Op one, Op other) {
-    task.send(new Request.Txn(when, List.of(one, other), List.of()), EntryWriter.TIMEOUT, _ -> {});
+    List<Op> deletes =
+        List.of(
+            new Op.Delete(keys.snapshots(), keys.snapshots(snapshot.head().sequence())),
+            new Op.Delete(keys.log(), keys.entry(first)),
+            new Op.Delete(keys.parts(), keys.parts(first)));
+    task.send(new Request.Txn(when, deletes, List.of()), EntryWriter.TIMEOUT, _ -> {});
   }
 }
