@@ -33,7 +33,7 @@ TOLERANT_TIMES = """profile fast
   lease_hard 2s
   guard_budget 1500ms"""
 
-# The lease outlasts an election inside etcd, and koi's own after it: about 3.5 s.
+# The lease outlasts an election inside etcd (3.5 s), and the expiry of koi's leader key (4.5 s).
 ETCD_TIMES = """profile fast
   heartbeat_interval 250ms
   election_timeout 1s
@@ -400,7 +400,7 @@ class EtcdStory(Story):
     def tell(self) -> None:
         self.say(self.paint.title("koi: three nodes on this machine, with their store in etcd"))
         self.say(f"The folder is {self.cluster.folder}; web answers at http://127.0.0.1:{self.client.port}")
-        self.say("A lease here outlasts an election in etcd, so a lost machine is replaced in 7 to 10 s.")
+        self.say("A lease here outlasts an election in etcd, so a lost machine is replaced in 7 to 12 s.")
         self.chapter("Start three members of etcd")
         self.etcd.start()
         self.say(f"  {self.etcd.endpoints}")

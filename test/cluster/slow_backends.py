@@ -46,7 +46,7 @@ class BackendCase(StoreCase):
 
     @classmethod
     def use(cls, backend, *names):
-        store = cls.etcd.section(leader_ttl="4s") if backend == "etcd" else ""
+        store = cls.etcd.section() if backend == "etcd" else ""
         for name in names:
             cls.site[name].configure(
                 configuration(TRANSPORT, cluster=cls.cluster, rest=TIME + GROUPS + store)

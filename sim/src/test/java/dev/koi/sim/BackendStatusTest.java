@@ -14,7 +14,6 @@ import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
 import dev.koi.wire.config.Configuration;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +30,7 @@ class BackendStatusTest {
         .contains("the store is etcd", "cluster.electors");
 
     site.etcd().stop(Cause.NO_LEADER);
-    site.world.pass(Duration.ofSeconds(4));
+    site.world.pass(EtcdSite.CONFIG.leaderTtl().plusSeconds(2));
     StatusView status = status(site.cluster, "a");
     assertThat(status.verdict()).isEqualTo(Verdict.NO_QUORUM);
     assertThat(requireNonNull(status.store()).trouble()).isEqualTo("no-leader");

@@ -123,11 +123,25 @@ class EtcdBackendTest {
 
   @Test
   @Tag("slow")
+  void anElectionInEtcdIsNotTakenForARestore() {
+    EtcdCluster site = new EtcdCluster(3, 3, s -> EtcdCluster.with(s, Profile.RELAXED, CLUSTER));
+    Epoch before = site.epoch();
+    site.etcd().stop(Cause.TIMEOUT);
+    site.world.pass(Duration.ofMillis(2_500));
+    site.etcd().start();
+    site.world.pass(TTL);
+    site.promote(site.other(site.master()));
+
+    assertThat(site.epoch().generation()).isEqualTo(before.generation());
+  }
+
+  @Test
+  @Tag("slow")
   void anElectionInEtcdMovesNoMasterWithProfileRelaxed() {
     EtcdCluster site = new EtcdCluster(3, 3, s -> EtcdCluster.with(s, Profile.RELAXED, CLUSTER));
     SimNode master = site.master();
     long changes = master.scripts().changes();
-    for (int millis : List.of(1_000, 2_000, 4_000)) {
+    for (int millis : List.of(1_000, 2_000, 4_500)) {
       site.etcd().stop(Cause.TIMEOUT);
       site.world.pass(Duration.ofMillis(millis));
       site.etcd().start();

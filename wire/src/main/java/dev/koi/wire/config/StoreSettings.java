@@ -54,7 +54,7 @@ final class StoreSettings {
       Setting.of(
           "store.leader_ttl",
           new Kind.Span(Duration.ofSeconds(1), Duration.ofMinutes(1)),
-          "2s",
+          "4s",
           "How long the key of a silent leader stays in etcd. Whole seconds, and at least 1.5 times"
               + " `etcd_election_timeout`.");
   static final Setting<Duration> ETCD_ELECTION_TIMEOUT =

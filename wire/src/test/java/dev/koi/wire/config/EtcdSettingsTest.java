@@ -84,7 +84,7 @@ class EtcdSettingsTest {
   void profilesThatAnEtcdElectionOutlastsAreNamed() {
     String relaxed = ETCD + "time { profile relaxed }\n";
     assertThat(Bounds.describe(configuration(relaxed)))
-        .anyMatch(line -> line.contains("(2520ms to elect a leader)"))
+        .anyMatch(line -> line.contains("(4520ms to elect a leader)"))
         .anyMatch(line -> line.endsWith("up to 3520ms, and no master notices"));
     assertThat(Bounds.describe(configuration(relaxed + "group web { profile fast }")))
         .anyMatch(
