@@ -28,12 +28,13 @@ final class EtcdPlay implements Play {
   private static final long SECOND = 1_000 * Stage.MILLI;
   private static final long POLL = 20 * Stage.MILLI;
   private static final long TTL = EtcdSite.CONFIG.leaderTtl().toNanos();
+  private static final String LEADER_KEY = EtcdSite.CONFIG.prefix() + "state/leader";
   private static final long RECOVERS_WITHIN = 60 * SECOND;
 
   private static final Profile LONG =
       new Profile(
           "long",
-          Timing.of(millis(300), millis(6_000), millis(6_500), millis(400)),
+          Timing.of(millis(300), millis(8_000), millis(8_500), millis(400)),
           millis(100),
           millis(10_000),
           millis(500),
@@ -108,6 +109,7 @@ final class EtcdPlay implements Play {
     if (chance.once(0.3)) {
       etcd.keyspace().limit(chance.between(2_000, 20_000), 3);
     }
+    scene.oracle().leadersStepDownAfter(EtcdSite.CONFIG.leaderTtl());
     clients.begin();
     heal();
   }
@@ -133,10 +135,14 @@ final class EtcdPlay implements Play {
     Chance own = chance.fork();
     if (master == null || leader == null) {
       heal();
+    } else if (isLeaseShorterThanTtl() && own.once(0.5)) {
+      expireEarly(leader, own);
     } else if (own.once(0.4)) {
       restore(master, leader, own);
     } else if (own.once(0.2)) {
       harmless(own);
+    } else if (own.once(0.3)) {
+      expireEarly(leader, own);
     } else {
       for (int i = own.between(1, 4); i > 0; i--) {
         disturb(
@@ -144,6 +150,11 @@ final class EtcdPlay implements Play {
       }
       stage.after(own.millis(3_000, 12_000), this::heal);
     }
+  }
+
+  /** Then a successor may grant before a leader that has lost its key steps down. */
+  private boolean isLeaseShorterThanTtl() {
+    return scene.shape().profile().lease().electorWait().toNanos() < TTL;
   }
 
   /** What must not cost a master that has been one for a whole lease. */
@@ -174,6 +185,22 @@ final class EtcdPlay implements Play {
                 heal();
               });
         });
+  }
+
+  /** The leader loses its key and cannot learn of it. Half of the time it is master too. */
+  private void expireEarly(SimNode leader, Chance own) {
+    Runnable strike =
+        () -> {
+          stage.strike(0, leader.name() + " is cut from everything", () -> isolate(leader));
+          stage.strike(0, "the leader key expires", () -> etcd.keyspace().delete(LEADER_KEY));
+          stage.after(own.millis(5_000, 12_000), this::heal);
+        };
+    if (own.once(0.5)) {
+      stage.order(leader, Command.PROMOTE, leader.name());
+      await(() -> stage.master() == leader, 3 * SECOND, strike, strike);
+    } else {
+      strike.run();
+    }
   }
 
   private void disturb(SimNode node, Chance own) {

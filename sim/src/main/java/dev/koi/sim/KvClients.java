@@ -88,6 +88,7 @@ final class KvClients {
     Response response = parse(line);
     if (call.value() != null && response.code() == 0) {
       acknowledged++;
+      scene.tally().acknowledged++;
       done(to, call, new Linear.Wrote(call.value()));
     } else if (call.value() == null && response.code() == 0 && response.kv() != null) {
       done(to, call, new Linear.Read(response.kv().value()));

@@ -35,6 +35,7 @@ final class Oracle {
   private final List<Overlap> overlaps = new ArrayList<>();
   private long leadersTogetherSince;
   private boolean leadersJudged;
+  private Duration leadersMayOverlap = LEADERS_HAND_OVER;
   private long promotions;
   private long moves;
 
@@ -193,7 +194,7 @@ final class Oracle {
       return;
     }
     boolean wereTogether = leaders.size() > 1;
-    if (wereTogether && at - leadersTogetherSince > LEADERS_HAND_OVER.toNanos() && !leadersJudged) {
+    if (wereTogether && at - leadersTogetherSince > leadersMayOverlap.toNanos() && !leadersJudged) {
       leadersJudged = true;
       violated(at, "quorate leaders for " + Timeline.show(at - leadersTogetherSince) + ": " + leaders);
     }
@@ -206,6 +207,11 @@ final class Oracle {
       leadersTogetherSince = at;
       leadersJudged = false;
     }
+  }
+
+  /** A leader that is cut from etcd learns of its successor only by its own time-out. */
+  void leadersStepDownAfter(Duration timeout) {
+    leadersMayOverlap = timeout.plus(LEADERS_HAND_OVER);
   }
 
   void violated(long at, String what) {

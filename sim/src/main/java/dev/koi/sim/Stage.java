@@ -53,6 +53,7 @@ final class Stage {
         after,
         () -> {
           if (faults.strike("", () -> what)) {
+            scene.tally().staged++;
             fault.run();
           }
         });

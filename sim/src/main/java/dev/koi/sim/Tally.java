@@ -16,6 +16,7 @@ final class Tally {
   long failovers;
   long promotions;
   long settled;
+  long staged;
   long trials;
   long acknowledged;
   long violations;
@@ -37,6 +38,7 @@ final class Tally {
 
   void add(Tally other) {
     other.groupFaults.forEach((fault, times) -> groupFaults.merge(fault, times, Long::sum));
+    staged += other.staged;
     trials += other.trials;
     acknowledged += other.acknowledged;
     other.faults.forEach((fault, times) -> faults.merge(fault, times, Long::sum));
@@ -67,6 +69,9 @@ final class Tally {
     groupFaults.forEach(
         (fault, times) ->
             text.append(text.isEmpty() ? "" : ", ").append(times).append(' ').append(fault.plural()));
+    if (staged > 0) {
+      text.append(text.isEmpty() ? "" : ", ").append(staged).append(" staged faults");
+    }
     if (trials > 0) {
       text.append(", ").append(trials).append(" orders checked in a settled cluster");
     }

@@ -36,10 +36,19 @@ final class EtcdCluster {
   }
 
   EtcdCluster(int nodes, int electors, UnaryOperator<Settings> configures) {
+    this(nodes, electors, configures, (_, ports) -> ports);
+  }
+
+  EtcdCluster(
+      int nodes,
+      int electors,
+      UnaryOperator<Settings> configures,
+      BiFunction<SimNode, Ports, Ports> ports) {
     var services = List.of(Distance.service("s", null, Distance.ALL));
     cluster =
         new GroupCluster(
             new Site(nodes, electors, services, true, true, true, false, 0),
+            ports,
             distance -> {
               distance.configures = configures;
               etcd = install(distance);

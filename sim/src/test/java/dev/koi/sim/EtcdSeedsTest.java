@@ -19,6 +19,7 @@ class EtcdSeedsTest {
       World.Outcome outcome =
           World.of(seed, Shape.Scenario.ETCD, null, null).run(Duration.ofMinutes(2));
       assertThat(outcome.violations()).as("bin/sim --scenario etcd --trace %d", seed).isEmpty();
+      assertThat(outcome.tally().faults()).contains(outcome.faults().size() + " staged faults");
       faults.addAll(outcome.faults());
     }
 

@@ -15,11 +15,14 @@ import java.util.stream.Stream;
 record Mutant(String name, String world, String file, List<Edit> edits) {
 
   static final List<Mutant> ALL =
-      Stream.of(StoreMistakes.ALL, LeaseMistakes.ALL, ReplicaMistakes.ALL).flatMap(List::stream).toList();
+      Stream.of(StoreMistakes.ALL, LeaseMistakes.ALL, ReplicaMistakes.ALL, EtcdMistakes.ALL)
+          .flatMap(List::stream)
+          .toList();
 
   /** Simulated time for each seed. Daemons need little: a play takes a few seconds. */
   Duration length() {
-    return Duration.ofSeconds(world.equals("store") ? 60 : world.equals(ReplicaMistakes.WORLD) ? 30 : 20);
+    boolean slow = world.equals("store") || world.equals(EtcdMistakes.WORLD);
+    return Duration.ofSeconds(slow ? 60 : world.equals(ReplicaMistakes.WORLD) ? 30 : 20);
   }
 
   /** Each occurrence of one text becomes another; there must be one at least. */
