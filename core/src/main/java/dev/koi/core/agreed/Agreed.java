@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +89,11 @@ public record Agreed(
   public GroupState group(GroupName name) {
     GroupState state = groups.get(name);
     return state == null ? GroupState.FRESH : state;
+  }
+
+  /** Names each group whose state may differ from that in an earlier copy; costs as much as the changes. */
+  public void changedSince(Agreed earlier, Consumer<GroupName> changed) {
+    PersistentMap.from(groups).differences(PersistentMap.from(earlier.groups), changed);
   }
 
   /** A change that does not fit: it was decided on another state. */

@@ -43,6 +43,8 @@ public record ClusterSpec(
           new TreeMap<>(),
           new TreeMap<>());
 
+  private static final int MANY_GROUPS = 40;
+
   public ClusterSpec {
     groups = PersistentMap.from(groups);
     if (!(wishes instanceof PersistentMap)) {
@@ -127,5 +129,10 @@ public record ClusterSpec(
           byNode = c.on() ? byNode.with(c.node(), c.untilMillis()) : byNode.without(c.node());
     }
     return new ClusterSpec(nextLevel, nextGroups, nextWishes, nextDrained, byGroup, byNode);
+  }
+
+  /** Whether there are so many groups that nodes save work at the price of a few milliseconds. */
+  public boolean hasManyGroups() {
+    return groups.size() > MANY_GROUPS;
   }
 }

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param since when it was first without a candidate, null while it is not
  * @param left when it last had another one lead for this, null: never
+ * @param betterSince since when another elector has seemed able to, without a break; null while none does
  */
-public record Impasse(@Nullable Moment since, @Nullable Moment left) {
+public record Impasse(@Nullable Moment since, @Nullable Moment left, @Nullable Moment betterSince) {
 
   /** Nodes that have just begun, or been cut off, are mostly heard by then. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -29,7 +30,13 @@ public record Impasse(@Nullable Moment since, @Nullable Moment left) {
   /** The other one may know of none either, and hand over for the same reason. */
   private static final Duration REST = Duration.ofMinutes(1);
 
-  public static final Impasse NONE = new Impasse(null, null);
+  /**
+   * Among more nodes, one is often heard by another elector a moment sooner, as when a fleet starts. There
+   * the other elector must stay ahead for {@link #PATIENCE}.
+   */
+  private static final int MANY_NODES = 24;
+
+  public static final Impasse NONE = new Impasse(null, null, null);
 
   /**
    * What is known after a decision.
@@ -54,15 +61,19 @@ public record Impasse(@Nullable Moment since, @Nullable Moment left) {
    */
   public Step step(Situation at, @Nullable GroupName group, Predicate<Peer> mayLead) {
     if (group == null) {
-      return new Step(new Impasse(null, left), null);
+      return new Step(new Impasse(null, left, null), null);
     }
     Moment begun = since == null ? at.now() : since;
     boolean rested = left == null || at.now().since(left).compareTo(REST) > 0;
     boolean due = rested && at.now().since(begun).compareTo(PATIENCE) > 0;
     Peer better = due ? whoCan(at, group, mayLead) : null;
-    return better == null
-        ? new Step(new Impasse(begun, left), null)
-        : new Step(new Impasse(null, at.now()), better);
+    if (better == null) {
+      return new Step(new Impasse(begun, left, null), null);
+    }
+    Moment ahead = betterSince == null ? at.now() : betterSince;
+    return at.heard().peers().size() > MANY_NODES && at.now().since(ahead).compareTo(PATIENCE) < 0
+        ? new Step(new Impasse(begun, left, ahead), null)
+        : new Step(new Impasse(null, at.now(), null), better);
   }
 
   private static @Nullable GroupName lacksCandidate(Decision decision) {
@@ -77,7 +88,7 @@ public record Impasse(@Nullable Moment since, @Nullable Moment left) {
   private static @Nullable Peer whoCan(Situation at, GroupName group, Predicate<Peer> mayLead) {
     boolean byFile = at.agreed().spec().group(group) == null; // else every leader grants the same class
     boolean isWeak = byFile && refuses(at, group, Fitness.ClassTooWeak.class);
-    boolean isOdd = refuses(at, group, Fitness.ClockApart.class) && isOdd(at);
+    boolean isOdd = isOdd(at) && refuses(at, group, Fitness.ClockApart.class);
     for (Peer elector : at.heard().freshElectors(at.now(), at.settings().patience())) {
       boolean follows =
           elector.heartbeat().claim() instanceof Claim.Following f && f.leader().equals(at.settings().self());

@@ -241,10 +241,10 @@ public final class Heard {
   public List<NodeId> whoIsHeard(Agreed agreed, Duration heartbeat, boolean leads, Moment now) {
     List<NodeId> ids = new ArrayList<>();
     Duration soon = heartbeat.plus(heartbeat);
-    boolean vacant = agreed.isVacant();
     for (Peer peer : fresh(indexes.broadcasters().values(), now, patience(heartbeat))) {
-      boolean counts = peer.card().elector() || agreed.isHolder(peer.id());
-      if (peer.heartbeat().isPoll() || (!counts && !(vacant && peer.card().runner()))) {
+      boolean counts =
+          peer.card().elector() || agreed.isHolder(peer.id()) || (peer.card().runner() && agreed.isVacant());
+      if (peer.heartbeat().isPoll() || !counts) {
         continue;
       }
       boolean asked = leads || peer.heartbeat().claim() instanceof Claim.Leading;

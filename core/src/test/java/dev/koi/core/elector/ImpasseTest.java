@@ -22,7 +22,7 @@ class ImpasseTest {
   private static final Duration TWO_SECONDS = Duration.ofSeconds(2);
   private static final Duration BREATH = Duration.ofMillis(1);
 
-  private final Chamber chamber = new Chamber("a", "b", "c");
+  private Chamber chamber = new Chamber("a", "b", "c");
   private Impasse impasse = Impasse.NONE;
   private boolean mayLead = true;
 
@@ -32,6 +32,19 @@ class ImpasseTest {
     assertThat(leader(AT_ONCE, NOBODY)).isNull();
     assertThat(leader(TWO_SECONDS, NOBODY)).isNull();
     assertThat(leader(BREATH, NOBODY)).isEqualTo("c");
+  }
+
+  @Test
+  void amongManyNodesTheOtherElectorMustHearMoreForTwoSecondsWithoutABreak() {
+    chamber = new Chamber("abcdefghijklmnopqrstuvwxy".split("", 25));
+    leader(AT_ONCE, NOBODY);
+    chamber.subject("c").hears = List.of(Cast.node("z"));
+    assertThat(leader(TWO_SECONDS.plus(BREATH), NOBODY)).isNull();
+    chamber.subject("c").hears = List.of();
+    assertThat(leader(TWO_SECONDS, NOBODY)).isNull();
+    chamber.subject("c").hears = List.of(Cast.node("z"));
+    assertThat(leader(BREATH, NOBODY)).isNull();
+    assertThat(leader(TWO_SECONDS, NOBODY)).isEqualTo("c");
   }
 
   @Test

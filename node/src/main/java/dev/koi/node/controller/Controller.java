@@ -201,7 +201,15 @@ public final class Controller {
   void copy(@Nullable Agreed leaders) {
     boolean knows = leaders != null && leaders.revision() > 0;
     Agreed next = agreement.copy(agreed, knows ? leaders : null);
-    if (next.revision() != agreed.revision()) {
+    if (next.spec().hasManyGroups() && agreed.spec().hasManyGroups()) {
+      next.changedSince(
+          agreed,
+          name -> {
+            learn(name, next.group(name));
+            memory.heard(HighWater.of(next.group(name)));
+          });
+      memory.heard(HighWater.ofLevel(next.level()));
+    } else if (next.revision() != agreed.revision() || next.spec().hasManyGroups()) {
       next.groups().forEach(this::learn);
       memory.heard(HighWater.of(next));
     }

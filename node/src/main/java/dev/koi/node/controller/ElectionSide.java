@@ -395,7 +395,9 @@ public final class ElectionSide {
   private void poll(@Nullable Peer leader, Moment now) {
     long echo = leader == null ? 0 : replication.echo(leader);
     poller.step(mode.intervals(), leader, echo, mode.holds(), () -> nextPoll(now), now);
-    if (mode.holds() || (leader != null && !replication.isCurrent(leader))) {
+    // In a large cluster, a holder that hears its leader is woken by its renewals alone.
+    boolean watches = mode.holds() && (leader == null || !agreed().spec().hasManyGroups());
+    if (watches || (leader != null && !replication.isCurrent(leader))) {
       stayAwake(now);
     }
   }

@@ -14,6 +14,7 @@ import dev.koi.node.base.Self;
 import dev.koi.node.links.Links;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -70,6 +71,11 @@ public final class PollResponder {
 
   private Agreed state = Agreed.EMPTY;
   private @Nullable ChangeHistory history;
+
+  /** The nodes that hold a group in {@link #holdersSource}: they are asked for with every event. */
+  private final Set<NodeId> holders = new HashSet<>();
+
+  private Agreed holdersSource = Agreed.EMPTY;
 
   /** One runner. */
   private static final class Contact {
@@ -197,10 +203,7 @@ public final class PollResponder {
     if (cutOff.isEmpty()) {
       return List.of();
     }
-    Set<NodeId> holders = new TreeSet<>();
-    agreed.groups().values().stream()
-        .flatMap(group -> Stream.ofNullable(group.holder()))
-        .forEach(holder -> holders.add(holder.node()));
+    updateHolders(agreed);
     int room = agreed.isVacant() ? MAX_CUT_OFF : 0;
     List<NodeId> ids = new ArrayList<>();
     for (NodeId id : cutOff) {
@@ -210,6 +213,17 @@ public final class PollResponder {
       }
     }
     return ids;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the state is replaced when it changes
+  private void updateHolders(Agreed agreed) {
+    if (agreed != holdersSource) {
+      holdersSource = agreed;
+      holders.clear();
+      agreed.groups().values().stream()
+          .flatMap(group -> Stream.ofNullable(group.holder()))
+          .forEach(holder -> holders.add(holder.node()));
+    }
   }
 
   /** Holders come first: their renewals wait for a new leader. */

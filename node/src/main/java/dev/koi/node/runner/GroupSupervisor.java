@@ -298,17 +298,28 @@ public final class GroupSupervisor {
     if (!hearsLeader || (next == agreed && hasQuorum == quorate)) {
       return;
     }
-    boolean first = agreed == null;
+    Agreed before = agreed;
     agreed = next;
     quorate = hasQuorum;
     renewals.groupsInCluster(next.groups().size());
     if (hasQuorum) {
       memory.markMaintained(next.maintenance());
     }
-    if (first || !next.spec().equals(assignments.spec())) {
+    if (before == null || !next.spec().equals(assignments.spec())) {
       reassign(next.spec());
+      distribute(next, now);
+      return;
     }
-    distribute(next, now);
+    if (hasGroups()) {
+      next.changedSince(
+          before,
+          group -> {
+            if (next.spec().groups().containsKey(group)) {
+              startIfNeeded(group, next, now);
+            }
+          });
+    }
+    workers.values().forEach(worker -> instruct(worker, next, now));
   }
 
   /** No leader is heard. */

@@ -17,6 +17,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The phase of each group, and when it began. */
@@ -54,7 +55,7 @@ final class PhaseTracker {
     }
     sampled = now;
     revision = cluster.agreed().revision();
-    SortedSet<GroupName> groups = Groups.inUse(cluster.agreed(), cluster.heard());
+    SortedSet<GroupName> groups = tracked();
     phases.keySet().retainAll(groups);
     idle = groups.size() > MANY_GROUPS;
     for (GroupName group : groups) {
@@ -64,6 +65,22 @@ final class PhaseTracker {
       }
       idle &= phase != Phase.GRANTED && phase != Phase.PROMOTING && phase != Phase.DEMOTING;
     }
+  }
+
+  /**
+   * Of many groups, a node that is no elector tracks only its own: it hears no holder of the
+   * others.
+   */
+  private SortedSet<GroupName> tracked() {
+    if (cluster.self().isElector() || cluster.agreed().spec().groups().size() <= MANY_GROUPS) {
+      return Groups.inUse(cluster.agreed(), cluster.heard());
+    }
+    SortedSet<GroupName> own = new TreeSet<>();
+    Peer self = cluster.heard().peer(cluster.self().id());
+    if (self != null) {
+      Groups.reports(self).forEach(report -> own.add(report.group()));
+    }
+    return own;
   }
 
   /** When the group entered this phase in its present epoch; null if that was not sampled yet. */
