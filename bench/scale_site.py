@@ -18,8 +18,11 @@ RUNNERS_PER_GROUP = 5
 FLEET_SECONDS = 300
 FIRST_LIGHT_PORT = 10_000  # below the ports that the kernel hands out, which real daemons get
 
-# Like real daemons where that is allowed, but lower: the light runners must never delay an elector.
-REAL_TIME = ("chrt", "--rr", "1")
+# Above real daemons where that is allowed. The light runners have one thread, so they leave the other
+# processors to the electors. Below them, all would miss their leases whenever two daemons are busy.
+REAL_TIME = ("chrt", "--rr", "3")
+# With a daemon's compiler: the optimising one needs more processor time than the electors leave it.
+FLEET_OPTIONS = "-Xmn128m -XX:MaxTenuringThreshold=1 -XX:TieredStopAtLevel=1"
 
 NODE = """\
 node {{ name {name}
@@ -128,7 +131,7 @@ class Site:
             (ROOT / "build/launch/sim").read_text().replace("dev.koi.sim.Main", "dev.koi.sim.fleet.Fleet")
         )
         heap = 256 + 2 * len(self.runners)
-        launch = re.sub(r"-Xmx\S+", f"-Xms{heap}m -Xmx{heap}m -Xmn128m", launch)
+        launch = re.sub(r"-Xmx\S+", f"-Xms{heap}m -Xmx{heap}m {FLEET_OPTIONS}", launch)
         launch = re.sub(r"-XX:AOTCache=\S+", "", launch)
         allowed = subprocess.run([*REAL_TIME, "true"], stderr=subprocess.DEVNULL, check=False).returncode == 0
         with open(self.folder / "fleet.log", "ab") as log:

@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -45,8 +46,11 @@ public final class Fleet {
   private static final long MILLI = 1_000_000;
   private static final long START_PAUSE = 5 * MILLI;
 
+  /** A machine that is never idle still gets a runner this often. */
+  private static final long SLOWEST_START = 150 * MILLI;
+
   /** A runner that had to wait longer shows that the thread does not keep up. */
-  private static final long BEHIND = 30 * MILLI;
+  private static final long BEHIND = 150 * MILLI;
 
   /** For so long other runners are served before the holders of leases are looked at again. */
   private static final long SLICE = 2 * MILLI;
@@ -68,6 +72,12 @@ public final class Fleet {
   private final LightRunner.Shared shared;
   private long nextStart = Long.MIN_VALUE;
   private long lateNanos;
+
+  /** How long the thread had nothing to do since it started a runner. */
+  private long idleNanos;
+
+  private long idleTicksAtStart;
+  private long startedAt;
 
   private Fleet(Selector selector, List<Manifest.Entry> entries, PrintStream log) {
     this.unstarted = new ArrayDeque<>(entries);
@@ -98,10 +108,16 @@ public final class Fleet {
    * thousand starts in one thread would make every runner miss its deadlines.
    */
   private void startNext() throws IOException {
-    if (unstarted.isEmpty() || !waiting.isEmpty() || now() < nextStart) {
+    if (unstarted.isEmpty() || !waiting.isEmpty() || idleNanos < START_PAUSE || now() < nextStart) {
       return;
     }
-    nextStart = now() + START_PAUSE;
+    idleNanos = 0;
+    long idle = machineIdleTicks();
+    if (idle == idleTicksAtStart && now() < startedAt + SLOWEST_START) {
+      return; // the compiler or the electors still need the processors
+    }
+    idleTicksAtStart = idle;
+    startedAt = now();
     Manifest.Entry entry = unstarted.remove();
     DatagramChannel channel =
         DatagramChannel.open(StandardProtocolFamily.INET).bind(entry.address());
@@ -114,6 +130,13 @@ public final class Fleet {
     }
   }
 
+  /** For how long processors have been idle since the boot, in the kernel's ticks. */
+  private static long machineIdleTicks() throws IOException {
+    try (BufferedReader stat = Files.newBufferedReader(Path.of("/proc/stat"))) {
+      return Long.parseLong(stat.readLine().split(" +", -1)[4]);
+    }
+  }
+
   /** Waits for datagrams and timers, unless a runner has work. */
   private void collect() throws IOException {
     long wait = unstarted.isEmpty() ? 1000 * MILLI : START_PAUSE;
@@ -121,7 +144,9 @@ public final class Fleet {
     if (wait <= 0 || !waiting.isEmpty()) {
       selector.selectNow();
     } else {
+      long asleep = now();
       selector.select(Math.ceilDiv(wait, MILLI));
+      idleNanos += now() - asleep;
     }
     long woken = now();
     for (SelectionKey key : selector.selectedKeys()) {
@@ -160,7 +185,7 @@ public final class Fleet {
     long late = now() - since;
     lateNanos = Math.max(lateNanos, late);
     if (late > BEHIND) {
-      nextStart = now() + 10 * BEHIND;
+      nextStart = now() + 2 * BEHIND;
     }
     Moment wake = runner.run();
     Timer old = timerOf.get(runner.name());

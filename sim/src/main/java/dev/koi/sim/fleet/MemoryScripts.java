@@ -74,7 +74,7 @@ final class MemoryScripts implements Scripts, Folders {
   @Override
   public void watch(GroupName group, Source source) {
     if (group.equals(GroupName.DEFAULT)) {
-      inbox.accept(new Event.Unread(group, source.folder() + " does not exist", true));
+      inbox.accept(new Event.Found(group, List.of(), List.of(), List.of()));
       return;
     }
     String folder = source.folder() + "/1-" + group;
