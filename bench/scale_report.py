@@ -16,6 +16,7 @@ class Result:
 
     runners: int
     light: bool
+    profile: str
     groups: int
     start_seconds: float
     idle_seconds: float
@@ -56,6 +57,7 @@ def load(path: Path) -> tuple[list[Result], str]:
 ROWS: list[tuple[str, Callable[[Result], str]]] = [
     ("runners", lambda r: f"{r.runners:,}"),
     ("kind of runner", lambda r: "light" if r.light else "real"),
+    ("profile", lambda r: r.profile),
     ("groups", lambda r: f"{r.groups}"),
     ("start of all runners and groups", lambda r: f"{r.start_seconds:.1f} s"),
     ("observed while idle", lambda r: f"{r.idle_seconds:.0f} s"),
@@ -114,7 +116,7 @@ def targets(results: list[Result]) -> list[tuple[str, bool]]:
 PANELS: list[tuple[str, Callable[[Result], float]]] = [
     ("Leader CPU, % of one core", lambda r: r.leader_cpu_percent),
     ("Leader memory, MB", lambda r: r.leader_megabytes),
-    ("Failover of half the masters, ms", lambda r: r.failover_millis),
+    ("Failover after the leases' end, ms", lambda r: r.after_lease_millis),
     ("Datagrams/s, whole cluster", lambda r: r.datagrams),
     ("kB/s, whole cluster", lambda r: r.kilobytes),
     ("Datagrams/s, one idle runner", lambda r: r.runner_datagrams),
@@ -159,5 +161,7 @@ def plot(results: list[Result]) -> str:
         parts.append(f'<g transform="translate({number % COLUMNS * WIDTH} {number // COLUMNS * HEIGHT})">')
         parts += [*panel(title, list(map(value, results)), results), "</g>"]
     legend = "Runners, on a logarithmic axis. Filled points: real daemons. Open points: light runners."
+    if relaxed := [result.runners for result in results if result.profile == "relaxed"]:
+        legend += f" From {min(relaxed):,}: profile relaxed."
     parts += [f'<text x="{width / 2}" y="{height - 12}" fill="#555">{legend}</text>', "</svg>"]
     return "\n".join(parts) + "\n"

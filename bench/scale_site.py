@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import tempfile
 import time
+from dataclasses import dataclass
 from pathlib import Path
 
 from cluster import ROOT, Cluster, Failure, Node, ScriptsLog
@@ -38,15 +39,28 @@ cluster {{ {rule}
   transport "{transport}" }}
 service {{ folder "{folder}/services"
   workingdir "{folder}/services" }}
-time {{ profile normal }}
+time {{ profile {profile} }}
 """
+
+
+@dataclass(frozen=True)
+class Profile:
+    """In seconds: the renewal interval, the start of a demotion, and the leader's wait."""
+
+    name: str
+    renew: float
+    soft: float
+    wait: float
+
+
+NORMAL, RELAXED = Profile("normal", 0.15, 0.8, 2.046), Profile("relaxed", 0.5, 6, 23.47)
 
 
 class Site:
     """Each runner belongs to one group. All nodes list the electors' addresses only."""
 
-    def __init__(self, runners: int, light: bool) -> None:
-        self.light = light
+    def __init__(self, runners: int, light: bool, profile: Profile) -> None:
+        self.light, self.profile = light, profile
         self.runners = [f"runner-{number:04}" for number in range(runners)]
         count = max(1, runners // RUNNERS_PER_GROUP)
         self.groups = [f"group-{number:03}" for number in range(count)]
@@ -81,7 +95,11 @@ class Site:
         """The electors' files have every group, a runner's file has its own."""
         transport = ", ".join(f"127.0.0.1:{node.port}" for node in self.electors)
         common = COMMON.format(
-            rule=STORE, password=secrets.token_hex(16), transport=transport, folder=self.folder
+            rule=STORE,
+            password=secrets.token_hex(16),
+            transport=transport,
+            folder=self.folder,
+            profile=self.profile.name,
         )
         sections = {group: self.section(group) for group in self.groups}
         for node in self.nodes.values():
