@@ -127,6 +127,7 @@ class ExecTest(ClusterCase):
         self.assertEqual("ran\n", master.koi(*EXEC, "echo", "ran").stdout)
         self.assertEqual(NOBODY, (tree / "cgroup.kill").stat().st_uid)
 
+    @slow
     def test_a_move_ends_the_command_and_admits_no_other(self):
         master = self.master()
         epoch = self.epoch(master)

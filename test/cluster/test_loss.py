@@ -1,6 +1,6 @@
 """Nodes that are killed, and nodes that return."""
 
-from case import ClusterCase, also_quick, timing
+from case import ClusterCase, timing
 from machines import now
 
 # It measures time: see test/side_by_side.py.
@@ -20,7 +20,6 @@ class LossTest(ClusterCase):
         self.assert_nothing_moves(begin, wait)
         self.assertEqual([master], self.site.log.masters())
 
-    @also_quick
     def test_another_takes_over_when_the_master_that_leads_is_killed(self):
         master, _ = self.settle_with(master_leads=True)
         promises, marks, begin = self.promises(self.site[master]), self.site.marks(), now()

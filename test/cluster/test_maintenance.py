@@ -1,6 +1,6 @@
 """Maintenance: no script runs anywhere, whatever happens to daemons, and leaving it promotes nobody twice."""
 
-from case import ClusterCase, also_quick, timing
+from case import ClusterCase, timing
 from machines import now
 
 # Others beside it make a lease lapse that is to hold: see test/side_by_side.py.
@@ -42,7 +42,6 @@ class MaintenanceTest(ClusterCase):
         self.assertEqual(master, self.eventually(self.site.settled, "all is well"))
         self.assertEqual([], self.site.log.moves(begin))
 
-    @also_quick
     def test_defect_16_a_restarted_node_runs_no_script_and_its_epoch_is_freed_only_by_itself(self):
         master, begin = self.begin_maintenance()
         # Its services go on: only the daemon is stopped, as for an upgrade of koi.

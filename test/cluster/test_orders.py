@@ -2,7 +2,7 @@
 
 import json
 
-from case import STEADY, ClusterCase, also_quick, timing
+from case import STEADY, ClusterCase, timing
 from machines import now
 
 SLOW = True
@@ -23,7 +23,6 @@ class OrdersTest(ClusterCase):
         master, leader = self.settle_with(master_leads=False)
         return master, self.site.others(master, leader)[0]
 
-    @also_quick
     def test_promote_moves_the_master_and_returns_when_it_is_done(self):
         master, other = self.outsider()
         begin = now()
@@ -33,7 +32,6 @@ class OrdersTest(ClusterCase):
         for machine in self.site.machines.values():
             self.assertEqual(other.name, self.view(machine, "status")["groups"][0]["master"])
 
-    @also_quick
     def test_demote_leaves_nobody_master_until_elect(self):
         _, other = self.outsider()
         self.obeyed(other, "demote")

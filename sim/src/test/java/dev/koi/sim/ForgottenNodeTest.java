@@ -6,6 +6,7 @@ import dev.koi.core.heard.Heard;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that was cut off for so long that the others have forgotten it. */
@@ -13,6 +14,7 @@ class ForgottenNodeTest {
 
   /** What it had reported is forgotten too, and nothing has changed there since. */
   @Test
+  @Tag("slow")
   void itMayBeMasterAgainOnceItIsHeard() {
     Distance far = Distance.withoutStatus(7);
     SimNode master = far.master();

@@ -20,9 +20,10 @@ class SeedsTest {
   private static final int MUCH_TOO_SLOW = -650_000;
 
   @Test
-  void twoSeedsOfEachScenarioViolateNothing() throws Exception {
+  void theFirstSeedsOfEachScenarioViolateNothing() throws Exception {
+    String seeds = String.valueOf(SeedRange.of(0, 2).length);
     for (String scenario : List.of("apart", "general", "stored", "guards", "refounded")) {
-      assertClean("--seeds", "2", "--minutes", "1", "--scenario", scenario);
+      assertClean("--seeds", seeds, "--minutes", "1", "--scenario", scenario);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.koi.sim.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StoreWorldTest {
@@ -10,6 +11,15 @@ class StoreWorldTest {
   private static final Duration LENGTH = Duration.ofMinutes(5);
 
   @Test
+  void twoSeedsViolateNothing() {
+    for (long seed = 1; seed <= 2; seed++) {
+      StoreWorld.Outcome outcome = new StoreWorld(seed, null, null).run(LENGTH);
+      assertThat(outcome.violations()).as("seed %s", seed).isEmpty();
+    }
+  }
+
+  @Test
+  @Tag("slow")
   void whateverGoesWrongNothingIsLostAndAllAgree() {
     Counts total = new Counts();
     for (long seed = 1; seed <= 12; seed++) {
