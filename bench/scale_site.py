@@ -24,6 +24,10 @@ FIRST_LIGHT_PORT = 10_000  # below the ports that the kernel hands out, which re
 REAL_TIME = ("chrt", "--rr", "3")
 # With a daemon's compiler: the optimising one needs more processor time than the electors leave it.
 FLEET_OPTIONS = "-Xmn128m -XX:MaxTenuringThreshold=1 -XX:TieredStopAtLevel=1"
+# A fleet with profile relaxed fits one core only with the optimising compiler. Its leases outlast the
+# compiling, and it runs below the electors, which two busy threads would otherwise stop.
+LARGE_REAL_TIME = ("chrt", "--rr", "1")
+LARGE_OPTIONS = "-Xmn512m -XX:MaxTenuringThreshold=1 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800"
 
 NODE = """\
 node {{ name {name}
@@ -148,14 +152,16 @@ class Site:
         launch = (
             (ROOT / "build/launch/sim").read_text().replace("dev.koi.sim.Main", "dev.koi.sim.fleet.Fleet")
         )
-        heap = 256 + 2 * len(self.runners)
-        launch = re.sub(r"-Xmx\S+", f"-Xms{heap}m -Xmx{heap}m {FLEET_OPTIONS}", launch)
+        large = self.profile is RELAXED
+        priority, options = (LARGE_REAL_TIME, LARGE_OPTIONS) if large else (REAL_TIME, FLEET_OPTIONS)
+        heap = (768 if large else 256) + 2 * len(self.runners)
+        launch = re.sub(r"-Xmx\S+", f"-Xms{heap}m -Xmx{heap}m {options}", launch)
         launch = re.sub(r"-XX:AOTCache=\S+", "", launch)
-        allowed = subprocess.run([*REAL_TIME, "true"], stderr=subprocess.DEVNULL, check=False).returncode == 0
+        allowed = subprocess.run([*priority, "true"], stderr=subprocess.DEVNULL, check=False).returncode == 0
         with open(self.folder / "fleet.log", "ab") as log:
             self.fleet = subprocess.Popen(
                 [
-                    *(REAL_TIME if allowed else ()),
+                    *(priority if allowed else ()),
                     "sh",
                     "-c",
                     launch,
