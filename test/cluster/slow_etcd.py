@@ -326,7 +326,7 @@ class CredentialsTest(EtcdCase):
 
     def test_secrets_stay_out_of_status_log_and_bundle(self):
         machine = self.site["a"]
-        bundle = machine.folder / "scratch/bundle.zip"
+        bundle = machine.folder / "bundle.zip"
         shown = machine.koi("doctor", "--bundle", bundle).stdout + machine.said()
         shown += machine.koi("status", "-o", "json").stdout
         with zipfile.ZipFile(bundle) as archive:
