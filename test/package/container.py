@@ -31,6 +31,14 @@ class Container:
         (folder / "upper/etc/hostname").write_text(name + "\n")
         self.home = folder / "upper/root"
 
+    def share(self, source, target):
+        """From the next boot on, the host's folder `source` is mounted at `target`."""
+        mounts = self.folder / "mounts"
+        mounts.mkdir(exist_ok=True)
+        number = len(list(mounts.glob("*.source")))
+        (mounts / f"{number}.source").symlink_to(source)
+        (mounts / f"{number}.target").write_text(str(target))
+
     def boot(self):
         self.cgroup.mkdir()
         (self.folder / "boot_id").write_text(f"{uuid.uuid4()}\n")

@@ -6,13 +6,16 @@ import functools
 import os
 import shutil
 import subprocess
+import tempfile
 import time
 import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 CACHE = ROOT / "build/debian"
-SUITE = "bookworm"
+SUITES = {12: "bookworm", 13: "trixie"}
+SUITE = SUITES[12]
+LAST_RELEASE = "2a4f82ef"
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "DEBIAN_FRONTEND": "noninteractive"}
 
 
@@ -49,13 +52,36 @@ def packages_in(folder):
     return deb, tarball
 
 
+def deb_in(folder):
+    found = list(Path(folder).resolve().glob("koi_*.deb"))
+    if len(found) != 1:
+        raise AssertionError(f"{folder} must hold one koi_*.deb, but holds {len(found)}")
+    return found[0]
+
+
 @functools.cache
 def deb():
     """Of this checkout, or from the folder $KOI_DIST."""
     if folder := os.environ.get("KOI_DIST"):
-        return packages_in(Path(folder).resolve())[0]
+        return deb_in(folder)
     run(ROOT / "bin/package")
-    return packages_in(ROOT / "build/dist")[0]
+    return deb_in(ROOT / "build/dist")
+
+
+def released_deb():
+    """Of the last release: from the folder $KOI_RELEASE_DIST, or a cached build from the git history."""
+    if folder := os.environ.get("KOI_RELEASE_DIST"):
+        return deb_in(folder)
+    name = f"koi-{LAST_RELEASE}"
+    with building(name) as folder:
+        if folder:
+            with tempfile.TemporaryDirectory() as source:
+                archive = Path(source, "source.tar")
+                run("git", "-C", ROOT, "archive", "--output", archive, LAST_RELEASE)
+                run("tar", "-xf", archive, "-C", source)
+                run(Path(source, "bin/package"))
+                shutil.move(Path(source, "build/dist"), folder)
+    return deb_in(CACHE / name)
 
 
 def chroot(root, script):
@@ -79,17 +105,43 @@ def building(name):
         partial.rename(CACHE / name)
 
 
-def minimal_root():
+def minimal_root(version=12):
     """Debian with systemd. apt has downloaded nginx and curl, so it can install them without a network."""
-    with building(SUITE) as root:
+    suite = SUITES[version]
+    with building(suite) as root:
         if root:
             include = "--include=systemd,systemd-sysv,dbus"
-            run("unshare", "-mpf", "--mount-proc", "debootstrap", "--variant=minbase", include, SUITE, root)
+            run("unshare", "-mpf", "--mount-proc", "debootstrap", "--variant=minbase", include, suite, root)
             chroot(root, "apt-get clean; apt-get update; apt-get install -y --download-only nginx curl")
             (root / "etc/dpkg/dpkg.cfg.d/test").write_text("force-unsafe-io\n")
             (root / "etc/machine-id").write_text("")
             (root / "var/lib/dbus/machine-id").unlink(missing_ok=True)
-    return CACHE / SUITE
+    return CACHE / suite
+
+
+def database_root(version=12):
+    """The same with PostgreSQL and Redis, which apt can reinstall, and with haproxy and cron downloaded.
+
+    No server is set up, because machines that share this root must not share a system identifier.
+    `pg_createcluster --start VERSION main` and `systemctl enable --now redis-server` do what apt would have.
+    """
+    name = f"{SUITES[version]}-databases"
+    with building(name) as root:
+        if root:
+            run("cp", "-a", minimal_root(version), root)
+            no_starts = root / "usr/sbin/policy-rc.d"
+            no_starts.write_text("#!/bin/sh\nexit 101\n")
+            no_starts.chmod(0o755)
+            chroot(
+                root,
+                """apt-get install -y --no-install-recommends postgresql redis-server iproute2 procps jq
+                apt-get install -y --download-only haproxy cron
+                pg_dropcluster "$(ls /usr/lib/postgresql)" main
+                systemctl disable redis-server
+                systemctl mask apt-daily.timer apt-daily-upgrade.timer""",
+            )
+            no_starts.unlink()
+    return CACHE / name
 
 
 def bootable_root():
