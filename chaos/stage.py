@@ -19,7 +19,7 @@ import cgroups
 from case import configuration  # noqa: E402 (found by the line above)
 from etcd_site import EtcdSite  # noqa: E402
 from layout import DEFAULT, Layout, folder_of  # noqa: E402
-from machines import AT_REST, ROOT, Site, demo, only_late  # noqa: E402
+from machines import AT_REST, ROOT, Site, but_for_a_witness, demo, only_late  # noqa: E402
 from oracle import Log  # noqa: E402
 from pulse import Pulse  # noqa: E402
 from versions import VersionedMachine  # noqa: E402
@@ -255,6 +255,7 @@ class Stage:
             view = self.site[name].status()
             if view is None:
                 return self._lacks(f"{name} does not answer")
+            view = but_for_a_witness(view) if len(self.electors) == 2 else view
             # Groups that wait for the upgrade to be finalized are a problem, as they should be.
             problems = [each for each in view["problems"] if "upgrade finalize" not in str(each)]
             excused = only_late({**view, "problems": problems}) or (self.is_at_level_1() and not problems)

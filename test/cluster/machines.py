@@ -34,12 +34,21 @@ AT_REST = {"Master", "Slave", "Elector"}
 
 LATE_GUARDS = re.compile(r"guards.* late\b")
 
+TWO_ELECTORS = ("Both voters are needed", "Both electors are needed")
+
 
 def only_late(view):
     """Whether the guards' lateness explains the verdict, as it does for two minutes after a stall."""
     causes = [problem["text"] for problem in view["problems"]]
     late = any(LATE_GUARDS.search(cause) for cause in causes)
     return view["verdict"] == "DEGRADED" and late and all("guard" in cause for cause in causes)
+
+
+def but_for_a_witness(view):
+    """The view of a cluster of two electors as if it had a third; they are DEGRADED however well they are."""
+    others = [problem for problem in view["problems"] if not problem["text"].startswith(TWO_ELECTORS)]
+    alone = view["verdict"] == "DEGRADED" and view["problems"] and not others
+    return {**view, "problems": others, "verdict": "OK" if alone else view["verdict"]}
 
 
 class Machine(demo.Node):
@@ -169,13 +178,15 @@ class Site:
     def others(self, *names):
         return [machine for name, machine in self.machines.items() if name not in names]
 
-    def settled(self, among=None, late=not SLOW_TIER):
+    def settled(self, among=None, late=not SLOW_TIER, pair=False):
         """The master's name once all of these are at rest and agree that all is well and who leads.
 
         None until then. late: guards may have been late everywhere, which is told for one to two minutes.
+        pair: they are two electors.
         """
         machines = among or self.running()
         views = [machine.status() for machine in machines]
+        views = [but_for_a_witness(view) if view and pair else view for view in views]
         if None in views or not all(view["verdict"] == "OK" or (late and only_late(view)) for view in views):
             return None
         leaders = {view["leader"] for view in views}

@@ -150,7 +150,7 @@ class TwoClustersInOneGroupTest(GroupCase):
         self.site.start()
         for family in self.families:
             machines = [self.site[name] for name in family]
-            self.eventually(lambda m=machines: self.site.settled(m), f"{family} are well")
+            self.eventually(lambda m=machines: self.site.settled(m, pair=True), f"{family} are well")
             for machine in machines:
                 status = machine.status()
                 self.assertEqual(set(family), {node["name"] for node in status["nodes"]})
@@ -186,13 +186,13 @@ class NamesTest(ClusterCase):
                         "a says that it cannot resolve db-b")
         self.assertEqual(1, a.said().count("db-b cannot be resolved"))
         self.name_b("10.9.0.2")
-        self.eventually(self.site.settled, "a has found b")
+        self.eventually(lambda: self.site.settled(pair=True), "a has found b")
         self.assertNotIn("db-b", str(a.status()["problems"]))
         b.kill()
         self.site.network.readdress("b", "lan", "10.9.0.2/24", "10.9.0.22/24")
         self.name_b("10.9.0.22")
         b.start()
-        self.eventually(self.site.settled, "a has found b at its new address", seconds=90)
+        self.eventually(lambda: self.site.settled(pair=True), "a has found b at its new address", seconds=90)
 
 
 class TakenPortTest(GroupCase):

@@ -53,6 +53,12 @@ public record Assessment(Level level, List<Cause> causes) {
 
     record ElectorsMissing(int heard, int known) implements Cause {}
 
+    /** The quorum needs both of two electors, and at least one of them also runs services. */
+    record TwoElectors() implements Cause {}
+
+    /** The group has standbys, and the quorum would be lost with its master's machine. */
+    record QuorumNeedsMaster(GroupName group) implements Cause {}
+
     record DemotionUnconfirmed(GroupName group) implements Cause {}
 
     record AllGuardsLate() implements Cause {}
@@ -74,8 +80,16 @@ public record Assessment(Level level, List<Cause> causes) {
    * The electors as the observer counts them.
    *
    * @param founding the store does not exist yet
+   * @param voting the nodes that count for the quorum, of those that were ever heard
    */
-  public record Electors(int known, int heard, int needed, boolean founding, boolean hasLeader) {}
+  public record Electors(
+      int known, int heard, int needed, boolean founding, boolean hasLeader, Set<NodeId> voting) {
+
+    /** Whether the loss of any elector would end the quorum. */
+    boolean areAllNeeded() {
+      return known == needed;
+    }
+  }
 
   /**
    * What the observer knows.
@@ -143,6 +157,11 @@ public record Assessment(Level level, List<Cause> causes) {
         facts.heard().fresh(facts.now(), facts.patience()).stream()
             .filter(p -> p.card().runner())
             .toList();
+    if (electors.known() == 2
+        && electors.areAllNeeded()
+        && runners.stream().anyMatch(p -> electors.voting().contains(p.id()))) {
+      causes.add(new Cause.TwoElectors());
+    }
     if (!runners.isEmpty() && runners.stream().allMatch(p -> p.guards().late())) {
       causes.add(new Cause.AllGuardsLate());
     }
@@ -164,6 +183,11 @@ public record Assessment(Level level, List<Cause> causes) {
         SortedMap<NodeId, Fitness> standbys = standbys(group, facts);
         if (!standbys.isEmpty() && standbys.values().stream().noneMatch(Candidates::mayServe)) {
           causes.add(new Cause.NoStandby(group, standbys));
+        }
+        if (!standbys.isEmpty()
+            && electors.areAllNeeded()
+            && electors.voting().stream().anyMatch(state::isHeldBy)) {
+          causes.add(new Cause.QuorumNeedsMaster(group));
         }
         risks(group, facts).forEach(risk -> causes.add(new Cause.ReplicationRisk(group, risk)));
       }

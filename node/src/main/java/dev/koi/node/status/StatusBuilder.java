@@ -94,7 +94,8 @@ public final class StatusBuilder {
     GroupViews views = new GroupViews(cluster, phases, now);
     List<StatusView.Group> groups = names.stream().map(g -> views.status(g, !summary)).toList();
     NodeId leader = cluster.leader();
-    Assessment assessment = Assessment.of(facts(names, now));
+    Assessment.Facts facts = facts(names, now);
+    Assessment assessment = Assessment.of(facts);
     return Response.status(
         new StatusView(
             StatusView.VERSION,
@@ -105,7 +106,7 @@ public final class StatusBuilder {
             term(now),
             electors(now),
             cluster.agreed().maintenance(),
-            problems(assessment, names, now),
+            problems(assessment, facts),
             groups,
             nodes,
             cluster.agreed().level(),
@@ -124,7 +125,8 @@ public final class StatusBuilder {
     List<StatusView.Problem> found = new ArrayList<>();
     if (detailed) {
       found.addAll(problems.ofGroups(names, now));
-      found.addAll(withoutStandby(Assessment.of(facts(names, now))));
+      Assessment.Facts facts = facts(names, now);
+      found.addAll(withoutFailover(Assessment.of(facts), facts));
     }
     List<GroupsView.Entry> entries = new ArrayList<>();
     for (GroupName name : names) {
@@ -200,7 +202,8 @@ public final class StatusBuilder {
             electors.heard(),
             cluster.quorumSize(),
             !led && (cluster.foundingWait() != null || cluster.usesEtcd()),
-            led || at != null),
+            led || at != null,
+            voting()),
         groups,
         promoted,
         replaced,
@@ -221,19 +224,21 @@ public final class StatusBuilder {
     };
   }
 
-  private List<StatusView.Problem> problems(
-      Assessment assessment, SortedSet<GroupName> groups, Moment now) {
-    Set<StatusView.Problem> all = new LinkedHashSet<>(problems.list(health.ownFindings(now), groups, now));
-    all.addAll(withoutStandby(assessment));
+  private List<StatusView.Problem> problems(Assessment assessment, Assessment.Facts facts) {
+    Moment now = facts.now();
+    Set<StatusView.Problem> all =
+        new LinkedHashSet<>(problems.list(health.ownFindings(now), facts.groups(), now));
+    all.addAll(withoutFailover(assessment, facts));
     for (Peer peer : heard().fresh(now, patience())) {
       all.addAll(HealthProblems.of(peer.card().name().text(), healthOf(peer, now)));
     }
     return List.copyOf(all);
   }
 
-  private List<StatusView.Problem> withoutStandby(Assessment assessment) {
+  private List<StatusView.Problem> withoutFailover(Assessment assessment, Assessment.Facts facts) {
     List<StatusView.Problem> found = new ArrayList<>(HealthProblems.ofStandbys(assessment.causes(), cluster));
     found.addAll(ReplicaProblems.of(assessment.causes()));
+    found.addAll(QuorumProblems.of(assessment.causes(), facts.electors(), cluster));
     return found;
   }
 
@@ -242,6 +247,18 @@ public final class StatusBuilder {
       return health.health(now);
     }
     return peer.report() == null ? NodeHealth.NONE : peer.report().health();
+  }
+
+  private Set<NodeId> voting() {
+    List<NodeName> listed = self().configuration().cluster().electors();
+    Set<NodeId> voting = new TreeSet<>();
+    for (Peer peer : heard().electors()) {
+      boolean counts = listed.isEmpty() || listed.contains(peer.card().name());
+      if (cluster.storeMember() == null ? counts : StoreProblems.isVoter(peer, cluster)) {
+        voting.add(peer.id());
+      }
+    }
+    return voting;
   }
 
   /** Of a store its voters, or, while this node knows none, those whom the file lists. */

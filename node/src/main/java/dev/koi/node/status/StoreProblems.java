@@ -172,6 +172,16 @@ final class StoreProblems {
     }
   }
 
+  /** Whether the node votes in the store of which this node is a member. */
+  static boolean isVoter(Peer peer, ClusterView cluster) {
+    StoreMember ours = cluster.storeMember();
+    if (ours == null) {
+      return false;
+    }
+    MemberId id = peer.id().equals(cluster.self().id()) ? ours.id() : member(peer, ours);
+    return id != null && ours.raft().members().isVoter(id);
+  }
+
   /** How many voters there are, and how many are there as such; null while this node knows none. */
   static StatusView.@Nullable Electors voters(ClusterView cluster, Moment now) {
     StoreMember member = cluster.storeMember();

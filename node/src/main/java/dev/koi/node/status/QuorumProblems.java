@@ -1,0 +1,61 @@
+package dev.koi.node.status;
+
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.MemberId;
+import dev.koi.core.status.Assessment;
+import dev.koi.core.status.Assessment.Cause;
+import dev.koi.node.status.ClusterView.StoreMember;
+import dev.koi.wire.api.StatusView.Problem;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reports a quorum that would not survive the loss of one machine, and how to add a vote. */
+final class QuorumProblems {
+
+  private QuorumProblems() {}
+
+  static List<Problem> of(List<Cause> causes, Assessment.Electors electors, ClusterView cluster) {
+    if (causes.contains(new Cause.TwoElectors())) {
+      String who = cluster.self().configuration().cluster().hasStore() ? "voters" : "electors";
+      String text =
+          "Both " + who + " are needed: if either is lost, every master stops and none takes over";
+      return List.of(new Problem(text, null, null, advice(electors, cluster)));
+    }
+    List<GroupName> groups = new ArrayList<>();
+    for (Cause cause : causes) {
+      if (cause instanceof Cause.QuorumNeedsMaster(GroupName group)) {
+        groups.add(group);
+      }
+    }
+    if (groups.isEmpty()) {
+      return List.of();
+    }
+    String why =
+        electors.known() == 1
+            ? "its master is the only elector"
+            : "the quorum needs all " + electors.known() + " electors, and its master is one";
+    String text = "No failover of " + GroupNames.list(groups) + " is possible: " + why;
+    return List.of(new Problem(text, null, null, advice(electors, cluster)));
+  }
+
+  private static String advice(Assessment.Electors electors, ClusterView cluster) {
+    if (cluster.usesEtcd()) {
+      return "add a second elector: list it in cluster.electors on every node, and start it";
+    }
+    if (!cluster.self().configuration().cluster().hasStore()) {
+      return electors.known() > 2
+          ? "set cluster.quorum to " + (electors.known() / 2 + 1) + " everywhere"
+          : "run three electors with cluster.quorum 2; one may be a witness, a node with"
+              + " `runner false`";
+    }
+    StoreMember member = cluster.storeMember();
+    if (member != null && !member.raft().members().learners().isEmpty()) {
+      MemberId learner = member.raft().members().learners().iterator().next();
+      return "%s does not vote yet: once it runs, `koi member promote %s` gives it a vote"
+          .formatted(learner.name(), learner.name());
+    }
+    return (electors.known() == 1 ? "add two voters, of which one may be" : "add")
+        + " a witness: run `koi join-token` here, then `koi join TOKEN --witness` on another"
+        + " machine";
+  }
+}
