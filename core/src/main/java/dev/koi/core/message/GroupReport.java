@@ -116,6 +116,11 @@ public record GroupReport(
     return problems.stream().anyMatch(problem -> problem.impact() == impact);
   }
 
+  /** Whether it has a problem that is more than a notice. */
+  public boolean isImpaired() {
+    return problems.stream().anyMatch(problem -> problem.impact() != ServiceProblem.Impact.NOTICE);
+  }
+
   /** The same but for its age, and for which script runs just now and what it said. */
   @SuppressWarnings("ReferenceEquality") // a delta leaves the other groups' reports as they are
   public boolean decidesLike(GroupReport before) {

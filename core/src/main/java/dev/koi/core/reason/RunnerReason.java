@@ -92,7 +92,12 @@ public sealed interface RunnerReason extends Reason {
   record CleansUp(ServiceName service) implements RunnerReason {}
 
   /** The group failed and tries again later. */
-  record RecoversLater(Duration after, int attempt, int attempts) implements RunnerReason {}
+  record RecoversLater(Duration after, int attempt, int attempts) implements RunnerReason {
+
+    boolean isLimited() {
+      return attempts < Integer.MAX_VALUE;
+    }
+  }
 
   /** The group failed too often: only a person brings it back. */
   record FailedForGood(int attempts) implements RunnerReason {}

@@ -59,7 +59,7 @@ public final class RunnerWords {
           r.service() + " is demoted and stopped first: the previous run did not end cleanly";
       case RunnerReason.RecoversLater r ->
           "the group failed, and tries again in " + say(r.after())
-              + " (attempt " + r.attempt() + " of " + r.attempts() + ")";
+              + " (attempt " + r.attempt() + (r.isLimited() ? " of " + r.attempts() : "") + ")";
       case RunnerReason.FailedForGood r when r.attempts() == 0 ->
           "the group failed, and is not started here again until `koi recover`";
       case RunnerReason.FailedForGood r ->

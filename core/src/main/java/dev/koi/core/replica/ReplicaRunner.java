@@ -104,6 +104,11 @@ public final class ReplicaRunner {
     finish(slot.ended(launch, report), now);
   }
 
+  /** A script has reported other progress than before; it may be none of this runner's. */
+  public void progressed(long launch, String text, Moment now) {
+    slot.progressed(launch, text, now);
+  }
+
   /** A standby asks for the master's position. */
   public void requested(NodeId from, Message.PositionRequest request) {
     if (master != null && master.epoch().equals(request.epoch())) {
@@ -592,12 +597,21 @@ public final class ReplicaRunner {
     return failures.containsKey(ReplicaAction.FOLLOW) ? State.FOLLOW_FAILED : State.IDLE;
   }
 
-  /** The scripts whose last call failed. */
+  /** The scripts whose last call failed, and the progress of the one that runs. */
   public List<ServiceProblem> problems() {
     String advice = "see the log there and fix the cause; it is tried again by itself";
-    return failures.values().stream()
-        .map(text -> new ServiceProblem(ServiceProblem.Impact.DEGRADED, text, advice))
-        .toList();
+    List<ServiceProblem> all = new ArrayList<>();
+    for (String text : failures.values()) {
+      all.add(new ServiceProblem(ServiceProblem.Impact.DEGRADED, text, advice));
+    }
+    ReplicatedService service = at == null ? null : at.service();
+    ReplicaTask task = slot.task();
+    if (service != null && task != null && slot.progress() != null) {
+      String script = service.spec().name() + "/" + task.action().word();
+      String text = script + " is in progress: " + slot.progress();
+      all.add(new ServiceProblem(ServiceProblem.Impact.NOTICE, text, "wait"));
+    }
+    return all;
   }
 
   // Handover (SAFETY G7).

@@ -78,6 +78,7 @@ final class ScriptSlot {
   private @Nullable ReplicaTask task;
   private Signal signal = Signal.NONE;
   private boolean interrupted;
+  private @Nullable String progress;
   private Duration timeout = Duration.ZERO;
   private Moment deadline = Moment.ofNanos(0);
 
@@ -116,9 +117,24 @@ final class ScriptSlot {
     task = next;
     signal = Signal.NONE;
     interrupted = false;
+    progress = null;
     timeout = timeout(service, next.action());
     deadline = now.plus(timeout);
     out.accept(new ReplicaOutput.Launch(++id, service, next));
+  }
+
+  /** Restarts the time-out of a call that may have to recover or copy data. */
+  void progressed(long launch, String text, Moment now) {
+    boolean extensible = task instanceof ReplicaTask.Follow || task instanceof ReplicaTask.Final;
+    if (extensible && launch == id && signal == Signal.NONE) {
+      progress = text;
+      deadline = now.plus(timeout);
+    }
+  }
+
+  /** What the script that runs has last reported as its progress; null if nothing. */
+  @Nullable String progress() {
+    return task == null ? null : progress;
   }
 
   /**

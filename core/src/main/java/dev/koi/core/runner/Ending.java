@@ -17,7 +17,8 @@ public sealed interface Ending {
   /**
    * An ending and what was said before it.
    *
-   * @param lastLines the last lines of output, at most 5 of at most 200 characters
+   * @param lastLines the last lines of output, at most 5 of at most 200 characters, and among them
+   *     the longer ones of {@link ScriptLines#isFinding}
    */
   record Report(Ending ending, List<String> lastLines) {
 

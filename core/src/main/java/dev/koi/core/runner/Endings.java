@@ -1,6 +1,7 @@
 package dev.koi.core.runner;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.reason.RunnerReason;
 import dev.koi.core.reason.RunnerWords;
 import dev.koi.core.reason.ScriptOutcome;
@@ -30,7 +31,10 @@ final class Endings {
     return switch (said.phase()) {
       case Phase.Starting _ -> started(turn, said, end);
       case Phase.Asked asked -> StatusRule.answeredFromRest(turn, said, asked, end);
-      case Phase.Started _, Phase.Promoted _ -> StatusRule.answered(turn, said, end);
+      case Phase.Started _, Phase.Promoted _ -> {
+        List<ServiceProblem> reported = ScriptLines.findings(said.name(), report.lastLines());
+        yield StatusRule.answered(turn, said.with(said.findings().withReported(reported)), end);
+      }
       case Phase.Promoting _ -> promoted(turn, said, end);
       case Phase.Failing failing -> told(turn, said, failing, end);
       case Phase.Stopping stopping -> stopped(turn, said, stopping, end);
@@ -87,7 +91,7 @@ final class Endings {
     String last = null;
     String report = null;
     for (String line : lines) {
-      last = line.isBlank() ? last : line;
+      last = line.isBlank() || ScriptLines.isFinding(line) ? last : line;
       report = line.startsWith(REPORT) ? line.substring(REPORT.length()) : report;
     }
     return report == null ? last : report.replaceFirst("^[:= ]+", "").strip();
@@ -99,7 +103,8 @@ final class Endings {
 
   private static ServiceRun started(Turn turn, ServiceRun service, End end) {
     if (end.succeeded()) {
-      return service.with(new Phase.Started()).with(ServiceRun.Health.UNKNOWN);
+      Findings unasked = service.findings().withReported(List.of());
+      return service.with(new Phase.Started()).with(ServiceRun.Health.UNKNOWN).with(unasked);
     }
     return takeDown(fail(turn, service, end));
   }

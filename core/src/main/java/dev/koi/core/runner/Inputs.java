@@ -19,6 +19,7 @@ final class Inputs {
       case RunnerInput.Tick _ -> {}
       case RunnerInput.Found found -> found(turn, found.services());
       case RunnerInput.Ended ended -> ended(turn, ended);
+      case RunnerInput.Progressed progress -> progressed(turn, progress);
       case RunnerInput.Surveyed surveyed -> surveyed(turn, surveyed);
       case RunnerInput.Tree tree -> turn.inhabited = tree.inhabited();
       case RunnerInput.Clean _ -> clean(turn);
@@ -96,6 +97,16 @@ final class Inputs {
           Running running = service.running();
           return running != null && running.id() == ended.launchId()
               ? Endings.ended(turn, service, running, ended.report())
+              : service;
+        });
+  }
+
+  private static void progressed(Turn turn, RunnerInput.Progressed progress) {
+    turn.services.replaceAll(
+        (_, service) -> {
+          Running running = service.running();
+          return running != null && running.id() == progress.launchId() && running.mayProgress()
+              ? service.withRunning(running.progressed(turn.now)).withMessage(progress.text())
               : service;
         });
   }

@@ -23,6 +23,9 @@ public sealed interface RunnerInput {
   /** A script ended; its background children may live on. */
   record Ended(long launchId, Ending.Report report) implements RunnerInput {}
 
+  /** A script that runs has reported other progress than before. */
+  record Progressed(long launchId, String text) implements RunnerInput {}
+
   /** Which of the surveyed sessions still have a process. */
   record Surveyed(long ticket, Set<Long> alive) implements RunnerInput {
 

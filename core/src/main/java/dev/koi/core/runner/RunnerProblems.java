@@ -22,6 +22,12 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
   /** With a short interval, a check that is merely slow must not count as hung. */
   private static final Duration MIN_HUNG_AFTER = Duration.ofSeconds(3);
 
+  /** Any other script that runs this long without reporting progress is named. */
+  private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
+
+  /** One failed check is what {@code fall} is meant to pass over. */
+  private static final int FAILING_FROM = 2;
+
   public RunnerProblems {
     list = List.copyOf(list);
   }
@@ -35,24 +41,79 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
     Moment validUntil = null;
     for (ServiceRun service : state.services().values()) {
       Running running = service.running();
-      if (running != null
-          && running.action() == Action.STATUS
-          && running.fate() != Running.Fate.DROPPED) {
-        Moment hungAt = running.begun().plus(limit);
+      if (running != null && running.fate() != Running.Fate.DROPPED) {
+        boolean check = running.action() == Action.STATUS;
+        Moment hungAt = running.begun().plus(check ? limit : STALLED_AFTER);
         if (now.isBefore(hungAt)) {
-          validUntil = validUntil == null ? hungAt : validUntil.min(hungAt);
+          validUntil = earlier(validUntil, hungAt);
         } else {
-          problems.add(hung(service, running, limit));
+          problems.add(check ? hung(service, running, limit) : stalled(service, running));
         }
       }
+      Moment unstableUntil = service.findings().unstableUntil(now);
       if (service.backoff().isLooping() && service.failure() == null) {
         problems.add(looping(service));
+      } else if (unstableUntil != null && service.failure() == null) {
+        problems.add(unstable(service));
+        validUntil = earlier(validUntil, unstableUntil);
+      } else if (isUnpromotedOnMaster(state, service)) {
+        problems.add(unpromoted(service));
+      }
+      if (service.phase().isUp() && !(state.goal() instanceof Goal.Rest)) {
+        problems.addAll(service.findings().reported());
+        if (service.health().failures() >= FAILING_FROM) {
+          problems.add(failing(service));
+        }
       }
       if (service.spec().setup().pending() != null && service.promotion() != null) {
         problems.add(outdated(service));
       }
     }
     return new RunnerProblems(problems, validUntil);
+  }
+
+  private static Moment earlier(@Nullable Moment one, Moment other) {
+    return one == null ? other : one.min(other);
+  }
+
+  /** It joined late or is restarted in place, while the group as a whole counts as promoted. */
+  private static boolean isUnpromotedOnMaster(RunnerState state, ServiceRun service) {
+    return state.isMaster()
+        && state.goal() instanceof Goal.Master
+        && !service.gone()
+        && service.spec().setup().isRunnable()
+        && !(service.phase() instanceof Phase.Promoted);
+  }
+
+  private static ServiceProblem unpromoted(ServiceRun service) {
+    return new ServiceProblem(
+        Impact.DEGRADED,
+        service.name() + " is not promoted, although this node is the master",
+        "wait: it is promoted once it has started and its status passes; see the log there");
+  }
+
+  private static ServiceProblem stalled(ServiceRun service, Running running) {
+    return new ServiceProblem(
+        Impact.DEGRADED,
+        "%s/%s has been running for more than %s s without reporting progress"
+            .formatted(service.name(), running.action().word(), STALLED_AFTER.toSeconds()),
+        "wait, or see in the log there what it waits for; it is ended after %s s"
+            .formatted(running.given().toSeconds()));
+  }
+
+  private static ServiceProblem unstable(ServiceRun service) {
+    return new ServiceProblem(
+        Impact.DEGRADED,
+        service.name() + " is unstable: it keeps stopping, or leaving the master's role, by itself",
+        "see the log there and the service's own; this ends when it has run for a minute");
+  }
+
+  private static ServiceProblem failing(ServiceRun service) {
+    return new ServiceProblem(
+        Impact.DEGRADED,
+        service.name() + "/status keeps failing",
+        "see the log there; after %s failures in a row (`fall`) the service counts as failed"
+            .formatted(service.spec().options().fall()));
   }
 
   private static ServiceProblem hung(ServiceRun service, Running check, Duration limit) {

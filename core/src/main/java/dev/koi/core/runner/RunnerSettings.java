@@ -58,6 +58,9 @@ public record RunnerSettings(
    */
   public record Recovery(int attempts, Duration firstWait, int factor, Duration failcountReset) {
 
+    /** As {@code attempts}: a failure never becomes permanent. */
+    public static final int UNLIMITED = Integer.MAX_VALUE;
+
     /** Longer than this nobody waits: 8^120 seconds would outlive the machine. */
     private static final Duration LONGEST = Duration.ofDays(1);
 

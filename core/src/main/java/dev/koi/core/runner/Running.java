@@ -7,7 +7,8 @@ import java.time.Duration;
 /**
  * A script that runs.
  *
- * @param given how much time it has
+ * @param begun when it began, or last reported progress
+ * @param given how much time it has from then
  * @param next when the next means is taken: SIGTERM, then SIGKILL, then it is given up
  * @param killed it got its SIGKILL. It may live all the same: one that waits for a disk that hangs ends when
  *     the disk does not any more
@@ -42,6 +43,15 @@ record Running(
 
   Running killed(Fate doom, Moment givenUpAt) {
     return new Running(id, action, script, begun, given, givenUpAt, doom, true);
+  }
+
+  /** Only a start and a promote may have to recover data, for as long as that takes. */
+  boolean mayProgress() {
+    return fate == Fate.FREE && (action == Action.START || action == Action.PROMOTE);
+  }
+
+  Running progressed(Moment now) {
+    return begun(id, action, script, now, given);
   }
 
   Running bounded(Moment bound) {

@@ -32,7 +32,8 @@ record ServiceRun(
     Set<Long> sessions,
     @Nullable Pruning pruning,
     @Nullable String message,
-    StartBackoff backoff) {
+    StartBackoff backoff,
+    Findings findings) {
 
   ServiceRun {
     sessions = Collections.unmodifiableSet(new TreeSet<>(sessions));
@@ -68,7 +69,7 @@ record ServiceRun(
   static ServiceRun found(ServiceSpec spec) {
     return new ServiceRun(
         spec, false, new Phase.Stopped(), null, null, null, Health.UNKNOWN, Set.of(), null, null,
-        StartBackoff.NONE);
+        StartBackoff.NONE, Findings.NONE);
   }
 
   ServiceName name() {
@@ -121,48 +122,62 @@ record ServiceRun(
 
   ServiceRun with(ServiceSpec nextSpec, boolean nextGone) {
     return new ServiceRun(
-        nextSpec, nextGone, phase, running, promotion, failure, health, sessions, pruning, message, backoff);
+        nextSpec, nextGone, phase, running, promotion, failure, health, sessions, pruning, message, backoff,
+        findings);
   }
 
   ServiceRun with(Phase next) {
     return new ServiceRun(
-        spec, gone, next, running, promotion, failure, health, sessions, pruning, message, backoff);
+        spec, gone, next, running, promotion, failure, health, sessions, pruning, message, backoff,
+        findings);
   }
 
   ServiceRun with(Health next) {
     return new ServiceRun(
-        spec, gone, phase, running, promotion, failure, next, sessions, pruning, message, backoff);
+        spec, gone, phase, running, promotion, failure, next, sessions, pruning, message, backoff,
+        findings);
   }
 
   ServiceRun with(StartBackoff next) {
     return next.equals(backoff)
         ? this
         : new ServiceRun(
-            spec, gone, phase, running, promotion, failure, health, sessions, pruning, message, next);
+            spec, gone, phase, running, promotion, failure, health, sessions, pruning, message, next,
+            findings);
+  }
+
+  ServiceRun with(Findings next) {
+    return new ServiceRun(
+        spec, gone, phase, running, promotion, failure, health, sessions, pruning, message, backoff, next);
   }
 
   ServiceRun withRunning(@Nullable Running next) {
     return new ServiceRun(
-        spec, gone, phase, next, promotion, failure, health, sessions, pruning, message, backoff);
+        spec, gone, phase, next, promotion, failure, health, sessions, pruning, message, backoff,
+        findings);
   }
 
   ServiceRun withPromotion(@Nullable Promotion next) {
     return new ServiceRun(
-        spec, gone, phase, running, next, failure, health, sessions, pruning, message, backoff);
+        spec, gone, phase, running, next, failure, health, sessions, pruning, message, backoff,
+        findings);
   }
 
   ServiceRun withFailure(@Nullable Failure next) {
     return new ServiceRun(
-        spec, gone, phase, running, promotion, next, health, sessions, pruning, message, backoff);
+        spec, gone, phase, running, promotion, next, health, sessions, pruning, message, backoff,
+        findings);
   }
 
   ServiceRun withSessions(Set<Long> next, @Nullable Pruning nextPruning) {
     return new ServiceRun(
-        spec, gone, phase, running, promotion, failure, health, next, nextPruning, message, backoff);
+        spec, gone, phase, running, promotion, failure, health, next, nextPruning, message, backoff,
+        findings);
   }
 
   ServiceRun withMessage(@Nullable String next) {
     return new ServiceRun(
-        spec, gone, phase, running, promotion, failure, health, sessions, pruning, next, backoff);
+        spec, gone, phase, running, promotion, failure, health, sessions, pruning, next, backoff,
+        findings);
   }
 }

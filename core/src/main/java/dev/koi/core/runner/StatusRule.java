@@ -2,6 +2,7 @@ package dev.koi.core.runner;
 
 import dev.koi.core.reason.RunnerReason;
 import dev.koi.core.time.Moment;
+import java.time.Duration;
 
 /** What the exit code of a status means: 90 to 93 are the truth, whatever was recorded. */
 final class StatusRule {
@@ -21,11 +22,16 @@ final class StatusRule {
       case SLAVE -> slave(turn, service);
       case STOPPED -> {
         turn.say(new RunnerReason.StoppedByItself(service.name()));
-        yield service.with(ServiceRun.Health.UNKNOWN).with(new Phase.Stopped());
+        yield interrupted(turn, service).with(ServiceRun.Health.UNKNOWN).with(new Phase.Stopped());
       }
       case LIVE -> live(turn, service);
       default -> failed(turn, service, end);
     };
+  }
+
+  private static ServiceRun interrupted(Turn turn, ServiceRun service) {
+    Duration interval = service.spec().statusInterval(turn.settings);
+    return service.with(service.findings().interrupted(turn.now, interval));
   }
 
   private static ServiceRun failed(Turn turn, ServiceRun service, Endings.End end) {
@@ -83,7 +89,7 @@ final class StatusRule {
     ServiceRun ready = passed(turn, service);
     if (service.phase() instanceof Phase.Promoted) {
       turn.say(new RunnerReason.SlaveThoughPromoted(service.name()));
-      return ready.with(new Phase.Started());
+      return interrupted(turn, ready).with(new Phase.Started());
     }
     return ready;
   }

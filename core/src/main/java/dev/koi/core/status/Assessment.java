@@ -231,7 +231,7 @@ public record Assessment(Level level, List<Cause> causes) {
     return group.state() != NodeState.FAILED
         && !group.cleaning()
         && !unconfirmed
-        && group.problems().isEmpty();
+        && !group.isImpaired();
   }
 
   /**

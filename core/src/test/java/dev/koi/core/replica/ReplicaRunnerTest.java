@@ -129,6 +129,24 @@ class ReplicaRunnerTest {
   }
 
   @Test
+  void aFinalCallThatProgressesIsNotEndedByItsTimeOut() {
+    vacant(1);
+    long id = requireNonNull(running).id();
+    for (int segment = 0; segment < 5; segment++) {
+      now = now.plus(Duration.ofSeconds(9));
+      runner.progressed(id, "segment " + segment, now);
+      step();
+    }
+    assertThat(outputs).doesNotContain(new ReplicaOutput.Terminate(id));
+    assertThat(runner.problems().getFirst().text())
+        .isEqualTo("db/position is in progress: segment 4");
+
+    assertThat(awaitWake()).isEqualTo(Duration.ofSeconds(10));
+
+    assertThat(outputs).contains(new ReplicaOutput.Terminate(id));
+  }
+
+  @Test
   void aFailedFollowIsRetriedWithBackOff() {
     granted(2, B, 100, 1);
     List<Long> waits = new ArrayList<>();

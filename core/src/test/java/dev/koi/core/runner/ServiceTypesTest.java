@@ -10,6 +10,7 @@ import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -171,6 +172,21 @@ class ServiceTypesTest {
     go(MASTER);
     assertThat(launch().environment()).containsEntry("KOI_VIP_PROBE_MS", "6");
     assertThat(end(0)).isEqualTo("vip promote 192.0.2.1");
+  }
+
+  @Test
+  void checksThatKeepFailingAreAProblemBeforeFallIsReached() {
+    find(spec(checked(5, 1), Action.STATUS));
+    end(0);
+    List<Integer> problems = new ArrayList<>();
+    for (int code : new int[] {1, 1, 0}) {
+      stage.millis += Stage.SETTINGS.statusInterval().toMillis();
+      stage.step(new RunnerInput.Tick());
+      end(code);
+      problems.add(RunnerProblems.of(stage.state, Stage.SETTINGS, "a", stage.now()).list().size());
+    }
+
+    assertThat(problems).containsExactly(0, 1, 0);
   }
 
   private static ServiceOptions options(ServiceType type, @Nullable ServiceRole role) {

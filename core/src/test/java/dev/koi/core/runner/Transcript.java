@@ -1,6 +1,7 @@
 package dev.koi.core.runner;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.reason.RunnerReason;
@@ -12,6 +13,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -24,6 +26,8 @@ import java.util.TreeSet;
  *   goal up | up urgent 800 | down | master 7 | master 7 wait | cut 400
  *   ok db start            the script ends with 0
  *   end db status 90 text  it ends with another code and says something
+ *   end db status 90 a | b  two lines
+ *   progress db start text  it reports progress
  *   end db stop signal 9 | notbegun
  *   alive db promote       the surveys that wait are answered: processes of these live
  *   tree inhabited | empty whether somebody may live in the tree of promote
@@ -72,6 +76,7 @@ final class Transcript {
         step(new RunnerInput.Tick());
       }
       case "ok", "end" -> ended(words[0], rest.split(" ", 4));
+      case "progress" -> progressed(rest.split(" ", 3));
       case "alive" -> surveyed(rest);
       case "tree" -> step(new RunnerInput.Tree(rest.equals("inhabited")));
       case "clean" -> step(new RunnerInput.Clean());
@@ -140,8 +145,13 @@ final class Transcript {
           default -> new Ending.Exited(Integer.parseInt(how));
         };
     boolean said = words.length > 3 && ending instanceof Ending.Exited;
-    List<String> output = said ? List.of(words[3]) : List.of();
+    List<String> output = said ? List.of(words[3].split(" \\| ", -1)) : List.of();
     step(new RunnerInput.Ended(launch.id(), new Ending.Report(ending, output)));
+  }
+
+  private void progressed(String[] words) {
+    Action action = Action.valueOf(words[1].toUpperCase(Locale.ROOT));
+    step(new RunnerInput.Progressed(Objects.requireNonNull(stage.running(words[0], action)).id(), words[2]));
   }
 
   private void surveyed(String rest) {
@@ -192,7 +202,12 @@ final class Transcript {
     }
     RunnerProblems.of(state, Stage.SETTINGS, "a", stage.now())
         .list()
-        .forEach(problem -> lines.add("  ! " + problem.text() + " -- " + problem.advice()));
+        .forEach(problem -> lines.add(say(problem)));
+  }
+
+  private static String say(ServiceProblem problem) {
+    String mark = problem.impact() == ServiceProblem.Impact.NOTICE ? "  notice: " : "  ! ";
+    return mark + problem.text() + " -- " + problem.advice();
   }
 
   private void step(RunnerInput input) {

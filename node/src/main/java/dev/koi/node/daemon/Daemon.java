@@ -462,6 +462,7 @@ public final class Daemon implements Handler {
           fences.ended(e, now);
         }
       }
+      case Event.Progressed p -> runner.progressed(p, now);
       case Event.Surveyed s -> runner.surveyed(s, now);
       case Event.Guarded g -> {
         watchmen.word(g.word());
@@ -522,6 +523,7 @@ public final class Daemon implements Handler {
   /** Whether it only marks a worker for evaluation. No lease is renewed before that evaluation. */
   private static boolean isOfWorker(Event event) {
     return event instanceof Event.Ended
+        || event instanceof Event.Progressed
         || event instanceof Event.Guarded
         || event instanceof Event.Surveyed
         || event instanceof Event.Left

@@ -38,6 +38,9 @@ public sealed interface Event {
   /** A script ended; its background children may go on. */
   record Ended(long launch, Ending.Report report) implements Event {}
 
+  /** A script that runs has reported other progress than before. */
+  record Progressed(long launch, String text) implements Event {}
+
   /** Which of the surveyed scripts' sessions still have a process. */
   record Surveyed(long ticket, Set<Long> alive) implements Event {
 

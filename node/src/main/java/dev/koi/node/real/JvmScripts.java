@@ -155,6 +155,8 @@ public final class JvmScripts implements Scripts, AutoCloseable {
 
   private void read(Launch launch, Process cat, AtomicReference<byte[]> last) {
     ScriptLog.Output lines = scriptLog.open(launch.label());
+    ProgressReader progress =
+        new ProgressReader(text -> inbox.accept(new Event.Progressed(launch.id(), text)), System::nanoTime);
     byte[] chunk = new byte[CHUNK_BYTES];
     byte[] tail = new byte[0];
     long reads = 0;
@@ -164,6 +166,7 @@ public final class JvmScripts implements Scripts, AutoCloseable {
         tail = tailOf(tail, bytes);
         last.set(tail);
         lines.add(bytes);
+        progress.add(bytes);
         if (++reads > UNPACED_READS) {
           Thread.sleep(READ_PAUSE);
         }

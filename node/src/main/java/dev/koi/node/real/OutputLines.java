@@ -1,5 +1,6 @@
 package dev.koi.node.real;
 
+import dev.koi.core.runner.ScriptLines;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ final class OutputLines {
 
   static final int REPORTED_LINES = 5;
   private static final int REPORTED_CHARACTERS = 200;
+  private static final int FINDING_CHARACTERS = 320;
 
   /** A longer line is broken: a script that never says a line's end must not fill the heap. */
   private static final int MOST_BYTES = 4096;
@@ -52,7 +54,8 @@ final class OutputLines {
   }
 
   /**
-   * The last lines for people, each cut to 200 characters.
+   * The last lines for people, each cut to 200 characters. Problems and their advice do not count among
+   * them and are all kept; progress is left out, since it says nothing about how a script ended.
    *
    * @param begun the first line may lack its beginning
    */
@@ -69,21 +72,31 @@ final class OutputLines {
     if (lines.getLast().isEmpty()) {
       lines.removeLast();
     }
-    return lines.subList(Math.max(0, lines.size() - REPORTED_LINES), lines.size()).stream()
-        .map(OutputLines::clean)
-        .map(OutputLines::cut)
-        .toList();
+    List<String> kept = new ArrayList<>();
+    int ordinary = 0;
+    for (String line : lines.reversed()) {
+      if (ScriptLines.isFinding(line)) {
+        kept.add(cut(clean(line), FINDING_CHARACTERS));
+      } else if (ScriptLines.text(ScriptLines.PROGRESS, line) == null && ordinary++ < REPORTED_LINES) {
+        kept.add(cut(clean(line)));
+      }
+    }
+    return List.copyOf(kept.reversed());
   }
 
   static String cut(String line) {
-    if (line.length() <= REPORTED_CHARACTERS) {
+    return cut(line, REPORTED_CHARACTERS);
+  }
+
+  private static String cut(String line, int characters) {
+    if (line.length() <= characters) {
       return line;
     }
-    int end = REPORTED_CHARACTERS - 1;
+    int end = characters - 1;
     return line.substring(0, Character.isHighSurrogate(line.charAt(end - 1)) ? end - 1 : end) + "…";
   }
 
-  private static String clean(String line) {
+  static String clean(String line) {
     String content = line.endsWith("\r") ? line.substring(0, line.length() - 1) : line;
     if (content.chars().noneMatch(OutputLines::isUnfit)) {
       return content;

@@ -49,6 +49,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
   private static final class Launched {
     final String label;
     final ScriptLog.Output lines;
+    final ProgressReader progress;
 
     /** 0: not known to have begun. */
     int session;
@@ -58,9 +59,15 @@ public final class RealScripts implements Scripts, AutoCloseable {
     /** Its launcher died before it told whether it began: a survey must never find it gone. */
     boolean untraceable;
 
-    Launched(String label, ScriptLog.Output lines) {
+    Launched(String label, ScriptLog.Output lines, ProgressReader progress) {
       this.label = label;
       this.lines = lines;
+      this.progress = progress;
+    }
+
+    void output(byte[] bytes) {
+      lines.add(bytes);
+      progress.add(bytes);
     }
   }
 
@@ -162,7 +169,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
       notBegun(launch.id(), String.valueOf(e.getMessage()));
       return;
     }
-    launched.put(launch.id(), new Launched(launch.label(), scriptLog.open(launch.label())));
+    launched.put(launch.id(), track(launch.id(), launch.label()));
     launcher.send(launch.reserved() ? frame.reserved() : frame);
   }
 
@@ -224,7 +231,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
 
   @Override
   public synchronized void adopt(long id, Session session) {
-    Launched kept = new Launched(session.label(), scriptLog.open(session.label()));
+    Launched kept = track(id, session.label());
     kept.session = session.number();
     kept.running = false;
     launched.put(id, kept);
@@ -256,6 +263,12 @@ public final class RealScripts implements Scripts, AutoCloseable {
     }
   }
 
+  private Launched track(long id, String label) {
+    ProgressReader progress =
+        new ProgressReader(text -> inbox.accept(new Event.Progressed(id, text)), System::nanoTime);
+    return new Launched(label, scriptLog.open(label), progress);
+  }
+
   private void notBegun(long id, String why) {
     inbox.accept(new Event.Ended(id, new Ending.Report(new Ending.NotBegun(why), List.of())));
   }
@@ -264,7 +277,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
   private void heard(Report report) {
     switch (report) {
       case Report.Begun(long id, int session) -> begun(id, session);
-      case Report.Output(long id, byte[] bytes) -> withLaunch(id, l -> l.lines.add(bytes));
+      case Report.Output(long id, byte[] bytes) -> withLaunch(id, l -> l.output(bytes));
       case Report.Dropped(long id, long bytes) -> withLaunch(id, l -> l.lines.dropped(bytes));
       case Report.Exited(long id, int code, byte[] tail) -> ended(id, new Ending.Exited(code), tail);
       case Report.Signalled(long id, int signal, byte[] tail) ->

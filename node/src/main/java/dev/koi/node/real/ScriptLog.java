@@ -1,5 +1,6 @@
 package dev.koi.node.real;
 
+import dev.koi.core.runner.ScriptLines;
 import dev.koi.node.port.Scripts;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ final class ScriptLog {
   static final int BURST_BYTES = 128 * 1024;
   static final int BYTES_PER_SECOND = 2 * 1024;
   static final Duration PAUSE = Duration.ofSeconds(10);
+  static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(30);
   static final Duration FORGOTTEN_AFTER = Duration.ofHours(1);
 
   /** What time, level and label add to a line. */
@@ -29,6 +31,7 @@ final class ScriptLog {
     long fullAt;
 
     long usedAt;
+    long progressDueAt;
     boolean paused;
     long resumeAt;
     long skippedBytes;
@@ -36,6 +39,7 @@ final class ScriptLog {
 
     Bucket(long now) {
       fullAt = now;
+      progressDueAt = now;
     }
   }
 
@@ -103,6 +107,15 @@ final class ScriptLog {
         return;
       }
       bucket.lastReport = line;
+    }
+    if (label.endsWith(" status") && ScriptLines.isFinding(line)) {
+      return; // logged once, when it enters the node's report
+    }
+    if (ScriptLines.text(ScriptLines.PROGRESS, line) != null) {
+      if (now - bucket.progressDueAt < 0) {
+        return;
+      }
+      bucket.progressDueAt = now + PROGRESS_INTERVAL.toNanos();
     }
     long debt = Math.max(0, bucket.fullAt - now) + (line.length() + LINE_OVERHEAD) * NANOS_PER_BYTE;
     if (debt <= BURST_BYTES * NANOS_PER_BYTE) {

@@ -534,6 +534,14 @@ public final class GroupSupervisor {
     return true;
   }
 
+  public void progressed(Event.Progressed progress, Moment now) {
+    if (WorkerScripts.isOfWorker(progress.launch())) {
+      long launch = WorkerScripts.local(progress.launch());
+      deliver(
+          ownerOf(progress.launch()), worker -> worker.progressed(launch, progress.text(), now));
+    }
+  }
+
   public void surveyed(Event.Surveyed answer, Moment now) {
     Set<Long> alive = new TreeSet<>();
     answer.alive().forEach(id -> alive.add(WorkerScripts.local(id)));

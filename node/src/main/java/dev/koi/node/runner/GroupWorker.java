@@ -388,6 +388,11 @@ final class GroupWorker {
     }
   }
 
+  void progressed(long launch, String text, Moment now) {
+    replica().progressed(launch, text, now);
+    feed(new RunnerInput.Progressed(launch, text), now);
+  }
+
   void surveyed(long ticket, Set<Long> alive, Moment now) {
     feed(new RunnerInput.Surveyed(ticket, alive), now);
   }

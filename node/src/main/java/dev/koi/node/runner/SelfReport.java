@@ -134,7 +134,8 @@ final class SelfReport {
   /** What blocks a failover is in the log already, with the reasons of the runner. */
   private void update(RunnerProblems next) {
     for (ServiceProblem problem : next.list()) {
-      if (problem.impact() == ServiceProblem.Impact.DEGRADED && !scriptProblems.list().contains(problem)) {
+      boolean logged = problem.impact() == ServiceProblem.Impact.BLOCKS_FAILOVER;
+      if (!logged && !scriptProblems.list().contains(problem)) {
         diary.warn(problem.text());
       }
     }

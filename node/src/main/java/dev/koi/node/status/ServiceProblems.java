@@ -165,8 +165,8 @@ final class ServiceProblems {
           ProblemList.problem(
               GroupNames.prefix(group.group()) + service.name() + " failed" + message,
               node,
-              "fix the cause, then run 'koi recover " + node + GroupNames.option(group.group())
-                  + "': koi retries only service.auto_recover times"));
+              "fix the cause; koi retries by itself unless service.auto_recover limits that, or at once with"
+                  + " 'koi recover " + node + GroupNames.option(group.group()) + "'"));
     } else if (group.held() != null && service.action() == Action.DEMOTE) {
       problems.add(
           ProblemList.problem(

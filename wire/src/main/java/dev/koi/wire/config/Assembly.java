@@ -4,10 +4,12 @@ import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.runner.RunnerSettings;
 import dev.koi.wire.config.Configuration.Endpoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -112,7 +114,8 @@ final class Assembly {
         values.get(ServiceSettings.PROMOTE_TIMEOUT),
         values.get(ServiceSettings.DEMOTE_TIMEOUT),
         values.get(ServiceSettings.FAILED_TIMEOUT),
-        values.get(ServiceSettings.AUTO_RECOVER),
+        Objects.requireNonNullElse(
+            values.find(ServiceSettings.AUTO_RECOVER), RunnerSettings.Recovery.UNLIMITED),
         waitFactor());
   }
 

@@ -42,10 +42,10 @@ final class ServiceSettings {
   static final Setting<Duration> FAILED_TIMEOUT = timeout("failed", "20s");
 
   static final Setting<Integer> AUTO_RECOVER =
-      Setting.of(
+      Setting.optional(
           "service.auto_recover",
           new Kind.Whole(0, Integer.MAX_VALUE),
-          "120",
+          "no limit",
           "Attempts before a failure is permanent, that is, until `koi recover`; 0: none.")
           .inPlace();
 

@@ -268,10 +268,19 @@ final class Reader {
         p.hasSinceFailureNanos() ? Fields.duration(p.getSinceFailureNanos()) : null,
         p.getServicesList().stream().map(Reader::service).toList(),
         p.getFailuresList().stream().map(Reader::note).toList(),
-        p.getProblemsList().stream().map(Reader::problem).toList(),
+        problems(p),
         new GroupDigests(p.getSettingsDigest(), p.getScriptsDigest()),
         p.hasReplica() ? ReplicationFields.report(p.getReplica()) : null,
         p.getResourcesList());
+  }
+
+  private static List<ServiceProblem> problems(Proto.GroupReport p) {
+    List<ServiceProblem> all = new ArrayList<>();
+    p.getProblemsList().forEach(problem -> all.add(problem(problem)));
+    for (Proto.ServiceProblem notice : p.getNoticesList()) {
+      all.add(new ServiceProblem(ServiceProblem.Impact.NOTICE, notice.getText(), notice.getAdvice()));
+    }
+    return all;
   }
 
   private static ServiceProblem problem(Proto.ServiceProblem p) {

@@ -320,7 +320,13 @@ final class Writer {
     for (ServiceReport service : group.services()) {
       b.addServices(service(service));
     }
-    group.problems().forEach(problem -> b.addProblems(problem(problem)));
+    for (ServiceProblem problem : group.problems()) {
+      if (problem.impact() == ServiceProblem.Impact.NOTICE) {
+        b.addNotices(problem(problem));
+      } else {
+        b.addProblems(problem(problem));
+      }
+    }
     if (group.replica() != null) {
       b.setReplica(ReplicationFields.report(group.replica()));
     }

@@ -1,6 +1,7 @@
 package dev.koi.wire.doctor;
 
 import dev.koi.core.lease.Timing;
+import dev.koi.core.runner.RunnerSettings;
 import dev.koi.wire.api.NodeFacts.Item;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.Durations;
@@ -65,7 +66,8 @@ public final class SharedSettings {
     add("default", "service.promote_timeout", service.promoteTimeout());
     add("default", "service.demote_timeout", service.demoteTimeout());
     add("default", "service.failed_timeout", service.failedTimeout());
-    add("default", "service.auto_recover", service.autoRecover());
+    boolean limited = service.autoRecover() != RunnerSettings.Recovery.UNLIMITED;
+    add("default", "service.auto_recover", limited ? service.autoRecover() : "no limit");
   }
 
   private void lease(String group, String prefix, Timing lease) {

@@ -31,6 +31,7 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.raft.Bytes;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -223,7 +224,10 @@ final class MessageArbitraries {
                     since,
                     all,
                     failures,
-                    all.stream().map(MessageArbitraries::problemOf).toList()));
+                    all.stream()
+                        .map(MessageArbitraries::problemOf)
+                        .sorted(Comparator.comparing(ServiceProblem::impact).reversed())
+                        .toList()));
   }
 
   /** Derived from a service, since {@code combine} takes no ninth argument. */
@@ -232,6 +236,8 @@ final class MessageArbitraries {
         service.failed()
             ? ServiceProblem.Impact.BLOCKS_FAILOVER
             : service.action() == null ? ServiceProblem.Impact.CANNOT_DEMOTE : ServiceProblem.Impact.DEGRADED;
-    return new ServiceProblem(impact, service.name().text(), String.valueOf(service.message()));
+    return service.message() == null
+        ? new ServiceProblem(ServiceProblem.Impact.NOTICE, service.name().text(), "")
+        : new ServiceProblem(impact, service.name().text(), service.message());
   }
 }

@@ -1,0 +1,48 @@
+package dev.koi.core.runner;
+
+import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the checks of a service have found, apart from its state.
+ *
+ * @param reported what its last status printed
+ * @param interruptions how often in a row it was found stopped, or no longer master, soon after the
+ *     time before
+ * @param stableAt when these are forgotten unless another follows; null if there was none
+ */
+record Findings(List<ServiceProblem> reported, int interruptions, @Nullable Moment stableAt) {
+
+  static final Findings NONE = new Findings(List.of(), 0, null);
+
+  /** A single crash that a restart has cured is no lasting problem. */
+  private static final int UNSTABLE_FROM = 3;
+
+  private static final Duration MIN_STABLE_AFTER = Duration.ofSeconds(60);
+  private static final int STABLE_AFTER_INTERVALS = 3;
+
+  Findings {
+    reported = List.copyOf(reported);
+  }
+
+  Findings withReported(List<ServiceProblem> next) {
+    return next.equals(reported) ? this : new Findings(next, interruptions, stableAt);
+  }
+
+  /** The service has stopped, or left the master's role, without an order. */
+  Findings interrupted(Moment now, Duration statusInterval) {
+    Duration intervals = statusInterval.multipliedBy(STABLE_AFTER_INTERVALS);
+    Duration window = intervals.compareTo(MIN_STABLE_AFTER) > 0 ? intervals : MIN_STABLE_AFTER;
+    int earlier = stableAt != null && now.isBefore(stableAt) ? interruptions : 0;
+    return new Findings(reported, Math.min(earlier + 1, UNSTABLE_FROM), now.plus(window));
+  }
+
+  /** Until when it counts as unstable; null if it does not. */
+  @Nullable Moment unstableUntil(Moment now) {
+    boolean unstable = interruptions >= UNSTABLE_FROM && stableAt != null && now.isBefore(stableAt);
+    return unstable ? stableAt : null;
+  }
+}
