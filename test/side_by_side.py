@@ -19,6 +19,7 @@ import time
 from collections import Counter
 from pathlib import Path
 
+import parts
 import tiers
 
 RUN_MODULE = Path(__file__).resolve().with_name("run_module.py")
@@ -139,6 +140,7 @@ def interrupted(number, _frame):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--slow", action="store_true", help="run the slow tier instead of the quick one")
+    parser.add_argument("--part", choices=parts.NAMES, help="only the modules of this part")
     parser.add_argument("--jobs", type=int, help="how many modules run at once")
     parser.add_argument("--timeout", type=float, help="seconds after which a module is ended and fails")
     parser.add_argument("paths", nargs="+", type=Path, metavar="PATH", help="a folder of modules, or one")
@@ -148,6 +150,7 @@ def main():
         if not path.exists():
             parser.error(f"{path} does not exist")
         files.update([*path.glob("test_*.py"), *path.glob("slow_*.py")] if path.is_dir() else [path])
+    files = {file for file in files if options.part in (None, parts.part_of(file))}
     for ending in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT):
         # SIGINT too: it is ignored where a shell began us in the background, and tests would inherit that.
         signal.signal(ending, interrupted)

@@ -7,6 +7,8 @@ import textwrap
 import unittest
 from pathlib import Path
 
+import parts
+
 RUNNER = Path(__file__).resolve().parents[1] / "side_by_side.py"
 IMPORTS = "import os, signal, unittest\nfrom tiers import also_quick, slow\n"
 
@@ -73,6 +75,17 @@ class RunnerTest(unittest.TestCase):
         ):
             code, lines = self.summary(*options)
             self.assertEqual((0, [f"SKIPPED: f/test_{name}: ran" for name in names]), (code, lines[:-1]))
+
+    def test_the_parts_of_bin_test_run_each_slow_module_once(self):
+        test = 'class T(unittest.TestCase):\n  def test_it(self): self.skipTest("ran")\n'
+        self.module("slow_redis", test)
+        self.module("slow_unknown", test)
+        self.module("test_unknown", "ALONE = True\n" + test)
+        for part, module in (("redis", "slow_redis"), ("daemon", "slow_unknown"), ("timing", "test_unknown")):
+            _, lines = self.summary("--slow", "--part", part)
+            self.assertEqual([f"SKIPPED: f/{module}.T.test_it: ran"], lines[:-1])
+        listed = subprocess.check_output([RUNNER.parents[1] / "bin/test", "--parts"], text=True).split()
+        self.assertLessEqual(set(parts.NAMES), set(listed))
 
     def test_a_module_that_hangs_is_ended_and_fails(self):
         self.module("test_a", "class T(unittest.TestCase):\n  def test_hangs(self): signal.pause()")
