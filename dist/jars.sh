@@ -1,10 +1,13 @@
 # shellcheck shell=sh
 # The jars that Maven built and resolved; sourced by bin/build and bin/package, in the checkout's root.
 
+# The version in the names of our jars. A checkout's target folders may still hold those of earlier ones.
+pom_version() { sed -n 's|^  <version>\(.*\)</version>$|\1|p' pom.xml; }
+
 # jars_of MODULES: what these modules need at run time, one a line, each module's own jar first.
 jars_of() {
   for jars_module in $1; do
-    ls "$PWD/$jars_module/target/$jars_module"-[0-9]*.jar
+    ls "$PWD/$jars_module/target/$jars_module-$(pom_version).jar"
     tr ':' '\n' <"$jars_module/target/classpath"
     echo
   done | awk 'NF && !seen[$0]++'
