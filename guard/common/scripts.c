@@ -2,6 +2,7 @@
 #include "scripts.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdatomic.h>
@@ -11,6 +12,7 @@
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
+#include <time.h>
 
 #include "census.h"
 #include "frames.h"
@@ -97,6 +99,19 @@ void sit(const struct seat *s, struct failure *failure) {
   step(errno == 0 ? 0 : -1, held, failure);
 }
 
+/* `koi service refresh` locks a service's stamp while it replaces the files, so that no script starts with
+   some of either release (ScriptPause.java). That takes milliseconds; one that hangs is given a second. */
+static void await_refresh(void) {
+  int stamp = open(".template", O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+  if (stamp < 0) return;
+  for (int tries = 0; tries < 200; tries++) {
+    struct flock lock = {.l_type = F_RDLCK, .l_whence = SEEK_SET};
+    if (fcntl(stamp, F_GETLK, &lock) != 0 || lock.l_type == F_UNLCK) break;
+    nanosleep(&(struct timespec){.tv_nsec = 5000000}, NULL);
+  }
+  close(stamp);
+}
+
 _Noreturn void become(const struct order *order, int output, const struct seat *seat,
     struct failure *failure) {
   step(setsid(), "make its own session", failure);
@@ -113,6 +128,7 @@ _Noreturn void become(const struct order *order, int output, const struct seat *
   sigemptyset(&none);
   step(sigprocmask(SIG_SETMASK, &none, NULL), "unblock signals", failure);
   step(chdir(order->folder), "enter its folder", failure);
+  if (me < 0) await_refresh(); /* a guard has no time to wait */
   for (char **v = order->variables; *v != NULL; v++) step(putenv(*v), "set its environment", failure);
   step(-1, exec_script(order->arguments), failure);
   abort();

@@ -2,11 +2,16 @@ package dev.koi.cli.command;
 
 import dev.koi.cli.command.Manual.Page;
 import dev.koi.cli.command.Manual.Purpose;
+import dev.koi.cli.setup.template.GroupFolders;
+import dev.koi.cli.setup.template.NodeRefresh;
+import dev.koi.cli.setup.template.TemplateException;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import java.io.IOException;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -58,8 +63,8 @@ final class HandoverCommand implements Callable<Integer>, Documented {
     return new Page(
         Purpose.NODE,
         "Replaces this node's daemon with the koinode that is installed now. Masters and services"
-            + " keep running. It waits for the result. When it is refused, the running daemon goes"
-            + " on.",
+            + " keep running. It waits for the result, and then runs 'koi service refresh'. When it"
+            + " is refused, the running daemon goes on.",
         "koi handover");
   }
 
@@ -84,7 +89,35 @@ final class HandoverCommand implements Callable<Integer>, Documented {
                   + " this node's masters.\n"
                   + "next: see the log, and start koinode");
     }
-    return asking.print(answer);
+    int code = asking.print(answer);
+    if (code == ExitCode.DONE) {
+      refreshScripts();
+    }
+    return code;
+  }
+
+  /**
+   * The last step of an upgrade. The exit code and the JSON stay those of the handover. Another
+   * machine's files cannot be reached.
+   */
+  private void refreshScripts() {
+    if (options.host != null) {
+      return;
+    }
+    PrintStream out = options.format == Options.Format.JSON ? world.err() : world.out();
+    try {
+      GroupFolders groups = ServiceCommands.groupFolders(options);
+      NodeRefresh result = NodeRefresh.run(groups, groups.all().keySet(), Problems::of);
+      result.notes().forEach(out::println);
+      result.failures().forEach(failure -> world.err().println("warning: " + failure));
+    } catch (TemplateException | IOException e) {
+      world
+          .err()
+          .println(
+              "warning: no scripts were refreshed: "
+                  + e.getMessage()
+                  + "\nnext: run `koi service refresh` as root");
+    }
   }
 
   private static boolean isOpen(Response answer) {

@@ -6,14 +6,15 @@ import dev.koi.cli.render.Look;
 import dev.koi.cli.render.ServicesText;
 import dev.koi.cli.render.Words;
 import dev.koi.cli.setup.template.GroupFolders;
+import dev.koi.cli.setup.template.InstalledScripts;
 import dev.koi.cli.setup.template.NewService;
+import dev.koi.cli.setup.template.NodeRefresh;
 import dev.koi.cli.setup.template.Parameter;
 import dev.koi.cli.setup.template.ServicePlanner;
 import dev.koi.cli.setup.template.ServiceRefresh;
 import dev.koi.cli.setup.template.Template;
 import dev.koi.cli.setup.template.TemplateCatalog;
 import dev.koi.cli.setup.template.TemplateException;
-import dev.koi.cli.setup.template.TemplateStamp;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.wire.api.ApiJson;
@@ -27,6 +28,7 @@ import dev.koi.wire.config.Loader;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.config.Severity;
 import dev.koi.wire.services.FolderScan;
+import dev.koi.wire.services.TemplateStamp;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -60,6 +62,25 @@ final class ServiceCommands {
         .addSubcommand(new Add(options, world))
         .addSubcommand(new ListServices(options, world))
         .addSubcommand(new Refresh(options, world));
+  }
+
+  /** Reads this node's configuration. */
+  static GroupFolders groupFolders(Options options) throws IOException {
+    List<Path> files = ConfigKeys.files(options);
+    if (files.isEmpty()) {
+      throw new IOException(ConfigKeys.NO_FILE);
+    }
+    Loaded loaded = Loader.load(files);
+    Configuration configuration = loaded.configuration();
+    if (configuration == null) {
+      throw new IOException(
+          loaded.problems().stream()
+              .filter(problem -> problem.severity() == Severity.ERROR)
+              .map(Problem::toString)
+              .collect(Collectors.joining("\n")));
+    }
+    NodeName name = configuration.node().name();
+    return new GroupFolders(configuration, name == null ? HostName.read() : name);
   }
 
   /** Reads the configuration and reports errors for all of these commands. */
@@ -101,21 +122,7 @@ final class ServiceCommands {
     }
 
     GroupFolders groups() throws IOException {
-      List<Path> files = ConfigKeys.files(options);
-      if (files.isEmpty()) {
-        throw new IOException(ConfigKeys.NO_FILE);
-      }
-      Loaded loaded = Loader.load(files);
-      Configuration configuration = loaded.configuration();
-      if (configuration == null) {
-        throw new IOException(
-            loaded.problems().stream()
-                .filter(problem -> problem.severity() == Severity.ERROR)
-                .map(Problem::toString)
-                .collect(Collectors.joining("\n")));
-      }
-      NodeName name = configuration.node().name();
-      return new GroupFolders(configuration, name == null ? HostName.read() : name);
+      return groupFolders(options);
     }
 
     static ServicesView.Service view(String group, FolderScan.Service service) throws IOException {
@@ -127,7 +134,7 @@ final class ServiceCommands {
           service.conf().options().type().word(),
           service.conf().options().replication() != null,
           stamp == null ? null : stamp.template(),
-          stamp == null ? null : stamp.stateOf(service.path()),
+          stamp == null ? null : InstalledScripts.stateOf(service.path(), stamp),
           service.path().toString());
     }
 
@@ -354,10 +361,16 @@ final class ServiceCommands {
   @CommandLine.Command(name = "refresh")
   static final class Refresh extends ServiceCommand {
 
-    @Parameters(paramLabel = "SERVICE", description = "A service that 'koi service add' wrote.")
-    private String name = "";
+    @Parameters(
+        arity = "0..1",
+        paramLabel = "SERVICE",
+        description = "A service that 'koi service add' wrote (default: all that are not edited).")
+    private @Nullable String name;
 
-    @Option(names = "--group", paramLabel = "GROUP", description = "Its group (default: default).")
+    @Option(
+        names = "--group",
+        paramLabel = "GROUP",
+        description = "Its group (default: default; without SERVICE, all).")
     private @Nullable String group;
 
     Refresh(Options options, World world) {
@@ -366,6 +379,10 @@ final class ServiceCommands {
 
     @Override
     void run() throws TemplateException, IOException {
+      if (name == null) {
+        refreshUnedited();
+        return;
+      }
       List<String> changes =
           ServiceRefresh.run(find(groups(), groupOrDefault(group, options), name));
       reply.done(
@@ -374,13 +391,29 @@ final class ServiceCommands {
               : String.join("\n", changes));
     }
 
+    private void refreshUnedited() throws TemplateException, IOException {
+      GroupFolders groups = groups();
+      String only = group == null ? options.group : group;
+      NodeRefresh result =
+          NodeRefresh.run(
+              groups, only == null ? groups.all().keySet() : List.of(only), Problems::of);
+      List<String> lines = new ArrayList<>(result.notes());
+      lines.addAll(result.failures());
+      if (!result.failures().isEmpty()) {
+        throw new IOException(String.join("\n", lines));
+      }
+      reply.done(lines.isEmpty() ? "No scripts are outdated." : String.join("\n", lines));
+    }
+
     @Override
     public Page page() {
       return new Page(
           Purpose.FILES,
-          "Updates a service's scripts after an upgrade of koi. The service keeps running, and its"
-              + " service.conf and passwords stay. A script that you edited is kept as a .bak"
-              + " file.",
+          "Installs this release's scripts for the services that templates wrote. An upgrade runs"
+              + " it. Services keep running, and their service.conf and passwords stay. A service"
+              + " with an edited script is refreshed only if you name it; the edited script is then"
+              + " kept as a .bak file.",
+          "koi service refresh",
           "koi service refresh redis");
     }
   }

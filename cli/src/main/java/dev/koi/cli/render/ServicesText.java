@@ -86,7 +86,7 @@ public final class ServicesText {
     StringBuilder out = new StringBuilder();
     table.appendTo(out, new Look(look.now(), look.width(), look.colour(), true).unlimited());
     if (view.services().stream().anyMatch(service -> "outdated".equals(service.scripts()))) {
-      out.append("\n`koi service refresh SERVICE` updates outdated scripts.\n");
+      out.append("\n`koi service refresh` updates outdated scripts.\n");
     }
     return out.toString();
   }

@@ -8,11 +8,15 @@ import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
 import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.ServiceConf;
+import dev.koi.wire.services.TemplateStamp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -210,6 +214,91 @@ class ServiceCommandsTest {
     assertThat(service("a", "refresh", "redis").out()).contains("common.sh").doesNotContain(".bak");
 
     assertThat(service("a", "list").out()).contains(" current ");
+  }
+
+  @Test
+  void refreshWithoutANameRenewsUneditedServicesInAllGroups() throws IOException {
+    addRedis("a", "data=" + folder.resolve("data"));
+    addRedis("a", "data=" + folder.resolve("other"), "--group", "db");
+    Path edited = makeOutdated("a/services/50-redis");
+    Path unedited = makeOutdated("a/groups/db/50-redis");
+    Files.writeString(edited.resolve("service"), "#!/bin/sh\n# mine\n");
+
+    Run run = service("a", "refresh");
+
+    assertThat(run.code()).isZero();
+    assertThat(run.out())
+        .contains(
+            "Refreshed the scripts of redis in group db.",
+            "Kept the old scripts of redis in group default, because of edits in: service.",
+            "`koi service refresh redis --group default`");
+    assertThat(unedited.resolve("common.sh")).exists();
+    assertThat(unedited.resolve("dropped.sh")).doesNotExist();
+    assertThat(service("a", "list", "--group", "db").out()).contains(" current ");
+    assertThat(edited.resolve("service")).hasContent("#!/bin/sh\n# mine\n");
+    assertThat(edited.resolve("dropped.sh")).exists();
+    assertThat(service("a", "refresh", "redis", "--group", "default").out()).contains(".1.bak");
+    assertThat(service("a", "refresh").out()).contains("No scripts are outdated");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"status", "common.sh"})
+  void aFileOfTheUserIsNotOverwrittenByAnUpgrade(String name) throws IOException {
+    addRedis("a", "data=" + folder.resolve("data"));
+    Path service = makeOutdated("a/services/50-redis");
+    Files.deleteIfExists(service.resolve(name));
+    Files.writeString(service.resolve(name), "# mine\n");
+
+    assertThat(service("a", "refresh").out()).contains("because of edits in: " + name + ".");
+
+    assertThat(service.resolve(name)).hasContent("# mine\n");
+  }
+
+  @Test
+  void anInterruptedRefreshIsCompletedAndAFailureSparesTheOtherServices() throws IOException {
+    addRedis("a", "data=" + folder.resolve("data"));
+    addRedis("a", "data=" + folder.resolve("other"), "--group", "db");
+    String script = Files.readString(folder.resolve("a/groups/db/50-redis/service"));
+    Files.delete(makeOutdated("a/services/50-redis").resolve("secrets/admin"));
+    Path interrupted = makeOutdated("a/groups/db/50-redis");
+    Files.writeString(interrupted.resolve("service"), script);
+    Files.delete(interrupted.resolve("dropped.sh"));
+
+    Run run = service("a", "refresh");
+
+    assertThat(run.code()).isEqualTo(1);
+    assertThat(run.err()).contains("Cannot refresh redis in group default", "secrets/admin");
+    assertThat(service("a", "list", "--group", "db").out()).contains(" current ");
+  }
+
+  @Test
+  void aScriptThatHasJustStartedGetsTimeToLoadTheOldFiles() throws IOException {
+    addRedis("a", "data=" + folder.resolve("data"));
+    Path service = makeOutdated("a/services/50-redis");
+    Process script = new ProcessBuilder("cat").directory(service.toFile()).start();
+    try {
+      long begin = System.nanoTime();
+
+      assertThat(service("a", "refresh").out()).contains("Refreshed the scripts of redis");
+
+      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(3));
+    } finally {
+      script.destroy();
+    }
+  }
+
+  /** As if from a release with another script, with dropped.sh and without common.sh. */
+  private Path makeOutdated(String path) throws IOException {
+    Path service = folder.resolve(path);
+    Map<String, String> hashes = new TreeMap<>(TemplateStamp.read(service).orElseThrow().hashes());
+    for (String name : List.of("service", "dropped.sh")) {
+      Path file = Files.writeString(service.resolve(name), "#!/bin/sh\n# old\n");
+      hashes.put(name, TemplateStamp.hash(Files.readAllBytes(file)));
+    }
+    hashes.remove("common.sh");
+    Files.delete(service.resolve("common.sh"));
+    Files.writeString(service.resolve(".template"), new TemplateStamp("redis", hashes).text());
+    return service;
   }
 
   private Run addRedis(String node, String... more) {

@@ -1,6 +1,7 @@
 package dev.koi.cli.setup.template;
 
 import dev.koi.wire.services.FolderScan;
+import dev.koi.wire.services.TemplateStamp;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -85,7 +86,7 @@ public record NewService(
         closed ? DurableFiles.PRIVATE_FILE : DurableFiles.PUBLIC_FILE);
     DurableFiles.create(
         staging.resolve(TemplateStamp.FILE_NAME),
-        TemplateStamp.of(template).text(),
+        template.stamp().text(),
         DurableFiles.PUBLIC_FILE);
     if (!secrets.isEmpty()) {
       Path secretsFolder = Files.createDirectory(staging.resolve("secrets"));

@@ -1,6 +1,7 @@
 package dev.koi.cli.setup.template;
 
 import dev.koi.wire.services.FolderScan;
+import dev.koi.wire.services.TemplateStamp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -16,46 +17,92 @@ public final class ServiceRefresh {
 
   private ServiceRefresh() {}
 
-  /**
-   * Returns a sentence for each change. Each file is replaced atomically; an edited one is kept.
-   */
+  /** Returns a sentence for each change. An edited file is kept as a copy. */
   public static List<String> run(FolderScan.Service service) throws TemplateException, IOException {
+    InstalledScripts installed = InstalledScripts.in(service.path());
+    requireSettings(installed.template(), service);
     Path folder = service.path();
-    TemplateStamp old =
-        TemplateStamp.read(folder)
-            .orElseThrow(
-                () -> new TemplateException(folder + " was not written by `koi service add`."));
-    Template template = TemplateCatalog.named(old.template());
-    requireSettings(template, service);
-    TemplateStamp current = TemplateStamp.of(template);
+    List<String> written = filesToWrite(installed);
+    List<String> obsolete = new ArrayList<>(installed.stamp().hashes().keySet());
+    obsolete.removeAll(installed.template().stamp().hashes().keySet());
+    obsolete.removeAll(written);
+    if (written.isEmpty() && installed.isOfThisRelease()) {
+      return List.of();
+    }
+    List<String> edited = installed.edited();
     List<String> changes = new ArrayList<>();
-    // Libraries come last in a template, and must be there before the scripts that use them.
-    for (Template.File file : template.files().reversed()) {
-      Path target = folder.resolve(file.name());
-      if (!current.matches(target, file.name())) {
-        String change = "Updated " + target;
-        if (Files.exists(target) && !old.matches(target, file.name())) {
-          change += "; your edited version is kept as " + keepCopy(target).getFileName();
-        }
-        DurableFiles.create(temporary(folder), file);
-        commit(target);
-        changes.add(change + ".");
+    Path staging = Files.createTempDirectory(folder, ".refresh.");
+    try {
+      stage(installed.template(), staging);
+      for (String name : written) {
+        changes.add(describe("Updated ", folder.resolve(name), edited.contains(name)));
+      }
+      for (String name : obsolete) {
+        changes.add(describe("Removed ", folder.resolve(name), edited.contains(name)));
+      }
+      commit(staging, folder, written, obsolete);
+    } finally {
+      DurableFiles.deleteTree(staging);
+    }
+    return changes;
+  }
+
+  /** Helper files come last in a template, and must be there before the scripts that use them. */
+  private static List<String> filesToWrite(InstalledScripts installed) throws IOException {
+    TemplateStamp current = installed.template().stamp();
+    List<String> names = new ArrayList<>();
+    for (Template.File file : installed.template().files().reversed()) {
+      if (!current.matches(installed.folder(), file.name())) {
+        names.add(file.name());
       }
       for (String action : file.actions()) {
-        if (Files.notExists(folder.resolve(action), LinkOption.NOFOLLOW_LINKS)) {
-          changes.add(
-              "Added "
-                  + Files.createSymbolicLink(folder.resolve(action), Path.of(file.name()))
-                  + ".");
+        Path link = installed.folder().resolve(action);
+        if (!Files.isSymbolicLink(link)
+            || !Files.readSymbolicLink(link).equals(Path.of(file.name()))) {
+          names.add(action);
         }
       }
     }
-    if (!current.equals(old)) {
-      DurableFiles.create(temporary(folder), current.text(), DurableFiles.PUBLIC_FILE);
-      commit(folder.resolve(TemplateStamp.FILE_NAME));
+    return names;
+  }
+
+  /** Everything is on the disk before anything is replaced, so a full disk changes nothing. */
+  private static void stage(Template template, Path staging) throws IOException {
+    for (Template.File file : template.files()) {
+      DurableFiles.create(staging.resolve(file.name()), file);
+      for (String action : file.actions()) {
+        Files.createSymbolicLink(staging.resolve(action), Path.of(file.name()));
+      }
+    }
+    DurableFiles.create(
+        staging.resolve(TemplateStamp.FILE_NAME),
+        template.stamp().text(),
+        DurableFiles.PUBLIC_FILE);
+  }
+
+  /** The stamp comes last, so that the next refresh completes one that was interrupted. */
+  private static void commit(Path staging, Path folder, List<String> written, List<String> obsolete)
+      throws IOException {
+    try (ScriptPause _ = ScriptPause.begin(folder)) {
+      for (String name : written) {
+        replace(staging, folder, name);
+      }
+      for (String name : obsolete) {
+        Files.deleteIfExists(folder.resolve(name));
+      }
+      replace(staging, folder, TemplateStamp.FILE_NAME);
     }
     DurableFiles.sync(folder);
-    return changes;
+  }
+
+  private static void replace(Path staging, Path folder, String name) throws IOException {
+    Files.move(staging.resolve(name), folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private static String describe(String verb, Path file, boolean edited) throws IOException {
+    return edited && Files.exists(file)
+        ? verb + file + "; your edited version is kept as " + keepCopy(file).getFileName() + "."
+        : verb + file + ".";
   }
 
   /** Newer scripts may need what an older release did not write. */
@@ -90,19 +137,5 @@ public final class ServiceRefresh {
         return Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
       }
     }
-  }
-
-  private static String temporaryName() {
-    return ".refresh." + ProcessHandle.current().pid();
-  }
-
-  private static Path temporary(Path folder) throws IOException {
-    Path file = folder.resolve(temporaryName());
-    Files.deleteIfExists(file);
-    return file;
-  }
-
-  private static void commit(Path target) throws IOException {
-    Files.move(target.resolveSibling(temporaryName()), target, StandardCopyOption.ATOMIC_MOVE);
   }
 }

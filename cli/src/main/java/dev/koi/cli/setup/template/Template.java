@@ -1,7 +1,10 @@
 package dev.koi.cli.setup.template;
 
+import dev.koi.wire.services.TemplateStamp;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,15 @@ public record Template(
     List<File> files,
     @Nullable File check,
     @Nullable String next) {
+
+  /** The stamp of a service that it has just written. */
+  TemplateStamp stamp() {
+    Map<String, String> hashes = new TreeMap<>();
+    for (File file : files) {
+      hashes.put(file.name(), TemplateStamp.hash(file.text().getBytes(StandardCharsets.UTF_8)));
+    }
+    return new TemplateStamp(name, hashes);
+  }
 
   /**
    * A program that the scripts call by name.

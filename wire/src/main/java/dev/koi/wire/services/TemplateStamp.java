@@ -1,14 +1,16 @@
-package dev.koi.cli.setup.template;
+package dev.koi.wire.services;
 
 import dev.koi.wire.info.Entry;
 import dev.koi.wire.info.InfoText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,14 +21,10 @@ import java.util.TreeMap;
  */
 public record TemplateStamp(String template, Map<String, String> hashes) {
 
-  static final String FILE_NAME = ".template";
+  public static final String FILE_NAME = ".template";
 
-  static TemplateStamp of(Template template) {
-    Map<String, String> hashes = new TreeMap<>();
-    for (Template.File file : template.files()) {
-      hashes.put(file.name(), hash(file.text().getBytes(StandardCharsets.UTF_8)));
-    }
-    return new TemplateStamp(template.name(), hashes);
+  public TemplateStamp {
+    hashes = Collections.unmodifiableMap(new TreeMap<>(hashes));
   }
 
   /** Empty for a service that no template wrote. */
@@ -45,23 +43,28 @@ public record TemplateStamp(String template, Map<String, String> hashes) {
     return Optional.empty();
   }
 
-  /** One of {@code current}, {@code outdated} and {@code edited}. */
-  public String stateOf(Path service) throws IOException {
+  /** The names of the files that were changed or deleted since the template wrote them. */
+  public List<String> editedIn(Path service) throws IOException {
+    List<String> edited = new ArrayList<>();
     for (String name : hashes.keySet()) {
-      if (!matches(service.resolve(name), name)) {
-        return "edited";
+      if (!matches(service, name)) {
+        edited.add(name);
       }
     }
-    boolean current = TemplateCatalog.all().stream().map(TemplateStamp::of).anyMatch(this::equals);
-    return current ? "current" : "outdated";
+    return edited;
   }
 
-  /** Whether the file is as the template wrote it. */
-  boolean matches(Path file, String name) throws IOException {
-    return Files.isRegularFile(file) && hash(Files.readAllBytes(file)).equals(hashes.get(name));
+  /** Whether this file of the service is as the template wrote it. */
+  public boolean matches(Path service, String name) throws IOException {
+    Path file = service.resolve(name);
+    return hashes.containsKey(name)
+        && Files.isRegularFile(file)
+        && Files.size(file) <= InfoText.MAX_FILE_BYTES
+        && hash(Files.readAllBytes(file)).equals(hashes.get(name));
   }
 
-  String text() {
+  /** The content of the file. */
+  public String text() {
     StringBuilder text =
         new StringBuilder("; Read by `koi service list` and `koi service refresh`.\n");
     text.append("template ").append(template).append(" {\n");
@@ -69,7 +72,8 @@ public record TemplateStamp(String template, Map<String, String> hashes) {
     return text.append("}\n").toString();
   }
 
-  private static String hash(byte[] bytes) {
+  /** The hash of a file's content. */
+  public static String hash(byte[] bytes) {
     try {
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException e) {
