@@ -84,7 +84,6 @@ final class EtcdPlay implements Play {
 
   /** A daemon whose store is in this play's etcd, and whose answers reach its clients. */
   Program daemon(Settings settings, Ports p) throws IOException {
-    SimNode node = stage.nodes().get(settings.name().text().charAt(0) - 'a');
     Ports listened =
         new Ports(
             p.clock(),
@@ -101,7 +100,7 @@ final class EtcdPlay implements Play {
             p.journal(),
             p.measurements(),
             p.handovers());
-    return Program.daemon(EtcdSite.configured(settings), EtcdSite.connected(etcd, node, listened));
+    return EtcdSite.daemon(etcd, stage.nodes(), settings, listened);
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.koi.node.port.Ports;
 import dev.koi.sim.etcd.SimEtcd;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.EtcdConfig;
+import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 
@@ -24,6 +25,13 @@ final class EtcdSite {
             c.node(), c.cluster().with(CONFIG), c.service(), c.time(), c.fence(), c.groups());
     return new Settings(
         with, s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());
+  }
+
+  /** The daemon of the node that the settings name. */
+  static Program daemon(SimEtcd etcd, List<SimNode> nodes, Settings settings, Ports ports)
+      throws IOException {
+    SimNode node = nodes.get(settings.name().text().charAt(0) - 'a');
+    return Program.daemon(configured(settings), connected(etcd, node, ports));
   }
 
   /** The same ports with a client, if the node is an elector. */

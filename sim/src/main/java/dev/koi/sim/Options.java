@@ -55,7 +55,8 @@ record Options(
                          instants, ambushes: the same, each play led to one critical instant, of a lease
                          or for the guards; groups: several groups, which are moved and changed;
                          runners: the same, mostly on nodes that are no electors;
-                         replicas: clients write to a replicated service; etcd: the store is in etcd
+                         replicas: clients write to a replicated service; etcd: the store is in etcd;
+                         etcd-replicas: both, with restores that remove changes of the replica set
         --store          the replicated store alone: members, their disks, and clients that read and write
         --hashes         print the trace hash of every seed
         --mutants        make each known mistake in the code, and find it twice within a minute

@@ -161,7 +161,9 @@ record Shape(
     /** The store is in etcd, which fails, fills up and is restored from old snapshots. */
     ETCD,
     /** Daemons hand over to successors that come in time, late and never. */
-    HANDOVERS;
+    HANDOVERS,
+    /** A replicated service whose store is in etcd, which restores set back. */
+    ETCD_REPLICAS;
 
     /** As people write it. */
     String word() {
@@ -193,6 +195,7 @@ record Shape(
       case RUNNERS -> runners(chance);
       case REPLICAS -> ReplicaShape.draw(chance);
       case ETCD -> EtcdPlay.shape(chance);
+      case ETCD_REPLICAS -> EtcdReplicaPlay.shape(chance);
       case HANDOVERS -> HandoverPlay.shape(chance);
     };
   }

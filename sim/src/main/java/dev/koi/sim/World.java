@@ -44,7 +44,8 @@ final class World {
     scene = new Scene(shape, timeline, new Trace(timeline, reader), new Tally(), oracle);
     List<SimNode> nodes = new ArrayList<>();
     SimNetwork network = new SimNetwork(scene, chance.fork(), nodes::get);
-    Program.Maker made = scenario == Shape.Scenario.ETCD ? this::onEtcd : maker;
+    boolean onEtcd = scenario == Shape.Scenario.ETCD || scenario == Shape.Scenario.ETCD_REPLICAS;
+    Program.Maker made = onEtcd ? this::onEtcd : maker;
     for (int i = 0; i < shape.machines().size(); i++) {
       nodes.add(new SimNode(scene, i, network, made, chance.fork()));
     }
@@ -59,6 +60,10 @@ final class World {
     }
     if (scenario == Shape.Scenario.ETCD) {
       play = new EtcdPlay(scene, stage, chance.fork());
+      return;
+    }
+    if (scenario == Shape.Scenario.ETCD_REPLICAS) {
+      play = new EtcdReplicaPlay(scene, stage, chance.fork());
       return;
     }
     if (shape.isReplicated()) {
@@ -78,7 +83,9 @@ final class World {
   }
 
   private Program onEtcd(Settings settings, Ports ports) throws IOException {
-    return ((EtcdPlay) play).daemon(settings, ports);
+    return play instanceof EtcdReplicaPlay replicas
+        ? replicas.daemon(settings, ports)
+        : ((EtcdPlay) play).daemon(settings, ports);
   }
 
   /**

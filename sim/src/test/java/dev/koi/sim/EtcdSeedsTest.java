@@ -26,4 +26,20 @@ class EtcdSeedsTest {
     assertThat(String.join("\n", faults))
         .contains("etcd is restored", "etcd is full", "etcd fails");
   }
+
+  @Test
+  @Tag("slow")
+  void noRestoreLosesAWriteOfAReplicatedService() {
+    List<String> faults = new ArrayList<>();
+    for (long seed = 1; seed <= 4; seed++) {
+      World.Outcome outcome =
+          World.of(seed, Shape.Scenario.ETCD_REPLICAS, null, null).run(Duration.ofMinutes(2));
+      assertThat(outcome.violations())
+          .as("bin/sim --scenario etcd-replicas --trace %d", seed)
+          .isEmpty();
+      faults.addAll(outcome.faults());
+    }
+
+    assertThat(String.join("\n", faults)).contains("etcd is restored", "etcd fails");
+  }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.node.daemon.Inspection;
+import dev.koi.sim.etcd.SimEtcd;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import java.time.Duration;
@@ -24,18 +25,35 @@ final class ReplicaCluster {
   final Stage stage;
   final SimReplication data;
 
+  /** Null with the embedded store. */
+  final SimEtcd etcd;
+
   private final Timeline timeline = new Timeline();
   private final Oracle oracle = new Oracle(true, true, true);
 
   /** Returns once there is a master, and the first {@code dataNodes} nodes are members. */
   ReplicaCluster(int dataNodes, Shape.Replication replication) {
+    this(dataNodes, replication, false);
+  }
+
+  static ReplicaCluster onEtcd(int dataNodes, Shape.Replication replication) {
+    return new ReplicaCluster(dataNodes, replication, true);
+  }
+
+  private ReplicaCluster(int dataNodes, Shape.Replication replication, boolean onEtcd) {
     Chance chance = new Chance(1);
+    etcd = onEtcd ? new SimEtcd(timeline, new Chance(7)) : null;
     Shape shape = ReplicaShape.of(dataNodes, 3, replication, Set.of(), chance);
     Scene scene = new Scene(shape, timeline, new Trace(timeline, null), new Tally(), oracle);
     List<SimNode> nodes = new ArrayList<>();
     SimNetwork network = new SimNetwork(scene, chance.fork(), nodes::get);
+    Program.Maker maker = Program::daemon;
+    if (onEtcd) {
+      maker = (settings, ports) -> EtcdSite.daemon(etcd, nodes, settings, ports);
+      oracle.leadersStepDownAfter(EtcdSite.CONFIG.leaderTtl());
+    }
     for (int i = 0; i < shape.machines().size(); i++) {
-      nodes.add(new SimNode(scene, i, network, Program::daemon, chance.fork()));
+      nodes.add(new SimNode(scene, i, network, maker, chance.fork()));
     }
     stage = new Stage(scene, nodes, network, new Faults(timeline, scene.trace(), null));
     data = new SimReplication(scene, nodes, network, chance.fork());
@@ -48,7 +66,7 @@ final class ReplicaCluster {
   }
 
   SimNode node(String name) {
-    return data.node(replica(name));
+    return stage.nodes().get(name.charAt(0) - 'a');
   }
 
   /** The name of the node that accepts writes; empty if none does. */

@@ -1,6 +1,8 @@
 package dev.koi.core.elector;
 
 import dev.koi.core.etcd.RestoreGuard;
+import dev.koi.core.name.NodeName;
+import java.util.List;
 import java.util.UUID;
 
 /** What confirms the leases of a cluster, and so what a leader must know before it grants the next. */
@@ -18,12 +20,13 @@ public sealed interface Backing {
    *
    * @param cluster the store's uuid
    * @param guard against grants that a restore of etcd has removed from the log
+   * @param electors as koi.conf lists them
    */
-  record Store(UUID cluster, RestoreGuard guard) implements Backing {
+  record Store(UUID cluster, RestoreGuard guard, List<NodeName> electors) implements Backing {
 
     /** Of the embedded store. */
     public Store(UUID cluster) {
-      this(cluster, RestoreGuard.NONE);
+      this(cluster, RestoreGuard.NONE, List.of());
     }
   }
 }

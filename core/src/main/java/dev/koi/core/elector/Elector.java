@@ -339,7 +339,7 @@ public final class Elector {
       reasons.add(new ElectorReason.ReplicationEnded(name));
     } else {
       ReplicaRules rules = new ReplicaRules(at, name, replicas);
-      ReplicaSet next = rules.nextSet(set);
+      ReplicaSet next = replicas.isUnverified() ? rules.verifiedSet(set, group) : rules.nextSet(set);
       noteTimers(name, rules);
       if (next != null) {
         changes.add(new Change.ReplicasChanged(name, group.epoch(), next));
@@ -649,7 +649,7 @@ public final class Elector {
       case Succession.Grant grant -> {
         Epoch epoch = ground.next(group, highest(name, group));
         NodeId to = grant.to().id();
-        ReplicaSet set = SetChanges.granted(group.replicas(), epoch, grant, replicas.heard());
+        ReplicaSet set = SetChanges.granted(replicas.trusted(), epoch, grant, replicas.heard());
         grantTo(name, epoch, Objects.requireNonNull(at.heard().peer(to)), set);
         if (grant.mayLose()) {
           reasons.add(new ElectorReason.LossAccepted(name, epoch, to, replicas.survey().entries()));

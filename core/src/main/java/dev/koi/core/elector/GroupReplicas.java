@@ -8,6 +8,7 @@ import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.NodeState;
+import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.replication.Condition;
@@ -17,6 +18,7 @@ import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.Risk;
 import dev.koi.core.replication.Survey;
+import dev.koi.core.replication.UnverifiedSets;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.Collection;
@@ -42,6 +44,9 @@ public final class GroupReplicas {
   private final HeardReplicas heard;
   private final Moment now;
   private @Nullable Survey survey;
+
+  /** Known only to a leader's decisions, and only they need it. */
+  private Backing.@Nullable Store store;
 
   private GroupReplicas(GroupName name, Agreed agreed, Heard all, HeardReplicas heard, Moment now) {
     this.name = name;
@@ -81,9 +86,14 @@ public final class GroupReplicas {
 
   /** The same for a leader; also null if its cluster cannot agree on replica sets. */
   public static @Nullable GroupReplicas of(GroupName name, Situation at) {
-    return isSupported(at)
-        ? of(name, at.agreed(), at.heard(), at.settings().patience(), at.now())
-        : null;
+    GroupReplicas replicas =
+        isSupported(at)
+            ? of(name, at.agreed(), at.heard(), at.settings().patience(), at.now())
+            : null;
+    if (replicas != null && at.settings().backing() instanceof Backing.Store backing) {
+      replicas.store = backing;
+    }
+    return replicas;
   }
 
   static boolean isSupported(Situation at) {
@@ -144,9 +154,43 @@ public final class GroupReplicas {
   /** The final positions. Meaningful only while the group has no holder. */
   public Survey survey() {
     if (survey == null) {
-      survey = Survey.of(state.replicas(), state.epoch(), heard, expected());
+      survey = Survey.of(trusted(), state.epoch(), heard, expected());
+      if (isUnverified()) {
+        survey = UnverifiedSets.restricted(survey, heard, possibleHeirs());
+      }
     }
     return survey;
+  }
+
+  /** The floor of the restore guard (SAFETY E12). */
+  Epoch floor() {
+    return store == null ? Epoch.NONE : store.guard().floor();
+  }
+
+  /** Whether a restore of etcd may have removed later changes of the set (SAFETY D5). */
+  boolean isUnverified() {
+    ReplicaSet set = state.replicas();
+    return set != null && UnverifiedSets.isUnverified(set, floor());
+  }
+
+  /** The agreed set, as far as it can be relied on. */
+  @Nullable ReplicaSet trusted() {
+    ReplicaSet set = state.replicas();
+    return set != null && isUnverified() ? UnverifiedSets.masterOnly(set) : set;
+  }
+
+  /**
+   * The nodes without a report that a lost grant may have gone to. A leader that has just started
+   * knows a silent node only from the group's runners or from the list of electors.
+   */
+  private SortedMap<NodeName, Condition> possibleHeirs() {
+    SortedMap<NodeName, Condition> heirs = expected();
+    if (store != null && (spec == null || spec.runners().isEmpty())) {
+      SortedSet<NodeName> unknown = new TreeSet<>(store.electors());
+      peers.forEach(peer -> unknown.remove(peer.card().name()));
+      unknown.forEach(node -> heirs.put(node, new Condition.NotHeard()));
+    }
+    return heirs;
   }
 
   /**

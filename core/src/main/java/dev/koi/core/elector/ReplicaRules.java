@@ -5,11 +5,14 @@ import dev.koi.core.collect.PersistentMap;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.replication.Blocker;
 import dev.koi.core.replication.Condition;
 import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.SetChanges;
 import dev.koi.core.replication.Succession;
+import dev.koi.core.replication.UnverifiedSets;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,7 +97,24 @@ final class ReplicaRules {
     } else if (replicas.survey().absent().containsValue(new Condition.Pending())) {
       recheck = at.now().plus(FIRST_GRANT_POLL);
     }
+    if (replicas.isUnverified()
+        && outcome instanceof Succession.Wait(Blocker.TooFewAnswers few, _)) {
+      recheck = at.now().plus(FIRST_GRANT_POLL); // a witness that returns is no event of the group
+      return new Succession.Wait(new Blocker.Unverified(few.missing()), null);
+    }
     return outcome;
+  }
+
+  /**
+   * The set that replaces an unverified one (SAFETY D5); null while there is no evidence. A master
+   * that this leader has renewed has had its lease all along, so no later grant was lost.
+   */
+  @Nullable ReplicaSet verifiedSet(ReplicaSet set, GroupState group) {
+    Desk desk = at.leadership().desk(name, group);
+    ReplicaReport master = replicas.heard().report(set.master());
+    return desk != null && desk.confirmed() && master != null && master.isMasterOf(set.epoch())
+        ? UnverifiedSets.verified(set, replicas.floor())
+        : null;
   }
 
   /** The set that follows the one of the held epoch; null if it stays. */

@@ -1,7 +1,9 @@
 package dev.koi.core.etcd;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
@@ -94,7 +96,7 @@ public final class RestoreRules {
     if (old.revision() == 0) {
       return old;
     }
-    Agreed next = lost ? Recovery.vacated(old) : old;
+    Agreed next = lost ? Recovery.vacated(old) : withoutConsent(old);
     long revision = Math.max(old.revision() + REVISION_GAP, wallMillis);
     return new Agreed(
         revision,
@@ -103,6 +105,18 @@ public final class RestoreRules {
         next.wishes(),
         next.fenceTargets(),
         next.spec());
+  }
+
+  /** Consent to a loss of data counts for one grant, and a lost grant may have used it. */
+  private static Agreed withoutConsent(Agreed old) {
+    Agreed next = old;
+    for (var entry : old.groups().entrySet()) {
+      GroupState group = entry.getValue();
+      if (group.acceptsLoss()) {
+        next = next.replay(new Change.Steered(entry.getKey(), group.manual(), group.target()));
+      }
+    }
+    return next;
   }
 
   /**

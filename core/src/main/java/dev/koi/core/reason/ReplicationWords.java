@@ -56,6 +56,10 @@ public final class ReplicationWords {
       case Blocker.Outdated b ->
           "the replica set is outdated, as after a restore, so the most recent replica is not known"
               + (b.replicas().isEmpty() ? "" : "; " + of(b.replicas()));
+      case Blocker.Unverified b ->
+          "etcd may have been restored from a snapshot, so any replica may hold the only copy of a"
+              + " write; "
+              + of(b.missing());
       case Blocker.NoneReady b ->
           "no replica that holds every acknowledged write is ready: waiting for " + list(b.nodes());
     };
@@ -81,6 +85,10 @@ public final class ReplicationWords {
   static String changed(ReplicaSet before, ReplicaSet after) {
     if (!before.promoted()) {
       return after.master() + " is promoted, standbys follow it; " + sync(after.sync());
+    }
+    if (after.sync().number() > before.sync().number() + 1) {
+      return "etcd may have been restored, so the standbys are checked again; "
+          + sync(after.sync());
     }
     if (!before.sync().equals(after.sync())) {
       return sync(after.sync());

@@ -21,6 +21,9 @@ public sealed interface Blocker {
   /** The agreed state does not know the latest master, so no answer proves anything. */
   record Outdated(List<Survey.Entry> replicas) implements Blocker {}
 
+  /** etcd may have been restored, and these nodes may hold writes that the set does not show. */
+  record Unverified(List<Survey.Entry> missing) implements Blocker {}
+
   /** These nodes hold every acknowledged write, but none of them can be master now. */
   record NoneReady(List<NodeName> nodes) implements Blocker {}
 }

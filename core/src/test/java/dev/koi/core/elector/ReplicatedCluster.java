@@ -9,6 +9,8 @@ import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.PendingChanges;
+import dev.koi.core.etcd.RestoreGuard;
+import dev.koi.core.etcd.RestoreRules;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.lease.Safeguards;
@@ -54,6 +56,7 @@ import java.util.TreeSet;
  *   write N                the master takes N writes
  *   move b [force] | elect [force] | demote | drain b | forget b
  *   leader | restore       a new leader; the store is restored from a backup made now
+ *   snapshot | rollback    of etcd; after the rollback a new leader cannot rule out a restore
  *   show | +MS
  * </pre>
  */
@@ -74,16 +77,8 @@ final class ReplicatedCluster {
   /** How many records a standby copies in a step. */
   int speed = Integer.MAX_VALUE;
 
-  private final ElectorSettings settings =
-      new ElectorSettings(
-          Cast.node("z"),
-          new Backing.Store(Subject.STORE),
-          Duration.ofMillis(40),
-          Profile.FAST.lease(),
-          Duration.ZERO,
-          Duration.ZERO,
-          Duration.ZERO,
-          Duration.ofSeconds(3));
+  private ElectorSettings settings = settings(RestoreGuard.NONE);
+  private Agreed snapshot;
   private final List<Change> log = new ArrayList<>();
   private final List<String> said = new ArrayList<>();
   private PendingChanges pending = new PendingChanges();
@@ -104,6 +99,18 @@ final class ReplicatedCluster {
   private String waiting = "";
   private Leadership term = Leadership.begin(agreed, now(), now(), now());
 
+  private static ElectorSettings settings(RestoreGuard guard) {
+    return new ElectorSettings(
+        Cast.node("z"),
+        new Backing.Store(Subject.STORE, guard, List.of()),
+        Duration.ofMillis(40),
+        Profile.FAST.lease(),
+        Duration.ZERO,
+        Duration.ZERO,
+        Duration.ZERO,
+        Duration.ofSeconds(3));
+  }
+
   List<String> play(String[] w) {
     said.clear();
     switch (w[0]) {
@@ -120,6 +127,8 @@ final class ReplicatedCluster {
       }
       case "leader" -> changeLeader();
       case "restore" -> restore();
+      case "snapshot" -> snapshot = agreed;
+      case "rollback" -> rollBack();
       case "show" -> show();
       default -> {
         if (w[0].startsWith("+")) {
@@ -337,6 +346,13 @@ final class ReplicatedCluster {
     pending = new PendingChanges();
     scheduler = new GroupScheduler();
     term = Leadership.begin(agreed, now(), now(), now());
+  }
+
+  private void rollBack() {
+    Epoch floor = ((Backing.Store) settings.backing()).guard().floor();
+    settings = settings(RestoreGuard.above(floor.max(group().epoch()), millis).waited());
+    agreed = RestoreRules.restarted(snapshot, false, millis);
+    changeLeader();
   }
 
   private void restore() {

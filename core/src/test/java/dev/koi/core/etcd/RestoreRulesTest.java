@@ -132,6 +132,13 @@ class RestoreRulesTest {
   }
 
   @Test
+  void consentToALossOfDataDoesNotOutlastAPossibleRestore() {
+    Agreed consenting = AGREED.replay(new Change.Steered(GROUP, false, null, true));
+
+    assertThat(RestoreRules.restarted(consenting, false, 0).group(GROUP).acceptsLoss()).isFalse();
+  }
+
+  @Test
   void aLossIsRecordedOnce() {
     LogHead had = head(new RestoreGuard(HELD, false), Epoch.NONE);
 

@@ -48,7 +48,10 @@ public final class StoreAgreement implements Agreement {
   @Override
   public Backing backing() {
     UUID cluster = cluster();
-    return new Backing.Store(cluster == null ? NOWHERE : cluster, store.restoreGuard());
+    return new Backing.Store(
+        cluster == null ? NOWHERE : cluster,
+        store.restoreGuard(),
+        self.configuration().cluster().electors());
   }
 
   private @Nullable UUID cluster() {

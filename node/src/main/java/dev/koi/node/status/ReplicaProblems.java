@@ -83,6 +83,10 @@ public final class ReplicaProblems {
           "start the service on these nodes, or list only the data nodes in the group's `runners`"
               + otherwise;
       case Blocker.Outdated _ -> "start every node, choose the most recent one, and run " + force;
+      case Blocker.Unverified _ ->
+          "bring these nodes back with their data"
+              + otherwise
+              + ". If etcd was not restored, the last master has every write";
       case Blocker.NoneReady _ ->
           "`koi group show " + group + "` says why it is no candidate" + otherwise;
     };

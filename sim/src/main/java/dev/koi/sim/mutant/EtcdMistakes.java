@@ -8,6 +8,10 @@ final class EtcdMistakes {
 
   static final String WORLD = "etcd";
 
+  static final String REPLICAS = "etcd-replicas";
+
+  private static final String UNVERIFIED_SETS =
+      "core/src/main/java/dev/koi/core/replication/UnverifiedSets.java";
   private static final String NODE = "node/src/main/java/dev/koi/node/quorum/etcd/";
 
   static final List<Mutant> ALL =
@@ -33,7 +37,17 @@ final class EtcdMistakes {
               WORLD,
               NODE + "EtcdBackend.java",
               List.of(
-                  new Edit("continuity.isVouched(now) && lostHead == null", "lostHead == null"))));
+                  new Edit("continuity.isVouched(now) && lostHead == null", "lostHead == null"))),
+          new Mutant(
+              "etcd-restored-set-trusted",
+              REPLICAS,
+              UNVERIFIED_SETS,
+              List.of(new Edit("&& !numberedFromFloor;", "&& false;"))),
+          new Mutant(
+              "etcd-lost-grant-ruled-out",
+              REPLICAS,
+              UNVERIFIED_SETS,
+              List.of(new Edit("if (set == null || (", "if (set == null || true || ("))));
 
   private EtcdMistakes() {}
 }

@@ -21,7 +21,7 @@ record Mutant(String name, String world, String file, List<Edit> edits) {
 
   /** Simulated time for each seed. Daemons need little: a play takes a few seconds. */
   Duration length() {
-    boolean slow = world.equals("store") || world.equals(EtcdMistakes.WORLD);
+    boolean slow = world.equals("store") || world.startsWith(EtcdMistakes.WORLD);
     return Duration.ofSeconds(slow ? 60 : world.equals(ReplicaMistakes.WORLD) ? 30 : 20);
   }
 
