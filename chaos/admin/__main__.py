@@ -1,0 +1,209 @@
+"""The package on three machines with systemd, a database and a client that writes, under a seeded mix of
+faults and of what administrators do. docs/chaos.md says what is checked."""
+
+import argparse
+import contextlib
+import ctypes.util
+import os
+import random
+import shutil
+import signal
+import sys
+import time
+import traceback
+from pathlib import Path
+
+import debian
+from container import cgroup_mount
+
+from . import faults, operations, postgresql_actions, redis_actions
+from .checks import Violation
+from .database import Database
+from .deck import UPGRADE, Action, Deck
+from .evidence import keep_evidence
+from .installation import install
+from .machines import Site
+from .postgresql import PostgreSQL
+from .redis import Redis
+from .reverts import REVERTS
+from .run import NotApplied, Run
+
+PASSED, FAILED, CANNOT_RUN = 0, 1, 3
+SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+DATABASES: dict[str, type[Database]] = {"postgresql": PostgreSQL, "redis": Redis}
+COMMON = faults.ACTIONS + operations.ACTIONS
+PARTICULAR = {"postgresql": postgresql_actions.ACTIONS, "redis": redis_actions.ACTIONS}
+
+
+def actions_of(database: str) -> dict[str, Action]:
+    return {action.name: action for action in COMMON + PARTICULAR[database]}
+
+
+def parse_options() -> argparse.Namespace:
+    sections = {"actions": COMMON} | {f"with {name}": actions for name, actions in PARTICULAR.items()}
+    listing = [
+        f"{title}:\n" + "".join(f"  {action.name:<26}{action.help}\n" for action in actions)
+        for title, actions in sections.items()
+    ]
+    parser = argparse.ArgumentParser(
+        prog="chaos --admin",
+        description=__doc__,
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+        epilog="\n".join(listing) + "\nKOI_DIST and KOI_RELEASE_DIST name folders with packages to use."
+        "\nexit codes: 0 passed, 1 failed or interrupted, 2 wrong usage, 3 it cannot run here",
+    )
+    parser.add_argument("--admin", action="store_true", help=argparse.SUPPRESS)
+    parser.add_argument("--database", choices=DATABASES, help="default: postgresql")
+    parser.add_argument("--debian", type=int, choices=debian.SUITES, default=13, help="default: 13")
+    parser.add_argument("--seed", type=int, help="repeats the actions of a run (default: drawn, and printed)")
+    parser.add_argument(
+        "--minutes",
+        type=float,
+        help="go on at least this long, and until each action has occurred (default: 10; with --only: 0)",
+    )
+    parser.add_argument("--only", action="append", metavar="ACTION", help="may be repeated, or have commas")
+    parser.add_argument(
+        "--revert", choices=REVERTS, help="take this fix out, and run the action that needs it"
+    )
+    parser.add_argument("--keep", action="store_true", help="keep the logs of a run that passes, too")
+    options = parser.parse_args()
+    if revert := REVERTS.get(options.revert):
+        if options.database not in (None, revert.database):
+            parser.error(f"--revert {options.revert} needs --database {revert.database}")
+        options.database, options.only = revert.database, options.only or [revert.action]
+    options.database = options.database or "postgresql"
+    known = actions_of(options.database)
+    options.actions = ",".join(options.only or known).split(",")
+    for name in options.actions:
+        if name not in known:
+            parser.error(f"--only: {options.database} has no action {name!r}; --help lists them")
+    if options.minutes is None:
+        options.minutes = 0 if options.only else 10
+    if not 0 <= options.minutes < float("inf"):
+        parser.error("--minutes must be a number from 0")
+    if options.seed is None:
+        options.seed = random.SystemRandom().randrange(2**32)
+    return options
+
+
+def obstacle(database: str) -> str | None:
+    if os.geteuid() != 0:
+        return "it needs root"
+    if missing := [
+        name for name in ("debootstrap", "ip", "nft", "nsenter", "unshare") if not shutil.which(name)
+    ]:
+        return f"missing: {', '.join(missing)}"
+    if cgroup_mount() is None:
+        return "cgroup v2 is not mounted"
+    if database == "postgresql" and ctypes.util.find_library("pq") is None:
+        return "missing: libpq5"
+    return None
+
+
+class Session:
+    """One run, from the set-up to the report."""
+
+    def __init__(self, options: argparse.Namespace) -> None:
+        self.options = options
+        self.deck = Deck(options.actions, options.seed)
+        self.step = "the set-up"
+        self.lines: list[str] = []
+
+    def log(self, text: str) -> None:
+        self.lines.append(f"{time.strftime('%H:%M:%S', time.gmtime())} {time.monotonic():.2f} {text}")
+        print(time.strftime("%H:%M:%S", time.gmtime()), text, flush=True)
+
+    def execute(self, root: Path, first_package: Path, package: Path, cleanup: contextlib.ExitStack) -> int:
+        options = self.options
+        self.log(f"seed {options.seed}, {options.database}, Debian {options.debian}, {package.name}")
+        site = Site(root, cleanup)
+        package = Path(shutil.copy(package, site.folder))  # another build may replace it meanwhile
+        run = Run(site, DATABASES[options.database](site), package, lambda text: self.log(f"    {text}"))
+        try:
+            install(site, run.database, first_package)
+            run.start(cleanup)
+            self.play(run)
+        except Violation as violation:
+            return self.fail(run, f"VIOLATION: {violation}")
+        except Exception as error:
+            traceback.print_exc()
+            return self.fail(run, f"ERROR: {error}")
+        if options.keep:
+            self.log(f"the logs are in {keep_evidence(run, self.lines)[0]}")
+        self.log(
+            f"PASSED: seed {options.seed}: {sum(self.deck.occurred.values())} steps with all "
+            f"{len(self.deck.occurred)} actions, {run.probes} probes, "
+            f"{run.writer.acknowledged_since(0)} acknowledged writes"
+        )
+        return PASSED
+
+    def play(self, run: Run) -> None:
+        options, number = self.options, 0
+        end = time.monotonic() + options.minutes * 60
+        revert = REVERTS.get(options.revert)
+        run.verify()
+        while name := self.deck.draw(time_is_over=time.monotonic() >= end):
+            if revert and name != UPGRADE:
+                revert.apply(run.site)
+                revert = None
+                run.settle()
+            number += 1
+            self.step = f"step {number}, {name}"
+            self.log(self.step)
+            run.random.seed(f"{options.seed} {number}")
+            try:
+                actions_of(options.database)[name].perform(run)
+                self.deck.record(name, applied=True)
+            except NotApplied as reason:
+                run.log(f"not applied: {reason}")
+                self.deck.record(name, applied=False)
+            run.verify()
+        self.step = "the last check"
+        run.verify(thorough=True)
+        if self.deck.missing:
+            raise Violation(f"these actions did not occur: {', '.join(self.deck.missing)}")
+
+    def fail(self, run: Run, what: str) -> int:
+        self.log(what)
+        folder, text = keep_evidence(run, self.lines)
+        print(f"{text}\n\n{what}\nFAILED: seed {self.options.seed}, {self.step}; the logs are in {folder}")
+        return FAILED
+
+
+def interrupt(*_: object) -> None:
+    ignore_signals()
+    raise KeyboardInterrupt
+
+
+def ignore_signals() -> None:
+    """Also for the programs that clean up, which inherit it."""
+    for number in SIGNALS:
+        signal.signal(number, signal.SIG_IGN)
+
+
+def main() -> int:
+    options = parse_options()
+    for number in SIGNALS:
+        signal.signal(number, interrupt)
+    os.umask(0o022)
+    try:
+        if reason := obstacle(options.database):
+            raise AssertionError(reason)
+        root, package = debian.database_root(options.debian), debian.deb()
+        first_package = debian.released_deb() if UPGRADE in options.actions else package
+    except AssertionError as reason:
+        print(f"chaos: cannot run here: {reason}", file=sys.stderr)
+        return CANNOT_RUN
+    with contextlib.ExitStack() as cleanup:
+        try:
+            return Session(options).execute(root, first_package, package, cleanup)
+        finally:
+            ignore_signals()
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        print("chaos: interrupted", file=sys.stderr)
+        sys.exit(FAILED)

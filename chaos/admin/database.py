@@ -1,0 +1,54 @@
+"""What a run needs from PostgreSQL or Redis."""
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable
+from contextlib import AbstractContextManager
+
+from .checks import Contents
+from .machines import Machine, Site
+
+# A client gives up a connection after this long without an answer.
+WRITE_TIMEOUT_SECONDS = 5
+READ_TIMEOUT_SECONDS = 30
+
+
+class Database(ABC):
+    """Methods that talk to a server raise pgclient.DatabaseError."""
+
+    name: str  # of the template
+    program: str  # of the server's processes
+    data_mount: str  # where a machine's data disk is mounted
+    log_files: str  # a shell pattern
+
+    def __init__(self, site: Site) -> None:
+        self.site = site
+        for machine in site.machines:
+            machine.container.share(machine.data_disk, self.data_mount)
+
+    @abstractmethod
+    def prepare(self, machine: Machine) -> None:
+        """What the administrator has done before koi is installed."""
+
+    @abstractmethod
+    def create_data(self, master: Machine) -> None:
+        """The application's user, and data that no later write changes."""
+
+    @abstractmethod
+    def connect(self) -> AbstractContextManager[Callable[[int], None]]:
+        """Gives a function that writes a row through the virtual IP, and returns once it is acknowledged."""
+
+    @abstractmethod
+    def read(self, address: str, last_row: int) -> Contents:
+        """All data but the rows after `last_row`."""
+
+    @abstractmethod
+    def restart_by_hand(self, machine: Machine) -> None:
+        """Without telling koi."""
+
+    @abstractmethod
+    def remove_old_copies(self, machine: Machine) -> None:
+        """Of the data that koi has set aside."""
+
+    def further_checks(self, master: Machine, thorough: bool) -> list[Callable[[], str | None]]:
+        """Each is repeated until it finds nothing, or for too long."""
+        return []

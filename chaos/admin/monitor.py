@@ -1,0 +1,45 @@
+"""Asks each node for its status over its socket, which starts no program."""
+
+import threading
+import time
+
+from koi import Client, KoiError, Status
+
+from .checks import Sample
+from .machines import Machine
+
+INTERVAL_SECONDS = 0.5
+
+
+class StatusMonitor(threading.Thread):
+    def __init__(self, machine: Machine) -> None:
+        super().__init__(daemon=True)
+        self.machine = machine
+        self.samples: list[Sample] = []
+        self.latest: Status | None = None
+        self._stopping = threading.Event()
+
+    def run(self) -> None:
+        while not self._stopping.wait(INTERVAL_SECONDS):
+            try:
+                status = Client(str(self.machine.path("/run/koi/koi.sock")), timeout=5).status()
+            except KoiError:
+                status = None
+            self.latest = status
+            self.samples.append(Sample(time.monotonic(), status["verdict"] if status else "no answer"))
+
+    def stop(self) -> None:
+        self._stopping.set()
+        self.join()
+
+
+def master_of(status: Status | None, group: str = "default") -> str | None:
+    groups = status["groups"] if status else []
+    return next((g["master"] for g in groups if g["name"] == group and g["phase"] == "Promoted"), None)
+
+
+def summary(status: Status | None) -> str:
+    if status is None:
+        return "no answer"
+    problems = [f"{p['node'] or 'cluster'}: {p['text']}" for p in status["problems"]]
+    return "; ".join([status["verdict"], *problems])

@@ -1,0 +1,71 @@
+"""bin/chaos --admin: short runs pass, each reverted fix is found, and nothing is left behind."""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+import debian
+from container import cgroup_mount
+from debian import ROOT, require
+
+sys.path.append(str(ROOT / "chaos"))
+from admin.reverts import REVERTS
+
+
+class AdminChaosTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        require("debootstrap", "ip", "nft", "nsenter", "unshare")
+        if cgroup_mount() is None:
+            raise unittest.SkipTest("cgroup v2 is not mounted")
+        cls.dist = cls.enterClassContext(tempfile.TemporaryDirectory())
+        shutil.copy(debian.deb(), cls.dist)
+
+    def start(self, *options):
+        self.temporary = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        process = subprocess.Popen(
+            [ROOT / "bin/chaos", "--admin", "--seed", "1", *options],
+            env={**os.environ, "KOI_DIST": self.dist, "TMPDIR": str(self.temporary)},
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+        )
+        self.enterContext(process)
+        self.addCleanup(process.terminate)
+        return process
+
+    def finish(self, process, exit_code):
+        output = process.stdout.read()
+        self.assertEqual(exit_code, process.wait(), output)
+        left = [path for path in self.temporary.iterdir() if not path.name.startswith("koi-admin-logs-")]
+        for folder in (cgroup_mount(), Path("/run/netns")):
+            left += folder.glob(f"koi-{process.pid}-*")
+        self.assertEqual([], left)
+        return output
+
+    def test_a_short_run_with_postgresql_passes(self):
+        output = self.finish(self.start("--debian", "12", "--only", "power-master,unsafe-setting,move"), 0)
+        self.assertRegex(output, r"PASSED: seed 1: \d+ steps with all 3 actions, [1-9]\d* probes")
+
+    def test_a_short_run_with_redis_passes(self):
+        output = self.finish(self.start("--database", "redis", "--only", "power-master,full-disk,move"), 0)
+        self.assertRegex(output, r"PASSED: seed 1: \d+ steps with all 3 actions, [1-9]\d* probes")
+
+    def test_each_reverted_fix_is_found_and_reported(self):
+        for name, revert in REVERTS.items():
+            with self.subTest(name):
+                output = self.finish(self.start("--revert", name), 1)
+                self.assertRegex(output, f"\nVIOLATION: .*({revert.violation})")
+                last = re.search(rf"FAILED: seed 1, step \d+, {revert.action}; the logs are in (.*)", output)
+                self.assertIn("koinode", Path(last[1], "a.journal").read_text())
+
+    def test_sigterm_ends_a_run_and_leaves_nothing(self):
+        process = self.start("--database", "redis", "--only", "maintenance", "--minutes", "10")
+        self.assertTrue(any("step 1" in line for line in process.stdout))
+        process.terminate()
+        self.assertIn("interrupted", self.finish(process, 1))
