@@ -45,7 +45,8 @@ class Machine:
 
     def attempt(self, line: str) -> tuple[bool, str]:
         """Whether root's command succeeded, and its output."""
-        done = self.container.attempt(line)
+        # A session of its own, like a login: the kernel shares the processors out by sessions first.
+        done = self.container.attempt(line, start_new_session=True)
         return done.returncode == 0, done.stdout
 
     def run(self, line: str) -> str:

@@ -19,6 +19,7 @@ from .writer import Writer
 # Limits for what must happen. Only a run that fails waits for them.
 RECOVERY_SECONDS = 300
 CONVERGENCE_SECONDS = 90
+REPORT_SECONDS = 30
 # The administrator follows advice that status has shown for this long.
 ADVICE_SECONDS = 20
 # A shorter change of the verdict can be a late heartbeat, or an answer from before the last action.
@@ -113,8 +114,10 @@ class Run:
                 self.follow_advice()
             return False
 
-        if not self.wait(is_ok, RECOVERY_SECONDS):
-            raise Violation(f"status is not OK after {RECOVERY_SECONDS} s: {self.status_text()}")
+        while not self.wait(is_ok, REPORT_SECONDS):
+            if time.monotonic() - begin >= RECOVERY_SECONDS:
+                raise Violation(f"status is not OK after {RECOVERY_SECONDS} s: {self.status_text()}")
+            self.log(f"waiting: {self.status_text()}")
 
     def follow_advice(self, candidate: Machine | None = None) -> list[str]:
         """Runs what status has recommended for a while. Accepts loss of data only with a `candidate`."""

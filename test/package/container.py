@@ -69,8 +69,8 @@ class Container:
     def command(self, line):
         return ["nsenter", "--all", "--target", str(self.init), "bash", "-c", f"cd && {line}"]
 
-    def attempt(self, line):
-        options = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+    def attempt(self, line, **options):
+        options |= {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         return subprocess.run(self.command(line), text=True, env=ENVIRONMENT, timeout=600, **options)
 
     def run(self, line):
