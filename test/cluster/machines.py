@@ -74,6 +74,10 @@ class Machine(demo.Node):
             (folder / "status").write_text(script, encoding="ascii")
             (folder / "status").chmod(0o755)
 
+    def node_specific(self, *lines):
+        """Says that these services, or files or keys of one, are meant to differ from the other nodes'."""
+        (self.folder / "etc/services/.node-specific").write_text("\n".join(lines), encoding="ascii")
+
     def order(self, action, does):
         """What the witness's script does from now on: "takes 0.5", "fails", "hangs", or None."""
         file = self.folder / f"{action}.does"

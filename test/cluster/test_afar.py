@@ -45,6 +45,7 @@ class AfarTest(ClusterCase):
             cls.site[name].configure(configuration(transport))
         for number in range(60):
             cls.site["c"].service(f"s{number:02}", "#!/bin/sh\nexit 0\n")
+        cls.site["c"].node_specific(*(f"s{number:02}" for number in range(60)))
 
     def settle(self):
         self.site.network.heal()

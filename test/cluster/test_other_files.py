@@ -23,6 +23,7 @@ class OtherFilesTest(ClusterCase):
             cls.site[name].configure(configuration(", ".join(ADDRESSES.values()), rest=FILES[name]))
             cls.site[name].service("1-witness")
         cls.site["c"].service("2-here-only", "#!/bin/sh\nexit 0\n")
+        cls.site["c"].node_specific("here-only")
 
     def test_each_is_master_in_turn_and_each_is_replaced(self):
         self.settle()

@@ -123,10 +123,10 @@ class GroupStatusTest {
     cluster.settle();
 
     assertThat(cluster.problems())
-        .filteredOn(line -> line.contains("scripts"))
+        .filteredOn(line -> line.contains("differs"))
         .singleElement()
         .asString()
-        .startsWith("b: Its scripts of web differ from those on ");
+        .startsWith("b: web: s/stop on b differs from ");
   }
 
   @Test

@@ -8,7 +8,6 @@ import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.ServiceProblem;
-import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
@@ -17,25 +16,18 @@ import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.replication.Condition;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Whether a node may be master of a group, and how healthy it is for that; {@link Placement} chooses. */
 public final class Candidates {
 
-  /** So many services fit into a report whatever they are called; of more it may leave some out. */
-  private static final int ALWAYS_TOLD = 100;
-
   private final Situation situation;
 
   /** Collected once for each group: asking every runner for each candidate is quadratic. */
-  private final Map<GroupName, SortedSet<ServiceName>> servicesAnywhere = new TreeMap<>();
+  private final Map<GroupName, ServiceComparison> comparisons = new TreeMap<>();
 
   private final Map<GroupName, Optional<GroupReplicas>> replicas = new TreeMap<>();
 
@@ -48,6 +40,7 @@ public final class Candidates {
     return switch (fitness) {
       case Fitness.Fit _,
           Fitness.FailedLately _,
+          Fitness.Differs _,
           Fitness.Lacks _,
           Fitness.CannotDemote _,
           Fitness.NotTaken _,
@@ -92,7 +85,11 @@ public final class Candidates {
         && held.phase() == Held.Phase.GRANTED
         && situation.heard().reporting(group).stream()
             .map(other -> fitnessApartFromData(other, group)) // no standby follows before the promotion
-            .anyMatch(fitness -> fitness instanceof Fitness.Fit || fitness instanceof Fitness.Lacks);
+            .anyMatch(
+                fitness ->
+                    fitness instanceof Fitness.Fit
+                        || fitness instanceof Fitness.Differs
+                        || fitness instanceof Fitness.Lacks);
   }
 
   /** Whether this node may be master of the group now, and if not, why not. */
@@ -163,9 +160,13 @@ public final class Candidates {
     if (group.has(ServiceProblem.Impact.CANNOT_DEMOTE)) {
       return new Fitness.CannotDemote();
     }
-    ServiceName lacking = lacking(peer, name);
+    ServiceName lacking = comparison(name).lacking(peer.id());
     if (lacking != null) {
       return new Fitness.Lacks(lacking);
+    }
+    ServiceName differing = comparison(name).differing(peer.id());
+    if (differing != null) {
+      return new Fitness.Differs(differing);
     }
     Duration ago = failedLately(peer, name);
     return ago == null ? new Fitness.Fit() : new Fitness.FailedLately(ago, memory);
@@ -177,36 +178,16 @@ public final class Candidates {
     return ago != null && ago.compareTo(situation.settings().failureMemory()) < 0 ? ago : null;
   }
 
-  /** The first service of the group that another runner has and this one has not; null if there is none. */
-  public @Nullable ServiceName lacking(Peer peer, GroupName name) {
-    List<ServiceReport> own = services(peer, name);
-    if (own.size() > ALWAYS_TOLD) {
-      return null;
-    }
-    Set<ServiceName> names = new TreeSet<>();
-    own.forEach(service -> names.add(service.name()));
-    for (ServiceName service : servicesAnywhere.computeIfAbsent(name, this::collectServices)) {
-      if (!names.contains(service)) {
-        return service;
-      }
-    }
-    return null;
-  }
-
-  private SortedSet<ServiceName> collectServices(GroupName name) {
-    SortedSet<ServiceName> all = new TreeSet<>();
-    Duration patience = situation.settings().patience();
-    for (Peer peer : situation.heard().freshReporting(name, situation.now(), patience)) {
-      if (peer.card().runner()) {
-        services(peer, name).forEach(service -> all.add(service.name()));
-      }
-    }
-    return all;
-  }
-
-  private static List<ServiceReport> services(Peer peer, GroupName name) {
-    GroupReport group = peer.group(name);
-    return group == null ? List.of() : group.services();
+  private ServiceComparison comparison(GroupName name) {
+    return comparisons.computeIfAbsent(
+        name,
+        _ ->
+            new ServiceComparison(
+                name,
+                situation.agreed(),
+                situation.heard(),
+                situation.settings().patience(),
+                situation.now()));
   }
 
   private boolean anyIs(GroupName group, Class<? extends Fitness> fitness) {

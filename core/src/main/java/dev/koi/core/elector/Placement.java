@@ -31,6 +31,7 @@ final class Placement {
       List.of(
           new Health(Fitness.Fit.class, Preference.LONGEST_UP),
           new Health(Fitness.FailedLately.class, Preference.NOBODY_ELSE),
+          new Health(Fitness.Differs.class, Preference.ALL_DIFFER),
           new Health(Fitness.Lacks.class, Preference.ALL_LACK),
           new Health(Fitness.CannotDemote.class, Preference.ALL_CANNOT_DEMOTE),
           new Health(Fitness.NotTaken.class, Preference.NOBODY_TAKES),

@@ -19,17 +19,32 @@ import java.util.List;
  *     #UNKNOWN} if the file does not have the group
  * @param scripts of the names and contents of its scripts; {@link #UNKNOWN} before the folder was
  *     read
+ * @param services what each service consists of; empty from a node of an earlier version
  */
-public record GroupDigests(long settings, long scripts) {
+public record GroupDigests(long settings, long scripts, List<ServiceDigest> services) {
+
+  public GroupDigests {
+    services = List.copyOf(services);
+  }
+
+  /** As the level 2 release reports them. */
+  public GroupDigests(long settings, long scripts) {
+    this(settings, scripts, List.of());
+  }
 
   /** Differs from nothing: it is left out of every comparison. */
   public static final long UNKNOWN = 0;
 
-  /** What every node reports at level 1. */
+  /** What the level 1 release reports. */
   public static final GroupDigests NONE = new GroupDigests(UNKNOWN, UNKNOWN);
 
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
+
+  /** What a node reports at level 1. */
+  public GroupDigests ofServicesOnly() {
+    return new GroupDigests(UNKNOWN, UNKNOWN, services);
+  }
 
   /** Whether both digests are known and unequal. */
   public static boolean differ(long one, long other) {
@@ -81,7 +96,7 @@ public record GroupDigests(long settings, long scripts) {
   }
 
   /** The 64-bit FNV-1a hash of a text; never {@link #UNKNOWN}. */
-  private static long ofText(String text) {
+  static long ofText(String text) {
     long hash = FNV_OFFSET;
     for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
       hash = (hash ^ (b & 0xff)) * FNV_PRIME;

@@ -140,6 +140,7 @@ public record GroupReport(
         && failures.equals(before.failures)
         && problems.equals(before.problems)
         && resources.equals(before.resources)
+        && digests.services().equals(before.digests.services())
         && Objects.equals(decisiveReplica(), before.decisiveReplica())
         && areServicesLike(before.services);
   }

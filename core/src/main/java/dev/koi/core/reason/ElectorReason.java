@@ -135,6 +135,8 @@ public sealed interface ElectorReason extends Reason {
     ALL_LACK,
     /** Its demote script cannot be run, but nobody else is left. */
     ALL_CANNOT_DEMOTE,
+    /** One of its services differs from the usual one, but nobody else is left. */
+    ALL_DIFFER,
   }
 
   /** Why a runner may or may not be master. */
@@ -150,6 +152,9 @@ public sealed interface ElectorReason extends Reason {
 
     /** It may if the guards of all others are late too. */
     record GuardsLate() implements Fitness {}
+
+    /** Its service has other settings or scripts than most nodes; it may if nobody else is left. */
+    record Differs(ServiceName service) implements Fitness {}
 
     /** Others have a service of the group that it has not; it may if nobody else is left. */
     record Lacks(ServiceName service) implements Fitness {}

@@ -46,6 +46,7 @@ public final class English {
           "did not take its last grant, " + millis(n.ago()) + " ago, so it is chosen last for up to "
               + millis(n.forgottenAfter());
       case Fitness.GuardsLate _ -> "its guards are late, so it is chosen last";
+      case Fitness.Differs d -> "its " + d.service() + " differs from the others', so they are chosen first";
       case Fitness.Lacks l -> "it lacks " + l.service() + ", which others have, so they are chosen first";
       case Fitness.CannotDemote _ -> "its demote or stop script cannot be run, so it is chosen last";
       case Fitness.ClockApart _ -> "its clock rate differs from the leader's by 2 % or more";
@@ -254,6 +255,7 @@ public final class English {
       case NOBODY_TAKES -> "it did not take its last grant, but is the only candidate";
       case ALL_LATE -> "its guards are late, but so are those of all others";
       case ALL_CANNOT_DEMOTE -> "its demote or stop script cannot be run, but there is no better candidate";
+      case ALL_DIFFER -> "a service differs from the others', but there is no better candidate";
       case ALL_LACK -> "it lacks a service that others have, but there is no better candidate";
     };
   }

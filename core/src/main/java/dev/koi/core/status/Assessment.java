@@ -4,6 +4,7 @@ import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.elector.Candidates;
 import dev.koi.core.elector.GroupReplicas;
+import dev.koi.core.elector.ServiceComparison;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.Timing;
@@ -68,6 +69,9 @@ public record Assessment(Level level, List<Cause> causes) {
 
     /** It has a problem that endangers a failover. */
     record NodeFault(NodeId node) implements Cause {}
+
+    /** It lacks a service of the group, or has one with other settings or scripts. */
+    record ServicesDiffer(GroupName group, NodeId node) implements Cause {}
 
     /** The replication of a group does not protect its writes, or would not allow a failover. */
     record ReplicationRisk(GroupName group, Risk risk) implements Cause {}
@@ -176,6 +180,9 @@ public record Assessment(Level level, List<Cause> causes) {
     facts.faulty().forEach(node -> causes.add(new Cause.NodeFault(node)));
     for (GroupName group : facts.groups()) {
       GroupState state = facts.agreed().group(group);
+      new ServiceComparison(group, facts.agreed(), facts.heard(), facts.patience(), facts.now())
+          .faulty()
+          .forEach(node -> causes.add(new Cause.ServicesDiffer(group, node)));
       if (state.unconfirmed()) {
         causes.add(new Cause.DemotionUnconfirmed(group));
       }

@@ -1,6 +1,7 @@
 package dev.koi.node.port;
 
 import dev.koi.core.message.NodeHealth;
+import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
@@ -70,13 +71,29 @@ public sealed interface Event {
 
   /** What it holds now, and what in it is wrong. */
   record Found(
-      GroupName group, List<ServiceSpec> services, List<String> complaints, List<ServiceProblem> problems)
+      GroupName group,
+      List<ServiceSpec> services,
+      List<String> complaints,
+      List<ServiceProblem> problems,
+      List<ServiceDigest> digests)
       implements Look {
 
     public Found {
       services = List.copyOf(services);
       complaints = List.copyOf(complaints);
       problems = List.copyOf(problems);
+      digests = List.copyOf(digests);
+    }
+
+    /** Of services that are nothing but their action scripts. */
+    public Found(
+        GroupName group, List<ServiceSpec> services, List<String> complaints, List<ServiceProblem> problems) {
+      this(group, services, complaints, problems, services.stream().map(ServiceDigest::ofScripts).toList());
+    }
+
+    /** The same with other lines for the log. */
+    public Found withComplaints(List<String> other) {
+      return new Found(group, services, other, problems, digests);
     }
 
     /** Of the group {@code default}, without problems for the status. */

@@ -1,6 +1,7 @@
 package dev.koi.node.real;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Script;
@@ -9,6 +10,7 @@ import dev.koi.node.port.Event;
 import dev.koi.wire.services.Defect;
 import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.ScriptFile;
+import dev.koi.wire.services.ServiceDigester;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -73,7 +75,8 @@ public final class ServiceFolder {
       }
       List<String> complaints = new ArrayList<>(scan.notes());
       problems.forEach(problem -> complaints.add(problem.text() + "; " + problem.advice()));
-      return new Event.Found(group, services, complaints, problems);
+      List<ServiceDigest> digests = ServiceDigester.of(folder, scan, complaints);
+      return new Event.Found(group, services, complaints, problems, digests);
     } catch (IOException e) {
       String why = "the services folder " + folder + " cannot be read: " + e;
       return new Event.Unread(group, why, Files.notExists(folder, LinkOption.NOFOLLOW_LINKS));

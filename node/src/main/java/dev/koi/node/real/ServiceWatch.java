@@ -93,7 +93,7 @@ final class ServiceWatch implements AutoCloseable {
         String unwatched = watchAll(); // before the scan, so that no change falls between
         Event.Look now = scan.get();
         if (now instanceof Event.Found f && !unwatched.isEmpty()) {
-          now = new Event.Found(f.group(), f.services(), append(f.complaints(), unwatched), f.problems());
+          now = f.withComplaints(append(f.complaints(), unwatched));
         }
         if (!now.equals(before)) {
           before = now;
@@ -125,7 +125,7 @@ final class ServiceWatch implements AutoCloseable {
     List<String> before = known;
     known = now.complaints();
     List<String> news = known.stream().filter(c -> !before.contains(c)).toList();
-    return new Event.Found(now.group(), now.services(), news, now.problems());
+    return now.withComplaints(news);
   }
 
   private static List<String> append(List<String> list, String last) {

@@ -15,6 +15,7 @@ import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.lease.Watchdog;
+import dev.koi.core.message.GroupDigests;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Lease;
 import dev.koi.core.message.Message.PositionReply;
@@ -181,14 +182,7 @@ public final class GroupSupervisor {
     agreed = state;
     reassign(state.spec());
     distribute(state, now);
-    predecessor
-        .folders()
-        .values()
-        .forEach(
-            found ->
-                look(
-                    new Event.Found(found.group(), found.services(), List.of(), found.problems()),
-                    now));
+    predecessor.folders().values().forEach(found -> look(found.withComplaints(List.of()), now));
   }
 
   /** Why the groups cannot be handed over now; null if they can. One that lasts is named first. */
@@ -655,7 +649,8 @@ public final class GroupSupervisor {
 
   private void refreshReport(GroupWorker worker, Moment now) {
     GroupReport report = isSupported(worker.group()) ? worker.report(now) : null;
-    reports.update(worker, report == null || !hasGroups() ? report : report.with(worker.digests()));
+    GroupDigests digests = hasGroups() ? worker.digests() : worker.digests().ofServicesOnly();
+    reports.update(worker, report == null ? null : report.with(digests));
   }
 
   public Moment nextWake(Moment atLatest) {

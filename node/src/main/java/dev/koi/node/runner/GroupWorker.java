@@ -15,6 +15,7 @@ import dev.koi.core.message.GroupDigests;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Lease;
 import dev.koi.core.message.Message.Revoked;
+import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
@@ -229,7 +230,7 @@ final class GroupWorker {
 
   /** Takes the digest of the group's settings in koi.conf. */
   void settingsDigest(long digest) {
-    digests = new GroupDigests(digest, digests.scripts());
+    digests = new GroupDigests(digest, digests.scripts(), digests.services());
   }
 
   GroupDigests digests() {
@@ -354,7 +355,11 @@ final class GroupWorker {
   void look(Event.Look look, Moment now) {
     if (look instanceof Event.Found found) {
       selfReport.folderProblems(found.problems());
-      digests = new GroupDigests(digests.settings(), GroupDigests.ofScripts(found.services()));
+      digests =
+          new GroupDigests(
+              digests.settings(),
+              GroupDigests.ofScripts(found.services()),
+              ServiceDigest.withinBudget(found.digests()));
     }
     List<ServiceSpec> found = shelf.look(look);
     if (found != null) {

@@ -80,7 +80,7 @@ final class ServiceClaims {
       }
       services.add(problems.size() == before ? service : service.unusable());
     }
-    return new Event.Found(found.group(), services, found.complaints(), problems);
+    return new Event.Found(found.group(), services, found.complaints(), problems, found.digests());
   }
 
   private @Nullable String otherUse(GroupName group, String resource) {

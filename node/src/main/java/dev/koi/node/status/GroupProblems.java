@@ -49,12 +49,7 @@ final class GroupProblems {
               .toList();
       problems.maintenance(group);
       problems.settings(group, runners);
-      problems.compare(
-          group,
-          runners,
-          GroupDigests::scripts,
-          "scripts",
-          "unless that is intended, copy the same scripts to every runner");
+      problems.scriptsOfOlderNodes(group, runners);
     }
     List<Problem> all = new ArrayList<>();
     problems.found.forEach(
@@ -137,6 +132,22 @@ final class GroupProblems {
               null,
               "run `koi maintenance off --group " + group + "` to end it"));
     }
+  }
+
+  /** The level 2 release sends one digest for all scripts, which an upgrade changes. */
+  private void scriptsOfOlderNodes(GroupName group, List<Peer> runners) {
+    long none = GroupDigests.ofScripts(List.of());
+    List<Peer> older =
+        runners.stream()
+            .filter(peer -> digests(peer, group).services().isEmpty())
+            .filter(peer -> digests(peer, group).scripts() != none)
+            .toList();
+    compare(
+        group,
+        older,
+        GroupDigests::scripts,
+        "scripts",
+        "unless that is intended, copy the same scripts to every runner");
   }
 
   private void settings(GroupName group, List<Peer> runners) {

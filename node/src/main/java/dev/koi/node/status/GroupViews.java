@@ -162,7 +162,10 @@ final class GroupViews {
 
   private static StatusView.Candidate candidate(Peer peer, GroupState state, Fitness fitness) {
     boolean heard = !(fitness instanceof Fitness.NotHeard);
-    boolean last = fitness instanceof Fitness.GuardsLate || fitness instanceof Fitness.Lacks;
+    boolean last =
+        fitness instanceof Fitness.GuardsLate
+            || fitness instanceof Fitness.Lacks
+            || fitness instanceof Fitness.Differs;
     boolean holds = state.isHeldBy(peer.id());
     boolean eligible = (Candidates.mayServe(fitness) && !last) || (holds && heard);
     String held = "holds epoch " + state.epoch();

@@ -63,6 +63,7 @@ final class ProblemList {
     new ClassProblems(cluster).list(problems, groups, now);
     problems.addAll(GroupProblems.ofNodes(cluster));
     problems.addAll(GroupProblems.of(cluster, groups, now));
+    problems.addAll(DifferenceProblems.of(cluster, groups, now));
     return problems;
   }
 
@@ -73,6 +74,7 @@ final class ProblemList {
     unconfirmed(problems, groups, now);
     new ServiceProblems(cluster).list(problems, groups, now);
     problems.addAll(GroupProblems.of(cluster, groups, now));
+    problems.addAll(DifferenceProblems.of(cluster, groups, now));
     return problems;
   }
 

@@ -1,7 +1,6 @@
 package dev.koi.node.status;
 
 import dev.koi.core.agreed.GroupState;
-import dev.koi.core.elector.Candidates;
 import dev.koi.core.elector.Desk;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
@@ -12,14 +11,12 @@ import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.message.ServiceState;
 import dev.koi.core.name.GroupName;
-import dev.koi.core.name.ServiceName;
 import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
-import org.jspecify.annotations.Nullable;
 
 /** What is not well with the services of a node, by its own report. */
 final class ServiceProblems {
@@ -35,7 +32,6 @@ final class ServiceProblems {
 
   void list(List<Problem> problems, SortedSet<GroupName> groups, Moment now) {
     Situation at = cluster.situation(now);
-    Candidates candidates = at == null ? null : new Candidates(at);
     for (Peer peer : cluster.heard().peers().values()) {
       String node = peer.card().name().text();
       if (Groups.isStarting(cluster.agreed(), peer, now) && peer.isFresh(now, cluster.self().patience())) {
@@ -59,9 +55,8 @@ final class ServiceProblems {
           String text = "retrying the demotion of " + group.group() + running(group);
           problems.add(ProblemList.problem(text, node, "wait for the script to finish"));
         }
-        if (at != null && candidates != null) {
+        if (at != null) {
           idle(problems, node, group, at);
-          lacking(problems, peer, group, candidates, now);
         }
         for (ServiceReport service : group.services()) {
           service(problems, node, group, service);
@@ -134,28 +129,6 @@ final class ServiceProblems {
     return waits && desk != null && !cluster.agreed().maintenance(group.group())
         ? at.now().since(desk.applied())
         : Duration.ZERO;
-  }
-
-  /** A folder that was not copied: as master the node would serve less, and nothing would fail. */
-  private void lacking(
-      List<Problem> problems, Peer peer, GroupReport group, Candidates candidates, Moment now) {
-    boolean counts = peer.card().runner() && peer.isFresh(now, cluster.self().patience());
-    if (!counts) {
-      return;
-    }
-    @Nullable ServiceName lack = candidates.lacking(peer, group.group());
-    if (lack != null) {
-      String what = lack + ", which others have in " + group.group();
-      problems.add(
-          ProblemList.problem(
-              group.held() == null
-                  ? "it lacks " + what + ": they are chosen first as master"
-                  : "it is master without " + what,
-              peer.card().name().text(),
-              "put the same services into "
-                  + (group.group().equals(GroupName.DEFAULT) ? "service.folder" : "the group's folder")
-                  + " on every runner"));
-    }
   }
 
   private static void service(List<Problem> problems, String node, GroupReport group, ServiceReport service) {

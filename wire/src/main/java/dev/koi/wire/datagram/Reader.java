@@ -269,7 +269,10 @@ final class Reader {
         p.getServicesList().stream().map(Reader::service).toList(),
         p.getFailuresList().stream().map(Reader::note).toList(),
         problems(p),
-        new GroupDigests(p.getSettingsDigest(), p.getScriptsDigest()),
+        new GroupDigests(
+            p.getSettingsDigest(),
+            p.getScriptsDigest(),
+            p.getServiceDigestsList().stream().map(ServiceDigestFields::read).toList()),
         p.hasReplica() ? ReplicationFields.report(p.getReplica()) : null,
         p.getResourcesList());
   }

@@ -327,6 +327,7 @@ final class Writer {
         b.addProblems(problem(problem));
       }
     }
+    group.digests().services().forEach(digest -> b.addServiceDigests(ServiceDigestFields.write(digest)));
     if (group.replica() != null) {
       b.setReplica(ReplicationFields.report(group.replica()));
     }

@@ -38,13 +38,13 @@ public final class FolderScan {
   private static final Pattern NAME = Pattern.compile("(?:(\\d{1,2})-)?(.+)", Pattern.DOTALL);
 
   /** Hidden files, and what editors, package managers and administrators set aside on purpose. */
-  private static final Pattern SET_ASIDE =
+  static final Pattern SET_ASIDE =
       Pattern.compile(
           "(?s)\\..*|.*~|#.*#|.*\\.(bak|old|new|orig|tmp|off|disabled|sample|example|dpkg-\\w+|rpm\\w+)");
 
   private static final Pattern DOCUMENT =
       Pattern.compile("(?i)readme|license|copying|notes|todo|makefile");
-  private static final List<String> SCRIPT_SUFFIXES = List.of(".sh", ".bash", ".py", ".pl", ".rb");
+  static final List<String> SCRIPT_SUFFIXES = List.of(".sh", ".bash", ".py", ".pl", ".rb");
 
   /**
    * A service in the folder.
@@ -156,7 +156,8 @@ public final class FolderScan {
 
   private void read(Path entry) throws IOException {
     String fileName = entry.getFileName().toString();
-    if (fileName.startsWith(STAGING_PREFIX)) {
+    if (fileName.startsWith(STAGING_PREFIX)
+        || fileName.equals(ServiceDigester.NODE_SPECIFIC_FILE)) {
       return;
     }
     if (fileName.indexOf('.') >= 0 || SET_ASIDE.matcher(fileName).matches()) {
