@@ -14,54 +14,12 @@ import time
 
 from case import PATIENCE
 from machines import demo
+from redis_client import Client, Refused
 from template_case import ADDRESSES, VIP, TemplateCase
 
 TEMPLATE = os.environ.get("KOI_TEST_TEMPLATE", "redis")
 SERVER = f"{TEMPLATE}-server"
 DATA = 'it\'s "$(touch injected)" {data} \\ #'
-
-
-class Refused(Exception):
-    """The server's error reply."""
-
-
-class Client:
-    """As much of the protocol as these tests need."""
-
-    def __init__(self, connection, *login):
-        self.connection, self.replies = connection, connection.makefile("rb")
-        try:
-            self.call("AUTH", *login)
-        except (OSError, Refused):
-            self.__exit__()
-            raise
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.replies.close()
-        self.connection.close()
-
-    def call(self, *words):
-        parts = [str(word).encode() for word in words]
-        self.connection.sendall(
-            b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%s\r\n" % (len(p), p) for p in parts)
-        )
-        return self.reply()
-
-    def reply(self):
-        line = self.replies.readline()
-        if not line.endswith(b"\r\n"):
-            raise ConnectionError("the server closed the connection")
-        kind, text = line[:1], line[1:-2].decode()
-        if kind == b"-":
-            raise Refused(text)
-        if kind == b"*":
-            return [self.reply() for _ in range(int(text))]
-        if kind == b"$":
-            return None if text == "-1" else self.replies.read(int(text) + 2)[:-2].decode()
-        return int(text) if kind == b":" else text
 
 
 class RedisCase(TemplateCase):

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034 # `service` reads the variables
+# shellcheck shell=bash disable=SC2034,SC2154 # shared with `service`
 # Which data this node holds. The server forgets its replication offset when it ends, so the file
 # koi.state says what that offset means, and keeps it whenever the data cannot change.
 #
@@ -7,52 +7,110 @@
 #
 #   master    promoted in `term`; the offset is that of the process `run_id`
 #   standby   in sync with the master of `term`; likewise
-#   frozen    takes no data; the files hold exactly `offset` of `term`, also after a restart
+#   frozen    takes no data; the files hold `offset` of `term`, also after a restart
 #   syncing   has begun to follow `term`; no position
-#   unknown   a standby that crashed, or was changed by hand; no position
+#   unknown   a standby that crashed, or a server that was changed by hand; no position
 
-readonly MANIFEST=appendonlydir/appendonly.aof.manifest
+# A refresh replaces the files one by one, so this one must also work with the `service` of earlier releases.
+# shellcheck source-path=SCRIPTDIR
+. ./aof.sh
+
+# Adopted or damaged data ranks above an empty node, and below every promotion.
+readonly EMPTY_TERM=0-0-0 UNRANKED_TERM=0-1-0
+
+# How many old data sets are kept if keep_aside is not set.
+readonly DEFAULT_KEEP_ASIDE=3
 
 load_state() {
-  state=unknown term=0-0-0 offset=0 run_id=-
+  state=unknown term=$EMPTY_TERM offset=0 run_id=-
   [[ ! -s koi.state ]] || read -r state term offset run_id <koi.state
   IFS=- read -r epoch count _ <<<"$term"
 }
 
-# save_state STATE TERM OFFSET
+# save_state STATE TERM OFFSET [FILE]: FILE is synced with it.
 save_state() {
-  echo "$1 $2 $3 ${info[run_id]:--}" >koi.state.new || fail "Cannot write $REDIS_DATA/koi.state."
-  { sync koi.state.new && mv -f koi.state.new koi.state && sync .; } || exit 1
+  local line="$1 $2 $3 ${info[run_id]:--}"
+  if { echo "$line" >koi.state.new; } 2>/dev/null; then
+    { sync koi.state.new "${@:4}" && mv -f koi.state.new koi.state && sync .; } || exit 1
+  else
+    # The disk is full. The line lies in one sector, which is written whole or not at all.
+    [[ -s koi.state ]] && echo "$line" 1<>koi.state && sync koi.state "${@:4}" ||
+      fail "Cannot write $REDIS_DATA/koi.state."
+  fi
   load_state
+  load_record
 }
 
-has_files() {
-  [[ -s $MANIFEST || -s appendonly.aof ]]
+# The data is no longer that of its term. Without the term's tag, `follow` sets it aside.
+save_changed_by_hand() {
+  save_state unknown "$epoch-$count-0" 0
 }
 
 # Settles the state before a server starts.
 recover_state() {
+  local highest
+  rm -f appendonlydir/temp-appendonly.aof.incr
+  inspect_files
   if [[ ! -e koi.state ]]; then
-    # With appendonly the server ignores dump.rdb, but it loads the same bytes under this name.
-    if ! has_files && [[ -s dump.rdb ]]; then
-      cp dump.rdb appendonly.new && sync appendonly.new && mv appendonly.new appendonly.aof || exit 1
+    adopt_files
+  elif [[ $files == missing && ! -s appendonly.aof ]]; then
+    # The server would refuse to start, or without a manifest overwrite what is left.
+    if compgen -G 'appendonlydir/*' >/dev/null; then
+      set_aside damaged
+      echo "Append-only files are missing, so the server starts empty. The rest is in $REDIS_DATA/$aside."
     fi
-    # Adopted data ranks above an empty node, and below every promotion.
-    if has_files; then save_state frozen 0-1-0 0; else save_state frozen 0-0-0 0; fi
-  elif ! has_files; then
-    save_state frozen 0-0-0 0
+    save_state frozen "$EMPTY_TERM" 0
+    rm -f appendonlydir/*
+  elif [[ $files == short && ($state == master || $state == frozen) ]]; then
+    echo "The files in $REDIS_DATA/appendonlydir lack writes that the server had. Another replica must be master."
+    save_state frozen "$UNRANKED_TERM" 0
+  elif [[ $state == master ]] && highest=$(highest_offset); then
+    save_state frozen "$term" "$highest"
   elif [[ $state == master ]]; then
     # The offset is lost, but a master's files hold all that any of its replicas has.
     save_state frozen "$epoch-$((count + 1))-0" 0
   elif [[ $state == standby ]]; then
-    save_state unknown "$term" 0
+    if [[ $files == short && ${record[size]} != "$UNSAVED" ]]; then
+      save_state frozen "$UNRANKED_TERM" 0
+    else
+      save_state unknown "$term" 0
+    fi
+  elif [[ $state == frozen ]] && has_grown; then
+    echo "Another server has written to $REDIS_DATA/appendonlydir, so this replica's position is unknown."
+    save_changed_by_hand
+  elif [[ $state == frozen && ${record[state]-} == frozen ]]; then
+    return 0
   fi
+  # The server may now cut off a torn last command. `start` makes a new record afterwards.
+  rm -f koi.aof
+  sync .
+}
+
+adopt_files() {
+  # With appendonly the server ignores dump.rdb, but it loads the same bytes under this name.
+  if ! has_files && [[ -s dump.rdb ]]; then
+    cp dump.rdb appendonly.new && sync appendonly.new && mv appendonly.new appendonly.aof || exit 1
+  fi
+  if has_files; then save_state frozen "$UNRANKED_TERM" 0; else save_state frozen "$EMPTY_TERM" 0; fi
+}
+
+# Whether the server that answers is the one that `start` launched.
+is_our_server() {
+  [[ $state != master && $state != standby || $run_id == "${info[run_id]}" ]] && has_marker "${info[process_id]}"
+}
+
+# Whether the server has taken data from elsewhere, or was promoted, without koi.
+has_other_history() {
+  [[ $state != frozen || ${info[master_port]-} == 0 ]] || return 0
+  [[ $state == master || $state == standby ]] && [[ $run_id == "${info[run_id]}" ]] || return 1
+  [[ ${record[replid]:--} != - && ${record[replid]} != "${info[master_replid]}" ]] ||
+    [[ $state == master && ${info[loading]} == 1 ]]
 }
 
 # Whether the offset in `info` describes the data. A replica that has dropped its data for a full
 # resynchronisation still shows its old master_repl_offset.
 has_live_offset() {
-  [[ $run_id == "${info[run_id]}" && ${info[loading]} == 0 ]] || return 1
+  [[ $run_id == "${info[run_id]}" && ${info[loading]} == 0 ]] && ! has_other_history || return 1
   [[ $state == master ]] ||
     [[ $state == standby && ${info[slave_repl_offset]-} == "${info[master_repl_offset]}" ]]
 }
@@ -60,42 +118,60 @@ has_live_offset() {
 # freeze [COMMAND...]: runs the commands, stops writes and replication, and records the offset.
 # Fails if the server does not confirm that it is detached.
 freeze() {
-  read_info || return 1
-  if [[ ${info[role]} == master && $state != master ]]; then
-    save_state unknown "$term" 0
+  load_record
+  read_info 'CONFIG GET replica-read-only' || return 1
+  if [[ ${info[role]} != master && $answer == *only$'\n'no* ]]; then
+    save_changed_by_hand
+    # Clients may have written here. Only a new replication id makes the next synchronisation a full one.
+    set -- "$@" 'REPLICAOF NO ONE'
+  elif has_other_history || [[ $state != master && ${info[role]} == master ]]; then
+    save_changed_by_hand
   fi
   # Connected replicas receive the rest of the stream, but none can connect again.
   [[ $state != master ]] || set -- "$@" "ACL SETUSER koi-replica-$term off"
-  read_info "$@" "$DETACH" && [[ ${info[master_port]-} == 0 ]] || return 1
-  if has_live_offset && is_durable; then
-    save_state frozen "$term" "${info[master_repl_offset]}"
-  fi
+  read_info "$@" 'CONFIG SET replica-read-only yes' "$DETACH" && [[ ${info[master_port]-} == 0 ]] || return 1
+  inspect_files
+  has_live_offset || return 0
+  record_unsaved
+  is_durable || return 0
+  save_record frozen "${info[master_repl_offset]}" "$last_size"
+  save_state frozen "$term" "${info[master_repl_offset]}" ${record[state]:+koi.aof}
 }
 
-# Keeps the present files under set-aside/. The server replaces files and never rewrites them, so hard links
-# are enough. Sets `aside` to the new folder.
+# set_aside [damaged]: keeps the present files under set-aside/. The server replaces files and never rewrites
+# them, so hard links are enough. Sets `aside` to the new folder.
 set_aside() {
   local target
   target=set-aside/$(date -u +%Y%m%dT%H%M%S.%3NZ)-epoch-$epoch
-  mkdir -p "$target" && cp koi.state "$target" || exit 1
+  mkdir -p "$target" && cp koi.state "$target" || fail "Cannot set the data aside in $REDIS_DATA/$target."
   cp -al appendonlydir "$target" 2>/dev/null || cp -a --remove-destination appendonlydir "$target" ||
     fail "Cannot set the data aside in $REDIS_DATA/$target."
+  # Adopted and damaged data may be the only copy of much more than a master's last writes.
+  [[ $term == "$UNRANKED_TERM" || ${1-} == damaged ]] || : >"$target/expires"
   sync "$target"/appendonlydir/* "$target/appendonlydir" "$target" set-aside . || exit 1
   aside=$target
 }
 
-# Only if the administrator has set a limit.
+# Only after a complete synchronisation. Without keep_aside, only the sets with a file `expires` are deleted.
 prune_set_aside() {
-  local copies=(set-aside/*-epoch-*)
-  [[ ${REDIS_KEEP_ASIDE-} =~ ^[1-9][0-9]*$ ]] || return 0
-  while ((${#copies[@]} > REDIS_KEEP_ASIDE)); do
-    echo "Deleting $REDIS_DATA/${copies[0]}, because keep_aside is $REDIS_KEEP_ASIDE."
+  local copies=(set-aside/*-epoch-*) keep=${REDIS_KEEP_ASIDE-}
+  if [[ ! $keep =~ ^[1-9][0-9]*$ ]]; then
+    keep=$DEFAULT_KEEP_ASIDE
+    copies=(set-aside/*-epoch-*/expires)
+    copies=("${copies[@]%/expires}")
+  fi
+  while ((${#copies[@]} > keep)); do
+    echo "Deleting $REDIS_DATA/${copies[0]}, because keep_aside is $keep."
     rm -rf "${copies[0]}"
     copies=("${copies[@]:1}")
   done
 }
 
 report_set_aside() {
-  local copies=(set-aside/*-epoch-*)
-  [[ ! -d ${copies[0]} ]] || echo "KOI_REPORT old data sets in $REDIS_DATA/set-aside: ${#copies[@]}"
+  local copies=(set-aside/*-epoch-*) older=''
+  [[ -d ${copies[0]} ]] || return 0
+  ((${#copies[@]} == 1)) || older=" and $((${#copies[@]} - 1)) older"
+  echo "KOI_NOTICE Old data sets take up space: $REDIS_DATA/${copies[-1]}$older"
+  echo "KOI_ADVICE They may hold writes that the master lacks. Delete them when you do not need those."
+  summary=${summary:-"old data sets in $REDIS_DATA/set-aside: ${#copies[@]}"}
 }

@@ -10,6 +10,8 @@ readonly MARKER="koi:$KOI_NODE:$REDIS_DATA"
 
 declare -A info
 ask_timeout=10
+info_sections='server persistence replication'
+after_info=()
 
 # ask COMMAND...: sends the commands over one connection. Passwords never stand in a command line.
 ask() {
@@ -17,34 +19,72 @@ ask() {
     timeout --foreground "$ask_timeout" "$REDIS_CLI" -s koi.sock --user koi 2>&1
 }
 
-# ask_master COMMAND...: the same for the node in KOI_MASTER_ADDRESS.
-ask_master() {
-  printf '%s\n' "$@" | REDISCLI_AUTH=$admin_password \
-    timeout --foreground 2 "$REDIS_CLI" -h "$KOI_MASTER_ADDRESS" -p "$REDIS_PORT" --user koi 2>&1
+# ask_peer ADDRESS COMMAND...: the same for the server of another node.
+ask_peer() {
+  printf '%s\n' "${@:2}" | REDISCLI_AUTH=$admin_password \
+    timeout --foreground 2 "$REDIS_CLI" -h "$1" -p "$REDIS_PORT" --user koi 2>&1
 }
 
-# read_info [COMMAND...]: runs the commands, then fills `info`. `answer` holds the whole output.
+ask_master() {
+  ask_peer "$KOI_MASTER_ADDRESS" "$@"
+}
+
+# read_info [COMMAND...]: runs the commands, then fills `info`, then runs `after_info`. `answer` holds the
+# whole output.
 read_info() {
   local key value
   info=()
-  answer=$(ask "$@" 'INFO server persistence replication')
+  answer=$(ask "$@" "INFO $info_sections" "${after_info[@]}")
   while IFS=: read -r key value; do
-    [[ $key =~ ^[a-z_0-9]+$ ]] && info[$key]=${value%$'\r'}
+    [[ -z $value || -z $key || $key == *[^a-z_0-9]* ]] || info[$key]=${value%$'\r'}
   done <<<"$answer"
   [[ -n ${info[role]-} ]]
+}
+
+# Whether the last read_info met maxclients. The server closes the connection at once, so its reason is
+# lost if the client is the slower one.
+is_refused() {
+  [[ $answer =~ max\ number\ of\ clients|Broken\ pipe|reset\ by\ peer|closed\ the\ connection|I/O\ error ]]
 }
 
 # Why the last read_info failed.
 no_answer() {
   local line=${answer%%$'\n'*}
-  echo "The server does not answer: ${line:-no reply within $ask_timeout s}. See $REDIS_DATA/server.log."
+  if is_refused && server_runs; then
+    echo "The server refuses koi's connection: it has reached maxclients."
+  else
+    echo "The server does not answer: ${line:-no reply within $ask_timeout s}. See $REDIS_DATA/server.log."
+  fi
 }
 
-# Whether the files hold all that the memory holds. After a full resynchronisation they do not, until the
-# rewrite has ended; the server writes to a temporary file meanwhile.
-is_durable() {
-  [[ ${info[loading]} == 0 && ${info[aof_enabled]} == 1 && ${info[aof_rewrite_scheduled]} == 0 ]] &&
-    [[ ${info[aof_rewrite_in_progress]} == 0 || ! -e appendonlydir/temp-appendonly.aof.incr ]]
+progress_text='' progress_at=$SECONDS
+
+# Tells koi how far the server is, at most once a second. `progress_at` is the time of the last change.
+report_progress() {
+  local text
+  ((SECONDS > progress_at)) || return 0
+  if [[ ${info[loading]-} == 1 ]]; then
+    text="loaded ${info[loading_loaded_bytes]} bytes"
+  elif [[ ${info[master_sync_in_progress]-} == 1 && ${info[master_sync_read_bytes]} != 0 ]]; then
+    text="received ${info[master_sync_read_bytes]} bytes"
+  elif [[ ${info[aof_rewrite_in_progress]-} == 1 ]]; then
+    text="saved ${info[current_save_keys_processed]} of ${info[current_save_keys_total]} keys"
+  else
+    text=${1-}
+  fi
+  [[ -n $text && $text != "$progress_text" ]] || return 0
+  progress_text=$text progress_at=$SECONDS
+  echo "KOI_PROGRESS $text"
+}
+
+# `demote` closes the port.
+open_port() {
+  read_info "CONFIG SET port $REDIS_PORT" || fail "$(no_answer)"
+  if [[ ${info[tcp_port]} != "$REDIS_PORT" ]]; then
+    refuse_taken_port "$REDIS_PORT"
+    fail "The server cannot listen on port $REDIS_PORT. See $REDIS_DATA/server.log."
+  fi
+  ended closed
 }
 
 # The server and its children.
@@ -55,6 +95,27 @@ server_pids() {
 
 server_runs() {
   [[ -n $(server_pids) ]]
+}
+
+# has_marker PID
+has_marker() {
+  local words=()
+  { mapfile -d '' words <"/proc/$1/cmdline"; } 2>/dev/null
+  [[ ${words[*]} == *"$MARKER" ]] || server_runs
+}
+
+# Also ends a server that was started by hand with koi.conf, which only its socket leads to.
+end_server() {
+  local end=$((SECONDS + 10))
+  if server_runs; then
+    kill_server
+    return
+  fi
+  [[ -S koi.sock ]] || return 0
+  until [[ $(ask 'SHUTDOWN NOSAVE NOW FORCE') == 'Could not connect'* ]]; do
+    ((SECONDS < end)) || fail "A server that koi did not start listens on $REDIS_DATA/koi.sock. Stop it."
+    sleep 0.05
+  done
 }
 
 # Safe at any moment, because every write is on disk before it is answered.
@@ -71,6 +132,16 @@ kill_server() {
   done
 }
 
+# terminate_server MILLISECONDS: on SIGTERM the server holds writes back until its replicas have caught up.
+terminate_server() {
+  local pids rounds=$(($1 / 50))
+  mapfile -t pids < <(server_pids)
+  kill -TERM "${pids[@]}" 2>/dev/null
+  while ((rounds-- > 0)) && server_runs; do
+    sleep 0.05
+  done
+}
+
 check_bind() {
   [[ $REDIS_BIND =~ ^[0-9A-Za-z:.*\ -]+$ ]] ||
     fail "bind: expected addresses with spaces between them, found '$REDIS_BIND'"
@@ -80,11 +151,35 @@ sha256() {
   printf '%s' "$1" | sha256sum | cut -d ' ' -f 1
 }
 
+# configured NAME DEFAULT: the number that the administrator's own settings give for NAME.
+configured() {
+  local value
+  value=$(settings_in "${REDIS_CONFIG:-/dev/null}" 1 | tr -d "\"'\r" |
+    awk -v name="$1" '{ key = tolower($1); sub(/slave/, "replica", key) } key == name { v = $2 } END { print v }')
+  if [[ $value =~ ^[0-9]+$ ]]; then echo $((10#$value)); else echo "$2"; fi
+}
+
+# settings_in FILE DEPTH: its lines, with those of the files that it includes.
+settings_in() {
+  local key value file
+  while read -r key value || [[ -n $key ]]; do
+    if [[ ${key,,} == include ]] && (($2 < 8)); then
+      while read -r file; do
+        settings_in "$file" $(($2 + 1))
+      done < <(compgen -G "${value//[\"\'$'\r']/}" | sort)
+    else
+      echo "$key $value"
+    fi
+  done <"$1"
+}
+
 write_config() {
+  local text
   check_bind
   [[ $REDIS_PORT =~ ^[0-9]+$ ]] || fail "REDIS_PORT: expected a number, found '$REDIS_PORT'"
-  ln -sfn "${REDIS_CONFIG:-/dev/null}" koi-extra.conf || exit 1
-  cat >koi.conf <<END || exit 1
+  [[ koi-extra.conf -ef ${REDIS_CONFIG:-/dev/null} ]] || ln -sfn "${REDIS_CONFIG:-/dev/null}" koi-extra.conf ||
+    exit 1
+  read -r -d '' text <<END
 # Written at every start. Your own settings belong in the file that REDIS_CONFIG names in service.conf.
 repl-backlog-size 64mb
 repl-diskless-sync-delay 0
@@ -118,6 +213,16 @@ masterauth $replication_password
 user koi on #$(sha256 "$admin_password") ~* &* +@all
 user default on #$(sha256 "$(<"$service_folder/secrets/client")") ~* &* +@all -@admin
 END
+  # An unchanged file stays, so that the server also starts on a full disk.
+  [[ -s koi.conf && $(<koi.conf) == "$text" ]] || printf '%s\n' "$text" >koi.conf
+}
+
+# CONFIG REWRITE saves the role and the replicas' user. A server that is started by hand from such a file
+# would be a master that the replicas copy.
+undo_config_rewrite() {
+  local text=''
+  [[ ! -s koi.conf ]] || read -r -d '' text <koi.conf
+  [[ $text == *$'\nreplicaof 127.0.0.1 0\n'* && $text != *koi-replica-* ]] || write_config
 }
 
 # A detached server logs its failed connection every second.
@@ -127,7 +232,7 @@ rotate_log() {
 
 launch_server() {
   local pid
-  write_config
+  write_config || fail "Cannot write $REDIS_DATA/koi.conf."
   rotate_log
   # Paths are arguments, so that they need no quoting.
   setsid "$REDIS_SERVER" ./koi.conf --dir "$REDIS_DATA" --logfile "$REDIS_DATA/server.log" \
@@ -139,6 +244,7 @@ launch_server() {
       refuse_taken_port "$REDIS_PORT"
       fail "The server exited while it started. See $REDIS_DATA/server.log."
     fi
+    report_progress
     sleep 0.05
   done
 }

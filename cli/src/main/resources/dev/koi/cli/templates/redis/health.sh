@@ -1,0 +1,240 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # shared with `service`
+# The action `status`. It runs all the time, so a healthy server is asked over one connection.
+
+readonly SETTINGS='appendonly appendfsync no-appendfsync-on-rewrite replica-read-only replica-priority port
+  replica-ignore-maxmemory replica-ignore-disk-write-errors repl-ping-replica-period'
+
+# It changes nothing, since the key does not exist, but it is refused whenever a client's write would be.
+readonly WRITE_PROBE='SET __koi__:probe 0 XX'
+
+# problem TEXT ADVICE
+problem() {
+  printf 'KOI_PROBLEM %s\nKOI_ADVICE %s\n' "$1" "$2"
+}
+
+# lasted NAME SECONDS: whether the first call was that long ago. Removing koi.since-NAME starts anew.
+lasted() {
+  local since
+  [[ -e koi.since-$1 ]] || : >"koi.since-$1"
+  since=$(stat -c %Y "koi.since-$1") && ((EPOCHSECONDS - since >= $2))
+}
+
+ended() {
+  [[ ! -e koi.since-$1 ]] || rm -f "koi.since-$1"
+}
+
+# at_most_every NAME SECONDS: whether it is time for an action that must not be repeated sooner.
+at_most_every() {
+  [[ ! -e koi.since-$1 ]] || lasted "$1" "$2" || return 1
+  touch "koi.since-$1"
+}
+
+# has_setting NAME VALUE: according to the server's reply to `status`.
+has_setting() {
+  [[ $reply == *$'\n'"$1"$'\n'"$2"$'\n'* ]]
+}
+
+exit_with_role() {
+  if [[ $state == master ]]; then exit 90; else exit 91; fi
+}
+
+# As Sentinel does, a script is killed when the server has been busy with it for too long.
+status_when_busy() {
+  local limit=${REDIS_BUSY_SECONDS:-30}
+  if lasted busy "$limit"; then
+    ended busy
+    [[ $'\n'$(ask 'SCRIPT KILL' 'FUNCTION KILL')$'\n' == *$'\nOK\n'* ]] || read_info ||
+      fail "A script has blocked the server for $limit s, and cannot be killed because it has written."
+    problem "A script blocked the server for $limit s, so koi killed it." "Correct the client that sent it."
+  else
+    problem "A script blocks the server, and clients get the error BUSY." \
+      "Wait: after $limit s koi kills the script, or restarts the server if the script has written."
+  fi
+  exit_with_role
+}
+
+# Whether the server uses the processor, as it does while it loads or frees a very large key.
+is_working() {
+  local pid before
+  pid=$(server_pids | sort -n | head -n 1)
+  before=$(cut -d ' ' -f 14,15 "/proc/$pid/stat") && sleep 1 &&
+    [[ $(cut -d ' ' -f 14,15 "/proc/$pid/stat") != "$before" ]]
+}
+
+status_without_answer() {
+  [[ $answer != *BUSY\ * ]] || status_when_busy
+  if ! server_runs; then
+    # A master that has crashed must not be restarted in its place: the cluster decides who is current.
+    [[ ${KOI_IS_PROMOTED-} == 1 ]] || exit 92
+    lacks_room && fail "The server has exited, and the disk of $REDIS_DATA is full."
+    fail "The server has exited. See $REDIS_DATA/server.log."
+  fi
+  if is_refused; then
+    problem "The server refuses new connections, also koi's: it has reached maxclients." \
+      "Close client connections, or raise maxclients in the service's config file and run \`koi stop $KOI_NODE\` and \`koi start $KOI_NODE\`."
+    exit_with_role
+  fi
+  if [[ -z $answer && $state != master ]] && is_working; then
+    problem "The server is working but does not answer, as when it loads a very large key." \
+      "Wait; see $REDIS_DATA/server.log."
+    exit 93
+  fi
+  fail "$(no_answer)"
+}
+
+# Undoes by-hand changes that would lose confirmed writes in a crash.
+check_persistence() {
+  [[ ${info[loading]} == 0 && ${info[master_sync_in_progress]:-0} == 0 ]] || return 0
+  if has_setting appendonly yes && [[ ${info[aof_enabled]} == 0 ]]; then
+    fail "The server has stopped writing its append-only file. See $REDIS_DATA/server.log."
+  fi
+  record_unsaved
+  if ! { has_setting appendonly yes && has_setting appendfsync always &&
+    has_setting no-appendfsync-on-rewrite no && has_setting replica-ignore-maxmemory yes &&
+    has_setting replica-ignore-disk-write-errors no && has_setting replica-read-only yes; }; then
+    ask 'CONFIG SET appendfsync always no-appendfsync-on-rewrite no replica-ignore-maxmemory yes' \
+      'CONFIG SET replica-ignore-disk-write-errors no replica-read-only yes' 'CONFIG SET appendonly yes' >/dev/null
+    sync "$last_file" 2>/dev/null
+    problem "appendonly, appendfsync or a replica- setting was changed by hand. koi is setting it back." \
+      "Leave these settings alone: confirmed writes depend on them."
+  elif [[ $files != whole ]]; then
+    if [[ ${info[aof_rewrite_in_progress]} == 0 ]] && at_most_every rewrite 30; then
+      # A replica without a master refuses BGREWRITEAOF.
+      ask 'CONFIG SET appendonly no' 'CONFIG SET appendonly yes' >/dev/null
+    fi
+    problem "The files in $REDIS_DATA/appendonlydir lack data that is in memory, and are being rewritten." \
+      "Do not stop this node meanwhile; if it lasts, see server.log there."
+  elif [[ ${info[aof_last_bgrewrite_status]} != ok ]]; then
+    if [[ $room == enough ]] && at_most_every rewrite 30; then
+      ask BGREWRITEAOF >/dev/null
+    fi
+    problem "The last rewrite of the append-only file failed, so that file keeps growing." \
+      "See $REDIS_DATA/server.log; a rewrite needs memory, and disk space for a copy of the data."
+  fi
+}
+
+# Sets `room`: enough, low (below 5 % and 1 GiB) or none (below 1 % and 64 MiB).
+measure_room() {
+  local free total size
+  room=enough
+  read -r free total size < <(stat -f -c '%a %b %S' .) || return 0
+  ((free * 20 >= total || free * size >= 1 << 30)) || room=low
+  ((free * 100 >= total || free * size >= 64 << 20)) || room=none
+}
+
+lacks_room() {
+  measure_room
+  [[ $room == none ]]
+}
+
+# A replica shows the master that it is short of space with replica-priority 0, which Sentinel reads alike.
+check_disk() {
+  measure_room
+  if [[ $room != enough ]]; then
+    problem "The disk of $REDIS_DATA is nearly full. The server exits when it cannot write." \
+      "Free space there, or enlarge the disk."
+    has_setting replica-priority 0 || ask 'CONFIG SET replica-priority 0' >/dev/null
+  elif has_setting replica-priority 0; then
+    ask 'CONFIG SET replica-priority 100' >/dev/null
+  fi
+}
+
+# give_way CAUSE: fails, so that the group moves, if a replica has room. koi may be unable to promote that
+# replica, so the master tries this only once in ten minutes.
+give_way() {
+  local name peer
+  for name in "${!info[@]}"; do
+    [[ $name == slave[0-9]* && ${info[$name]} =~ ^ip=([^,]+),.*state=online ]] || continue
+    peer=$(ask_peer "${BASH_REMATCH[1]}" 'INFO persistence replication')
+    if [[ $peer == *slave_priority:[1-9]* && $peer == *rdb_last_bgsave_status:ok* ]]; then
+      at_most_every give-way 600 && fail "$1, and a replica has room."
+      return 0
+    fi
+  done
+}
+
+check_master() {
+  local name
+  case $reply in
+    *$'\n'OOM\ *)
+      problem "The server refuses writes: it has reached maxmemory." \
+        "Delete keys, or raise maxmemory or choose a maxmemory-policy on every node."
+      ;;
+    *$'\n'MISCONF\ *)
+      give_way "The server refuses writes because it cannot save to $REDIS_DATA"
+      problem "The server refuses writes because it cannot save to $REDIS_DATA (MISCONF)." \
+        "Free space there; server.log has the cause."
+      ;;
+    *$'\n'NOREPLICAS\ *)
+      problem "The server refuses writes: it has fewer replicas than min-replicas-to-write." \
+        "Bring a replica back."
+      ;;
+    *probe-answered*) ;;
+    *) problem "The server does not answer writes, as after CLIENT PAUSE." "Send it CLIENT UNPAUSE as the user koi." ;;
+  esac
+  [[ $room != none ]] || give_way "The disk of $REDIS_DATA is full"
+  for name in "${!info[@]}"; do
+    [[ $name == slave[0-9]* && ${info[$name]} =~ ^ip=([^,]+),.*state=online.*lag=([0-9]+) ]] || continue
+    ((BASH_REMATCH[2] < 5)) ||
+      problem "The replica at ${BASH_REMATCH[1]} has stopped confirming writes." \
+        "Check that server, and the network to its port $REDIS_PORT."
+  done
+}
+
+# Sets `code`. With 93, koi runs `follow`, which also watches the progress of a full synchronisation.
+check_standby() {
+  local down=${info[master_link_down_since_seconds]:-0} period=3
+  [[ ${info[master_link_status]} == up ]] || rotate_log
+  [[ -n ${KOI_MASTER-} && $KOI_MASTER != "$KOI_NODE" ]] || return 0
+  [[ ! $reply =~ repl-ping-replica-period$'\n'([0-9]+) ]] || period=${BASH_REMATCH[1]}
+  if [[ ${info[master_link_status]} != up ]]; then
+    # Short interruptions are left to the server, which reconnects by itself.
+    ((down >= 0 && down < 5 && info[master_sync_in_progress] == 0)) || code=93
+    summary="no replication link to $KOI_MASTER"
+    [[ $state != standby ]] || ((code == 93)) ||
+      problem "The replication link to $KOI_MASTER is down." "Wait; if it recurs, see $REDIS_DATA/server.log."
+  elif [[ $state != standby ]] || has_other_history ||
+    [[ ${record[source]:--} != - && ${record[source]} != "${info[master_host]}" ]]; then
+    code=93 summary="does not replicate as koi told it to"
+  elif ((info[master_last_io_seconds_ago] > period + 3)); then
+    problem "The server receives nothing from $KOI_MASTER." \
+      "Check the server on $KOI_MASTER, and the network to its port $REDIS_PORT."
+  fi
+}
+
+status() {
+  local after_info=() reply code=91 summary='' room
+  [[ $state != master ]] || after_info=("$WRITE_PROBE" 'ECHO probe-answered')
+  inspect_files
+  read_info "CONFIG GET ${SETTINGS//$'\n'/}" || status_without_answer
+  reply=$'\n'$answer after_info=()
+  ended busy
+  if [[ ${info[role]} == master && ${KOI_IS_PROMOTED-} != 1 ]]; then
+    exit 90
+  elif ! is_our_server; then
+    [[ ${KOI_IS_PROMOTED-} != 1 ]] || fail "The server was restarted outside koi, and may have lost data."
+    echo "KOI_REPORT the server was started outside koi"
+    exit 92
+  elif [[ ${info[role]} == master ]] && { [[ $state != master ]] || has_other_history; }; then
+    fail "The server's replication was changed by hand."
+  elif [[ ${info[role]} != master ]] && ! has_setting replica-read-only yes; then
+    fail "replica-read-only was turned off, so this replica may differ from the master."
+  fi
+  undo_config_rewrite
+  # Unless `follow` or `promote` has done so, the port is opened when the group's address has left.
+  if has_setting port 0 && lasted closed 2; then
+    open_port
+  fi
+  check_disk
+  check_persistence
+  if [[ ${info[role]} == master ]]; then
+    code=90
+    check_master
+  else
+    check_standby
+  fi
+  [[ ${info[loading]} == 0 ]] || problem "The server is loading its data, and clients get the error LOADING." Wait.
+  report_set_aside
+  [[ -z $summary ]] || echo "KOI_REPORT $summary"
+  exit "$code"
+}

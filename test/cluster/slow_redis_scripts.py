@@ -1,0 +1,410 @@
+"""The scripts of the Redis template with real servers: what they claim about data, and about health."""
+
+import contextlib
+import os
+import shutil
+import signal
+import subprocess
+import unittest
+
+from redis_client import Refused
+from redis_site import KIND, ScriptsCase, await_that, template_files
+
+DAMAGED = (0, 1, 0)
+
+
+class CrashedMasterTest(ScriptsCase):
+    def restart(self):
+        self.a.run("start")
+        return self.a.position()
+
+    def test_with_whole_files_it_is_ahead_of_its_replicas(self):
+        self.form(self.b)
+        self.a.write(200)
+        self.a.crash()
+        self.assertGreater(self.restart(), self.b.position())
+
+    def test_it_is_ahead_also_with_published_messages(self):
+        self.form(self.b)
+        for _ in range(2):
+            self.a.position("monitor")
+            self.a.admin("PUBLISH", "news", "x" * 5000)
+        self.a.write(1)
+        self.a.crash()
+        self.assertGreater(self.restart(), self.b.position())
+
+    def test_it_is_ahead_also_after_a_rewrite(self):
+        self.form(self.b)
+        self.a.write(50)
+        self.a.admin("BGREWRITEAOF")
+        self.a.await_rewrite()
+        self.a.write(1)
+        self.a.crash()
+        self.assertGreater(self.restart(), self.b.position())
+
+    def test_a_torn_last_command_is_no_loss(self):
+        self.form(self.b)
+        self.a.crash()
+        with self.a.last_file().open("ab") as file:
+            file.write(b"*3\r\n$3\r\nSE")
+        position = self.restart()
+        self.assertGreater(position, self.b.position())
+        self.a.crash()
+        self.assertEqual(position, self.restart())
+
+    def test_a_file_below_its_recorded_size_ranks_below_every_promotion(self):
+        self.form(self.b)
+        self.a.write(200)
+        self.a.position("monitor")
+        self.a.crash()
+        self.a.shorten()
+        self.assertEqual(DAMAGED, self.restart())
+
+    def test_writes_lost_since_the_last_record_put_it_behind_its_replica(self):
+        self.form(self.b)
+        self.a.write(200)
+        self.a.crash()
+        self.a.shorten(0.9)
+        self.assertLess(self.restart(), self.b.position())
+
+    def test_writes_without_appendonly_are_not_claimed(self):
+        self.form(self.b)
+        self.a.admin("CONFIG", "SET", "appendonly", "no")
+        self.a.write(20)
+        self.a.demote("failure")
+        self.a.run("stop")
+        self.assertEqual(DAMAGED, self.restart())
+
+
+class DamagedFilesTest(ScriptsCase):
+    def test_a_stopped_replica_does_not_claim_what_was_cut_off(self):
+        self.form(self.b)
+        self.b.run("stop")
+        self.b.shorten()
+        self.assertEqual(DAMAGED, self.b.position())
+        self.b.run("start")
+        self.assertEqual(DAMAGED, self.b.position())
+        self.b.follow(self.a)
+        self.assertEqual(10, self.b.admin("DBSIZE"))
+
+    def test_with_a_file_missing_it_starts_empty_and_keeps_the_rest(self):
+        self.form(self.b)
+        self.b.run("stop")
+        self.b.last_file().unlink()
+        self.assertEqual((0, 0, 0), self.b.position())
+        self.b.run("start")
+        self.assertEqual((0, 0, 0), self.b.position())
+        self.assertEqual(1, len(self.b.set_aside()))
+        self.b.follow(self.a)
+        self.assertEqual(10, self.b.admin("DBSIZE"))
+
+    def test_a_running_server_rewrites_files_that_were_shortened_or_removed(self):
+        self.form()
+        for damage in (self.a.shorten, lambda: shutil.rmtree(self.a.data / "appendonlydir")):
+            damage()
+            self.assertIn("lack data that is in memory", self.a.run("status", 90))
+            self.a.await_healthy(90)
+            self.a.crash()
+            self.a.run("start")
+            self.a.promote(2)
+            self.assertEqual(10, self.a.admin("DBSIZE"))
+            self.a.write(10, "first", 0)
+            self.a.position("monitor")
+
+    def test_a_rewrite_keeps_the_position_of_a_frozen_replica(self):
+        self.form(self.b)
+        position = self.b.position()
+        self.b.admin("CONFIG", "SET", "auto-aof-rewrite-min-size", 1, "auto-aof-rewrite-percentage", 1)
+        await_that(lambda: self.b.last_file().stat().st_size == 0, "a rewrite has begun")
+        self.b.await_rewrite()
+        self.b.crash()
+        self.b.run("start")
+        self.assertEqual(position, self.b.position())
+
+
+class ByHandTest(ScriptsCase):
+    def start_by_hand(self, replica, *arguments):
+        server = subprocess.Popen([f"{KIND}-server", *arguments], cwd=replica.data, stdout=subprocess.DEVNULL)
+        self.addCleanup(server.wait)
+        self.addCleanup(server.kill)
+
+        def answers():
+            with contextlib.suppress(OSError, Refused):
+                return replica.info("loading") == "0"
+
+        await_that(answers, "the server answers")
+        return server
+
+    def test_a_master_that_was_restarted_by_hand_is_replaced_and_has_a_position(self):
+        self.form(self.b)
+        self.a.crash()
+        server = self.start_by_hand(self.a, "./koi.conf")
+        self.assertIn("restarted outside koi", self.a.run("status", 1, KOI_IS_PROMOTED=1))
+        self.a.run("status", 92)
+        self.a.run("start")
+        server.wait()
+        self.assertGreater(self.a.position(), self.b.position())
+
+    def test_writes_of_another_server_in_the_data_folder_void_the_position(self):
+        self.form(self.b)
+        self.b.run("stop")
+        login = ["--user", "koi", "on", ">admin-password", "~*", "+@all"]
+        listen = ["--bind", self.b.address, "--port", str(self.b.port)]
+        server = self.start_by_hand(self.b, *listen, "--appendonly", "yes", *login)
+        self.b.admin("DEL", "first0")
+        server.terminate()
+        server.wait()
+        self.assertIsNone(self.b.position())
+        self.b.run("start")
+        self.assertIsNone(self.b.position())
+        self.b.follow(self.a)
+        self.assertEqual(10, self.b.admin("DBSIZE"))
+
+    def test_config_rewrite_leaves_no_file_that_starts_a_master(self):
+        self.form(self.b)
+        self.a.admin("CONFIG", "REWRITE")
+        self.a.run("status", 90)
+        self.a.crash()
+        self.start_by_hand(self.a, "./koi.conf")
+        self.assertEqual("slave", self.a.info("role"))
+
+    def test_a_replica_that_was_promoted_by_hand_keeps_its_writes_aside(self):
+        self.form(self.b)
+        self.b.admin("REPLICAOF", "NO", "ONE")
+        self.b.admin("SET", "stray", "x")
+        self.b.run("status", 90)
+        self.b.demote("failure")
+        self.assertIsNone(self.b.position())
+        self.b.follow(self.a)
+        self.assertIsNone(self.b.admin("GET", "stray"))
+        (kept,) = self.b.set_aside()
+        self.assertIn(b"stray", b"".join(f.read_bytes() for f in kept.glob("appendonlydir/*")))
+
+    def test_data_from_another_master_has_no_position(self):
+        self.form(self.b)
+        self.b.position("monitor")
+        self.c.run("start")
+        self.c.promote(7)
+        for replica in (self.a, self.b):
+            replica.admin("CONFIG", "SET", "masteruser", "koi", "masterauth", "admin-password")
+        for replica in (self.b, self.a):
+            replica.admin("REPLICAOF", self.c.address, self.c.port)
+            await_that(lambda r=replica: r.info("master_link_status") == "up", "it replicates from c")
+            replica.await_rewrite()
+        self.b.run("status", 93)
+        self.a.demote("failure")
+        self.assertEqual((None, None), (self.a.position(), self.b.position()))
+
+    def test_a_frozen_replica_that_was_attached_by_hand_has_no_position(self):
+        self.form(self.b)
+        self.b.position()
+        self.c.run("start")
+        self.c.promote(7)
+        self.b.admin("CONFIG", "SET", "masteruser", "koi", "masterauth", "admin-password")
+        self.b.admin("REPLICAOF", self.c.address, self.c.port)
+        await_that(lambda: self.b.info("master_link_status") == "up", "it replicates from c")
+        self.b.await_rewrite()
+        self.assertIsNone(self.b.position())
+
+    def test_a_writable_replica_is_copied_anew(self):
+        self.form(self.b)
+        self.b.admin("CONFIG", "SET", "replica-read-only", "no")
+        self.b.admin("DEL", "first0")
+        self.assertIn("replica-read-only", self.b.run("status", 1))
+        self.assertIsNone(self.b.position())
+        self.b.follow(self.a)
+        self.assertEqual(10, self.b.admin("DBSIZE"))
+
+    def test_persistence_is_turned_on_again_without_a_restart(self):
+        self.form(self.b)
+        self.a.admin("CONFIG", "SET", "appendonly", "no", "appendfsync", "no", "replica-read-only", "no")
+        self.a.write(20)
+        self.assertIn("changed by hand", self.a.run("status", 90))
+        self.a.await_healthy(90)
+        self.assertEqual("always", self.a.admin("CONFIG", "GET", "appendfsync")[1])
+        self.a.crash()
+        self.a.run("start")
+        self.assertGreater(self.a.position(), self.b.position())
+        self.a.promote(2)
+        self.assertEqual(30, self.a.admin("DBSIZE"))
+
+
+class RoleChangeTest(ScriptsCase):
+    def test_demote_disconnects_clients_and_keeps_them_away_for_a_moment(self):
+        self.form(self.b)
+        with self.a.client() as subscriber, self.a.client() as idle:
+            subscriber.call("SUBSCRIBE", "news")
+            self.a.demote()
+            self.assertRaises(ConnectionError, idle.call, "ECHO", "x")
+            self.assertRaises(ConnectionError, subscriber.reply)
+        self.a.run("status", 91)
+        self.assertRaises(ConnectionRefusedError, self.a.client)
+        self.assertEqual(self.a.position(), self.b.position())
+
+        def listens():
+            self.a.run("status", 91)
+            with contextlib.suppress(ConnectionRefusedError):
+                return self.a.info("role") == "slave"
+
+        await_that(listens, "the port is open again")
+
+    def test_promote_applies_the_configured_min_replicas(self):
+        included = self.a.config.with_suffix(".included")
+        included.write_text("min-slaves-to-write 1\n")
+        self.a.configure("min-replicas-max-lag 7", f'include "{included}"')
+        self.form(self.b)
+        self.a.demote()
+        self.a.promote(2)
+        self.assertEqual("1", self.a.admin("CONFIG", "GET", "min-replicas-to-write")[1])
+        self.assertEqual("7", self.a.admin("CONFIG", "GET", "min-replicas-max-lag")[1])
+
+    def test_old_data_sets_are_listed_and_only_routine_ones_expire(self):
+        self.form(self.b)
+        of_release = self.b.data / "set-aside/20200101T000000.000Z-epoch-1"
+        of_release.mkdir(parents=True)
+        for epoch in range(2, 7):
+            self.a.crash()
+            self.a.run("start")
+            self.a.promote(epoch)
+            self.b.follow(self.a)
+        self.assertEqual(4, len(self.b.set_aside()))
+        self.assertTrue(of_release.exists())
+        self.assertRegex(self.b.run("status", 91), f"KOI_NOTICE .*{self.b.set_aside()[-1].name} and 3 older")
+
+    def test_servers_and_files_of_the_release_are_taken_over(self):
+        for replica in (self.a, self.b, self.c):
+            replica.install_release()
+        self.form(self.b, self.c)
+        self.c.run("stop")
+        frozen = self.c.position()
+        servers = self.a.info("run_id"), self.b.info("run_id")
+        for name in reversed(template_files()):
+            for replica, code in ((self.a, 90), (self.b, 91)):
+                replica.install(name)
+                self.assertEqual("", replica.run("status", code))
+                self.assertGreaterEqual(replica.position("monitor"), frozen)
+        self.c.run("start")
+        self.a.demote()
+        self.assertEqual(self.a.position(), self.b.position())
+        self.b.promote(2)
+        self.a.follow(self.b)
+        self.assertEqual(servers, (self.a.info("run_id"), self.b.info("run_id")))
+        self.c.install()
+        self.assertEqual(frozen, self.c.position())
+        self.c.install_release()
+        self.c.follow(self.b)
+        self.b.write(1, replicas=2)
+
+
+class HealthTest(ScriptsCase):
+    def test_a_server_at_maxclients_lives_and_moves_without_a_loss(self):
+        self.form(self.b)
+        with self.a.client("koi") as client:
+            client.call("CONFIG", "SET", "maxclients", 2)
+            for _ in range(10):
+                self.assertRegex(self.a.run("status", 90), "KOI_PROBLEM .*maxclients")
+            client.call("SET", "unconfirmed", "x")
+            self.a.demote()
+        self.b.position()
+        self.b.promote(2)
+        self.assertEqual("x", self.b.admin("GET", "unconfirmed"))
+
+    def run_script(self, client, script):
+        client.send("EVAL", script, 0)
+        self.a.await_status(90, "KOI_PROBLEM A script blocks")
+        self.a.variables["REDIS_BUSY_SECONDS"] = 1
+
+    def test_an_endless_script_is_killed(self):
+        self.a.configure("busy-reply-threshold 100")
+        self.form()
+        with self.a.client() as client:
+            self.run_script(client, "while true do end")
+            self.a.await_status(90, "koi killed it")
+            self.assertRaisesRegex(Refused, "killed", client.reply)
+        self.a.await_healthy(90)
+
+    def test_an_endless_script_that_has_written_fails_the_server(self):
+        self.a.configure("busy-reply-threshold 100")
+        self.form()
+        with self.a.client() as client:
+            self.run_script(client, "redis.call('SET', 'half', 'x') while true do end")
+            self.a.await_status(1, "cannot be killed")
+            self.a.demote("failure")
+        self.assertEqual([], self.a.pids())
+
+    def test_refused_writes_are_a_problem(self):
+        self.form()
+        for setting, value, text in (("maxmemory", 1, "maxmemory"), ("min-replicas-to-write", 5, "fewer")):
+            self.a.admin("CONFIG", "SET", setting, value)
+            self.assertRegex(self.a.run("status", 90), f"KOI_PROBLEM .*refuses writes.*{text}")
+            self.a.admin("CONFIG", "SET", setting, 0)
+            self.assertEqual("", self.a.run("status", 90))
+        (self.a.data / "koi-sync.rdb").mkdir()
+        self.a.admin("CONFIG", "SET", "save", "3600 1")
+        self.a.admin("BGSAVE")
+        self.a.await_status(90, "MISCONF")
+
+    def test_a_silent_link_is_a_problem_on_both_sides(self):
+        for replica in (self.a, self.b, self.c):
+            replica.configure("repl-timeout 600", "repl-ping-replica-period 1")
+        self.form(self.b, self.c)
+        self.b.signal(signal.SIGSTOP)
+        self.a.await_status(90, f"KOI_PROBLEM The replica at {self.b.address} has stopped confirming")
+        self.a.signal(signal.SIGSTOP)
+        self.c.await_status(91, "KOI_PROBLEM The server receives nothing from a")
+
+    def test_a_load_reports_its_progress(self):
+        self.form()
+        with self.a.client() as client:
+            client.call("EVAL", "for i = 1, 300 do redis.call('SET', i, string.rep(i, 400)) end", 0)
+        self.b.configure("key-load-delay 10000", "loading-process-events-interval-bytes 1024")
+        self.a.admin("CONFIG", "SET", "rdbcompression", "no")
+        self.b.run("start")
+        self.assertIn("KOI_PROGRESS loaded", self.b.follow(self.a))
+        self.b.crash()
+        self.assertIn("KOI_PROGRESS loaded", self.b.run("start"))
+
+    def test_a_synchronisation_without_progress_fails(self):
+        self.form()
+        self.a.admin("CONFIG", "SET", "repl-diskless-sync-delay", 3600)
+        self.b.run("start")
+        self.b.variables["REDIS_STALL_SECONDS"] = 2
+        self.assertIn("no progress", self.b.follow(self.a, code=1))
+        self.b.run("status", 93)
+
+
+@unittest.skipIf(os.geteuid() != 0, "needs root")
+class FullDiskTest(ScriptsCase):
+    def setUp(self):
+        super().setUp()
+        for replica in (self.a, self.b):
+            subprocess.run(["mount", "-t", "tmpfs", "-o", "size=16m", "tmpfs", replica.data], check=True)
+            self.addCleanup(subprocess.run, ["umount", "--lazy", replica.data], check=True)
+            self.addCleanup(replica.crash)
+        self.form(self.b)
+
+    def fill(self, replica, leave):
+        with (replica.data / "filler").open("ab", buffering=0) as file:
+            file.write(bytes(shutil.disk_usage(replica.data).free - leave))
+
+    def test_the_master_warns_and_gives_way_only_to_a_replica_with_room(self):
+        self.fill(self.a, 512 << 10)
+        self.assertIn("nearly full", self.a.run("status", 90))
+        self.fill(self.b, 64 << 10)
+        self.assertIn("nearly full", self.b.run("status", 91))
+        self.fill(self.a, 64 << 10)
+        self.assertIn("nearly full", self.a.run("status", 90))
+        (self.b.data / "filler").unlink()
+        self.assertEqual("", self.b.run("status", 91))
+        self.assertIn("is full, and a replica has room", self.a.run("status", 1))
+        self.assertIn("nearly full", self.a.run("status", 90))
+
+    def test_a_master_can_be_demoted_restarted_and_promoted_on_a_full_disk(self):
+        self.fill(self.a, 0)
+        self.a.demote()
+        self.a.run("stop")
+        self.fill(self.a, 0)
+        self.a.run("start")
+        self.assertEqual(self.b.position(), self.a.position())
+        self.a.promote(2)
+        self.assertEqual(10, self.a.admin("DBSIZE"))
