@@ -12,7 +12,7 @@ import sys
 import threading
 import time
 
-from case import PATIENCE
+from case import LONG_LEASE, PATIENCE
 from machines import demo
 from redis_client import Client, Refused
 from template_case import ADDRESSES, VIP, TemplateCase
@@ -24,6 +24,7 @@ DATA = 'it\'s "$(touch injected)" {data} \\ #'
 
 class RedisCase(TemplateCase):
     programs = (SERVER,)
+    rest = LONG_LEASE.replace("}", "  auto_recover_time 1s\n  failure_promotion_timeout 3s\n}")
     numbers = itertools.count()
 
     @classmethod
@@ -125,6 +126,42 @@ class ScenarioTest(RedisCase):
         self.assertEqual(self.second, self.assert_whole())
         self.assertIn("unconfirmed", self.keys(self.second))
         self.assertEqual(before, {name: self.set_aside(name) for name in self.names})
+
+    def test_a_move_disconnects_a_subscriber_before_the_address_leaves(self):
+        with self.client(seconds=PATIENCE) as subscriber:
+            subscriber.call("SUBSCRIBE", "news")
+            self.obeyed(self.site[self.first], "promote", self.second)
+            self.assertRaises(ConnectionError, subscriber.reply)
+
+    def test_a_master_with_a_shortened_file_is_not_promoted_over_a_complete_standby(self):
+        self.site.network.unplug(self.third, "lan")
+        self.write(200)
+        self.power_off(self.first)
+        file = max(self.data(self.first).glob("appendonlydir/*.incr.aof"), key=os.path.getmtime)
+        os.truncate(file, file.stat().st_size - 3000)
+        self.site[self.first].start()
+        self.eventually(
+            lambda: f"{self.first} has lost data" in self.site[self.second].koi("status").stdout, "koi waits"
+        )
+        self.site.network.heal()
+        self.assertEqual(self.second, self.await_other_master(self.first))
+        self.assert_whole()
+
+    def test_after_a_power_cut_the_advised_command_goes_on_without_the_master(self):
+        self.eventually(lambda: self.acknowledged <= self.keys(self.third), "all have every key")
+        self.eventually(lambda: self.acknowledged <= self.keys(self.second), "all have every key")
+        for name in self.names:
+            self.power_off(name)
+        for name in (self.second, self.third):
+            self.site[name].start()
+
+        def advises():
+            text = self.site[self.second].koi("status").stdout
+            return "does not know how current" in text and "`koi elect --accept-data-loss`" in text
+
+        self.eventually(advises, "koi waits")
+        self.obeyed(self.site[self.second], "elect", "--accept-data-loss")
+        self.assertNotEqual(self.first, self.assert_whole())
 
     def test_clients_cannot_write_to_a_standby_or_change_the_replication(self):
         with self.client(ADDRESSES[self.second]) as client:

@@ -35,6 +35,7 @@ final class SimReplica {
 
   boolean positionFails;
   boolean followFails;
+  boolean promoteFails;
 
   /** One entry of the log. Two logs that share an entry are equal up to it. */
   record Write(long epoch, long number) {}
@@ -199,6 +200,9 @@ final class SimReplica {
         upstream = master;
       }
       case "promote" -> {
+        if (promoteFails) {
+          return exit(1);
+        }
         applySync(variables);
         epoch = Long.parseLong(variable(variables, "KOI_EPOCH"));
         cluster().promoted(this);

@@ -13,6 +13,8 @@ import dev.koi.wire.api.Verdict;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an administrator sees of a replicated group, and the orders about it, on whole daemons. */
 class ReplicaOrdersTest {
@@ -22,6 +24,13 @@ class ReplicaOrdersTest {
 
   /** Three data nodes, of which c is master. */
   private void start(boolean syncScript) {
+    create(syncScript, () -> {});
+    await(Verdict.OK);
+    cluster.move("default", "c");
+    await(Verdict.OK);
+  }
+
+  private void create(boolean syncScript, Runnable beforeStart) {
     var replication = new Shape.Replication(1, false, syncScript, false);
     var service =
         new Shape.Service("db", null, false, Distance.ALL, Shape.Carrier.START, replication);
@@ -31,10 +40,8 @@ class ReplicaOrdersTest {
             world -> {
               data = new SimReplication(world.scene, world.nodes, world.network, new Chance(1));
               data.begin();
+              beforeStart.run();
             });
-    await(Verdict.OK);
-    cluster.move("default", "c");
-    await(Verdict.OK);
   }
 
   @Test
@@ -56,7 +63,7 @@ class ReplicaOrdersTest {
     StatusView.Problem problem = cluster.status().problems().getFirst();
     assertThat(problem.text())
         .contains(
-            "1 of the 2 replicas needed", "b has a position script that fails", "c is not heard");
+            "1 of the 2 replicas needed", "b does not know how current its data is", "c is not heard");
     assertThat(problem.next()).contains("koi promote NODE --accept-data-loss");
 
     Request promote = Request.about(Command.PROMOTE, "a");
@@ -103,6 +110,136 @@ class ReplicaOrdersTest {
     assertThat(cluster.order(forget("b"))).endsWith("b is no longer in the replica set");
     assertThat(cluster.group("default").replication().quorum()).isEqualTo(1);
     assertThat(cluster.problems()).noneMatch(line -> line.contains("A failover of default"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PROMOTE, a, b", "MOVE, a, b", "ELECT, b, a"})
+  void afterATotalPowerCutAcceptingTheLossTakesAnUnknownPosition(
+      Command command, String recent, String stale) {
+    start(false);
+    replica(stale).lags = true;
+    cutThePowerAndLoseTheMaster();
+    assertThat(blockage().next()).contains("`koi elect --accept-data-loss`");
+    Request order =
+        switch (command) {
+          case ELECT -> Request.of(command);
+          case MOVE -> Request.ofGroup(command, "default", recent);
+          default -> Request.about(command, recent);
+        };
+    assertThat(cluster.ask(order).message()).contains("--accept-data-loss");
+    assertThat(cluster.order(order.acceptingDataLoss())).contains(recent + " is master");
+  }
+
+  @Test
+  void electPrefersARecentReplicaWithoutAPositionToAStaleOneWithIt() {
+    start(false);
+    replica("a").lags = true;
+    cutThePowerAndLoseTheMaster();
+    replica("a").positionFails = false;
+    cluster.settle();
+    assertThat(cluster.order(Request.of(Command.ELECT).acceptingDataLoss())).contains("b is master");
+  }
+
+  @Test
+  void electAnswersAtOnceIfNoReplicaCanBeMaster() {
+    start(false);
+    cluster.order(Request.about(Command.STOP, "a"));
+    cluster.order(Request.about(Command.STOP, "b"));
+    cluster.node("c").crash();
+    cluster.settle();
+    Request elect = Request.of(Command.ELECT).acceptingDataLoss();
+    assertRefused(cluster.ask(elect), Refusal.FAILED, "no replica is ready (a: ");
+
+    cluster.order(Request.of(Command.DEMOTE));
+    cluster.order(Request.about(Command.START, "a"));
+    cluster.settle();
+    assertThat(data.master()).isNull();
+  }
+
+  @Test
+  void confirmDeadSaysThatTheDataIsAwaited() {
+    start(false);
+    cutThePowerAndLoseTheMaster();
+    Request confirm = new Request(1, Command.CONFIRM_DEAD, "c", null, "it burnt", false, false, 0, null, null, null, null);
+    assertThat(cluster.ask(confirm).message())
+        .contains("c need not be confirmed dead", "waits for its data", "koi elect --accept-data-loss");
+  }
+
+  @Test
+  void aFirstGrantGoesOnWithoutANodeAsAdvised() {
+    create(false, () -> data.replicas().get(1).positionFails = true);
+    await("the first master is chosen when");
+    assertThat(blockage().next()).contains("`koi promote NODE --accept-data-loss`");
+    Request promote = Request.about(Command.PROMOTE, "a").acceptingDataLoss();
+    assertThat(cluster.order(promote)).contains("a is master");
+  }
+
+  @Test
+  void aCompleteReplicaThatFailedIsNamedWithItsCauseAndNoLossIsAdvised() {
+    leaveAllDataToB(() -> replica("b").promoteFails = true);
+    assertThat(blockage().text()).contains("b has all the data, but has failed", "promote");
+    assertThat(blockage().next()).contains("`koi recover b`").doesNotContain("accept-data-loss");
+    replica("b").promoteFails = false;
+    becomesMasterAfter(Request.about(Command.RECOVER, "b"));
+  }
+
+  @Test
+  void aCompleteReplicaThatIsStoppedIsStartedAsAdvised() {
+    leaveAllDataToB(() -> cluster.order(Request.about(Command.STOP, "b")));
+    assertThat(blockage().next()).isEqualTo("run `koi start b`");
+    becomesMasterAfter(Request.about(Command.START, "b"));
+  }
+
+  @Test
+  void aCompleteReplicaThatIsDrainedIsUndrainedAsAdvised() {
+    leaveAllDataToB(() -> cluster.order(Request.about(Command.DRAIN, "b")));
+    assertThat(blockage().next()).isEqualTo("run `koi undrain b`");
+    becomesMasterAfter(Request.about(Command.UNDRAIN, "b"));
+  }
+
+  @Test
+  void anAwaitedReplicaInMaintenanceIsTakenOutOfItAsAdvised() {
+    leaveAllDataToB(() -> cluster.order(Request.maintenance(true, null, "b", Duration.ZERO)));
+    assertThat(blockage().next()).isEqualTo("run `koi maintenance off --node b`");
+    becomesMasterAfter(Request.maintenance(false, null, "b", Duration.ZERO));
+  }
+
+  private void leaveAllDataToB(Runnable obstacle) {
+    start(false);
+    replica("a").lags = true;
+    cluster.settle();
+    obstacle.run();
+    cluster.node("c").crash();
+    cluster.settle();
+  }
+
+  private void becomesMasterAfter(Request order) {
+    cluster.order(order);
+    cluster.settle();
+    assertThat(data.master().name()).isEqualTo("b");
+  }
+
+  /** As with Redis, a and b do not know their positions afterwards. */
+  private void cutThePowerAndLoseTheMaster() {
+    cluster.world.pass(Duration.ofSeconds(8));
+    List.of("a", "b", "c").forEach(name -> cluster.node(name).crash());
+    for (String name : List.of("a", "b")) {
+      replica(name).positionFails = true;
+      cluster.node(name).powerOn();
+      cluster.node(name).startDaemon();
+    }
+    await("does not know how current");
+  }
+
+  private void await(String problem) {
+    for (int i = 0; i < 40 && cluster.problems().stream().noneMatch(p -> p.contains(problem)); i++) {
+      cluster.world.pass(Duration.ofSeconds(1));
+    }
+    assertThat(blockage().text()).contains(problem);
+  }
+
+  private StatusView.Problem blockage() {
+    return cluster.status().problems().getFirst();
   }
 
   private void await(Verdict verdict) {

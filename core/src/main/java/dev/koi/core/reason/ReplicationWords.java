@@ -23,7 +23,7 @@ public final class ReplicationWords {
       case Condition.Unsupported _ ->
           "has a replicated service, which needs cluster.electors and feature level 2";
       case Condition.Pending _ -> "has not reported its position";
-      case Condition.PositionFailed _ -> "has a position script that fails";
+      case Condition.PositionFailed _ -> "does not know how current its data is";
       case Condition.Wiped c ->
           c.position().isZero() ? "has no data" : "has lost data (position " + c.position() + ")";
       case Condition.Diverged c ->

@@ -478,8 +478,10 @@ public final class ReplicaRunner {
   private void answered(ServiceName name, Epoch vacancy, @Nullable Position position, Moment now) {
     data.read(position, true, now);
     finals.backOff(now, LONGEST_FINAL_WAIT);
-    FinalAnswer next = new FinalAnswer(vacancy, position);
     answeredWiped = data.record().isWipedAt(position);
+    Position mark = data.record().mark();
+    boolean estimates = position == null && !answeredWiped && !mark.isZero();
+    FinalAnswer next = new FinalAnswer(vacancy, position, estimates ? mark : null);
     if (position != null && !next.equals(answer)) {
       String loss =
           answeredWiped

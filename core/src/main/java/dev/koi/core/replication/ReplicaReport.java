@@ -49,8 +49,16 @@ public record ReplicaReport(
    *
    * @param vacancy the epoch whose end the runner had seen committed before the call began
    * @param position null if the call failed
+   * @param reached if it failed: the highest position that the replica is known to have had; null
+   *     if it has lost data since. It proves nothing, and only guides {@code --accept-data-loss}
    */
-  public record FinalAnswer(Epoch vacancy, @Nullable Position position) {}
+  public record FinalAnswer(
+      Epoch vacancy, @Nullable Position position, @Nullable Position reached) {
+
+    public FinalAnswer(Epoch vacancy, @Nullable Position position) {
+      this(vacancy, position, null);
+    }
+  }
 
   public boolean follows(Epoch epoch) {
     return state == State.FOLLOWING && lineage.equals(epoch);

@@ -1,5 +1,6 @@
 package dev.koi.core.replication;
 
+import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeName;
 import java.time.Duration;
 import java.util.Comparator;
@@ -42,7 +43,7 @@ public record Succession(
   /**
    * Grants the group.
    *
-   * @param start the node's position
+   * @param start the node's position; zero if it is unknown
    * @param mayLose whether the node may lack acknowledged writes
    */
   public record Grant(Replica to, Position start, boolean mayLose) implements Outcome {}
@@ -94,10 +95,10 @@ public record Succession(
     if (best != null) {
       return new Grant(best, Objects.requireNonNull(answer(best)), false);
     }
-    best = acceptsLoss ? best(node -> answer(node) != null, byLeastLoss()) : null;
+    best = acceptsLoss ? best(node -> start(node) != null, byLeastLoss()) : null;
     return best == null
         ? new Wait(blocker(), null)
-        : new Grant(best, Objects.requireNonNull(answer(best)), true);
+        : new Grant(best, Objects.requireNonNull(start(best)), true);
   }
 
   private Outcome named(Replica node, boolean patient) {
@@ -110,7 +111,7 @@ public record Succession(
     if (last != null && survey.ofLastMaster() instanceof Condition.Pending && patient) {
       return awaits(last);
     }
-    Position position = answer(node);
+    Position position = start(node);
     boolean usable = condition instanceof Condition.Usable;
     if (position != null && candidates.contains(node) && (usable || acceptsLoss)) {
       return new Grant(node, position, !usable);
@@ -146,18 +147,46 @@ public record Succession(
   }
 
   private Comparator<Replica> byLeastLoss() {
-    if (survey.outdated()) {
-      return Comparator.comparing((Replica node) -> !Objects.requireNonNull(answer(node)).isZero())
-          .thenComparing(node -> Objects.requireNonNull(heard.report(node)).lineage())
-          .thenComparing(byPosition());
+    Comparator<Replica> hasData =
+        Comparator.comparing(node -> answer(node) == null || !estimate(node).isZero());
+    Comparator<Replica> first =
+        survey.outdated() ? hasData.thenComparing(this::lineage) : hasData.thenComparing(this::shared);
+    return first
+        .thenComparing(this::estimate)
+        .thenComparing(node -> answer(node) != null)
+        .thenComparing(node -> answer(node) == null ? lineage(node) : Epoch.NONE);
+  }
+
+  private Epoch lineage(Replica node) {
+    return Objects.requireNonNull(heard.report(node)).lineage();
+  }
+
+  /** How much of the current history it holds: a diverged replica only up to its limit. */
+  private Position shared(Replica node) {
+    if (survey.conditions().get(node) instanceof Condition.Diverged diverged) {
+      return diverged.limit();
     }
-    // A diverged replica shares the history only up to its limit.
-    return Comparator.comparing(
-            (Replica node) ->
-                survey.conditions().get(node) instanceof Condition.Diverged diverged
-                    ? diverged.limit()
-                    : Objects.requireNonNull(answer(node)))
-        .thenComparing(byPosition());
+    ReplicaSet set = survey.set();
+    Position limit =
+        set == null || answer(node) != null || node.equals(set.master())
+            ? null
+            : set.limit(lineage(node));
+    return limit == null ? estimate(node) : estimate(node).min(limit);
+  }
+
+  /** Its final position, or without one the highest that it has had. */
+  private Position estimate(Replica node) {
+    ReplicaReport.FinalAnswer given =
+        Objects.requireNonNull(Objects.requireNonNull(heard.report(node)).answer());
+    return Objects.requireNonNullElse(
+        given.position(), Objects.requireNonNullElse(given.reached(), Position.ZERO));
+  }
+
+  /** Where a grant to the node would start; null while it has not answered. */
+  private @Nullable Position start(Replica node) {
+    return survey.conditions().get(node) instanceof Condition.PositionFailed
+        ? Position.ZERO
+        : answer(node);
   }
 
   /** The final position that the node gave, usable or not; null if it gave none. */

@@ -1,6 +1,7 @@
 package dev.koi.core.runner;
 
 import dev.koi.core.reason.RunnerReason.Why;
+import dev.koi.core.service.ServiceType;
 import java.util.function.Predicate;
 
 /**
@@ -24,7 +25,26 @@ final class Order {
    * each confirmation would cost the hand-over the time of a status script.
    */
   static boolean mayDemote(Turn turn, ServiceRun service) {
-    return higher(turn, service, s -> turn.mustDemote(s) && !hasDemoted(s.phase()));
+    return !outlastsReplica(turn, service)
+        && higher(
+            turn, service, s -> turn.mustDemote(s) && !hasDemoted(s.phase()) && !outlastsReplica(turn, s));
+  }
+
+  /**
+   * While the lease lasts, an address stays until the group's replicated service is demoted, whatever their
+   * priorities. Without the address, that service could not close its clients' connections.
+   */
+  private static boolean outlastsReplica(Turn turn, ServiceRun service) {
+    return service.spec().options().type() instanceof ServiceType.Vip
+        && service.phase() instanceof Phase.Promoted
+        && turn.goal.urgency() == null
+        && turn.services.values().stream()
+            .anyMatch(
+                s ->
+                    s.spec().options().replication() != null
+                        && turn.mustDemote(s)
+                        && (s.phase() instanceof Phase.Promoted || s.phase() instanceof Phase.Demoting)
+                        && priorityOr(s, Integer.MAX_VALUE) <= priorityOr(service, -1));
   }
 
   /** A stop that shall confirm a demotion goes at once, but not before what stands on the service. */

@@ -18,6 +18,7 @@ import dev.koi.wire.api.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +37,9 @@ final class Deaths {
   Plan plan(Request request, @Nullable GroupName group, Situation at) {
     String name = request.node() == null ? "" : request.node();
     NodeId node = find(name);
+    Plan awaited = ReplicaOrders.awaitedForData(name, group, at);
     if (node == null) {
-      return Plans.unknown(request);
+      return awaited == null ? Plans.unknown(request) : awaited;
     }
     String reason = request.reason() == null ? "" : request.reason();
     String kept = reason.substring(0, Math.min(reason.length(), LONGEST_REASON));
@@ -56,6 +58,8 @@ final class Deaths {
     return switch (Testimony.judge(at, node, free, word)) {
       case Verdict.Believed b ->
           new Plan.Accepted(group, Set.of(node), b.changes(), _ -> freed(name, b.changes(), held));
+      case Verdict.HoldsNothing _ when awaited instanceof Plan.Refused(Response why) ->
+          new Plan.Refused(Response.done(Objects.requireNonNull(why.message())));
       case Verdict.HoldsNothing _ ->
           new Plan.Refused(
               Response.done(

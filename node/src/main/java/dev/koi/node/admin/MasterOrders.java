@@ -125,7 +125,10 @@ final class MasterOrders {
   private @Nullable Response blocked(GroupName group, Moment now) {
     Situation at = cluster.agreed().group(group).holder() == null ? cluster.situation(now) : null;
     boolean forced = cluster.agreed().group(group).acceptsLoss();
-    String why = at == null || forced ? null : ReplicaOrders.blocked(group, at);
+    if (at == null) {
+      return null;
+    }
+    String why = forced ? ReplicaOrders.noneCanServe(group, at) : ReplicaOrders.blocked(group, at);
     return why == null ? null : Response.refused(Refusal.FAILED, group + " has no master: " + why);
   }
 

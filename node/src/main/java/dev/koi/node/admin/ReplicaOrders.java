@@ -4,6 +4,10 @@ import dev.koi.core.agreed.Change;
 import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.Situation;
+import dev.koi.core.elector.Candidates;
+import dev.koi.core.message.NodeState;
+import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.reason.English;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.ElectorReason.Obstacle;
@@ -20,6 +24,7 @@ import dev.koi.node.status.ReplicaProblems;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -102,8 +107,7 @@ final class ReplicaOrders {
       return null;
     }
     String why = "it " + ReplicationWords.of(condition);
-    if (condition instanceof Condition.NotReplicated
-        || condition instanceof Condition.PositionFailed) {
+    if (condition instanceof Condition.NotReplicated) {
       return why;
     }
     if (acceptsLoss || (vacant && condition instanceof Condition.Pending)) {
@@ -116,6 +120,52 @@ final class ReplicaOrders {
       return replicas.survey().pending().isEmpty() ? blocked(group, at) : null;
     }
     return why + "\nnext: choose another node, or add --accept-data-loss";
+  }
+
+  /**
+   * The refusal of {@code koi confirm-dead} for a node that holds no lease, but whose data a group
+   * waits for; null if no group does.
+   *
+   * @param only the group that was named, if one was
+   */
+  static @Nullable Plan awaitedForData(String node, @Nullable GroupName only, Situation at) {
+    for (GroupName group : only == null ? at.agreed().groups().keySet() : Set.of(only)) {
+      if (at.agreed().group(group).replicas() != null
+          && Elector.obstacle(at, group) instanceof Obstacle.DataAtRisk(Blocker.TooFewAnswers few)
+          && few.missing().stream().anyMatch(entry -> entry.node().text().equals(node))) {
+        return Plan.refused(
+            Refusal.NOT_ELIGIBLE,
+            "%s need not be confirmed dead: it holds no lease. Group %s waits for its data.\nnext: %s"
+                .formatted(node, group, ReplicaProblems.advice(group, few)));
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Why not even {@code --accept-data-loss} finds a master; null while a replica is ready, or may
+   * be starting.
+   */
+  static @Nullable String noneCanServe(GroupName group, Situation at) {
+    GroupReplicas replicas = GroupReplicas.of(group, at);
+    if (replicas == null) {
+      return null;
+    }
+    List<String> causes = new ArrayList<>();
+    for (Replica node : replicas.heard().reports().keySet()) {
+      Fitness fitness = new Candidates(at).fitnessApartFromData(at.heard().peer(node.id()), group);
+      if (Candidates.mayServe(fitness)
+          || fitness instanceof Fitness.NoEcho
+          || fitness.equals(new Fitness.NotReady(NodeState.LIVE.word()))) {
+        return null;
+      }
+      causes.add(node + ": " + English.of(fitness));
+    }
+    return "no replica is ready"
+        + (causes.isEmpty() ? "" : " (" + String.join("; ", causes) + ")")
+        + "\nnext: the order stays in force, so the first replica that is ready becomes master; `koi demote"
+        + GroupNames.option(group)
+        + "` withdraws it";
   }
 
   /**

@@ -13,6 +13,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.English;
+import dev.koi.core.replication.Blocker;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Clock;
 import dev.koi.wire.api.StatusView.Problem;
@@ -115,6 +116,12 @@ final class ProblemList {
   }
 
   private Problem cause(GroupName group, Obstacle obstacle, Moment now) {
+    if (obstacle instanceof Obstacle.CollectingPositions c) {
+      return ReplicaProblems.collecting(cluster, group, c.blocker());
+    }
+    if (obstacle instanceof Obstacle.DataAtRisk(Blocker.NoneReady blocker)) {
+      return ReplicaProblems.noneReady(cluster, group, blocker);
+    }
     GroupSpec spec = cluster.agreed().spec().group(group);
     if (!(obstacle instanceof Obstacle.NoCandidate) || spec == null) {
       return problem(English.of(obstacle, id -> cluster.nameOf(id).text()), null, next(group, obstacle));

@@ -1,6 +1,12 @@
 package dev.koi.node.status;
 
 import dev.koi.core.name.GroupName;
+import dev.koi.core.agreed.ClusterSpec;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.NodeState;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ReplicationWords;
 import dev.koi.core.replication.Blocker;
 import dev.koi.core.replication.Condition;
@@ -73,22 +79,76 @@ public final class ReplicaProblems {
 
   /** What an administrator can do about a group that is not granted. */
   public static String advice(GroupName group, Blocker blocker) {
-    String force = "`koi promote NODE" + GroupNames.option(group) + " --accept-data-loss`";
-    String otherwise = "; to go on without the writes that are only there, run " + force;
+    String flags = GroupNames.option(group) + " --accept-data-loss`";
+    String otherwise =
+        "; to go on without the writes that are only there, run `koi elect%1$s, which takes the most recent"
+                .formatted(flags)
+            + " replica, or `koi promote NODE"
+            + flags;
     return switch (blocker) {
-      case Blocker.Collecting _ ->
-          "wait; if it lasts, see `koi status NODE` for that node" + otherwise;
+      case Blocker.Collecting b ->
+          "wait; if it lasts, see `koi status%s` and the service's log there"
+              .formatted(b.nodes().isEmpty() ? "" : " " + b.nodes().getFirst());
       case Blocker.TooFewAnswers _ -> "bring one of these nodes back with its data" + otherwise;
       case Blocker.FirstGrant _ ->
           "start the service on these nodes, or list only the data nodes in the group's `runners`"
               + otherwise;
-      case Blocker.Outdated _ -> "start every node, choose the most recent one, and run " + force;
+      case Blocker.Outdated _ ->
+          "start every node, choose the most recent one, and run `koi promote NODE" + flags;
       case Blocker.Unverified _ ->
           "bring these nodes back with their data"
               + otherwise
               + ". If etcd was not restored, the last master has every write";
-      case Blocker.NoneReady _ ->
-          "`koi group show " + group + "` says why it is no candidate" + otherwise;
+      case Blocker.NoneReady _ -> "`koi group show " + group + "` says why it is no candidate";
     };
+  }
+
+  /** A node in maintenance runs no script, so waiting for its position does not help. */
+  static Problem collecting(ClusterView cluster, GroupName group, Blocker blocker) {
+    String waiting = ReplicationWords.of(blocker);
+    if (blocker instanceof Blocker.Collecting(List<NodeName> nodes)) {
+      for (NodeId id : cluster.agreed().spec().nodeMaintenance().keySet()) {
+        NodeName node = cluster.nameOf(id);
+        if (nodes.contains(node)) {
+          return ProblemList.problem(
+              waiting + "; " + node + " is in maintenance",
+              null,
+              "run `koi maintenance off --node " + node + "`");
+        }
+      }
+    }
+    return ProblemList.problem(waiting, null, advice(group, blocker));
+  }
+
+  /** Why the first of the replicas that hold all data cannot be master, and what ends that. */
+  static Problem noneReady(ClusterView cluster, GroupName group, Blocker.NoneReady blocker) {
+    String waiting = ReplicationWords.of(blocker);
+    Peer peer =
+        blocker.nodes().isEmpty()
+            ? null
+            : cluster.heard().named(blocker.nodes().getFirst().text()).orElse(null);
+    GroupReport report = peer == null ? null : peer.group(group);
+    if (peer == null || report == null) {
+      return ProblemList.problem(waiting, null, advice(group, blocker));
+    }
+    NodeName node = peer.card().name();
+    String but = waiting + "; " + node + " has all the data, but ";
+    ClusterSpec spec = cluster.agreed().spec();
+    boolean wholeNode = cluster.agreed().wish(peer.id()).stopped();
+    if (wholeNode || spec.wish(group, peer.id()).stopped()) {
+      String command = "koi start " + node + (wholeNode ? "" : GroupNames.option(group));
+      return ProblemList.problem(but + "is stopped", null, "run `" + command + "`");
+    }
+    if (spec.drained().contains(peer.id())) {
+      return ProblemList.problem(but + "is drained", null, "run `koi undrain " + node + "`");
+    }
+    if (report.state() == NodeState.FAILED && !report.failures().isEmpty()) {
+      return ProblemList.problem(
+          but + "has failed: " + report.failures().getLast().what(),
+          null,
+          "fix that on %1$s, then run `koi recover %1$s%2$s`"
+              .formatted(node, GroupNames.option(group)));
+    }
+    return ProblemList.problem(but + "is not ready", null, advice(group, blocker));
   }
 }

@@ -109,6 +109,9 @@ public final class ReplicationFields {
       var given =
           ReplicationProto.ReplicaReport.FinalAnswer.newBuilder()
               .setVacancy(answer.vacancy().number());
+      if (answer.reached() != null) {
+        given.setReached(position(answer.reached()));
+      }
       b.setAnswer(
           answer.position() == null ? given : given.setPosition(position(answer.position())));
     }
@@ -130,7 +133,8 @@ public final class ReplicationFields {
         p.hasAnswer()
             ? new ReplicaReport.FinalAnswer(
                 new Epoch(answer.getVacancy()),
-                answer.hasPosition() ? position(answer.getPosition()) : null)
+                answer.hasPosition() ? position(answer.getPosition()) : null,
+                answer.hasReached() ? position(answer.getReached()) : null)
             : null);
   }
 
