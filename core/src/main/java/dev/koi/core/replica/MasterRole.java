@@ -5,6 +5,7 @@ import dev.koi.core.message.Action;
 import dev.koi.core.message.Message;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.replication.DataRecord;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.ReplicaReport;
@@ -16,7 +17,9 @@ import dev.koi.core.service.ReplicaAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +47,12 @@ final class MasterRole {
   private @Nullable Long inForce;
 
   private ReplicaReport.@Nullable Applied applied;
+
+  /** What the latest monitoring call that answered has said (SAFETY D6). */
+  private boolean unprotected;
+
+  /** The cluster's members as the service was last told them; null before that. */
+  private @Nullable SortedSet<NodeName> toldMembers;
 
   /** Requests of standbys that wait for the next monitoring call, and for the one that runs. */
   private final Map<NodeId, Message.PositionRequest> waiting = new TreeMap<>();
@@ -75,7 +84,7 @@ final class MasterRole {
   }
 
   ReplicaReport.@Nullable Applied applied() {
-    return applied;
+    return unprotected ? ReplicaReport.Applied.UNPROTECTED : applied;
   }
 
   /**
@@ -144,6 +153,33 @@ final class MasterRole {
     return set == null || !promoted || (inForce != null && inForce == set.sync().number())
         ? null
         : set.sync();
+  }
+
+  /** The call that applies an assignment, with the members of the set and of the cluster. */
+  ReplicaTask.Sync syncTask(SyncAssignment assignment, SortedSet<NodeName> clusterMembers) {
+    SortedSet<NodeName> setMembers = new TreeSet<>();
+    if (set != null) {
+      set.members().forEach(member -> setMembers.add(member.name()));
+    }
+    return new ReplicaTask.Sync(assignment, setMembers, clusterMembers);
+  }
+
+  /** {@code sync} runs again when a node has left the cluster, to release what is kept for it. */
+  void observeMembers(SortedSet<NodeName> clusterMembers) {
+    if (clusterMembers.isEmpty() || (promoted && inForce == null)) {
+      return; // a `sync` that runs may have the earlier members
+    }
+    if (toldMembers != null && !clusterMembers.containsAll(toldMembers)) {
+      forgetSync();
+    }
+    toldMembers = clusterMembers;
+  }
+
+  /** Returns whether this is news. */
+  boolean noteUnprotected(boolean said) {
+    boolean changed = unprotected != said;
+    unprotected = said;
+    return changed;
   }
 
   /** {@code sync} begins, or somebody may have changed the service by hand. */

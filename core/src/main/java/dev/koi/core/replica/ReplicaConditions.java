@@ -2,10 +2,12 @@ package dev.koi.core.replica;
 
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.name.Epoch;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.replication.DataRecord;
 import dev.koi.core.runner.Goal;
 import dev.koi.core.runner.ReplicatedService;
 import java.time.Duration;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     is none
  * @param durable the record as it is on disk
  * @param interval between two monitoring calls
+ * @param clusterMembers the store's members and the nodes that joined; empty if they are not known
  */
 public record ReplicaConditions(
     @Nullable ReplicatedService service,
@@ -25,7 +28,8 @@ public record ReplicaConditions(
     @Nullable GroupState group,
     Epoch held,
     DataRecord durable,
-    Duration interval) {
+    Duration interval,
+    SortedSet<NodeName> clusterMembers) {
 
   /**
    * Whether the daemon may run scripts: not in maintenance, and not while the group is taken down

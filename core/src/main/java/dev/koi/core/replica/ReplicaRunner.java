@@ -240,6 +240,7 @@ public final class ReplicaRunner {
     }
     if (c.mayRun()) {
       boolean refused = master.refusal() != null;
+      master.observeMembers(c.clusterMembers());
       master.decide(service, c.group() == null ? null : c.group().replicas(), c.durable());
       if (!refused && master.refusal() != null) {
         log(
@@ -282,7 +283,7 @@ public final class ReplicaRunner {
     if (master != null && isMaster(c)) {
       SyncAssignment sync = master.pendingSync();
       if (sync != null && isDue(syncs, now)) {
-        return new ReplicaTask.Sync(sync);
+        return master.syncTask(sync, c.clusterMembers());
       }
       boolean awaited = master.isPositionAwaited() && !failures.containsKey(ReplicaAction.POSITION);
       return awaited || isDue(monitors, now) ? new ReplicaTask.Monitor() : null;
@@ -420,7 +421,12 @@ public final class ReplicaRunner {
         task.action() == ReplicaAction.POSITION ? result.position() != null : result.succeeded();
     noteResult(name, task.action(), good ? null : result.failure());
     switch (task) {
-      case ReplicaTask.Monitor _ -> monitored(c, result.position(), now);
+      case ReplicaTask.Monitor _ -> {
+        if (good && master != null && master.noteUnprotected(result.saysUnprotected())) {
+          logProtection(name, result.saysUnprotected());
+        }
+        monitored(c, result.position(), now);
+      }
       case ReplicaTask.Final(Epoch vacancy) -> answered(name, vacancy, result.position(), now);
       case ReplicaTask.Follow follow -> {
         follows.backOff(now, LONGEST_FOLLOW_WAIT); // until its status agrees
@@ -428,7 +434,7 @@ public final class ReplicaRunner {
           followed(name, follow);
         }
       }
-      case ReplicaTask.Sync(SyncAssignment sync) -> {
+      case ReplicaTask.Sync(SyncAssignment sync, _, _) -> {
         if (good && master != null) {
           master.synced(sync);
           log(
@@ -440,6 +446,15 @@ public final class ReplicaRunner {
         }
       }
     }
+  }
+
+  private void logProtection(ServiceName name, boolean unprotected) {
+    log(
+        unprotected,
+        unprotected
+            ? name
+                + " has acknowledged writes that its standbys may lack: a failover needs this node"
+            : "The standbys of " + name + " hold all acknowledged writes again");
   }
 
   private void noteResult(ServiceName name, ReplicaAction action, @Nullable String failure) {
@@ -526,10 +541,11 @@ public final class ReplicaRunner {
   /** The variables that {@code promote} of this service gets beside the usual ones. */
   public Map<String, String> promoteVariables(ServiceName name) {
     ReplicatedService service = at == null ? null : at.service();
-    SyncAssignment sync = master == null ? null : master.promotesWith();
-    return sync == null || service == null || !service.spec().name().equals(name)
-        ? Map.of()
-        : new ReplicaTask.Sync(sync).variables();
+    if (at == null || master == null || service == null || !service.spec().name().equals(name)) {
+      return Map.of();
+    }
+    SyncAssignment sync = master.promotesWith();
+    return sync == null ? Map.of() : master.syncTask(sync, at.clusterMembers()).variables();
   }
 
   /** Whether this node must give back the epoch that it has taken. */

@@ -1,11 +1,14 @@
 package dev.koi.core.replica;
 
 import dev.koi.core.name.Epoch;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.SyncAssignment;
 import dev.koi.core.service.ReplicaAction;
+import java.util.Collection;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +29,14 @@ public sealed interface ReplicaTask {
    */
   record Follow(Epoch epoch, Replica master, @Nullable Position limit) implements ReplicaTask {}
 
-  /** Tells the master which standbys acknowledge writes. */
-  record Sync(SyncAssignment assignment) implements ReplicaTask {}
+  /**
+   * Tells the master which standbys acknowledge writes, and for which nodes to keep its log.
+   *
+   * @param clusterMembers empty if this node does not know them
+   */
+  record Sync(
+      SyncAssignment assignment, SortedSet<NodeName> setMembers, SortedSet<NodeName> clusterMembers)
+      implements ReplicaTask {}
 
   default ReplicaAction action() {
     return switch (this) {
@@ -52,13 +61,17 @@ public sealed interface ReplicaTask {
         variables.put("KOI_MASTER", f.master().name().text());
         variables.put("KOI_EPOCH", f.epoch().toString());
       }
-      case Sync(SyncAssignment sync) -> {
-        variables.put(
-            "KOI_SYNC_STANDBYS",
-            sync.names().stream().map(name -> name.text()).collect(Collectors.joining(" ")));
-        variables.put("KOI_SYNC_REPLICAS", Integer.toString(sync.count()));
+      case Sync sync -> {
+        variables.put("KOI_SYNC_STANDBYS", words(sync.assignment().names()));
+        variables.put("KOI_SYNC_REPLICAS", Integer.toString(sync.assignment().count()));
+        variables.put("KOI_SET_MEMBERS", words(sync.setMembers()));
+        variables.put("KOI_CLUSTER_MEMBERS", words(sync.clusterMembers()));
       }
     }
     return variables;
+  }
+
+  private static String words(Collection<NodeName> names) {
+    return names.stream().map(NodeName::text).collect(Collectors.joining(" "));
   }
 }

@@ -54,6 +54,11 @@ final class ScriptSlot {
       return null;
     }
 
+    /** Whether a master's monitoring call says that the standbys may lack acknowledged writes. */
+    boolean saysUnprotected() {
+      return lines.stream().anyMatch(line -> line.strip().equals("KOI_UNPROTECTED"));
+    }
+
     /** Why it failed, or printed no position. */
     String failure() {
       String cause =

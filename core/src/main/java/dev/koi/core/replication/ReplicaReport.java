@@ -42,7 +42,15 @@ public record ReplicaReport(
    *
    * @param position read afterwards, so it covers all writes acknowledged under earlier assignments
    */
-  public record Applied(long number, Position position) {}
+  public record Applied(long number, Position position) {
+
+    /**
+     * The service says that it has acknowledged writes outside its assignment, which the standbys
+     * may lack. No assignment has this number, so an older leader takes it for one that is not
+     * applied.
+     */
+    public static final Applied UNPROTECTED = new Applied(0, Position.ZERO);
+  }
 
   /**
    * The result of a final {@code position} call.

@@ -121,6 +121,9 @@ public final class SetChanges {
     if (!set.promoted()) {
       return new Step(changed(set, set.members(), set.required(), set.sync()), false);
     }
+    if (set.required() > 0 && ReplicaReport.Applied.UNPROTECTED.equals(master.applied())) {
+      return new Step(changed(set, set.members(), 0, set.sync()), false); // SAFETY D6
+    }
     ReplicationPolicy policy = master.policy();
     SyncAssignment sync = set.sync();
     SortedSet<Replica> standbys = wantedStandbys(set, heard, overdue, policy);

@@ -58,6 +58,7 @@ class ReplicaRunnerTest {
   private Goal goal = new Goal.Up();
   private @Nullable GroupState group;
   private Epoch held = Epoch.NONE;
+  private TreeSet<NodeName> members = new TreeSet<>(List.of(A.name(), B.name(), new NodeName("c")));
   private boolean diskHangs;
   private Moment now = Moment.ofMillis(0);
 
@@ -144,6 +145,37 @@ class ReplicaRunnerTest {
     assertThat(awaitWake()).isEqualTo(Duration.ofSeconds(10));
 
     assertThat(outputs).contains(new ReplicaOutput.Terminate(id));
+  }
+
+  @Test
+  void aMasterIsUnprotectedUntilAMonitoringCallSaysOtherwise() {
+    promote();
+    awaitWake();
+    exit(0, "KOI_UNPROTECTED", "102");
+    assertThat(report().applied()).isEqualTo(ReplicaReport.Applied.UNPROTECTED);
+
+    awaitWake();
+    exit(1, "no answer");
+    assertThat(report().applied()).isEqualTo(ReplicaReport.Applied.UNPROTECTED);
+
+    awaitWake();
+    exit(0, "103");
+    assertThat(requireNonNull(report().applied()).number()).isEqualTo(1);
+  }
+
+  @Test
+  void syncRunsAgainForEachNodeThatLeavesTheCluster() {
+    promote();
+    members = new TreeSet<>(List.of(A.name(), B.name()));
+    step();
+    assertThat(task().variables()).containsEntry("KOI_CLUSTER_MEMBERS", "a b");
+
+    members = new TreeSet<>(List.of(A.name()));
+    step();
+    exit(0);
+    assertThat(task().variables()).containsEntry("KOI_CLUSTER_MEMBERS", "a");
+    exit(0);
+    assertThat(task()).isInstanceOf(ReplicaTask.Monitor.class);
   }
 
   @Test
@@ -303,7 +335,16 @@ class ReplicaRunnerTest {
     granted(2, A, 100, 1);
     assertThat(runner.held()).isNull();
     assertThat(runner.promoteVariables(DB))
-        .isEqualTo(Map.of("KOI_SYNC_STANDBYS", "b", "KOI_SYNC_REPLICAS", "1"));
+        .isEqualTo(
+            Map.of(
+                "KOI_SYNC_STANDBYS",
+                "b",
+                "KOI_SYNC_REPLICAS",
+                "1",
+                "KOI_SET_MEMBERS",
+                "a b",
+                "KOI_CLUSTER_MEMBERS",
+                "a b c"));
     enter(Stage.PROMOTING);
     enter(Stage.PROMOTED);
     exit(0, "101");
@@ -378,7 +419,8 @@ class ReplicaRunnerTest {
       var service = new ReplicatedService(SPEC, settings, stage, false);
       List<ReplicaOutput> fresh =
           runner.step(
-              new ReplicaConditions(service, goal, group, held, durable, Duration.ofSeconds(1)),
+              new ReplicaConditions(
+                  service, goal, group, held, durable, Duration.ofSeconds(1), members),
               now);
       outputs.addAll(fresh);
       for (ReplicaOutput output : fresh) {

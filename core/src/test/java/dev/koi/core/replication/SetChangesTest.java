@@ -100,6 +100,31 @@ class SetChangesTest {
     assertThat(survey.ofLastMaster()).isEqualTo(new Condition.Wiped(Position.of(90)));
   }
 
+  @Test
+  void standbysAloneProveNothingWhileTheMasterIsUnprotected() {
+    var follows = report(ReplicaReport.State.FOLLOWING, null);
+    var unprotected =
+        new ReplicaReport(
+            WITHOUT_SYNC,
+            ReplicaReport.State.MASTER,
+            EPOCH,
+            Position.of(100),
+            false,
+            ReplicaReport.Applied.UNPROTECTED,
+            null);
+    Map<Replica, ReplicaReport> reports = Map.of(A, unprotected, B, follows, C, follows);
+    ReplicaSet lowered = next(steady(), reports);
+    assertThat(lowered).isNotNull();
+    assertThat(next(lowered, reports)).isNull();
+
+    var answers =
+        report(ReplicaReport.State.IDLE, new ReplicaReport.FinalAnswer(EPOCH, Position.of(100)));
+    Survey survey =
+        Survey.of(lowered, EPOCH, heard(Map.of(B, answers, C, answers)), new TreeMap<>());
+    assertThat(survey.threshold()).isNull();
+    assertThat(next(lowered, Map.of(A, master(1), B, follows, C, follows)).required()).isEqualTo(1);
+  }
+
   private static ReplicaSet steady() {
     return new ReplicaSet(
         1,

@@ -94,6 +94,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -206,7 +207,9 @@ public final class Daemon implements Handler {
     this.fences = new FenceAgents(self, ports.scripts(), diary, election);
     Sealed sealed = new Sealed(election.lastWords(), me);
     this.watchmen = new Watchmen(self, ports.guards(), diary, sealed);
-    this.runner = new GroupSupervisor(self, ports, post, memory, diary, watchmen, this::nameOf, loaded);
+    this.runner =
+        new GroupSupervisor(
+            self, ports, post, memory, diary, watchmen, this::nameOf, this::memberNames, loaded);
     this.reporting = new Reporting(self, post, watchmen);
     this.neighbourhood =
         new Neighbourhood(settings.transport().hosts(), ports.names(), links, diary);
@@ -642,6 +645,10 @@ public final class Daemon implements Handler {
 
   private Heard heard() {
     return election.heard();
+  }
+
+  private SortedSet<NodeName> memberNames() {
+    return store.replica() == null ? new TreeSet<>() : store.replica().nodeNames();
   }
 
   private NodeName nameOf(NodeId id) {

@@ -1,5 +1,6 @@
 package dev.koi.node.quorum;
 
+import dev.koi.core.join.JoinRecords;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.raft.Bytes;
@@ -11,6 +12,7 @@ import dev.koi.node.consensus.ReplicatedState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -61,6 +63,13 @@ public interface KeyValueStore {
   /** The voters and all other nodes that keep a replica. */
   default Set<NodeName> memberNames() {
     return new TreeSet<>(voters());
+  }
+
+  /** The members, and the nodes that joined without a vote: all that `koi member remove` takes. */
+  default SortedSet<NodeName> nodeNames() {
+    SortedSet<NodeName> names = new TreeSet<>(memberNames());
+    new JoinRecords(state().store()).nodes().forEach(node -> names.add(node.name()));
+    return names;
   }
 
   /** The feature level that a new member must support. */

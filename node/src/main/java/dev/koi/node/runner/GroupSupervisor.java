@@ -71,6 +71,7 @@ public final class GroupSupervisor {
   private final Diary diary;
   private final Watchmen watchmen;
   private final Function<NodeId, NodeName> names;
+  private final ClusterMembers members;
 
   private final Map<GroupName, GroupWorker> workers = new LinkedHashMap<>();
   private final Map<Long, GroupWorker> bySerial = new HashMap<>();
@@ -119,6 +120,7 @@ public final class GroupSupervisor {
       Diary diary,
       Watchmen watchmen,
       Function<NodeId, NodeName> names,
+      ClusterMembers members,
       DurableState loaded) {
     this.self = self;
     this.ports = ports;
@@ -127,6 +129,7 @@ public final class GroupSupervisor {
     this.diary = diary;
     this.watchmen = watchmen;
     this.names = names;
+    this.members = members;
     this.claims = new ServiceClaims(self, reports);
     this.running = self.began();
     this.polled = self.began();
@@ -239,6 +242,7 @@ public final class GroupSupervisor {
             memory,
             diary,
             watchmen,
+            members,
             nextSerial++,
             assignment,
             before,

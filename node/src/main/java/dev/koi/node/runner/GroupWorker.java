@@ -142,6 +142,7 @@ final class GroupWorker {
       Memory memory,
       Diary diary,
       Watchmen watchmen,
+      ClusterMembers members,
       long serial,
       GroupAssignment assignment,
       Before before,
@@ -162,7 +163,7 @@ final class GroupWorker {
     this.launching = new Launching(scripts, ports.guards() != null, guards, group, diary.scripts());
     this.hasGuards = ports.guards() != null;
     this.watchers = new ServiceWatchers(scripts);
-    this.replication = new ReplicaWorker(self, group, post, memory, diary, launching);
+    this.replication = new ReplicaWorker(self, group, post, memory, diary, launching, members);
     this.durableData = memory.durableData(group);
     this.earlier = new Inheritance(before, now);
     this.shelf = new Shelf(diary);

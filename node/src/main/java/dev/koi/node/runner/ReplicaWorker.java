@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ final class ReplicaWorker {
   private final Memory memory;
   private final Diary diary;
   private final Launching launching;
+  private final ClusterMembers members;
   private final ReplicaRunner runner;
 
   private List<ReplicatedService> found = List.of();
@@ -71,7 +73,14 @@ final class ReplicaWorker {
       boolean current) {}
 
   ReplicaWorker(
-      Self self, GroupName group, Post post, Memory memory, Diary diary, Launching launching) {
+      Self self,
+      GroupName group,
+      Post post,
+      Memory memory,
+      Diary diary,
+      Launching launching,
+      ClusterMembers members) {
+    this.members = members;
     this.self = self;
     this.group = group;
     this.post = post;
@@ -110,7 +119,8 @@ final class ReplicaWorker {
             agreed,
             held(at.tenure()),
             memory.durableData(group),
-            Objects.requireNonNullElse(own, at.settings().statusInterval()));
+            Objects.requireNonNullElse(own, at.settings().statusInterval()),
+            held(at.tenure()).equals(Epoch.NONE) ? new TreeSet<>() : members.names());
     RunnerInput input = null;
     List<ReplicaOutput> outputs;
     do {
