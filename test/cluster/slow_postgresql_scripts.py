@@ -1,139 +1,15 @@
 """The scripts of the PostgreSQL template with real servers on loopback, called in the order that koi uses."""
 
 import os
-import pwd
-import shutil
 import signal
-import socket
-import subprocess
-import tempfile
-import unittest
 from contextlib import ExitStack
-from pathlib import Path
 
-from machines import ROOT, demo
-from pgclient import Connection, DatabaseError, server_programs
-
-TEMPLATE = ROOT / "cli/src/main/resources/dev/koi/cli/templates/postgresql"
-PASSWORD = "5ecre7" * 10
-PROGRAMS = server_programs()
-INSERT_POSITION = "SELECT pg_current_wal_insert_lsn() - '0/0'"
+from machines import demo
+from pgclient import Connection, DatabaseError
+from postgresql_scripts import INSERT_POSITION, PASSWORD, PROGRAMS, ScriptsCase, sync_variables
 
 
-class Replica:
-    def __init__(self, folder, name, number, port):
-        self.name, self.address, self.port = name, f"127.0.0.{10 + number}", port
-        self.root, self.folder = folder, folder / f"it's node {number}"
-        self.data, self.state = self.folder / "data", self.folder / "data.koi"
-        self.folder.mkdir()
-        shutil.chown(self.folder, "postgres")
-
-    def spawn(self, *command, **variables):
-        environment = {
-            "PATH": os.environ["PATH"],
-            "KOI_DEMO": str(self.root),
-            "KOI_DEMO_NODE": self.name,
-            "KOI_NODE": self.name,
-            "KOI_EPOCH": "1",
-            "POSTGRES": str(PROGRAMS / "postgres"),
-            "PGDATA": str(self.data),
-            "PGPORT": str(self.port),
-            "LISTEN": self.address,
-            "SOCKET_DIR": str(self.folder),
-            **{key: str(value) for key, value in variables.items()},
-        }
-        user = pwd.getpwnam("postgres")
-        return subprocess.Popen(
-            command,
-            cwd=self.root / "service",
-            env=environment,
-            user=user.pw_uid,
-            group=user.pw_gid,
-            text=True,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-        )
-
-    def run(self, *command, code=0, **variables):
-        process = self.spawn(*command, **variables)
-        output = process.communicate(timeout=180)[0]
-        assert process.returncode == code, f"{command} on {self.name}: exit {process.returncode}\n{output}"
-        return output
-
-    def promote(self, epoch, *standbys):
-        self.run("./promote", KOI_EPOCH=epoch, **sync_variables(standbys))
-
-    def sync(self, *standbys):
-        self.run("./sync", **sync_variables(standbys))
-
-    def follow(self, master, code=0):
-        return self.run("./follow", code=code, KOI_MASTER=master.name, KOI_MASTER_ADDRESS=master.address)
-
-    def demote(self, reason, deadline=60000):
-        self.run("./demote", KOI_REASON=reason, KOI_DEADLINE_MS=deadline)
-
-    def position(self, kind="final"):
-        return tuple(map(int, self.run("./position", KOI_POSITION=kind).splitlines()[-1].split()))
-
-    def sql(self, statement):
-        return self.run(PROGRAMS / "psql", "-XAtq", "-h", self.folder, "-c", statement).strip()
-
-    def rows(self):
-        return self.sql("SELECT string_agg(id::text, ' ' ORDER BY id) FROM t")
-
-    def postmaster(self):
-        return int((self.data / "postmaster.pid").read_text().split()[0])
-
-    def child(self, title):
-        pids = children_of(self.postmaster())
-        return next(pid for pid in pids if title.encode() in Path(f"/proc/{pid}/cmdline").read_bytes())
-
-    def set_aside(self):
-        return list(self.folder.glob("data.old-*"))
-
-
-def children_of(pid):
-    return [int(word) for word in subprocess.check_output(["ps", "-o", "pid=", "--ppid", str(pid)]).split()]
-
-
-def sync_variables(standbys):
-    names = " ".join(each.name for each in standbys)
-    return {"KOI_SYNC_STANDBYS": names, "KOI_SYNC_REPLICAS": min(1, len(standbys))}
-
-
-@unittest.skipIf(os.geteuid() != 0 or PROGRAMS is None, "needs root and the package postgresql")
-class ScriptsTest(unittest.TestCase):
-    def setUp(self):
-        folder = Path(tempfile.mkdtemp(prefix="koi-pg-", dir="/tmp"))
-        self.addCleanup(shutil.rmtree, folder)
-        folder.chmod(0o755)
-        shutil.copytree(TEMPLATE, folder / "service")
-        (folder / "service/secrets").mkdir()
-        (folder / "service/secrets/replication").write_text(PASSWORD + "\n")
-        port = demo.free_ports(socket.SOCK_STREAM, 1)[0]
-        names = ("db-1", "Db.2", "c'\"),*")
-        self.a, self.b, self.c = (Replica(folder, name, n, port) for n, name in enumerate(names, 1))
-        for replica in (self.a, self.b, self.c):
-            self.addCleanup(replica.run, "./stop", KOI_REASON="emergency")
-
-    def form(self, *standbys):
-        """Makes a the primary of these standbys, with row 1."""
-        self.a.run("./start")
-        self.assertEqual((0,), self.a.position())
-        self.a.promote(1)
-        for standby in standbys:
-            standby.run("./start")
-            standby.run("./status", code=91)
-            standby.follow(self.a)
-        self.a.sync(*standbys)
-        self.a.sql("CREATE TABLE t (id int); INSERT INTO t VALUES (1)")
-
-    def await_rows(self, replica, rows):
-        demo.await_that(lambda: replica.rows() == rows, 60, f"{replica.name} has the rows {rows}", 0.1)
-
-    def write_unreplicated(self, replica, row):
-        replica.sql(f"SET synchronous_commit = local; INSERT INTO t VALUES ({row})")
-
+class ScriptsTest(ScriptsCase):
     def test_planned_move_gives_equal_positions_and_needs_no_rewind(self):
         a, b, c = self.a, self.b, self.c
         self.form(b, c)
@@ -154,6 +30,33 @@ class ScriptsTest(unittest.TestCase):
         self.assertGreater(a.position("monitor"), final)
         self.assertEqual("0", a.sql("SELECT count(*) FROM pg_replication_slots"))
         self.assertEqual([], a.set_aside() + c.set_aside())
+
+    def test_members_of_the_set_have_slots_until_they_leave_the_cluster(self):
+        a, slots = self.a, "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots"
+        a.promote(1, KOI_SET_MEMBERS="db-1 dead listed", KOI_CLUSTER_MEMBERS="db-1 dead witness")
+        self.assertEqual("koi_dead koi_listed", a.sql(slots))
+        a.run("./sync", KOI_SYNC_STANDBYS="dead", KOI_SYNC_REPLICAS=1, KOI_CLUSTER_MEMBERS="db-1 witness")
+        a.sync(KOI_CLUSTER_MEMBERS="")
+        self.assertEqual("koi_dead koi_listed", a.sql(slots))
+        a.sync(KOI_CLUSTER_MEMBERS="db-1 witness")
+        self.assertEqual("koi_listed", a.sql(slots))
+
+    def test_standby_synchronizes_logical_slots(self):
+        a, b = self.a, self.b
+        self.form(b)
+        self.assertIn("dbname=postgres", b.sql("SHOW primary_conninfo"))
+        if int(a.sql("SHOW server_version_num")) < 170000:
+            return
+        for replica in (a, b):
+            replica.alter_system(
+                "wal_level = logical", "hot_standby_feedback = on", "sync_replication_slots = on"
+            )
+            replica.run("./stop")
+            replica.run("./start")
+        a.promote(2, b)
+        b.follow(a)
+        a.sql("SELECT pg_create_logical_replication_slot('feed', 'pgoutput', failover => true)")
+        b.await_answer("SELECT slot_name FROM pg_replication_slots WHERE synced", "feed")
 
     def test_commits_wait_for_exactly_the_named_standbys(self):
         a, b, c = self.a, self.b, self.c
@@ -289,9 +192,7 @@ class ScriptsTest(unittest.TestCase):
         programs = replica.folder / "bin"
         programs.mkdir()
         for program in PROGRAMS.iterdir():
-            command = (
-                f'"{program}" "$@"; kill -KILL $PPID' if program.name == tool else f'exec "{program}" "$@"'
-            )
+            command = f'"{program}" "$@"; kill -KILL 0' if program.name == tool else f'exec "{program}" "$@"'
             (programs / program.name).write_text(f"#!/bin/sh\n{command}\n")
             (programs / program.name).chmod(0o755)
         replica.run(script, code=-signal.SIGKILL, POSTGRES=programs / "postgres", **variables)
@@ -354,6 +255,16 @@ class ScriptsTest(unittest.TestCase):
         self.await_rows(b, "1 2")
         self.assertEqual("120", b.sql("SHOW max_connections"))
 
+        b.run("touch", b.state / "lower_limits")
+        a.demote("move")
+        b.position()
+        b.promote(3, a)
+        a.run("./start")
+        a.follow(b)
+        b.sql("INSERT INTO t VALUES (3)")
+        self.assertEqual(("100", "1 2 3"), (b.sql("SHOW max_connections"), b.rows()))
+        self.assertNotIn("KOI_PROBLEM", b.status(b))
+
     def test_busy_server_is_not_a_failure(self):
         a = self.a
         self.form()
@@ -363,10 +274,12 @@ class ScriptsTest(unittest.TestCase):
                 for _ in range(200):
                     conninfo = f"host={a.address} port={a.port} user=app password=x dbname=postgres"
                     sessions.enter_context(Connection(conninfo))
-            self.assertIn("primary, 0 streaming", a.run("./status", code=90))
+            report = a.run("./status", code=90)
+            self.assertIn("primary, 0 streaming", report)
+            self.assertRegex(report, "KOI_PROBLEM .* out of connections")
             a.position("monitor")
         os.kill(a.postmaster(), signal.SIGSTOP)
-        self.assertIn("not answering", a.run("./status", code=90))
+        self.assertRegex(a.run("./status", code=90), "KOI_PROBLEM .* not answering")
         (a.state / "silent.since").write_text("-60000\n")
         self.assertIn("has not answered for 60 s", a.run("./status", code=1))
         a.demote("lease-lost", 800)

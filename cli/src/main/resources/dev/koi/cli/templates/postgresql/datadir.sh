@@ -1,18 +1,27 @@
 # shellcheck shell=sh disable=SC2154
 # Creates and replaces the data directory. A new one is built in $STATE/new and renamed when it is complete.
-# That unfinished copy is the only thing that is ever deleted.
+# Only that unfinished copy is ever deleted, and former directories beyond KEEP_ASIDE.
 
-# Whether anything was created in the database since initdb: such objects have numbers from 16384.
-has_user_data() {
-  for path in "$PGDATA"/base/[0-9][0-9][0-9][0-9][0-9]* "$PGDATA"/base/*/[0-9][0-9][0-9][0-9][0-9]* \
-    "$PGDATA"/pg_tblspc/*; do
+# has_numbered_object PATH...: whether one is named after an object that was created since initdb.
+has_numbered_object() {
+  for path in "$@"; do
     number=${path##*/}
     case $number in
       *[!0-9]*) ;;
       *) if [ "$number" -ge 16384 ]; then return 0; fi ;;
     esac
   done
-  for path in "$PGDATA"/base/*/2613; do # pg_largeobject
+  return 1
+}
+
+# has_user_data [DIRECTORY]
+has_user_data() {
+  set -- "${1:-$PGDATA}"
+  if has_numbered_object "$1"/base/[0-9][0-9][0-9][0-9][0-9]* "$1"/pg_tblspc/* ||
+    has_numbered_object "$1"/base/*/[0-9][0-9][0-9][0-9][0-9]*; then
+    return 0
+  fi
+  for path in "$1"/base/*/2613; do # pg_largeobject
     if [ -s "$path" ]; then return 0; fi
   done
   return 1
@@ -24,13 +33,36 @@ mark_incomplete() {
   sync "$STATE/incomplete" "$STATE"
 }
 
+# A tablespace is cloned to FOLDER/koi-new. This puts it in place, and what was there into FOLDER/old-TIME.
+install_tablespaces() {
+  for link in "$STATE"/new/pg_tblspc/*; do
+    [ -L "$link" ] || continue
+    folder=$(readlink "$link")
+    folder=${folder%/koi-new}
+    for fresh in "$folder"/koi-new/PG_*; do
+      if [ -e "$folder/${fresh##*/}" ]; then
+        mkdir -p "$folder/${aside##*.}"
+        mv "$folder/${fresh##*/}" "$folder/${aside##*.}"
+        for former in "$aside"/pg_tblspc/*; do
+          if [ "$former" -ef "$folder" ]; then ln -sfn "$folder/${aside##*.}" "$former"; fi
+        done
+      fi
+      mv "$fresh" "$folder"
+    done
+    rmdir "$folder/koi-new"
+    ln -sfn "$folder" "$link"
+    sync "$folder" "${link%/*}"
+  done
+}
+
 install_new_directory() {
   stop_server fast 60000
+  while aside=$PGDATA.old-$(date -u +%Y%m%dT%H%M%SZ) && [ -e "$aside" ]; do sleep 0.2; done
   if [ -d "$PGDATA" ] && ! is_empty "$PGDATA"; then
-    aside=$PGDATA.old-$(date -u +%Y%m%dT%H%M%SZ)
     mv -T "$PGDATA" "$aside"
     echo "Moved the previous data directory to $aside. Remove it when you no longer need it."
   fi
+  install_tablespaces
   mv -T "$STATE/new" "$PGDATA"
   sync "${PGDATA%/*}/" "$STATE"
 }
@@ -49,8 +81,19 @@ clone() {
   has_database || mark_incomplete
   rm -rf "$STATE/new"
   echo "KOI_REPORT cloning $KOI_MASTER"
-  "$BIN/pg_basebackup" -d "$1" -D "$STATE/new" --slot "$2" --wal-method=stream --checkpoint=fast \
-    --no-manifest --no-password || fail "Cannot clone the database of $KOI_MASTER"
+  folders=$(echo "SELECT pg_tablespace_location(oid) FROM pg_tablespace" | run_psql 60 "$1") ||
+    fail "Cannot list the tablespaces of $KOI_MASTER"
+  set -- -d "$1" --slot "$2"
+  while IFS= read -r folder; do
+    case $folder in /*) ;; *) continue ;; esac
+    rm -rf "$folder/koi-new"
+    folder=$(printf %s "$folder" | sed 's/=/\\=/g')
+    set -- "$@" "--tablespace-mapping=$folder=$folder/koi-new"
+  done <<EOF
+$folders
+EOF
+  relay_progress "$BIN/pg_basebackup" "$@" -D "$STATE/new" --wal-method=stream --checkpoint=fast \
+    --no-manifest --no-password || fail "Cannot clone the database of $KOI_MASTER: $(cat "$STATE/tool.error")"
   mark_incomplete
   install_new_directory
   echo "$KOI_EPOCH" >"$STATE/cloned"
@@ -61,19 +104,17 @@ is_fresh_clone() {
   [ -f "$STATE/cloned" ] && read -r epoch <"$STATE/cloned" && [ "$epoch" = "$KOI_EPOCH" ]
 }
 
-# rewind CONNINFO: takes back what the primary does not have. False if only a clone helps.
-rewind() {
-  echo "KOI_REPORT rewinding to the history of $KOI_MASTER"
-  # pg_rewind needs a clean shutdown. Its own recovery would run the server as a primary.
-  stop_server fast 600000
-  read_control
-  # Version 15 takes both timelines from the last checkpoints.
-  read -r version <"$PGDATA/PG_VERSION"
-  [ "$version" -gt 15 ] || [ "$checkpoint_timeline" = "$timeline" ] || return 1
-  echo "SELECT 'CHECKPOINT' FROM pg_control_checkpoint() WHERE timeline_id <> $master_timeline \\gexec" |
-    run_psql 0 "$1" || fail "Cannot request a checkpoint on $KOI_MASTER"
-  mark_incomplete || exit 1
-  "$BIN/pg_rewind" -D "$PGDATA" --source-server="$1 dbname=postgres" --no-ensure-shutdown || return 1
-  # Without a label it found nothing to do, which is wrong: the histories differ.
-  [ -f "$PGDATA/backup_label" ]
+# Removes the oldest former data directories beyond KEEP_ASIDE, with their tablespaces.
+remove_surplus_copies() {
+  [ "${KEEP_ASIDE:-0}" -ge 1 ] || return 0
+  set -- "$PGDATA".old-[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z
+  while [ $# -gt "$KEEP_ASIDE" ]; do
+    echo "Removing $1: KEEP_ASIDE is $KEEP_ASIDE"
+    for link in "$1"/pg_tblspc/*; do
+      folder=$(readlink "$link") || continue
+      if [ "${folder##*/}" = "${1##*.}" ]; then rm -rf "$folder"; fi
+    done
+    rm -rf "$1"
+    shift
+  done
 }

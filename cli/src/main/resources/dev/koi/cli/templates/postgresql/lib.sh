@@ -46,8 +46,12 @@ else
 fi
 
 # The checks do not depend on what is set for the role or the database.
-export PGOPTIONS='-c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0'
-PGOPTIONS="$PGOPTIONS -c default_transaction_read_only=off -c client_min_messages=warning"
+QUERY_OPTIONS='-c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0'
+QUERY_OPTIONS="$QUERY_OPTIONS -c client_min_messages=warning -c jit=off"
+export PGOPTIONS="$QUERY_OPTIONS -c default_transaction_read_only=off"
+
+# How long recovery, replication or archiving may stand still before that is reported.
+STALL_LIMIT_MS=$((${STALL_SECONDS:-20} * 1000))
 
 # Sets `now` to the milliseconds since boot.
 read_clock() {
@@ -95,11 +99,26 @@ is_incomplete() {
   [ -e "$STATE/incomplete" ]
 }
 
+# Whether it is a restored backup, a clone or a rewound copy that still needs WAL. Needs read_control.
+is_unfinished_backup() {
+  [ -e "$PGDATA/backup_label" ] || [ "$backup_start" != 0/0 ]
+}
+
+# Commits may have been acknowledged without a standby; see synchronous.sh. An empty file needs no space.
+mark_unprotected() {
+  : >"$STATE/unprotected"
+}
+
 # Whether the database was a primary outside koi, and koi has not promoted it. It then has a history of its
 # own even if it shares the system identifier with others, as on machines that were made from one image.
 is_independent() {
   [ ! -e "$PGDATA/koi_promoted" ] &&
     { [ -e "$PGDATA/koi_independent" ] || [ ! -e "$PGDATA/standby.signal" ]; }
+}
+
+# See keep_reserve.
+release_reserve() {
+  if [ -e "$STATE/reserve" ]; then rm -f "$STATE/reserve"; fi
 }
 
 is_empty() {
@@ -108,7 +127,7 @@ is_empty() {
   done
 }
 
-# Sets `control_state`, `system_id`, `checkpoint`, `checkpoint_timeline`, `segment_size` and `control_limits`.
+# Sets the variables below from the control file.
 read_control() {
   control=$("$BIN/pg_controldata" -D "$PGDATA") || fail "Cannot read the control file in $PGDATA"
   control_limits=
@@ -120,6 +139,10 @@ read_control() {
       'Database system identifier') system_id=$value ;;
       'Latest checkpoint location') checkpoint=$value ;;
       "Latest checkpoint's TimeLineID") checkpoint_timeline=$value ;;
+      "Latest checkpoint's REDO location") redo=$value ;;
+      'Minimum recovery ending location') min_recovery=$value ;;
+      "Min recovery ending loc's timeline") min_recovery_timeline=$value ;;
+      'Backup start location') backup_start=$value ;;
       'Bytes per WAL segment') segment_size=$value ;;
       'max_prepared_xacts setting') control_limits="$control_limits max_prepared_transactions=$value" ;;
       'max_locks_per_xact setting') control_limits="$control_limits max_locks_per_transaction=$value" ;;

@@ -1,6 +1,9 @@
 # shellcheck shell=sh disable=SC2034,SC2154
 # Finds, starts, stops and queries the local server. pg_ctl is not used: it polls every 100 ms.
 
+RECOVERY_TARGETS='recovery_target recovery_target_lsn recovery_target_name recovery_target_time
+  recovery_target_xid'
+
 # Only live processes have a working directory, so this is false for a zombie and for a reused pid.
 is_server_process() {
   [ "/proc/$1/cwd" -ef "$PGDATA" ] && { read -r program <"/proc/$1/comm"; } 2>/dev/null &&
@@ -29,6 +32,11 @@ is_managed() {
   [ "${line#*"config_file=$STATE/postgresql.conf"}" != "$line" ]
 }
 
+# `pg_ctl restart` keeps the settings, but the server is then beyond the reach of koi's guards.
+is_started_by_koi() {
+  is_managed && { read -r launched <"$STATE/pid"; } 2>/dev/null && [ "$launched" = "$pid" ]
+}
+
 # Sets `processes` to all of the server's, including backends that outlived their postmaster.
 find_processes() {
   processes=
@@ -36,6 +44,19 @@ find_processes() {
     if is_server_process "${process#/proc/}"; then processes="$processes ${process#/proc/}"; fi
   done
   [ -n "$processes" ]
+}
+
+# find_server_process KIND: sets `process` and `title` to the pid and the title of startup or walreceiver.
+find_server_process() {
+  find_processes || return 1
+  for process in $processes; do
+    title=
+    { read -r title <"/proc/$process/cmdline"; } 2>/dev/null || : # it has no newline, or has ended
+    case "$title " in postgres:*" $1 "*) ;; *) continue ;; esac
+    # The title of a client's session has its user and database there, and later its address or [local].
+    case $title in *'[local]'* | *'('*) ;; *) return 0 ;; esac
+  done
+  return 1
 }
 
 # sql SECONDS [OPTION...]: as run_psql, on the server that is_running found.
@@ -51,17 +72,25 @@ reload() {
   kill -HUP "$pid"
 }
 
-# fail_with_log MESSAGE
+# fail_with_log MESSAGE: koi shows only the last line, so that one has the server's last error.
 fail_with_log() {
   tail -n 30 "$LOG" | grep -E 'FATAL|PANIC|ERROR|DETAIL|HINT' | tail -n 4 >&2
-  fail "$1 See $LOG."
+  cause=$(tail -n 30 "$LOG" | awk '
+    /LOG:  starting PostgreSQL/ { cause = "" }
+    !/the database system is|due to administrator/ && sub(/.*(FATAL|PANIC|ERROR):  /, "") { cause = $0 }
+    END { print cause }')
+  fail "$1${cause:+ Its last error: $cause.} See $LOG."
 }
 
 # launch [OPTION...]: returns when the server accepts connections or has been recovering for 10 s; false if
 # it ended. The settings on the command line cannot be overridden. With restore_command a standby could
-# take more WAL after it has given its final position.
+# take more WAL after it has given its final position. A restore leaves its recovery target behind, which
+# only a primary ignores.
 launch() {
   if [ -n "${SOCKET_DIR:-}" ]; then set -- "$@" -c "unix_socket_directories=\"$SOCKET_DIR\""; fi
+  for target in $RECOVERY_TARGETS; do set -- "$@" -c "$target="; done
+  read -r version <"$PGDATA/PG_VERSION"
+  if [ "$version" = 15 ]; then set -- "$@" -c promote_trigger_file=; fi
   env -u PGOPTIONS -u LC_ALL setsid "$POSTGRES" -D "$PGDATA" -c "config_file=$STATE/postgresql.conf" \
     -c "data_directory=$PGDATA" -c "port=$PGPORT" -c "listen_addresses=$LISTEN" -c hot_standby=on \
     -c wal_log_hints=on -c full_page_writes=on -c restart_after_crash=off -c restore_command= \
@@ -73,7 +102,7 @@ launch() {
   while [ -e "/proc/$launched/cwd" ]; do
     if is_running && [ "$pid" = "$launched" ]; then
       read_clock
-      if [ "$phase" = ready ] || [ "$now" -ge "$launch_end" ]; then return 0; fi
+      if [ "$phase" = ready ] || [ "$phase" = standby ] || [ "$now" -ge "$launch_end" ]; then return 0; fi
     fi
     sleep 0.01
   done
@@ -90,11 +119,29 @@ remove_stale_locks() {
   rm -f "$PGDATA/postmaster.pid"
 }
 
+# As a standby, the server would replay past the point that somebody wants to restore.
+refuse_pending_restore() {
+  [ -e "$PGDATA/recovery.signal" ] && [ ! -e "$PGDATA/standby.signal" ] || return 0
+  write_main_settings
+  [ -f "$STATE/role.conf" ] || : >"$STATE/role.conf"
+  for target in $RECOVERY_TARGETS; do
+    read_setting "$target"
+    [ -n "$configured" ] || continue
+    fail "$PGDATA is being restored to a point in time ($target), and is left as it is." \
+      "Finish the recovery while koinode is stopped, or remove recovery.signal to make it a standby."
+  done
+}
+
 # start_standby [PRIMARY_CONNINFO SLOT]: the only way in which the template starts a server.
 start_standby() {
   stop_server immediate 5000
+  release_reserve
+  refuse_pending_restore
   remove_stale_locks
+  read_control
+  note_foreign_primary
   write_main_settings
+  write_drop_in
   write_role_settings "$NO_STANDBY" "$@"
   write_access_rules
   if is_independent; then
@@ -102,15 +149,15 @@ start_standby() {
     sync "$PGDATA"
   fi
   : >"$PGDATA/standby.signal"
-  rm -f "$PGDATA/promote" "$PGDATA/recovery.signal" "$STATE/asynchronous" "$STATE"/*.since
-  read_control
+  rm -f "$PGDATA/promote" "$PGDATA/recovery.signal" "$STATE/asynchronous" "$STATE"/*.since \
+    "$STATE/sync.before" "$STATE/pinned"
   is_incomplete || remove_unused_timelines
   # A standby refuses to run with lower limits than the primary that wrote its WAL.
   for attempt in 1 2; do
     set --
     for limit in $control_limits; do
       if [ "$attempt" = 1 ]; then break; fi
-      configured=$("$POSTGRES" -D "$PGDATA" -c "config_file=$STATE/postgresql.conf" -C "${limit%=*}")
+      read_setting "${limit%=*}"
       if [ "$configured" -lt "${limit#*=}" ]; then
         echo "Starting with $limit instead of $configured: a standby needs at least the primary's value"
         set -- "$@" -c "$limit"
@@ -173,12 +220,14 @@ stop_server() {
     sleep 0.003
   done
   stop_displaced_server
+  if [ -s "$STATE/pid" ]; then : >"$STATE/pid"; fi # it did not end by itself
 }
 
 # Leaves a server running that has the template's settings.
 ensure_started() {
   if is_running && [ "$phase" != stopping ]; then
     if is_managed; then return 0; fi
+    refuse_pending_restore
     echo "Restarting the server in $PGDATA as a standby: it was not started by koi"
     stop_server fast 90000
     sleep 1 # systemd runs the unit's stop command when the server has ended, which must not find ours

@@ -27,6 +27,24 @@ write_main_settings() {
   } >"$STATE/postgresql.conf"
 }
 
+# Debian's postgresql.conf includes this folder, so a server that is started by hand gets the settings too.
+DROP_IN=$CONFIG_DIR/conf.d/zz-koi.conf
+
+write_drop_in() {
+  [ "$CONFIG_DIR" != "$PGDATA" ] && [ -w "${DROP_IN%/*}" ] || return 0
+  drop_in=$(
+    echo "# Written by koi, and removed when it stops the service. With it, commits wait for koi's standbys."
+    setting listen_addresses "$LISTEN"
+    setting port "$PGPORT"
+    setting wal_log_hints on
+    setting include_if_exists "$STATE/role.conf"
+  )
+  # Half a file would keep the server from starting.
+  if ! (umask 022 && printf '%s\n' "$drop_in" >"$DROP_IN.new" && mv -f "$DROP_IN.new" "$DROP_IN"); then
+    echo "Cannot write $DROP_IN" >&2
+  fi
+}
+
 # write_role_settings SYNCHRONOUS_STANDBY_NAMES [PRIMARY_CONNINFO SLOT]
 write_role_settings() {
   {
@@ -35,7 +53,14 @@ write_role_settings() {
     setting synchronous_standby_names "$1"
   } >"$STATE/role.conf.new"
   mv -f "$STATE/role.conf.new" "$STATE/role.conf"
-  remove_overrides
+  if is_running && ! is_managed; then pin_sync_setting "$1"; else remove_overrides; fi
+}
+
+# Sets `role_sync` to the synchronous_standby_names that was written last. It has nothing that needs quoting.
+read_role_sync() {
+  { { read -r _ && read -r _ && read -r role_sync; } <"$STATE/role.conf"; } 2>/dev/null || return 1
+  role_sync=${role_sync#*\'}
+  role_sync=${role_sync%\'}
 }
 
 # Whether the settings name a primary.
@@ -44,19 +69,65 @@ is_attached() {
 }
 
 # ALTER SYSTEM and `pg_basebackup -R` write to postgresql.auto.conf, which overrides every other file.
+# Sets `sync_overridden`.
 has_overrides() {
+  sync_overridden=false overridden=false
   [ -f "$PGDATA/postgresql.auto.conf" ] || return 1
   while IFS=' =	' read -r key _ || [ -n "$key" ]; do
-    case $key in primary_conninfo | primary_slot_name | synchronous_standby_names) return 0 ;; esac
+    case $key in
+      primary_conninfo | primary_slot_name) overridden=true ;;
+      synchronous_standby_names) overridden=true sync_overridden=true ;;
+    esac
   done <"$PGDATA/postgresql.auto.conf"
-  return 1
+  "$overridden"
 }
+
+OVERRIDES='/^\s*(primary_conninfo|primary_slot_name|synchronous_standby_names)\b/Id'
 
 remove_overrides() {
   has_overrides || return 0
   echo "Removing the replication settings from $PGDATA/postgresql.auto.conf: koi manages them" >&2
-  sed -i -E '/^\s*(primary_conninfo|primary_slot_name|synchronous_standby_names)\b/d' \
-    "$PGDATA/postgresql.auto.conf"
+  sed -i -E "$OVERRIDES" "$PGDATA/postgresql.auto.conf"
+}
+
+# pin_sync_setting VALUE: for a server that was started by hand, and may read none of koi's files.
+pin_sync_setting() {
+  : >"$STATE/pinned"
+  touch "$PGDATA/postgresql.auto.conf"
+  {
+    sed -E -e "$OVERRIDES" "$PGDATA/postgresql.auto.conf"
+    echo
+    setting synchronous_standby_names "$1"
+  } >"$STATE/auto.conf.$$"
+  mv -f "$STATE/auto.conf.$$" "$PGDATA/postgresql.auto.conf"
+}
+
+# Afterwards a server that is started by hand has only the administrator's settings.
+remove_outside_settings() {
+  rm -f "$DROP_IN"
+  if [ -e "$STATE/pinned" ]; then
+    remove_overrides
+    rm "$STATE/pinned"
+  fi
+}
+
+# is_configuration_valid [NAME]: sets `configured` to the value that the server would start with, or
+# `configuration_error` to the first fault and its place.
+is_configuration_valid() {
+  set -- "$POSTGRES" -D "$PGDATA" -c "config_file=$STATE/postgresql.conf" -C "${1:-port}"
+  configured=$("$@" 2>/dev/null) && return 0
+  configuration_error=$("$@" 2>&1 | awk '
+    sub(/.*(LOG|FATAL):  /, "") && (cause == "" || /contains errors/ && cause !~ /in file/) {
+      cause = cause == "" ? $0 : cause "; " $0
+    }
+    { last = $0 }
+    END { print cause == "" ? last : cause }')
+  return 1
+}
+
+# read_setting NAME: sets `configured`.
+read_setting() {
+  is_configuration_valid "$1" || fail "PostgreSQL rejects its configuration: $configuration_error"
 }
 
 # Sets `sync_names` (separated by commas) and `sync_setting` from KOI_SYNC_STANDBYS and KOI_SYNC_REPLICAS.
@@ -81,17 +152,15 @@ REQUIRE_SYNC_SETTING="
 SET koi.expected = :'sync_setting';
 DO \$\$ BEGIN
   IF current_setting('synchronous_standby_names') <> current_setting('koi.expected') THEN
-    RAISE 'PostgreSQL did not reload its configuration: %', (SELECT string_agg(
-      concat_ws(': ', sourcefile, sourceline, error), '; ') FROM pg_file_settings WHERE error IS NOT NULL);
+    RAISE 'PostgreSQL did not reload synchronous_standby_names';
   END IF;
 END \$\$;"
 
 # Keeps the lines that end in "# koi" current: replication first, so that no other rule hides it, and
 # applications last, so that the administrator's rules win.
 write_access_rules() {
-  rules=$("$POSTGRES" -D "$PGDATA" -c "config_file=$STATE/postgresql.conf" -C hba_file) ||
-    fail "PostgreSQL rejects its configuration. Correct $CONFIG_DIR/postgresql.conf."
-  rules=$(readlink -m "$rules")
+  read_setting hba_file
+  rules=$(readlink -m "$configured")
   [ -e "$rules" ] || echo 'local all all peer' >"$rules"
   {
     for network in ${PEER_NETWORKS:-samenet}; do

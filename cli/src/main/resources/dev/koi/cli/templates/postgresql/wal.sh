@@ -9,6 +9,13 @@ parse_lsn() {
   offset=$((0x${1%/*} * 0x100000000 + 0x${1#*/}))
 }
 
+# segment_start NAME: sets `offset`. After the timeline, the name has the upper half of the offset, and then
+# the segment's number in the lower half. Needs read_control.
+segment_start() {
+  set -- "${1#????????}"
+  offset=$((0x${1%????????} * 0x100000000 + 0x${1#????????} * segment_size))
+}
+
 # Sets `newest_timeline` from the history files.
 find_newest_timeline() {
   newest_timeline=1
@@ -118,14 +125,9 @@ EOF
 stop_receiver() {
   write_role_settings "$NO_STANDBY"
   reload
-  find_processes || return 0
-  for process in $processes; do
-    { read -r title <"/proc/$process/cmdline"; } 2>/dev/null || : # it has no newline, or has ended
-    case ${title:-} in
-      postgres:*' walreceiver '*) kill -TERM "$process" 2>/dev/null || : ;; # AWAIT_NO_RECEIVER confirms it
-    esac
-    title=
-  done
+  if find_server_process walreceiver; then
+    kill -TERM "$process" 2>/dev/null || : # AWAIT_NO_RECEIVER confirms it
+  fi
 }
 
 AWAIT_NO_RECEIVER="
@@ -144,14 +146,18 @@ END \$\$;"
 read_final_position() {
   read_control
   if is_running; then
-    [ "$control_state" != 'in production' ] || fail "The server in $PGDATA is a primary that accepts writes"
+    is_managed || fail "The server in $PGDATA was not started by koi, and is left as it is"
+    # A crashed primary keeps this state until it has flushed its files and begins to recover.
+    if [ "$control_state" = 'in production' ] && [ "$phase" != starting ]; then
+      fail "The server in $PGDATA is a primary that accepts writes"
+    fi
     may_receive=true
-    if is_managed && is_attached; then
+    if is_attached; then
       stop_receiver
-    elif is_managed && [ "$phase" = starting ]; then
+    elif [ "$phase" = starting ]; then
       may_receive=false
     fi
-    if [ "$phase" = ready ] && is_managed && ask_position "$AWAIT_NO_RECEIVER"; then
+    if [ "$phase" = ready ] && ask_position "$AWAIT_NO_RECEIVER"; then
       scan_from_replay
       return
     fi

@@ -1,0 +1,123 @@
+# shellcheck shell=sh disable=SC2034,SC2154
+# What `status` checks besides the role. Nothing here may fail because the disk is full.
+
+# problem TEXT ADVICE
+problem() {
+  printf 'KOI_PROBLEM %s\nKOI_ADVICE %s\n' "$1" "$2"
+}
+
+# notice TEXT ADVICE
+notice() {
+  printf 'KOI_NOTICE %s\nKOI_ADVICE %s\n' "$1" "$2"
+}
+
+# has_lasted CONDITION MILLISECONDS [VALUE]: whether it has been seen for that long, with the same value,
+# since it was last cleared. Also true if the time cannot be stored.
+has_lasted() {
+  read_clock
+  if [ -s "$STATE/$1.since" ] && read -r since seen <"$STATE/$1.since" && [ "$seen" = "${3:-}" ]; then
+    [ $((now - since)) -ge "$2" ]
+  else
+    ! { echo "$now${3:+ $3}" >"$STATE/$1.since"; } 2>/dev/null
+  fi
+}
+
+clear_condition() {
+  if [ -s "$STATE/$1.since" ]; then : >"$STATE/$1.since"; fi
+}
+
+# is_due TASK MILLISECONDS: true at the first call, and then once in each period.
+is_due() {
+  if [ -s "$STATE/$1.since" ] && ! has_lasted "$1" "$2"; then return 1; fi
+  clear_condition "$1"
+  has_lasted "$1" "$2" || : # begins the period
+}
+
+check_durability() {
+  if [ "$fsync" = off ]; then
+    problem "fsync is off on $KOI_NODE: a power cut can corrupt the database" "set fsync = on and reload"
+  fi
+  [ "$state" = primary ] && [ -n "$async_commits" ] || return 0
+  if [ "${ALLOW_ASYNC_COMMITS:-false}" = true ]; then report=notice; else report=problem; fi
+  "$report" "synchronous_commit is $async_commits: a failover can lose acknowledged commits" \
+    "set it to on; if that is intended, add ALLOW_ASYNC_COMMITS true to the environment in service.conf"
+}
+
+check_writability() {
+  if [ "$connections_left" -le 0 ]; then
+    problem "PostgreSQL on $KOI_NODE is out of connections" "close idle sessions, or raise max_connections"
+  fi
+  [ "$state" = primary ] || return 0
+  case $read_only in
+    '') ;;
+    server)
+      problem "PostgreSQL refuses writes: default_transaction_read_only is on" "set it to off and reload"
+      ;;
+    *)
+      notice "The database $read_only refuses writes: default_transaction_read_only is on" \
+        "unless that is intended, reset it with ALTER DATABASE"
+      ;;
+  esac
+}
+
+# The statistics miss an archive_command that hangs or is not found, so the oldest file is watched too.
+check_archiver() {
+  waiting=
+  if [ "$archiver" != off ]; then
+    for waiting in "$PGDATA"/pg_wal/archive_status/*.ready; do break; done
+  fi
+  if [ ! -e "$waiting" ]; then
+    clear_condition archiver
+  elif has_lasted archiver "$((STALL_LIMIT_MS * 2))" "${waiting##*/}" || [ "$archiver" = failing ]; then
+    problem "WAL archiving fails or hangs on $KOI_NODE, and pg_wal grows" \
+      "check archive_command, and see $LOG"
+  fi
+  if ! find_spooled; then
+    clear_condition spool
+    return 0
+  fi
+  if is_due archive_retry 10000; then archive_spool_in_background; fi
+  text="The WAL archive lacks files from when $KOI_NODE was master"
+  if has_lasted spool "$STALL_LIMIT_MS" "$spooled"; then
+    problem "$text" "archive_command fails (see $LOG); remove those that the archive has from $SPOOL"
+  else
+    notice "$text" "koi is archiving them from $SPOOL"
+  fi
+}
+
+# A server that runs ignores a file with an error, and then does not start again.
+check_configuration() {
+  is_due configuration 10000 || return 0
+  if is_configuration_valid; then
+    configuration_error=$(
+      sql 5 2>/dev/null <<'EOF'
+SELECT format('%s, line %s: %s', current_setting('hba_file'), line_number, error)
+  FROM pg_hba_file_rules WHERE error IS NOT NULL LIMIT 1;
+EOF
+    ) || return 0 # the next check tells whether the server answers
+    [ -n "$configuration_error" ] || return 0
+  fi
+  clear_condition configuration
+  problem "PostgreSQL on $KOI_NODE would not start again: $configuration_error" "correct the file"
+}
+
+check_set_aside() {
+  copies=
+  for copy in "$PGDATA".old-*; do
+    if has_user_data "$copy"; then copies="${copies:+$copies, }${copy##*/}"; fi
+  done
+  [ -n "$copies" ] || return 0
+  notice "Former data directories take space in ${PGDATA%/*} on $KOI_NODE: $copies" \
+    "remove them when you no longer need them; KEEP_ASIDE in service.conf limits their number"
+}
+
+# Sets `crash` to the cause if the server that koi started last has ended by itself.
+find_crash() {
+  [ -s "$STATE/pid" ] || return 1
+  crash=$(tail -n 100 "$LOG" 2>/dev/null | awk '
+    /LOG:  starting PostgreSQL/ { cause = "" }
+    cause == "" && sub(/.*PANIC:  /, "") { cause = $0 }
+    cause == "" && /was terminated by signal/ && sub(/.*LOG:  /, "") { cause = $0 }
+    END { print cause }')
+  [ -n "$crash" ]
+}

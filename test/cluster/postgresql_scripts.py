@@ -1,0 +1,169 @@
+"""Runs the scripts of the PostgreSQL template as koi would, with real servers on loopback."""
+
+import os
+import pwd
+import re
+import shutil
+import socket
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from machines import ROOT, demo
+from pgclient import server_programs
+
+TEMPLATE = ROOT / "cli/src/main/resources/dev/koi/cli/templates/postgresql"
+PASSWORD = "5ecre7" * 10
+PATIENCE = 180
+PROGRAMS = server_programs()
+INSERT_POSITION = "SELECT pg_current_wal_insert_lsn() - '0/0'"
+
+
+class Replica:
+    def __init__(self, folder, name, number, port):
+        self.name, self.address, self.port = name, f"127.0.0.{10 + number}", port
+        self.root, self.folder = folder, folder / f"it's node {number}"
+        self.data, self.state = self.folder / "data", self.folder / "data.koi"
+        self.service, self.variables = folder / "service", {}
+        self.folder.mkdir()
+        shutil.chown(self.folder, "postgres")
+
+    def spawn(self, *command, **variables):
+        environment = {
+            "PATH": os.environ["PATH"],
+            "KOI_DEMO": str(self.root),
+            "KOI_DEMO_NODE": self.name,
+            "KOI_NODE": self.name,
+            "KOI_EPOCH": "1",
+            "POSTGRES": str(PROGRAMS / "postgres"),
+            "PGDATA": str(self.data),
+            "PGPORT": str(self.port),
+            "LISTEN": self.address,
+            "SOCKET_DIR": str(self.folder),
+            **{key: str(value) for key, value in (self.variables | variables).items()},
+        }
+        user = pwd.getpwnam("postgres")
+        return subprocess.Popen(
+            command,
+            cwd=self.service,
+            env=environment,
+            user=user.pw_uid,
+            group=user.pw_gid,
+            text=True,
+            start_new_session=True,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        )
+
+    def run(self, *command, code=0, **variables):
+        process = self.spawn(*command, **variables)
+        output = process.communicate(timeout=PATIENCE)[0]
+        assert process.returncode == code, f"{command} on {self.name}: exit {process.returncode}\n{output}"
+        return output
+
+    def promote(self, epoch, *standbys, **variables):
+        return self.run("./promote", KOI_EPOCH=epoch, **sync_variables(standbys), **variables)
+
+    def sync(self, *standbys, **variables):
+        return self.run("./sync", **sync_variables(standbys), **variables)
+
+    def follow(self, master, code=0, **variables):
+        return self.run("./follow", code=code, **master.as_master(), **variables)
+
+    def as_master(self):
+        return {"KOI_MASTER": self.name, "KOI_MASTER_ADDRESS": self.address}
+
+    def status(self, master, code=None, **variables):
+        code = code or (90 if master is self else 91)
+        return self.run("./status", code=code, KOI_MASTER=master.name, **variables)
+
+    def await_problem(self, master, text, **variables):
+        def found():
+            return re.search(f"KOI_PROBLEM .*{text}.*\nKOI_ADVICE .", self.status(master, **variables))
+
+        demo.await_that(found, PATIENCE, f"{self.name} reports: {text}", 0.3)
+
+    def await_no_problem(self, master):
+        demo.await_that(lambda: "KOI_PROBLEM" not in self.status(master), PATIENCE, "all is well", 0.3)
+
+    def await_answer(self, query, answer):
+        demo.await_that(lambda: self.sql(query) == answer, PATIENCE, f"{query} gives {answer}", 0.2)
+
+    def alter_system(self, *settings):
+        commands = [word for setting in settings for word in ("-c", f"ALTER SYSTEM SET {setting}")]
+        self.run(PROGRAMS / "psql", "-Xq", "-h", self.folder, *commands, "-c", "SELECT pg_reload_conf()")
+
+    def start_by_hand(self, *options):
+        settings = " ".join((f'-h {self.address} -k "{self.folder}"', *options))
+        self.run(PROGRAMS / "pg_ctl", "start", "-t", "180", "-l", self.folder / "log", "-o", settings)
+
+    def stop_by_hand(self):
+        self.run(PROGRAMS / "pg_ctl", "stop", "-t", "180")
+
+    def demote(self, reason, deadline=60000):
+        self.run("./demote", KOI_REASON=reason, KOI_DEADLINE_MS=deadline)
+
+    def position(self, kind="final"):
+        return tuple(map(int, self.run("./position", KOI_POSITION=kind).splitlines()[-1].split()))
+
+    def sql(self, statement):
+        return self.run(PROGRAMS / "psql", "-XAtq", "-h", self.folder, "-c", statement).strip()
+
+    def rows(self):
+        return self.sql("SELECT string_agg(id::text, ' ' ORDER BY id) FROM t")
+
+    def postmaster(self):
+        return int((self.data / "postmaster.pid").read_text().split()[0])
+
+    def child(self, title):
+        pids = children_of(self.postmaster())
+        return next(pid for pid in pids if title.encode() in Path(f"/proc/{pid}/cmdline").read_bytes())
+
+    def set_aside(self):
+        return list(self.folder.glob("data.old-*"))
+
+
+def children_of(pid):
+    return [int(word) for word in Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]
+
+
+def sync_variables(standbys):
+    names = " ".join(each.name for each in standbys)
+    return {"KOI_SYNC_STANDBYS": names, "KOI_SYNC_REPLICAS": min(1, len(standbys))}
+
+
+@unittest.skipIf(os.geteuid() != 0 or PROGRAMS is None, "needs root and the package postgresql")
+class ScriptsCase(unittest.TestCase):
+    def setUp(self):
+        folder = Path(tempfile.mkdtemp(prefix="koi-pg-", dir="/tmp"))
+        self.addCleanup(shutil.rmtree, folder)
+        folder.chmod(0o755)
+        shutil.copytree(TEMPLATE, folder / "service")
+        (folder / "scratch").mkdir()
+        shutil.chown(folder / "scratch", "postgres")
+        (folder / "service/secrets").mkdir()
+        (folder / "service/secrets/replication").write_text(PASSWORD + "\n")
+        port = demo.free_ports(socket.SOCK_STREAM, 1)[0]
+        names = ("db-1", "Db.2", "c'\"),*")
+        self.a, self.b, self.c = (Replica(folder, name, n, port) for n, name in enumerate(names, 1))
+        for replica in (self.a, self.b, self.c):
+            self.addCleanup(replica.run, "./stop", KOI_REASON="emergency")
+
+    def form(self, *standbys):
+        """Makes a the primary of these standbys, with row 1."""
+        self.a.run("./start")
+        self.assertEqual((0,), self.a.position())
+        self.a.promote(1)
+        for standby in standbys:
+            standby.run("./start")
+            standby.run("./status", code=91)
+            standby.follow(self.a)
+        self.a.sync(*standbys)
+        self.a.sql("CREATE TABLE t (id int); INSERT INTO t VALUES (1)")
+
+    def await_rows(self, replica, rows):
+        demo.await_that(lambda: replica.rows() == rows, 60, f"{replica.name} has the rows {rows}", 0.1)
+
+    def write_unreplicated(self, replica, row):
+        replica.sql(f"SET synchronous_commit = local; INSERT INTO t VALUES ({row})")
