@@ -13,6 +13,10 @@ class Join(LifecycleCase):
         self.set(a, "site/owner", "me")
         self.eventually(lambda: not any(self.problems(self.site[name]) for name in "abc"), "no problems")
 
+        self.obeyed(a, "config", "set", "group.default.prefer", "b", *CONF)
+        self.obeyed(a, "config", "check", *CONF)
+        self.obeyed(a, "reconfigure")
+
         self.stop("a", "b", "c")
         for name in "cb":
             self.site[name].start()

@@ -33,6 +33,9 @@ final class ConfigCheck implements Callable<Integer> {
   private static final String ONLY_GROUPS =
       ": `koi reconfigure` refuses this file, and a node that starts with it leaves out the faulty groups";
 
+  private static final String SLIPS =
+      " in names, units or folders: a node still starts, but does not run what you probably mean";
+
   private final Options options;
   private final World world;
   private @Nullable NodeName host;
@@ -57,7 +60,7 @@ final class ConfigCheck implements Callable<Integer> {
       }
       if (configuration.node().runner()) {
         FolderChecks folders = new FolderChecks(files, configuration, host);
-        problems.addAll(folders.run());
+        folders.run().stream().filter(this::isNew).forEach(problems::add);
         ofServices = folders.serviceProblems();
       }
     }
@@ -68,6 +71,10 @@ final class ConfigCheck implements Callable<Integer> {
     }
     long ofFiles = errors();
     problems.addAll(ofServices);
+    long ofServiceConfs = errors() - ofFiles;
+    problems.replaceAll(problem -> problem.suspicion().isSlip() ? problem.asError() : problem);
+    long slips = problems.stream().filter(problem -> problem.suspicion().isSlip()).count();
+    int code = errors() + slips == 0 ? ExitCode.DONE : ExitCode.FAILED;
     List<String> bounds = new ArrayList<>();
     if (configuration != null && starts) {
       bounds.addAll(Bounds.describe(configuration));
@@ -75,7 +82,7 @@ final class ConfigCheck implements Callable<Integer> {
     }
     if (options.format == Options.Format.JSON) {
       world.out().println(ConfigKeys.json(List.of(), problems, bounds.toArray(String[]::new)));
-      return errors() == 0 ? ExitCode.DONE : ExitCode.FAILED;
+      return code;
     }
     problems.forEach(world.out()::println);
     boolean several = configuration != null && !configuration.groups().named().isEmpty();
@@ -86,15 +93,24 @@ final class ConfigCheck implements Callable<Integer> {
     } else if (lacks != null) {
       world.out().println("1 error: this node starts, and is never master" + ofWhat);
     }
-    if (errors() > ofFiles) {
+    if (slips > 0) {
+      world.out().println(count(slips) + (starts ? SLIPS : " more in names, units or folders"));
+    }
+    if (ofServiceConfs > 0) {
       String consequence = " in service.conf: this node is no candidate for the groups of these services";
-      world.out().println(count(errors() - ofFiles) + consequence);
+      world.out().println(count(ofServiceConfs) + consequence);
     }
     if (!problems.isEmpty() && !bounds.isEmpty()) {
       world.out().println();
     }
     bounds.forEach(world.out()::println);
-    return errors() == 0 ? ExitCode.DONE : ExitCode.FAILED;
+    return code;
+  }
+
+  /** The loader has reported a missing folder already if that is a slip. */
+  private boolean isNew(Problem ofFolder) {
+    String key = ofFolder.text().substring(0, ofFolder.text().indexOf(':') + 1);
+    return problems.stream().noneMatch(p -> p.suspicion().isSlip() && p.text().startsWith(key));
   }
 
   /** Neither errors nor warnings: the file is right, and the node works without these privileges. */
@@ -180,7 +196,8 @@ final class ConfigCheck implements Callable<Integer> {
     return errors == 1 ? "1 error" : errors + " errors";
   }
 
+  /** Apart from slips. */
   private long errors() {
-    return problems.stream().filter(problem -> problem.severity() == Severity.ERROR).count();
+    return problems.stream().filter(p -> p.severity() == Severity.ERROR && !p.suspicion().isSlip()).count();
   }
 }

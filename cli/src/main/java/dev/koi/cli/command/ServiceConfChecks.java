@@ -5,6 +5,7 @@ import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.config.Severity;
 import dev.koi.wire.config.ShortLeases;
+import dev.koi.wire.config.Suspicion;
 import dev.koi.wire.info.Mistake;
 import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.ServiceChecks;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Checks the service.conf files of a node's groups: each by itself, on this machine, and with the
@@ -42,6 +44,7 @@ final class ServiceConfChecks {
       ServiceConf conf = service.conf();
       Path file = service.path().resolve(ServiceConf.FILE_NAME);
       add(Severity.WARNING, conf.warnings());
+      Stream.concat(conf.slips().stream(), service.slips().stream()).forEach(this::slip);
       if (conf.applies() && Files.exists(file) && !Files.isReadable(file)) {
         String text = "not checked: you may not read it";
         problems.add(new Problem(Severity.WARNING, file.toString(), 1, 1, text));
@@ -60,6 +63,13 @@ final class ServiceConfChecks {
 
   List<Problem> problems() {
     return List.copyOf(problems);
+  }
+
+  private void slip(Mistake slip) {
+    var at = slip.at();
+    problems.add(
+        new Problem(
+            Severity.ERROR, at.file(), at.line(), at.column(), slip.text(), Suspicion.SLIP));
   }
 
   private void add(Severity severity, List<Mistake> mistakes) {

@@ -88,9 +88,28 @@ class ConfigCheckServicesTest {
   @Test
   void anotherProgramsFileIsOnlyAWarning() throws IOException {
     write("flat/a/service.conf", "PORT=80\n");
+    write("flat/a/start", "#!/bin/sh\n");
     Run run = check("");
     assertThat(run.code()).isZero();
     assertThat(run.out()).contains("a/service.conf:1:1: warning: ignored");
+  }
+
+  @Test
+  void whatKoiWouldIgnoreByMistakeIsAnError() throws IOException {
+    write("flat/a/service.conf", "type=run\ncommand=/bin/sleep 1000\n");
+    write("flat/b/promte", "#!/bin/sh\n");
+    write("flat/c/service.conf", "type run\ncommand /bin/true\nstop_timeout 30\n");
+    Files.createDirectories(folder.resolve("flat/empty"));
+    Run run = check("grup db { }\ngroup web { folder DIR/flot }\n");
+    assertThat(run.code()).isEqualTo(1);
+    assertThat(run.out())
+        .contains("a/service.conf:1:1: error: ignored", "write 'type VALUE'")
+        .contains("b/promte:1:1: error: never run; did you mean promote?")
+        .contains("c/service.conf:3:14: error: stop_timeout: 30 without a unit")
+        .contains("koi.conf:4:1: error: unknown section 'grup'")
+        .contains("koi.conf:5:20: error: group.web.folder: ", "/flat?")
+        .contains("\n5 errors")
+        .doesNotContain("no node starts", "flat/empty");
   }
 
   private void write(String name, String text) throws IOException {

@@ -241,7 +241,11 @@ class FilesTest {
     Path services = folder.resolve("a/services");
     assertThat(Run.koi("config", "check", "-f", file.toString()).out()).doesNotContain("service.folder");
     Files.delete(services);
-    assertServicesAreMissed(file, services + ": no such file or folder");
+    Run missing = Run.koi("config", "check", "-f", file.toString());
+    assertThat(missing.code()).isEqualTo(1);
+    assertThat(missing.out())
+        .containsOnlyOnce("service.folder: ")
+        .contains("error: service.folder: " + services + " does not exist", "profile normal");
     Files.writeString(services, "");
     assertServicesAreMissed(file, services + ": not a folder");
     Files.writeString(file, Files.readString(file).replace("runner true", "runner false"));

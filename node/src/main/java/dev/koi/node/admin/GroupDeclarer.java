@@ -1,5 +1,6 @@
 package dev.koi.node.admin;
 
+import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
@@ -21,9 +22,12 @@ import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.GroupConfig;
+import dev.koi.wire.config.Problem;
+import dev.koi.wire.config.Review;
 import dev.koi.wire.datagram.MessageCodec;
 import dev.koi.wire.frame.Frame;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,6 +59,11 @@ public final class GroupDeclarer {
   private final Entropy entropy;
   private final Diary diary;
   private final RunnerNames runners;
+
+  /** The groups in the state file of the run before. */
+  private final Set<GroupName> earlier;
+
+  private SortedMap<GroupName, GroupName> misspelt = new TreeMap<>();
   private final Map<Long, Declaration> underWay = new LinkedHashMap<>();
 
   /**
@@ -69,7 +78,13 @@ public final class GroupDeclarer {
   private @Nullable Configuration comparedFile;
 
   public GroupDeclarer(
-      ClusterView cluster, Post post, Folders folders, Entropy entropy, Diary diary) {
+      ClusterView cluster,
+      Post post,
+      Folders folders,
+      Entropy entropy,
+      Diary diary,
+      Set<GroupName> earlier) {
+    this.earlier = Set.copyOf(earlier);
     this.cluster = cluster;
     this.post = post;
     this.folders = folders;
@@ -115,6 +130,25 @@ public final class GroupDeclarer {
     return next.groups().named().isEmpty()
         ? null
         : "named groups run only after `koi upgrade finalize`";
+  }
+
+  /** The error if the next files would replace a running group by a mistyped one; else null. */
+  public @Nullable Problem misspeltGroup(Review running, Review next) {
+    Agreed agreed = cluster.agreed();
+    return running.misspeltGroup(
+        next, group -> agreed.group(group).holder() != null, agreed.spec()::isDeclared);
+  }
+
+  /** The groups that this node does not declare by itself, for {@code koi status}. */
+  public List<String> withheld() {
+    List<String> lines = new ArrayList<>();
+    misspelt.forEach(
+        (name, old) ->
+            lines.add(
+                ("group %s of koi.conf is not declared, since this node had group %s before; did"
+                        + " you mean %2$s? If not, `koi reconfigure` there declares it")
+                    .formatted(name, old)));
+    return lines;
   }
 
   Declaration initPackage(GroupName name, Moment now) {
@@ -275,6 +309,8 @@ public final class GroupDeclarer {
     comparedSpec = spec;
     SortedMap<GroupName, GroupConfig> missing = new TreeMap<>(file.groups().sections());
     missing.keySet().removeAll(spec.groups().keySet());
+    misspelt = MisspeltGroups.find(file.groups().sections().keySet(), earlier, spec);
+    missing.keySet().removeAll(misspelt.keySet());
     missing.keySet().removeAll(retries.keySet());
     automatic.values().forEach(missing.keySet()::removeAll);
     if (missing.isEmpty() || !isEnabled()) {

@@ -92,6 +92,7 @@ import dev.koi.wire.datagram.MalformedMessage;
 import dev.koi.wire.join.JoinExchange;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -218,9 +219,11 @@ public final class Daemon implements Handler {
     this.departure = new Departure(self, diary, memory, election, runner);
     ClusterView cluster = new LiveClusterView(self, election, fences, store, links);
     LocalFaults faults =
-        new LiveLocalFaults(memory, store, runner::folderFailures, neighbourhood, post, watchmen);
+        new LiveLocalFaults(
+            memory, store, runner::folderFailures, this::slips, neighbourhood, post, watchmen);
     this.health = new HealthMonitor(cluster, faults, store, diary, reporting::health);
-    this.declarer = new GroupDeclarer(cluster, post, ports.folders(), ports.entropy(), diary);
+    this.declarer =
+        new GroupDeclarer(cluster, post, ports.folders(), ports.entropy(), diary, loaded.groups().keySet());
     this.declarations = new DeclarationServer(cluster, election, post, diary);
     this.joins = new JoinService(cluster, store::replica, ports, diary);
     this.reloading = new Reloading(self, ports.files(), diary, declarer, store::lost);
@@ -510,6 +513,12 @@ public final class Daemon implements Handler {
     while (reloading.canResume()) {
       reloaded(reloading.resume(now), now);
     }
+  }
+
+  private List<String> slips() {
+    List<String> slips = new ArrayList<>(declarer.withheld());
+    ports.files().review().slips().forEach(slip -> slips.add(slip.toString()));
+    return slips;
   }
 
   private void reloaded(Reread.@Nullable Fresh fresh, Moment now) {

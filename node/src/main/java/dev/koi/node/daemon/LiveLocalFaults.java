@@ -18,6 +18,7 @@ record LiveLocalFaults(
     Memory memory,
     Backend store,
     Supplier<List<String>> folders,
+    Supplier<List<String>> slips,
     Neighbourhood neighbourhood,
     Post post,
     Watchmen watchmen)
@@ -41,6 +42,11 @@ record LiveLocalFaults(
   @Override
   public List<String> folderFailures() {
     return folders.get();
+  }
+
+  @Override
+  public List<String> configurationSlips() {
+    return slips.get();
   }
 
   @Override

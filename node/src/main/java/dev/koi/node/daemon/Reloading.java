@@ -15,6 +15,7 @@ import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.config.Changed;
 import dev.koi.wire.config.OnReload;
+import dev.koi.wire.config.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * mistake changes nothing.
  */
 public final class Reloading {
+
+  private static final int MAX_WARNINGS = 20;
 
   private final Self self;
   private final ConfigFiles files;
@@ -184,6 +187,10 @@ public final class Reloading {
   }
 
   private Reread.@Nullable Fresh declare(long read, Reread.Fresh fresh, Moment now) {
+    Problem misspelt = declarer.misspeltGroup(files.review(), fresh.stated().review());
+    if (misspelt != null) {
+      return reread(new Event.Reread(read, new Reread.Mistakes(List.of(misspelt.toString()))), now);
+    }
     fresh.warnings().forEach(diary::warn);
     if (restarts()) {
       return fresh(read, fresh, List.of()); // this inside may have ended before the leader answers
@@ -235,10 +242,10 @@ public final class Reloading {
         tell(taken(read), Response.refused(Refusal.FAILED, refusal));
         return null;
       }
-      taking = new Taking(fresh, text);
+      taking = new Taking(fresh, text + warnings(fresh));
       for (Waiting one : taken(read)) {
         if (one.owed() == null) {
-          one.answer().accept(Response.done(text
+          one.answer().accept(Response.done(text + warnings(fresh)
               + "\nthe restart is under way: koi status shows its progress"));
         } else {
           leaving.add(one);
@@ -249,9 +256,21 @@ public final class Reloading {
     diary.note(new NodeReason.Reloaded(text));
     if (!changes.isEmpty()) {
       self.goBy(self.settings().with(fresh));
+    } else {
+      files.unchanged(fresh);
     }
-    tell(taken(read), Response.done(text));
+    tell(taken(read), Response.done(text + warnings(fresh)));
     return changes.isEmpty() ? null : fresh;
+  }
+
+  /** The lines to append to an answer, which must fit into one message. */
+  private static String warnings(Reread.Fresh fresh) {
+    StringBuilder lines = new StringBuilder();
+    fresh.warnings().stream().limit(MAX_WARNINGS).forEach(line -> lines.append('\n').append(line));
+    if (fresh.warnings().size() > MAX_WARNINGS) {
+      lines.append("\n`koi config check` lists the other warnings");
+    }
+    return lines.toString();
   }
 
   /** Neither the next inside nor, in its place, one like this could begin: koinode would end. */

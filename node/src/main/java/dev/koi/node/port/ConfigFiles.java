@@ -2,6 +2,8 @@ package dev.koi.node.port;
 
 import dev.koi.wire.config.Changed;
 import dev.koi.wire.config.PeersFile;
+import dev.koi.wire.config.Review;
+import dev.koi.wire.config.Stated;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,14 @@ public interface ConfigFiles {
 
   /** What was read counts from now on, in place: the log follows. */
   void taken(Reread.Fresh fresh);
+
+  /** What was read means the same as the running configuration, but may have other slips. */
+  default void unchanged(Reread.Fresh fresh) {}
+
+  /** Of the files that this node runs with. */
+  default Review review() {
+    return Stated.NOTHING.review();
+  }
 
   /** Replaces the peers file, durably; exactly one {@link Event.FileSaved} of this ticket follows. */
   void savePeers(PeersFile peers, long ticket);

@@ -4,6 +4,7 @@ import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.service.ServiceType;
+import dev.koi.wire.info.Mistake;
 import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.ServiceChecks;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +37,7 @@ final class ServiceConfigurer {
    */
   ServiceSpec configure(
       ServiceSpec scripts, FolderScan.Service found, List<ServiceProblem> problems) {
+    reportSlips(found, problems);
     if (!found.conf().applies()) {
       return scripts;
     }
@@ -54,6 +56,23 @@ final class ServiceConfigurer {
       problems.add(new ServiceProblem(ServiceProblem.Impact.DEGRADED, text, advice));
     }
     return errors.isEmpty() ? adapted : configured.unusable();
+  }
+
+  private static void reportSlips(FolderScan.Service found, List<ServiceProblem> problems) {
+    for (Mistake slip : found.slips()) {
+      if (problems.stream().noneMatch(known -> known.text().startsWith(slip.at().file() + " "))) {
+        problems.add(problem(slip, ServiceProblem.Impact.DEGRADED));
+      }
+    }
+    // A service with a doubtful duration runs as it always did, and must not hold up an upgrade.
+    ServiceProblem.Impact impact =
+        found.conf().applies() ? ServiceProblem.Impact.NOTICE : ServiceProblem.Impact.DEGRADED;
+    found.conf().slips().forEach(slip -> problems.add(problem(slip, impact)));
+  }
+
+  private static ServiceProblem problem(Mistake slip, ServiceProblem.Impact impact) {
+    return new ServiceProblem(
+        impact, slip.toString(), "correct that, and see `koi config check` there");
   }
 
   private String target(ServiceSpec service, ServiceChecks.Installed installed) {

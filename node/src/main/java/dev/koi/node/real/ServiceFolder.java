@@ -41,6 +41,7 @@ public final class ServiceFolder {
   private final Path folder;
   private final Path workingDir;
   private final ServiceConfigurer configurer;
+  private final ServiceConfEdits edits = new ServiceConfEdits();
 
   /**
    * A folder to read.
@@ -70,7 +71,7 @@ public final class ServiceFolder {
       FolderScan scan = FolderScan.of(folder);
       List<ServiceSpec> services = new ArrayList<>();
       List<ServiceProblem> problems = new ArrayList<>(scan.problems());
-      for (FolderScan.Service service : scan.services()) {
+      for (FolderScan.Service service : edits.review(scan.services())) {
         services.add(configurer.configure(spec(service), service, problems));
       }
       List<String> complaints = new ArrayList<>(scan.notes());

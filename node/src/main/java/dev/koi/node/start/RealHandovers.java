@@ -111,7 +111,7 @@ final class RealHandovers implements Handovers {
 
   private void requireSameConfiguration() throws IOException {
     String difference =
-        switch (files.readNow()) {
+        switch (files.readAsAtStart()) {
           case Reread.Mistakes bad -> "has mistakes: " + bad.lines().getFirst();
           case Reread.Fresh fresh -> {
             List<String> keys = files.changes(fresh).stream().map(Changed::key).toList();

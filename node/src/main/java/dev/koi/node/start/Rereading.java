@@ -10,6 +10,8 @@ import dev.koi.wire.backup.RecoveryRequest;
 import dev.koi.wire.config.Changed;
 import dev.koi.wire.config.OnReload;
 import dev.koi.wire.config.PeersFile;
+import dev.koi.wire.config.Problem;
+import dev.koi.wire.config.Review;
 import dev.koi.wire.keys.KeyFile;
 import dev.koi.wire.seal.KeyRing;
 import dev.koi.wire.text.AtomicFile;
@@ -154,7 +156,31 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   Reread readNow() {
     recovering = isRecoveryRequested();
     Reread read = reader.read();
-    return read instanceof Reread.Fresh fresh && !recovering ? unlessRefused(fresh) : read;
+    if (!(read instanceof Reread.Fresh fresh)) {
+      return read;
+    }
+    List<Problem> slips = current.stated().review().objectionsTo(fresh.stated().review());
+    if (!slips.isEmpty()) {
+      return new Reread.Mistakes(slips.stream().map(Problem::toString).toList());
+    }
+    return recovering ? read : unlessRefused(fresh);
+  }
+
+  /** What a successor that starts now would read. It blocks. */
+  Reread readAsAtStart() {
+    recovering = isRecoveryRequested();
+    return reader.readAtStart();
+  }
+
+  @Override
+  public Review review() {
+    return current.stated().review();
+  }
+
+  @Override
+  public void unchanged(Reread.Fresh fresh) {
+    Reread.Fresh was = current;
+    current = new Reread.Fresh(was.configuration(), fresh.stated(), was.name(), was.keys(), fresh.warnings());
   }
 
   /** Another backend or prefix is another store: only a restore takes the cluster's state there. */

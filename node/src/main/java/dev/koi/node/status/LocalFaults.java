@@ -20,6 +20,9 @@ public interface LocalFaults {
 
   List<String> folderFailures();
 
+  /** The slips in the koi.conf that this node runs with. */
+  List<String> configurationSlips();
+
   /** Host names, each with the reason why it cannot be resolved. */
   Map<String, String> unresolvedHosts();
 

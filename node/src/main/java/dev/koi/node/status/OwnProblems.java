@@ -17,6 +17,8 @@ final class OwnProblems {
   /** A disk that works may well take a second. */
   private static final Duration DISK_PATIENCE = Duration.ofSeconds(2);
 
+  private static final int MAX_SLIPS = 3;
+
   private final LocalFaults faults;
   private final List<Finding> findings = new ArrayList<>();
 
@@ -33,6 +35,7 @@ final class OwnProblems {
     own.findings.addAll(DuplicateProblems.findings(cluster, now));
     own.findings.addAll(FenceProblems.findings(cluster, now));
     own.findings.addAll(GroupProblems.findings(cluster));
+    own.slips();
     return own.findings;
   }
 
@@ -75,6 +78,13 @@ final class OwnProblems {
           unread,
           "fix the folder or service.folder; until then known services keep running, and no new one starts");
     }
+  }
+
+  /** They leave the verdict alone: an upgrade waits for OK, and earlier releases ran with them. */
+  private void slips() {
+    faults.configurationSlips().stream()
+        .limit(MAX_SLIPS)
+        .forEach(slip -> add(slip, "correct the file, then run `koi reconfigure` there"));
   }
 
   private void network() {

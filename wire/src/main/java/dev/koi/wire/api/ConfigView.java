@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * What files say: {@code koi config list|get|set|check -o json}.
  *
  * @param version of this format: {@value #VERSION}
- * @param valid whether a node would start with it
+ * @param valid whether none of the problems is an error
  * @param keys all for list; the one for get and set; none for check
  * @param bounds what the configuration promises about a failover, for people; only for check
  */

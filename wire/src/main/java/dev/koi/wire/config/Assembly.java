@@ -99,7 +99,7 @@ final class Assembly {
         StoreSettings.etcd(values));
   }
 
-  private static Endpoint endpoint(Address address, int port) {
+  static Endpoint endpoint(Address address, int port) {
     Integer own = address.port();
     return new Endpoint(address.host(), own == null ? port : own, address.multicast());
   }

@@ -1,5 +1,6 @@
 package dev.koi.wire.config;
 
+import dev.koi.wire.text.EditDistance;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,7 +24,7 @@ public final class Closest {
       if (Math.abs(candidate.length() - lower.length()) >= fewest) {
         continue;
       }
-      int edits = distance(lower, candidate);
+      int edits = EditDistance.between(lower, candidate.toLowerCase(Locale.ROOT));
       if (edits < fewest) {
         fewest = edits;
         best = candidate;
@@ -32,28 +33,8 @@ public final class Closest {
     return Optional.ofNullable(best);
   }
 
-  static int distance(String a, String b) {
-    int[][] edits = new int[a.length() + 1][b.length() + 1];
-    for (int i = 0; i <= a.length(); i++) {
-      edits[i][0] = i;
-    }
-    for (int j = 0; j <= b.length(); j++) {
-      edits[0][j] = j;
-    }
-    for (int i = 1; i <= a.length(); i++) {
-      for (int j = 1; j <= b.length(); j++) {
-        int other = edits[i - 1][j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        edits[i][j] = Math.min(other, Math.min(edits[i - 1][j], edits[i][j - 1]) + 1);
-        boolean swapped =
-            i > 1
-                && j > 1
-                && a.charAt(i - 1) == b.charAt(j - 2)
-                && a.charAt(i - 2) == b.charAt(j - 1);
-        if (swapped) {
-          edits[i][j] = Math.min(edits[i][j], edits[i - 2][j - 2] + 1);
-        }
-      }
-    }
-    return edits[a.length()][b.length()];
+  /** Whether two names are numbered alike, as web1 and web2, and so probably both meant. */
+  public static boolean differInDigitsOnly(String a, String b) {
+    return a.replaceAll("[0-9]+", "0").equals(b.replaceAll("[0-9]+", "0"));
   }
 }

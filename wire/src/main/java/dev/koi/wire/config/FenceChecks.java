@@ -103,7 +103,8 @@ final class FenceChecks {
     if (agents.isEmpty() || !FenceSettings.command(values).isEmpty()) {
       return;
     }
-    for (NodeName node : values.or(ClusterSettings.ELECTORS, List.of())) {
+    PeersFile peers = values.peers();
+    for (NodeName node : peers == null ? values.get(ClusterSettings.ELECTORS) : peers.electors()) {
       if (!sections.nodes().containsKey(node)) {
         problems.warning(
             at,

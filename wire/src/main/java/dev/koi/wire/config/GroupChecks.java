@@ -5,14 +5,17 @@ import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.info.Position;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -104,7 +107,7 @@ final class GroupChecks {
 
   private void report(Violation violation, String consequenceAtStart) {
     if (starting) {
-      problems.warning(violation.at(), violation.text() + consequenceAtStart);
+      problems.warning(violation.at(), violation.text() + consequenceAtStart, Suspicion.GROUP_SLIP);
     } else {
       problems.error(violation.at(), violation.text());
     }
@@ -196,7 +199,10 @@ final class GroupChecks {
                       + node
                       + " (cluster.transport has addresses only for "
                       + known
-                      + ")"),
+                      + ")"
+                      + Closest.to(node.text(), all.stream().map(NodeName::text))
+                          .map(meant -> "; did you mean " + meant + "?")
+                          .orElse("")),
               "");
         } else if (!group.runners().isEmpty() && !group.runners().contains(node)) {
           report(new Violation(at, start + node + ", which is not among its runners"), "");
@@ -207,7 +213,8 @@ final class GroupChecks {
 
   /**
    * All nodes of the cluster; null if the file cannot tell. It can if it names as many nodes as
-   * cluster.transport has addresses. Electors that run nothing need not list their runners.
+   * cluster.transport has addresses, both with what the peers file adds. Electors that run nothing
+   * need not list their runners.
    */
   private @Nullable SortedSet<NodeName> allNodes() {
     List<NodeName> electors = values.get(ClusterSettings.ELECTORS);
@@ -223,6 +230,14 @@ final class GroupChecks {
     }
     SortedSet<NodeName> names = new TreeSet<>(electors);
     names.addAll(walk.fence().nodes().keySet());
-    return addresses.stream().distinct().count() <= names.size() ? names : null;
+    int port = values.get(NodeSettings.PORT);
+    Set<Endpoint> endpoints = new HashSet<>();
+    addresses.forEach(address -> endpoints.add(Assembly.endpoint(address, port)));
+    PeersFile peers = values.peers();
+    if (peers != null) {
+      names.addAll(peers.electors());
+      endpoints.addAll(peers.addresses());
+    }
+    return endpoints.size() <= names.size() ? names : null;
   }
 }

@@ -78,7 +78,8 @@ final class GroupSections {
       problems.warning(
           unsupported.valueAt(),
           "group %s is not run: this version does not support `%s %s`"
-              .formatted(name, unsupported.usedName(), unsupported.value()));
+              .formatted(name, unsupported.usedName(), unsupported.value()),
+          Suspicion.POSSIBLE);
     }
     return unsupported == null;
   }

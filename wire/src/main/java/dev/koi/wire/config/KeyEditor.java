@@ -106,7 +106,7 @@ final class KeyEditor {
   }
 
   private static Stream<Problem> errors(Loaded loaded) {
-    return loaded.problems().stream().filter(p -> p.severity() == Severity.ERROR);
+    return loaded.problems().stream().filter(p -> p.severity() == Severity.ERROR || p.suspicion().isSlip());
   }
 
   /**

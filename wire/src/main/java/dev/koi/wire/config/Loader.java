@@ -5,11 +5,14 @@ import dev.koi.core.name.NodeName;
 import dev.koi.wire.info.InfoText;
 import dev.koi.wire.info.Parsed;
 import dev.koi.wire.info.Position;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +84,19 @@ public final class Loader {
       parsed.add(InfoText.read(file, instead));
     }
     Position origin = new Position(files.getFirst().toString(), 1, 1);
-    return check(parsed, problems, origin, otherwise, instead.isEmpty(), starting);
+    return check(parsed, problems, origin, otherwise, files, instead.isEmpty(), starting);
+  }
+
+  private static void readPeers(List<Path> files, Values values, Problems problems) {
+    if (files.isEmpty() || values.get(ClusterSettings.ELECTORS).isEmpty()) {
+      return;
+    }
+    try {
+      values.peers(PeersFile.read(files));
+    } catch (IOException e) {
+      Position at = new Position(PeersFile.of(files.getLast()).toString(), 1, 1);
+      problems.warning(at, "no node starts with this file: " + e.getMessage());
+    }
   }
 
   /**
@@ -93,7 +108,7 @@ public final class Loader {
     Problems problems = new Problems();
     problems.file(file);
     Position origin = new Position(file, 1, 1);
-    return check(List.of(InfoText.parse(file, text)), problems, origin, null, false, false);
+    return check(List.of(InfoText.parse(file, text)), problems, origin, null, List.of(), false, false);
   }
 
   private static Loaded check(
@@ -101,17 +116,23 @@ public final class Loader {
       Problems problems,
       Position origin,
       @Nullable NodeName otherwise,
+      List<Path> paths,
       boolean onDisk,
       boolean starting) {
     Predicate<String> open = onDisk ? OpenFile::isOpen : _ -> false;
     Walk walk = new Walk(problems);
     boolean complete = true;
+    Set<String> unterminated = new HashSet<>();
     for (Parsed file : files) {
       file.mistakes().forEach(problems::syntax);
-      file.warnings().forEach(warning -> problems.warning(warning.at(), warning.text()));
+      file.warnings().forEach(each -> problems.warning(each.at(), each.text(), Suspicion.POSSIBLE));
+      unterminated.addAll(file.unterminated());
       complete &= file.mistakes().isEmpty();
       walk.file(file.entries());
     }
+    readPeers(paths, walk.values(), problems);
+    DurationSlips.check(walk.values(), problems);
+    walk.groups().values().forEach(group -> DurationSlips.check(group.values(), problems));
     Checks checks = new Checks(walk.values(), problems, origin, otherwise, open);
     Map<GroupName, GroupConfig> groups =
         new GroupChecks(walk, problems, otherwise, starting)
@@ -127,7 +148,14 @@ public final class Loader {
     Configuration configuration =
         new Assembly(walk.values(), walk.ofDefault(), problems, otherwise).configuration(agents, groups);
     boolean device = configuration.node().guards().device() != null;
-    Stated stated = new Stated(walk.values(), walk.ofDefault(), agents, groups, device);
+    NodeName self = configuration.node().name() == null ? otherwise : configuration.node().name();
+    Map<GroupName, ConfiguredFolders.Content> folders =
+        onDisk && !problems.hasErrors()
+            ? new ConfiguredFolders(walk, configuration, problems).check(self)
+            : Map.of();
+    String flat = configuration.service().folder();
+    Review review = new Review(problems.inOrder(), walk.sections(), unterminated, groups, flat, folders);
+    Stated stated = new Stated(walk.values(), walk.ofDefault(), agents, groups, device, review);
     return problems.hasErrors()
         ? new Loaded(null, problems.inOrder(), null)
         : new Loaded(configuration, problems.inOrder(), stated);

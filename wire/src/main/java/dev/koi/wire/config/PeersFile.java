@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a member has learned about its cluster since its koi.conf was written. koinode keeps it
@@ -41,13 +42,19 @@ public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
    */
   public static Configuration applied(Configuration configuration, List<Path> files)
       throws IOException {
+    PeersFile peers = configuration.cluster().hasStore() ? read(files) : null;
+    return peers == null ? configuration : peers.applyTo(configuration);
+  }
+
+  /** The one beside the last of these files; null if there is none. */
+  static @Nullable PeersFile read(List<Path> files) throws IOException {
     Path file = of(files.getLast());
-    if (!configuration.cluster().hasStore() || !Files.exists(file)) {
-      return configuration;
+    if (!Files.exists(file)) {
+      return null;
     }
     try {
       String text = new String(BoundedFile.read(file, MAX_BYTES), StandardCharsets.UTF_8);
-      return parse(text).applyTo(configuration);
+      return parse(text);
     } catch (IllegalArgumentException | BoundedFile.Refused e) {
       throw new IOException(file + ": " + e.getMessage() + "; copy this file from another node", e);
     }

@@ -27,11 +27,15 @@ final class Problems {
   }
 
   void error(Position at, String text) {
-    add(Severity.ERROR, at, text);
+    add(Severity.ERROR, at, text, Suspicion.NONE);
   }
 
   void warning(Position at, String text) {
-    add(Severity.WARNING, at, text);
+    warning(at, text, Suspicion.NONE);
+  }
+
+  void warning(Position at, String text, Suspicion suspicion) {
+    add(Severity.WARNING, at, text, suspicion);
   }
 
   void syntax(Mistake mistake) {
@@ -58,16 +62,17 @@ final class Problems {
           if (count > MAX_LISTED) {
             Problem last = all.getLast();
             String text = (count - MAX_LISTED) + " more are not listed: the limit is " + MAX_LISTED;
-            all.add(new Problem(severity, last.file(), last.line(), last.column(), text));
+            all.add(
+                new Problem(severity, last.file(), last.line(), last.column(), text, Suspicion.POSSIBLE));
           }
         });
     return List.copyOf(all);
   }
 
-  private void add(Severity severity, Position at, String text) {
+  private void add(Severity severity, Position at, String text, Suspicion suspicion) {
     if (counts.merge(severity, 1, Integer::sum) <= MAX_LISTED) {
       file(at.file());
-      found.add(new Problem(severity, at.file(), at.line(), at.column(), text));
+      found.add(new Problem(severity, at.file(), at.line(), at.column(), text, suspicion));
     }
   }
 }

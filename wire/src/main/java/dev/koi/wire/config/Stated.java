@@ -19,12 +19,14 @@ import org.jspecify.annotations.Nullable;
 public final class Stated {
 
   /** Of files that leave everything as it is by default. */
-  public static final Stated NOTHING = new Stated(new Values(), new Values(), Map.of(), Map.of(), false);
+  public static final Stated NOTHING =
+      new Stated(new Values(), new Values(), Map.of(), Map.of(), false, Review.NONE);
 
   private final Map<Setting<?>, @Nullable Object> meant = new LinkedHashMap<>();
   private final Map<NodeName, FenceAgent> agents;
   private final Map<GroupName, GroupConfig> groups;
   private final boolean device;
+  private final Review review;
 
   /**
    * What is written.
@@ -37,7 +39,9 @@ public final class Stated {
       Values group,
       Map<NodeName, FenceAgent> agents,
       Map<GroupName, GroupConfig> groups,
-      boolean device) {
+      boolean device,
+      Review review) {
+    this.review = review;
     this.groups = groups;
     this.device = device;
     this.agents = agents;
@@ -48,6 +52,10 @@ public final class Stated {
     }
     Profile profile = group.or(GroupKeys.PROFILE, values.get(TimeSettings.PROFILE));
     meant.put(ClassSettings.KIND, group.or(ClassSettings.KIND, profile.lease().kind()));
+  }
+
+  public Review review() {
+    return review;
   }
 
   /** The keys that mean something else there, in the order of the reference. */

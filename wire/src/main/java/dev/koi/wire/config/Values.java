@@ -17,6 +17,16 @@ final class Values {
 
   private final Map<String, Written> written = new LinkedHashMap<>();
   private final Set<String> broken = new HashSet<>();
+  private @Nullable PeersFile peers;
+
+  /** What the node has learned since the files were written; null: nothing. */
+  @Nullable PeersFile peers() {
+    return peers;
+  }
+
+  void peers(@Nullable PeersFile learned) {
+    peers = learned;
+  }
 
   void put(Written value) {
     written.put(value.setting().name(), value);

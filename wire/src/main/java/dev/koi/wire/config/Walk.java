@@ -3,6 +3,7 @@ package dev.koi.wire.config;
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.info.Entry;
 import dev.koi.wire.info.Position;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ final class Walk {
   private final FenceSections fence;
   private final Values values = new Values();
   private final Map<GroupName, Group> groups = new LinkedHashMap<>();
+  private final List<Review.Section> sections = new ArrayList<>();
 
   Walk(Problems problems) {
     this.problems = problems;
@@ -50,10 +52,18 @@ final class Walk {
       } else if (Settings.isSection(entry.key())) {
         section(entry);
       } else {
-        unknownSection(entry, before);
+        unknown("", entry, before);
+      }
+      if (entry.section() && Settings.isSection(entry.key())) {
+        String name = entry.key().equals(Settings.GROUP) ? " " + entry.value() : "";
+        sections.add(new Review.Section(entry.key() + name, entry.at()));
       }
       before = entry;
     }
+  }
+
+  List<Review.Section> sections() {
+    return sections;
   }
 
   private void section(Entry entry) {
@@ -99,7 +109,7 @@ final class Walk {
       if (section.key().equals("fence") && FenceSections.handles(entry)) {
         fence.read(entry);
       } else if (setting == null) {
-        unknownKey(section.key(), entry, before);
+        unknown(section.key(), entry, before);
       } else if (entry.section()) {
         problems.error(entry.at(), setting.name() + " is a value, not a section");
         into.broken(setting);
@@ -137,47 +147,18 @@ final class Walk {
     into.put(now);
   }
 
-  private void unknownSection(Entry entry, @Nullable Entry before) {
+  /** The section is empty outside of all sections. */
+  private void unknown(String section, Entry entry, @Nullable Entry before) {
     if (isSpilled(entry, before)) {
       return;
     }
     if (!problems.listsWarnings()) {
       problems.warning(entry.at(), "unknown key"); // only counted: skip the costly search for a suggestion
-      return;
-    }
-    if (entry.section()) {
-      problems.warning(
-          entry.at(),
-          "unknown section '"
-              + entry.key()
-              + "'"
-              + meant(Settings.closestSection(entry.key()).orElse(null)));
+    } else if (section.isEmpty()) {
+      new UnknownNames(problems).topLevel(entry);
     } else {
-      problems.warning(
-          entry.at(),
-          "unknown key '"
-              + entry.key()
-              + "' outside of all sections"
-              + meant(Settings.closest("", entry.key()).orElse(null)));
+      new UnknownNames(problems).key(section, entry);
     }
-  }
-
-  private void unknownKey(String section, Entry entry, @Nullable Entry before) {
-    if (isSpilled(entry, before)) {
-      return;
-    }
-    if (!problems.listsWarnings()) {
-      problems.warning(entry.at(), "unknown key"); // only counted: skip the costly search for a suggestion
-      return;
-    }
-    problems.warning(
-        entry.at(),
-        "unknown key '"
-            + section
-            + "."
-            + entry.key()
-            + "'"
-            + meant(Settings.closest(section, entry.key()).orElse(null)));
   }
 
   /**
@@ -193,15 +174,15 @@ final class Walk {
     if (value.line() != entry.at().line() || !value.file().equals(entry.at().file())) {
       return false;
     }
+    if (entry.key().startsWith("#")) {
+      problems.error(entry.at(), "'#' begins a comment only at the start of a line: write ';' here");
+      return true;
+    }
     problems.error(
         entry.at(),
         "another word behind the value of "
             + before.key()
             + ", which is no key: a value of several words needs quotes");
     return true;
-  }
-
-  private static String meant(@Nullable String name) {
-    return name == null ? ": ignored" : ": ignored; did you mean " + name + "?";
   }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * comments.
  *
  * <p>Stricter than Boost: a file may not end where a continued string was promised. More lenient: a
- * comment may follow an {@code #include}.
+ * comment may follow an {@code #include}, and other lines that begin with {@code #} are comments.
  */
 final class FileParser {
 
@@ -41,6 +41,9 @@ final class FileParser {
 
   void parse(String text) {
     int number = 0;
+    if (!text.isEmpty() && !text.endsWith("\n")) {
+      includes.unterminated(file);
+    }
     int carriageReturn = text.indexOf('\r');
     if (carriageReturn >= 0 && carriageReturn < text.length() - 1 && text.indexOf('\n') < 0) {
       String why = "lines end with a carriage return alone and are read as one: convert the file to LF";
@@ -89,7 +92,7 @@ final class FileParser {
     if (!name.equals("include")) {
       mistake(
           new Position(file, line.here().line(), 1),
-          "'#" + name + "' is unknown: there is only #include \"file\"; a comment begins with ';'");
+          "'#" + name + "' is unknown: did you mean #include \"file\"? If not, begin the line with ';'");
       return;
     }
     Position here = line.here();

@@ -30,6 +30,7 @@ final class Includes {
   private static final int MOST_MISTAKES = 1000;
 
   private final List<Mistake> mistakes = new ArrayList<>();
+  private final List<String> unterminated = new ArrayList<>();
   private final List<Mistake> warnings = new ArrayList<>();
 
   /** Canonical paths from the outermost file to the one that is being read. */
@@ -61,6 +62,15 @@ final class Includes {
     if (warnings.size() < MOST_MISTAKES) {
       warnings.add(warning);
     }
+  }
+
+  /** Notes a file whose last line has no line end. */
+  void unterminated(String file) {
+    unterminated.add(file);
+  }
+
+  List<String> unterminated() {
+    return unterminated;
   }
 
   List<Mistake> warnings() {

@@ -67,7 +67,7 @@ public final class InfoEdit {
     out.append(quoted ? InfoText.quote(value) : InfoText.word(value));
     for (int i = 1; i < pieces.size(); i++) {
       String gap = text.substring(behind(pieces.get(i - 1)), offset(pieces.get(i).from()));
-      if (gap.indexOf(';') >= 0) {
+      if (gap.indexOf(';') >= 0 || gap.indexOf('#') >= 0) {
         out.append(gap.replaceFirst("^[^\\\\]*\\\\", ""));
       }
     }

@@ -31,7 +31,7 @@ public final class InfoText {
     Draft root = Draft.nameless(NOWHERE, 0);
     Includes includes = new Includes(instead);
     includes.read(file, root);
-    return new Parsed(root.entries(), includes.mistakes(), includes.warnings());
+    return new Parsed(root.entries(), includes.mistakes(), includes.warnings(), includes.unterminated());
   }
 
   /**
@@ -43,7 +43,7 @@ public final class InfoText {
     Draft root = Draft.nameless(NOWHERE, 0);
     Includes includes = new Includes(Map.of());
     includes.text(file, text, root);
-    return new Parsed(root.entries(), includes.mistakes(), includes.warnings());
+    return new Parsed(root.entries(), includes.mistakes(), includes.warnings(), includes.unterminated());
   }
 
   /** The text as a word: bare when that is certain to be read as it is, else in quotes. */

@@ -29,9 +29,13 @@ final class Line {
     return new Position(start.file(), start.line(), at + 1);
   }
 
-  /** The word behind a {@code #} that begins the line; null: no directive stands here. */
+  /** The word behind a {@code #} that begins an include; null otherwise. A comment is skipped. */
   @Nullable String takeDirective() {
     if (isDone() || text.charAt(at) != '#') {
+      return null;
+    }
+    if (!Directives.isMeantAsInclude(text.substring(at + 1))) {
+      at = text.length();
       return null;
     }
     at++;

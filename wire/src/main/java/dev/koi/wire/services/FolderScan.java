@@ -7,6 +7,7 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
+import dev.koi.wire.info.Mistake;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -53,6 +54,7 @@ public final class FolderScan {
    * @param scripts the executable ones, and a {@code demote} or {@code stop} that a demotion
    *     depends on
    * @param conf its service.conf, whose errors are not among the {@link #problems}
+   * @param slips those of the folder, apart from those of its service.conf; not among them either
    */
   public record Service(
       ServiceName name,
@@ -61,10 +63,20 @@ public final class FolderScan {
       boolean single,
       Map<Action, ScriptFile> scripts,
       boolean disabled,
-      ServiceConf conf) {
+      ServiceConf conf,
+      List<Mistake> slips) {
 
     private Service with(ServiceConf other) {
-      return new Service(name, priority, path, single, scripts, disabled, other);
+      return new Service(name, priority, path, single, scripts, disabled, other, slips);
+    }
+
+    /** The same with a service.conf that is not to be used, for these reasons. */
+    public Service refused(List<Mistake> errors) {
+      ServiceConf refused =
+          new ServiceConf(
+              conf.options(), true, conf.errors(), List.of(), conf.positions(), List.of());
+      return new Service(
+          name, priority, path, single, scripts, disabled, refused.withErrors(errors), List.of());
     }
   }
 
@@ -143,7 +155,13 @@ public final class FolderScan {
     return List.copyOf(notes);
   }
 
-  private static List<Path> list(Path folder) throws IOException {
+  /** Whether nobody expects a file of this name to run. */
+  static boolean isSetAside(String name) {
+    return SET_ASIDE.matcher(name).matches()
+        || DOCUMENT.matcher(name.replaceFirst("\\.(md|txt|rst)$", "")).matches();
+  }
+
+  static List<Path> list(Path folder) throws IOException {
     List<Path> entries = new ArrayList<>();
     try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder)) {
       stream.forEach(entries::add);
@@ -185,8 +203,14 @@ public final class FolderScan {
       boolean disabled = !single && attributes(entry.resolve("disabled")) != null;
       conf.warnings().forEach(warning -> notes.add(warning.toString()));
       conf = ReplicaScripts.inspect(entry, checkRole(conf, scripts), problems);
+      List<Mistake> slips = List.of();
+      if (!single) {
+        ServiceSlips finder = new ServiceSlips(entry, scripts);
+        conf = conf.withSlips(finder.misnamedConf());
+        slips = finder.ofFolder(conf);
+      }
       taken.put(name, entry);
-      services.add(new Service(name, priority, entry, single, scripts, disabled, conf));
+      services.add(new Service(name, priority, entry, single, scripts, disabled, conf, slips));
     }
   }
 

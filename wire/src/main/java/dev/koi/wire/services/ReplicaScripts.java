@@ -53,6 +53,7 @@ final class ReplicaScripts {
         conf.applies(),
         conf.errors(),
         conf.warnings(),
-        conf.positions());
+        conf.positions(),
+        conf.slips());
   }
 }

@@ -22,13 +22,15 @@ import java.util.stream.Stream;
  * @param options complete only if there are no errors
  * @param applies false if there is no such file, or if it is another program's
  * @param positions where each key is written
+ * @param slips what its author cannot have meant, but earlier releases ran with
  */
 public record ServiceConf(
     ServiceOptions options,
     boolean applies,
     List<Mistake> errors,
     List<Mistake> warnings,
-    Map<String, Position> positions) {
+    Map<String, Position> positions,
+    List<Mistake> slips) {
 
   /** The name of the file in a service's folder. */
   public static final String FILE_NAME = "service.conf";
@@ -40,6 +42,7 @@ public record ServiceConf(
     errors = List.copyOf(errors);
     warnings = List.copyOf(warnings);
     positions = Map.copyOf(positions);
+    slips = List.copyOf(slips);
   }
 
   /**
@@ -70,9 +73,20 @@ public record ServiceConf(
     if (parsed.entries().isEmpty() && parsed.mistakes().isEmpty()) {
       return ignored(parsed.warnings());
     }
-    return isForKoi(parsed.entries())
-        ? new ServiceConfParser(parsed).result()
-        : ignored(List.of(new Mistake(start, whyIgnored(parsed.entries()))));
+    if (isForKoi(parsed.entries())) {
+      return new ServiceConfParser(parsed).result();
+    }
+    List<Mistake> why = List.of(new Mistake(start, whyIgnored(parsed.entries())));
+    return parsed.entries().stream().anyMatch(ServiceConf::assignsTypeOfKoi)
+        ? NONE.withSlips(why)
+        : ignored(why);
+  }
+
+  /** Such as {@code type=run}: the syntax is wrong, but no other program has this setting. */
+  private static boolean assignsTypeOfKoi(Entry entry) {
+    String[] words = (entry.key() + " " + entry.value()).split("[=:\\s\"']+", -1);
+    return (words[0].equals("type") && ServiceConfParser.TYPES.contains(words[1]))
+        || (words[0].equals("replicated") && words[1].equals("true"));
   }
 
   /**
@@ -92,7 +106,18 @@ public record ServiceConf(
   /** The same with further errors. */
   public ServiceConf withErrors(List<Mistake> more) {
     List<Mistake> all = Stream.concat(errors.stream(), more.stream()).toList();
-    return new ServiceConf(options, applies, all, warnings, positions);
+    return new ServiceConf(options, applies, all, warnings, positions, slips);
+  }
+
+  /** The same with further slips. */
+  ServiceConf withSlips(List<Mistake> more) {
+    List<Mistake> all = Stream.concat(slips.stream(), more.stream()).toList();
+    return new ServiceConf(options, applies, errors, warnings, positions, all);
+  }
+
+  /** Whether a file of another name has koi's settings. */
+  static boolean isForKoi(Path file) {
+    return Files.isRegularFile(file) && isForKoi(InfoText.read(file).entries());
   }
 
   /**
@@ -134,11 +159,16 @@ public record ServiceConf(
   }
 
   private static ServiceConf ignored(List<Mistake> warnings) {
-    return new ServiceConf(ServiceOptions.DEFAULT, false, List.of(), warnings, Map.of());
+    return new ServiceConf(ServiceOptions.DEFAULT, false, List.of(), warnings, Map.of(), List.of());
   }
 
   private static ServiceConf unreadable(Position at, String why) {
     return new ServiceConf(
-        ServiceOptions.DEFAULT, true, List.of(new Mistake(at, why)), List.of(), Map.of());
+        ServiceOptions.DEFAULT,
+        true,
+        List.of(new Mistake(at, why)),
+        List.of(),
+        Map.of(),
+        List.of());
   }
 }

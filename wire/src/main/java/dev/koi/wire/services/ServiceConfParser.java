@@ -5,6 +5,7 @@ import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
 import dev.koi.wire.config.Closest;
+import dev.koi.wire.config.DurationSlips;
 import dev.koi.wire.info.Entry;
 import dev.koi.wire.info.Mistake;
 import dev.koi.wire.info.Parsed;
@@ -114,7 +115,19 @@ final class ServiceConfParser {
     Map<String, Position> positions = new HashMap<>();
     entries.forEach((key, entry) -> positions.put(key, entry.at()));
     errors.sort(Comparator.comparingInt(error -> error.at().line()));
-    return new ServiceConf(options, true, errors, parsed.warnings(), positions);
+    return new ServiceConf(options, true, errors, parsed.warnings(), positions, slips());
+  }
+
+  private List<Mistake> slips() {
+    List<Mistake> slips = new ArrayList<>();
+    entries.forEach(
+        (key, entry) -> {
+          String slip = DurationSlips.find(key, String.valueOf(entry.value()));
+          if (slip != null) {
+            slips.add(new Mistake(entry.valueAt(), key + ": " + slip));
+          }
+        });
+    return slips;
   }
 
   private void collectKeys() {
@@ -141,6 +154,9 @@ final class ServiceConfParser {
   }
 
   private static String extraWord(Entry previous, Entry extra) {
+    if (extra.key().startsWith("#")) {
+      return "'#' begins a comment only at the start of a line: write ';' here";
+    }
     return "=".equals(previous.value())
         ? "write the key and its value with a space only, without '='"
         : "unexpected word '" + extra.key() + "'; put a value with spaces in double quotes";

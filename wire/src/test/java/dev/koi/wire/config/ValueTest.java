@@ -2,6 +2,7 @@ package dev.koi.wire.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.wire.text.EditDistance;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,11 +109,11 @@ class ValueTest {
 
   @Test
   void distanceCountsOneForEachEditAndForASwap() {
-    assertThat(Closest.distance("port", "port")).isZero();
-    assertThat(Closest.distance("prot", "port")).isEqualTo(1);
-    assertThat(Closest.distance("ports", "port")).isEqualTo(1);
-    assertThat(Closest.distance("fort", "port")).isEqualTo(1);
-    assertThat(Closest.distance("", "port")).isEqualTo(4);
-    assertThat(Closest.distance("kitten", "sitting")).isEqualTo(3);
+    assertThat(EditDistance.between("port", "port")).isZero();
+    assertThat(EditDistance.between("prot", "port")).isEqualTo(1);
+    assertThat(EditDistance.between("ports", "port")).isEqualTo(1);
+    assertThat(EditDistance.between("fort", "port")).isEqualTo(1);
+    assertThat(EditDistance.between("", "port")).isEqualTo(4);
+    assertThat(EditDistance.between("kitten", "sitting")).isEqualTo(3);
   }
 }

@@ -74,7 +74,7 @@ class InfoTextTest {
         InfoText.parse(
             "t",
             """
-            # a comment of other languages
+            #inclde "other"
             a "open
             b x\\qy\\z
             }
@@ -86,7 +86,7 @@ class InfoTextTest {
             """);
     assertThat(parsed.mistakes().stream().map(Mistake::toString))
         .satisfiesExactly(
-            m -> assertThat(m).startsWith("t:1:1: '#a' is unknown").contains("begins with ';'"),
+            m -> assertThat(m).startsWith("t:1:1: '#inclde' is unknown").contains("#include"),
             m -> assertThat(m).startsWith("t:2:3: this quote is not closed"),
             m -> assertThat(m).startsWith("t:3:4: '\\q' is no escape"),
             m -> assertThat(m).startsWith("t:3:7: '\\z' is no escape"),
