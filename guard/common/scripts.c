@@ -58,7 +58,7 @@ bool is_address_step(const struct order *order) {
   char **word = order->arguments;
   if (strcmp(word[0], "/proc/self/exe") != 0 || word[1] == NULL || word[2] == NULL) return false;
   if (strcmp(word[1], "vip") == 0) return strcmp(word[2], "watch") != 0;
-  return strcmp(word[1], "remove") == 0 && strncmp(word[2], "vip:", 4) == 0;
+  return strcmp(word[1], "remove") == 0 && word[2][0] != '/';
 }
 
 void step(int result, const char *what, struct failure *failure) {
@@ -129,6 +129,9 @@ _Noreturn void become(const struct order *order, int output, const struct seat *
   step(sigprocmask(SIG_SETMASK, &none, NULL), "unblock signals", failure);
   step(chdir(order->folder), "enter its folder", failure);
   if (me < 0) await_refresh(); /* a guard has no time to wait */
+  static char guard[48]; /* for scripts that call `koi-guard remove`, whichever version is installed by now */
+  snprintf(guard, sizeof guard, "KOI_GUARD=/proc/%d/exe", (int) getppid());
+  step(putenv(guard), "set its environment", failure);
   for (char **v = order->variables; *v != NULL; v++) step(putenv(*v), "set its environment", failure);
   step(-1, exec_script(order->arguments), failure);
   abort();

@@ -26,8 +26,8 @@ int let_daemon_pass(void);
 /* We are ahead; the services are not, since they may compute for hours. */
 int fall_back(void);
 
-/* Whether it is this program, to add, check or remove a virtual IP. That keeps real-time priority: it
-   computes for a millisecond, and on a busy machine the address must still be gone within K. */
+/* Whether it is this program, to add, check or remove an address, or to end a unit. That keeps real-time
+   priority: it computes for milliseconds, and on a busy machine it must still be done within K. */
 bool is_address_step(const struct order *order);
 
 void step(int result, const char *what, struct failure *failure);

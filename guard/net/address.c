@@ -16,7 +16,9 @@
 /* Marks a virtual IP: "koi" in ASCII. Unlike a label it works for IPv6, and unlike IFA_PROTO before Linux
    5.18. The mark lives and dies with the address, so no file can be out of step with it. */
 enum { VIP_METRIC = 0x6b6f69 };
-enum { DUMP_TRIES = 100, LOCK_WAIT_MS = 100, ROUTE_WAIT_MS = 200 };
+enum { DUMP_TRIES = 100, ROUTE_WAIT_MS = 200 };
+/* How long to wait for the lock. A removal must be done within K, which is 60 ms with profile instant. */
+enum { ADD_WAIT_MS = 100, REMOVE_WAIT_MS = 10 };
 
 static void sleep_a_millisecond(void) { nanosleep(&(struct timespec){0, MILLI}, NULL); }
 
@@ -65,13 +67,13 @@ const struct address *find_address(const struct addresses *list, const struct ip
 }
 
 /* Orders koi's changes of addresses in this network namespace: one of them can make another address primary,
-   or reset promote_secondaries. Returns -1 after a short wait, because a removal must not be held up. */
-static int lock_addresses(void) {
+   or reset promote_secondaries. Returns -1 if the lock is not free within that time. */
+static int lock_addresses(uint64_t millis) {
   int file = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
   if (file < 0) return -1;
-  for (int i = 0; i < LOCK_WAIT_MS; i++) {
+  for (uint64_t end = read_clock(CLOCK_MONOTONIC) + millis * MILLI;;) {
     if (flock(file, LOCK_EX | LOCK_NB) == 0) return file;
-    if (errno != EWOULDBLOCK) break;
+    if (errno != EWOULDBLOCK || read_clock(CLOCK_MONOTONIC) >= end) break;
     sleep_a_millisecond();
   }
   close(file);
@@ -122,7 +124,7 @@ bool add_vip(const struct ip *ip, int prefix, int link, bool with_route) {
   }
   add_attribute(&request, IFA_FLAGS, &flags, sizeof flags);
   add_attribute(&request, IFA_RT_PRIORITY, &(uint32_t){VIP_METRIC}, sizeof(uint32_t));
-  int lock = lock_addresses();
+  int lock = lock_addresses(ADD_WAIT_MS);
   bool added = send_request(&request, NULL, NULL);
   unlock_addresses(lock);
   if (added && ip->family == AF_INET6) await_local_route(ip, link);
@@ -173,7 +175,7 @@ static bool delete_all(struct addresses *list, const struct ip *ip, bool only_vi
 
 bool remove_address(const struct ip *ip, bool only_vip) {
   struct addresses list = {0};
-  int lock = ip->family == AF_INET ? lock_addresses() : -1;
+  int lock = ip->family == AF_INET ? lock_addresses(REMOVE_WAIT_MS) : -1;
   bool gone = delete_all(&list, ip, only_vip, lock >= 0);
   int error = errno;
   free(list.items);

@@ -5,7 +5,7 @@
 #ifndef KOI_NET_REMOVE_H
 #define KOI_NET_REMOVE_H
 
-/* 0: it is gone. */
+/* 0: it is gone. In a cut, which KOI_CUT_MS announces, what keeps a unit or a disk in use is killed. */
 int remove_leftover(const char *what);
 
 #endif

@@ -2,80 +2,89 @@
  * Type systemd: a unit, controlled with systemctl. Argument: UNIT.
  */
 #define _GNU_SOURCE
-#include <errno.h>
-#include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
+#include <time.h>
 
-#include "../common/base.h"
+#include "../common/systemctl.h"
 #include "types.h"
 
-enum { NO_SUCH_UNIT = 5 }; /* the exit code of `systemctl stop` */
+/* With a short RestartSec= a check seldom sees the pause between two runs. So a unit also fails its checks
+   during the first seconds of a run, once systemd has restarted it this often. */
+enum { LOOP_RESTARTS = 3, LOOP_SECONDS = 10 };
 
-static _Noreturn void exec_systemctl(char **command) {
-  execvp(command[0], command);
-  fprintf(stderr, "cannot run systemctl: %s\n", strerror(errno));
-  _exit(NOT_RUN);
+static struct units units;
+
+static bool awaits_restart(const struct unit *unit) { return strncmp(unit->sub, "auto-restart", 12) == 0; }
+
+static bool is_in_restart_loop(const struct unit *unit) {
+  bool recent = read_clock(CLOCK_MONOTONIC) < unit->started + LOOP_SECONDS * SECOND;
+  return recent && unit->restarts >= LOOP_RESTARTS;
 }
 
-static int call_systemctl(char *verb, char *unit) {
-  pid_t child = must(fork(), "fork");
-  if (child == 0) exec_systemctl((char *[]){"systemctl", verb, "--", unit, NULL});
-  return await_exit(child, "systemctl");
+static void report_problem(const struct unit *unit, const char *state) {
+  printf("KOI_PROBLEM The unit %s is %s\n", unit->name, state);
+  printf("KOI_ADVICE See `systemctl status %s` on that node\n", unit->name);
 }
 
-/* Fills the text with lines NAME=value, each after a line feed. Returns the exit code of systemctl. */
-static int read_properties(char *unit, char *text, size_t size) {
-  int ends[2];
-  must(pipe2(ends, O_CLOEXEC), "make a pipe");
-  pid_t child = must(fork(), "fork");
-  if (child == 0) {
-    must(dup2(ends[1], STDOUT_FILENO), "redirect output");
-    char *properties = "--property=LoadState,ActiveState,Result";
-    exec_systemctl((char *[]){"systemctl", "show", properties, "--", unit, NULL});
+/* A restart by hand must not move the group, so a unit on its way up or down is a problem and no failure. */
+static int check_running(const struct unit *unit) {
+  if (awaits_restart(unit)) {
+    fprintf(stderr, "unit %s has ended (%s), and systemd is about to restart it\n", unit->name, unit->result);
+    return STATE_FAILED;
   }
-  close(ends[1]);
-  size_t length = 1;
-  text[0] = '\n';
-  for (ssize_t got; (got = read(ends[0], text + length, size - 1 - length)) > 0;) length += (size_t) got;
-  text[length] = 0;
-  close(ends[0]);
-  return await_exit(child, "systemctl");
+  if (is_in_restart_loop(unit)) {
+    fprintf(stderr, "unit %s keeps ending: systemd has restarted it %" PRIu64 " times\n", unit->name,
+        unit->restarts);
+    return STATE_FAILED;
+  }
+  if (strcmp(unit->active, "activating") == 0) report_problem(unit, "starting, and does not serve yet");
+  if (strcmp(unit->active, "deactivating") == 0) report_problem(unit, "stopping");
+  if (strcmp(unit->freezer, "frozen") == 0) report_problem(unit, "frozen");
+  for (const struct unit *part = unit + 1; part < unit + units.count; part++) {
+    bool broken = strcmp(part->active, "failed") == 0 || awaits_restart(part) || is_in_restart_loop(part);
+    if (part->relation == PART && broken) report_problem(part, "failing");
+  }
+  return STATE_RUNNING;
 }
 
-static void find_property(const char *text, const char *key, char value[static 32]) {
-  const char *line = strstr(text, key);
-  value[0] = 0;
-  if (line == NULL) return;
-  line += strlen(key);
-  snprintf(value, 32, "%.*s", (int) strcspn(line, "\n"), line);
-}
-
-/* A unit on its way up or down counts as running: it may have processes, and systemd may be restarting it. */
-static int unit_state(char *unit, bool expected) {
-  char text[1024], load[32], active[32], result[32];
-  int code = read_properties(unit, text, sizeof text);
-  if (code != 0) return code == NOT_RUN ? NOT_RUN : STATE_FAILED;
-  find_property(text, "\nLoadState=", load);
-  find_property(text, "\nActiveState=", active);
-  find_property(text, "\nResult=", result);
-  if (active[0] == 0) return fprintf(stderr, "systemctl does not show the state of %s\n", unit), STATE_FAILED;
-  bool failed = strcmp(active, "failed") == 0;
-  if (!failed && strcmp(active, "inactive") != 0) return STATE_RUNNING;
-  if (strcmp(load, "loaded") != 0) {
-    fprintf(stderr, "unit %s cannot be started: it is %s\n", unit, load);
+static int unit_state(const char *name, bool expected) {
+  int code = show_related(name, &units);
+  const struct unit *unit = units.items;
+  if (code != 0) return code == NO_SYSTEMCTL ? NOT_RUN : STATE_FAILED;
+  if (unit->active[0] == 0) {
+    fprintf(stderr, "systemctl does not show the state of %s\n", name);
+    return STATE_FAILED;
+  }
+  if (!is_down(unit)) return expected ? check_running(unit) : STATE_RUNNING;
+  for (size_t i = 1; !expected && i < units.count; i++) {
+    if (!is_down(&units.items[i])) return STATE_RUNNING; /* such as a socket that can start it at any time */
+  }
+  if (strcmp(unit->load, "loaded") != 0) {
+    fprintf(stderr, "unit %s cannot be started: it is %s\n", name, unit->load);
     return STATE_UNAVAILABLE;
   }
-  if (failed) fprintf(stderr, "unit %s has failed (%s)\n", unit, result);
-  else if (expected) fprintf(stderr, "unit %s is inactive\n", unit);
+  if (strcmp(unit->active, "failed") == 0) fprintf(stderr, "unit %s has failed (%s)\n", name, unit->result);
+  else if (expected) fprintf(stderr, "unit %s is inactive\n", name);
   return STATE_STOPPED;
 }
 
+/* The enabled triggers come first: `stop` has stopped them, and the unit may need its socket. */
+static int start_with_triggers(const char *name) {
+  bool down = show_related(name, &units) == 0 && is_down(units.items);
+  for (const struct unit *unit = units.items; down && unit < units.items + units.count; unit++) {
+    bool wanted = unit->relation == TRIGGER && is_down(unit) && strncmp(unit->file_state, "enabled", 7) == 0;
+    int code = wanted ? start_unit(unit->name) : 0;
+    if (code != 0) return code;
+  }
+  return start_unit(name);
+}
+
 int control_unit(const struct request *r) {
-  char *unit = r->arguments[0];
-  if (strcmp(r->verb, "start") == 0) return call_systemctl("start", unit);
-  if (strcmp(r->verb, "stop") != 0) return unit_state(unit, strcmp(r->verb, "monitor") == 0);
-  int code = call_systemctl("stop", unit);
-  return code == NO_SUCH_UNIT ? 0 : code;
+  const char *name = r->arguments[0];
+  if (strcmp(r->verb, "start") == 0) return start_with_triggers(name);
+  if (strcmp(r->verb, "stop") != 0) return unit_state(name, strcmp(r->verb, "monitor") == 0);
+  int shown = show_related(name, &units), code = await_stop(begin_stop(&units));
+  return code != 0 ? code : shown;
 }

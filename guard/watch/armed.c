@@ -145,7 +145,7 @@ bool serve_guard(char kind, uint64_t id, unsigned char *body, size_t length) {
     case 'D': return disarm(w), say_epoch('D', w, epoch, ""), true;
     case 'C': return w->forced |= mine, true;
     case 'R':
-      if (mine && cell_of(w)->phase == UNCONFIRMED) stop_jobs(w), w->stage = NONE;
+      if (mine && cell_of(w)->phase == UNCONFIRMED) stop_scripts(w), w->stage = NONE;
       return true;
     default: return false;
   }

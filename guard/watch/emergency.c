@@ -2,12 +2,15 @@
 #include "emergency.h"
 
 #include <endian.h>
+#include <errno.h>
 #include <grp.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 
 #include "../common/census.h"
@@ -47,8 +50,26 @@ static void add_deadline(struct order *order, const struct watch *w, const struc
   last[1] = NULL;
 }
 
+/* Tells `koi-guard remove` that it may kill, and how long the cut lasts yet. */
+static void add_cut_time(const struct watch *w, struct failure *failure) {
+  static char variable[48];
+  uint64_t elapsed = since(w->t0, now());
+  unsigned long long millis = w->end > elapsed ? (w->end - elapsed) / MILLI : 0;
+  snprintf(variable, sizeof variable, "KOI_CUT_MS=%llu", millis);
+  step(putenv(variable), "set its environment", failure);
+}
+
+/* No tree's kill reaches it, so it dies with its guard: it must not remove what a later epoch adds. */
+static void stay_outside_trees(pid_t guard, struct failure *failure) {
+  static char mark[] = "KOI_TREE=-";
+  step(putenv(mark), "set its environment", failure);
+  step(prctl(PR_SET_PDEATHSIG, SIGKILL), "follow its guard", failure);
+  step(getppid() == guard ? 0 : (errno = ESRCH, -1), "follow its guard", failure);
+}
+
 /* Runs the file that is at the path now, also if it was replaced since the promotion (SAFETY R5). */
-static _Noreturn void become_command(const struct watch *w, const struct seat *seat, struct job *j) {
+static _Noreturn void become_command(const struct watch *w, const struct seat *seat, struct job *j,
+    pid_t guard) {
   static struct order order;
   enum kind kind = j->kind;
   unsigned char *body = j->command[kind];
@@ -56,7 +77,9 @@ static _Noreturn void become_command(const struct watch *w, const struct seat *s
   uint32_t user = number(body + 8), group = number(body + 12);
   step(parse((char *) body + COMMAND, j->size[kind] - COMMAND, &order) ? 0 : -1, "read its command", failure);
   write_text("/proc/self/oom_score_adj", "0");
-  sit(seat, failure);
+  if (seat->tree == NO_TREE) stay_outside_trees(guard, failure);
+  else sit(seat, failure);
+  if (w->stage >= KILL_ALL) add_cut_time(w, failure);
   if (group != UINT32_MAX) step(setgroups(0, NULL) | setgid(group), "change its group", failure);
   if (user != UINT32_MAX) step(setuid(user), "change its user", failure);
   if (kind == DEMOTE) add_deadline(&order, w, j);
@@ -64,7 +87,7 @@ static _Noreturn void become_command(const struct watch *w, const struct seat *s
 }
 
 /* A guard's children start with normal priority. These go just behind the guard and ahead of the daemon,
-   which may be why the lease lapsed: a step that is not done in time is killed, and leaves the address. */
+   which may be why the lease lapsed: a step that is not done in time leaves the address. */
 static void raise_address_step(const struct job *j, pid_t pid) {
   static struct order order;
   if (sched_getscheduler(0) != (SCHED_RR | SCHED_RESET_ON_FORK)) return;
@@ -74,8 +97,10 @@ static void raise_address_step(const struct job *j, pid_t pid) {
 
 pid_t start_job(const struct watch *w, struct job *j, enum tree tree) {
   struct seat seat = seat_of(w, tree);
+  if (tree == NO_TREE) seat.cell = board->cells; /* cell 0 is no group's */
+  pid_t guard = getpid();
   pid_t pid = fork_into(&seat); /* not at once into the job, whose memory the child shares */
-  if (pid == 0) become_command(w, &seat, j);
+  if (pid == 0) become_command(w, &seat, j, guard);
   if (pid > 0) raise_address_step(j, pid);
   return pid;
 }

@@ -50,18 +50,34 @@ static void follow(struct watch *w, struct job *j, enum kind kind) {
   j->until = w->elapsed + number(j->command[kind] + 4) * MILLI;
   j->failure = (struct failure){NULL, 0};
   if (kind == DEMOTE) j->skipped = false;
-  pid_t pid = start_job(w, j, w->stage < KILL_ALL ? BASE : EMERGENCY);
+  /* A removal that is killed and begun again needs its whole time again. Before the cut only addresses
+     (rank 0) last: the cut replaces the orderly removal of a unit or mount by one that kills. */
+  bool lasting = kind == LEFTOVER && (w->stage >= KILL_ALL || j->rank == 0);
+  pid_t pid = start_job(w, j, lasting ? NO_TREE : w->stage < KILL_ALL ? BASE : EMERGENCY);
   j->pid = pid > 0 ? pid : 0;
+  j->lasting = lasting && pid > 0;
   if (pid < 0) follow(w, j, next(j, w->stage, false, NOT_STARTED));
 }
 
+static void forget_process(struct job *j) { j->pid = 0, j->lasting = j->carried = false; }
+
 void job_ended(struct watch *w, struct job *j, int code) {
-  j->pid = 0;
+  bool unawaited = j->lasting && j->verdict != 0;
+  bool again = j->carried && code != 0; /* what was in use when it began may be free in this stage */
+  forget_process(j);
   w->rests = 0;
-  follow(w, j, next(j, w->stage, false, code));
+  if (unawaited || again) j->cleared = code == 0;
+  else follow(w, j, next(j, w->stage, false, code));
 }
 
-void stop_jobs(struct watch *w) { EACH_JOB(j, w) kill_job(j), j->pid = 0; }
+void stop_jobs(struct watch *w) { EACH_JOB(j, w) kill_job(j), forget_process(j); }
+
+void stop_scripts(struct watch *w) {
+  EACH_JOB(j, w) {
+    if (j->lasting) j->carried = true;
+    else kill_job(j), forget_process(j);
+  }
+}
 
 bool is_busy(const struct watch *w) {
   if (w->stage == NONE) return false; /* the other guard runs the scripts */
@@ -77,22 +93,27 @@ static enum kind run(struct watch *w, uint64_t end, bool hasty) {
   EACH_JOB(j, w) {
     bad |= j->verdict == BAD;
     done &= j->verdict != 0;
-    if (j->verdict == 0 && j->rank < rank) rank = j->rank;
+    if (j->verdict == 0 && !j->carried && j->rank < rank) rank = j->rank;
   }
   if (done || (bad && hasty)) return bad ? BAD : GOOD;
   EACH_JOB(j, w) {
-    if (j->verdict != 0 || j->rank != rank) continue;
+    if (j->verdict != 0 || (j->rank != rank && !j->carried)) continue;
     bool over = w->elapsed >= end;
+    if (over && j->lasting && w->elapsed < j->until) {
+      j->verdict = BAD;
+      continue;
+    }
     if (over || w->elapsed >= j->until) kill_job(j);
     if (over && j->pid != 0 && j->kind == DEMOTE) j->skipped = j->failure.step != NULL; /* not reaped yet */
-    if (over) j->pid = 0, j->verdict = BAD; /* not awaited: it may hang in the kernel */
+    if (over) forget_process(j), j->verdict = BAD; /* not awaited: it may hang in the kernel */
     else if (j->pid == 0) follow(w, j, next(j, w->stage, true, 0));
   }
   return 0;
 }
 
 void enter(struct watch *w, enum stage stage) {
-  stop_jobs(w);
+  if (stage == NONE) stop_jobs(w);
+  else stop_scripts(w);
   w->stage = stage;
   EACH_JOB(j, w) j->verdict = next(j, stage, true, 0) == GOOD ? GOOD : 0;
 }

@@ -18,6 +18,8 @@ struct job {
   bool demoted;            /* in this cut: its demote ended with 0, or it has none */
   bool skipped;            /* the same: it has a demote, which did not start or could not be executed */
   bool cleared;            /* the same: its leftover is gone, or it is none */
+  bool lasting;            /* a removal that runs in no tree, and that the end of its stage does not kill */
+  bool carried;            /* such a removal, begun in an earlier stage */
   uint64_t until;
   struct failure failure; /* why the last command did not start; written by the child */
 };
@@ -51,6 +53,10 @@ enum { KILLED = -1, NOT_STARTED = -2 }; /* in place of an exit code */
 void job_ended(struct watch *w, struct job *j, int code);
 
 void stop_jobs(struct watch *w);
+
+/* The same, but lasting removals go on. */
+void stop_scripts(struct watch *w);
+
 bool is_busy(const struct watch *w);
 void enter(struct watch *w, enum stage stage);
 

@@ -9,8 +9,8 @@ import subprocess
 import unittest
 
 import native
-from case import EPOCH, FAR, GuardCase
-from board import epoch_body, frame
+from case import EPOCH, FAR, SOON, GuardCase
+from board import UNCONFIRMED, epoch_body, frame
 
 ADDRESSES = "ip -o address show | grep -ow -e '10[.]9[.]9[.][0-9]*' -e 'fd00::9'"
 
@@ -39,6 +39,15 @@ class RemoveTest(unittest.TestCase):
             "remove 10.9.9.9", "remove fd00::9", ADDRESSES)
         self.assertEqual(["10.9.9.9: 0", "fd00::9: 0", "10.9.9.8"], said)
 
+    def test_the_address_lock_delays_a_removal_for_at_most_ten_naps(self):
+        if shutil.which("strace") is None:
+            self.skipTest("no strace")
+        said = self.inside(
+            "ip address add 10.9.9.9/32 dev lo",
+            f"flock /proc/self/ns/net strace -e flock {self.binary} remove 10.9.9.9 2>&1 | grep -c ^flock",
+            ADDRESSES)
+        self.assertIn(said, [[str(tries)] for tries in range(1, 12)])
+
     def test_what_is_not_there_is_gone(self):
         self.assertEqual(["10.9.9.9: 0", "fd00::9: 0", "/nowhere: 0", "/usr: 0"], self.inside(
             "remove 10.9.9.9", "remove fd00::9", "remove /nowhere", "remove /usr"))
@@ -53,7 +62,8 @@ class RemoveTest(unittest.TestCase):
         said = self.inside(
             "mount -t tmpfs one /mnt", "mount -t tmpfs two /mnt",
             "cd /mnt", "remove /mnt", "cd /", "remove /mnt", "grep -c ' /mnt ' /proc/self/mountinfo")
-        self.assertEqual(["cannot remove /mnt: Device or resource busy", "/mnt: 1", "/mnt: 0", "0"], said)
+        self.assertEqual(["/mnt: 1", "/mnt: 0", "0"], said[1:])
+        self.assertRegex(said[0], r"^cannot remove /mnt: Device or resource busy; in use by sh \(pid \d+\)$")
 
     def test_a_unit_is_stopped_by_systemctl_and_one_that_is_unknown_does_not_run(self):
         said = self.inside(
@@ -92,6 +102,21 @@ class CutTest(GuardCase):
         self.send("guard0", frame("C", 1, epoch_body(EPOCH)))
         self.confirmed()
         self.assertEqual(["mount", "demote", "mount", "stop", "mount"], self.names())
+
+    def test_a_removal_that_outlasts_the_cut_is_not_killed_and_later_ones_begin(self):
+        self.begin()
+        slow = self.order("L", "address", "until [ -e free ]; do sleep 0.01; done; touch gone", service=8)
+        unit = self.order("L", "unit", 'test -n "$KOI_CUT_MS" && touch killed', service=9, rank=1)
+        self.arm(*self.service(), slow, unit, cut=SOON)
+        self.eventually(lambda: self.cell.get("phase") == UNCONFIRMED, "the cut is over")
+        (self.folder / "free").touch()
+        self.eventually((self.folder / "gone").exists, "the removal ends", seconds=20)
+        self.assertEqual(1, self.names().count("address"))
+        self.assertTrue((self.folder / "killed").exists())
+
+
+class CutWithoutCgroupsTest(CutTest):
+    cgroup = "off"
 
 
 if __name__ == "__main__":

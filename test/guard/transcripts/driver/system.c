@@ -127,7 +127,8 @@ pid_t __wrap_start_job(const struct watch *w, struct job *j, enum tree tree) {
   char name[32];
   script->runs++;
   snprintf(name, sizeof name, "%c/%s", 'a' + service, kinds[j->kind]);
-  print("guard %d starts %s in %s", running(), name, tree == BASE ? "base" : "emergency");
+  print("guard %d starts %s in %s", running(), name,
+      tree == NO_TREE ? "no tree" : tree == BASE ? "base" : "emergency");
   struct task *task = add_task(name, tree, w->epoch);
   task->parent = world.running->pid;
   task->ends_at = world.millis + outcome.millis;
@@ -145,7 +146,7 @@ bool inhabited_in_round(const struct seat *seat, bool cut, bool closed) {
   bool found = false;
   (void) closed;
   for (struct task *task = world.tasks; task < world.tasks + world.task_count; task++) {
-    bool inside = seat->tree == ALL ? task->tree != EMERGENCY
+    bool inside = seat->tree == ALL ? task->tree < EMERGENCY
         : task->tree == seat->tree && (seat->tree != PROMOTED || task->epoch == seat->n);
     found |= inside && task->lives;
     if (inside && cut) kill_task(task);

@@ -9,6 +9,7 @@ import dev.koi.sim.guard.Machine;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A machine as its guards have it, for one boot. */
 final class SimGround implements Machine {
@@ -43,7 +44,7 @@ final class SimGround implements Machine {
   }
 
   @Override
-  public Runnable run(Guards.Program program, Scripts.Place place, IntConsumer ended) {
+  public Runnable run(Guards.Program program, Scripts.@Nullable Place place, IntConsumer ended) {
     return node.scripts().run(program, place, ended);
   }
 

@@ -461,7 +461,7 @@ final class SimScripts {
   }
 
   /** A guard's own program. */
-  Runnable run(Guards.Program program, Scripts.Place place, IntConsumer ended) {
+  Runnable run(Guards.Program program, Scripts.@Nullable Place place, IntConsumer ended) {
     SimProcess.Parent guard = (_, report) -> ended.accept(guardCode(report.ending()));
     if (program.use() == Guards.Use.LEFTOVER) {
       return remove(report -> guard.ended(0, report));

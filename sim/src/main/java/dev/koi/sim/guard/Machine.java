@@ -7,6 +7,7 @@ import dev.koi.node.port.Scripts;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What guards need of the machine that they run on. */
 public interface Machine {
@@ -30,10 +31,11 @@ public interface Machine {
   /**
    * Runs a program.
    *
+   * @param place null: in no tree, so that only its own kill ends it
    * @param ended gets the exit code, {@link #KILLED} or {@link #NOT_STARTED}, unless the machine dies
    * @return kills it
    */
-  Runnable run(Guards.Program program, Scripts.Place place, IntConsumer ended);
+  Runnable run(Guards.Program program, Scripts.@Nullable Place place, IntConsumer ended);
 
   void send(Guards.Datagram datagram);
 

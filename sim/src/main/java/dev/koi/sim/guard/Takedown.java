@@ -6,7 +6,6 @@ import dev.koi.node.port.Guards.Use;
 import dev.koi.node.port.Scripts.Tree;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +85,7 @@ final class Takedown {
 
   void recover() {
     if (vigil.phase() == GuardPhase.UNCONFIRMED) {
-      jobs.forEach(Job::kill);
+      jobs.forEach(Job::killUnlessLasting);
       restart();
     }
   }
@@ -231,7 +230,7 @@ final class Takedown {
   }
 
   private void enter(Stage next) {
-    jobs.forEach(Job::kill);
+    jobs.forEach(next == Stage.NONE ? Job::kill : Job::killUnlessLasting);
     stage = next;
     for (Job job : jobs) {
       job.isStopped &= next != Stage.DEMOTE_ALL;
@@ -258,13 +257,15 @@ final class Takedown {
     if (open.isEmpty() || (bad && hasty)) {
       return !bad;
     }
-    int rank = open.stream().min(Comparator.comparingInt(job -> job.rank)).orElseThrow().rank;
+    int rank = open.stream().filter(job -> !job.isCarried()).mapToInt(job -> job.rank).min().orElse(-1);
     boolean over = elapsed.compareTo(until) >= 0;
     for (Job job : open) {
-      if (job.rank != rank) {
+      if (job.rank != rank && !job.isCarried()) {
         continue;
       }
-      if (over) {
+      if (over && job.isLasting() && elapsed.compareTo(job.until) < 0) {
+        job.verdict = Boolean.FALSE;
+      } else if (over) {
         job.kill(); // not awaited: it may hang in the kernel
         job.verdict = Boolean.FALSE;
       } else if (job.running == null) {
@@ -284,12 +285,12 @@ final class Takedown {
         if (program == null) {
           throw new IllegalStateException("nothing to run for " + use);
         }
-        Child child = new Child(use);
+        Child child = new Child(use, use == Use.LEFTOVER && (stage.isOfCut || job.rank == 0));
         job.running = child;
         job.isSkipped &= use != Use.DEMOTE;
         job.until = elapsed.plus(program.timeout());
         Tree tree = stage.isOfCut ? Tree.EMERGENCY : Tree.BASE;
-        child.kill = vigil.run(program, tree, code -> ended(job, child, code));
+        child.kill = vigil.run(program, child.isLasting ? null : tree, code -> ended(job, child, code));
       }
     }
   }
@@ -298,7 +299,12 @@ final class Takedown {
     if (job.running == child) {
       job.running = null;
       vigil.lookAgain();
-      follow(job, next(job, child.use, code), lastStep);
+      // What was in use when a removal of an earlier stage began may be free now: it runs again.
+      if ((child.isLasting && job.verdict != null) || (child.isCarried && code != 0)) {
+        job.isCleared = code == 0;
+      } else {
+        follow(job, next(job, child.use, code), lastStep);
+      }
     }
   }
 
@@ -380,10 +386,18 @@ final class Takedown {
   private static final class Child {
 
     private final Use use;
+
+    /** A removal that runs in no tree, and that the end of its stage does not kill. */
+    private final boolean isLasting;
+
+    /** Such a removal, begun in an earlier stage. */
+    private boolean isCarried;
+
     private Runnable kill = () -> {};
 
-    private Child(Use use) {
+    private Child(Use use, boolean isLasting) {
       this.use = use;
+      this.isLasting = isLasting;
     }
   }
 
@@ -412,6 +426,22 @@ final class Takedown {
 
     private boolean hasFailed() {
       return verdict != null && !verdict;
+    }
+
+    private boolean isLasting() {
+      return running != null && running.isLasting;
+    }
+
+    private boolean isCarried() {
+      return running != null && running.isCarried;
+    }
+
+    private void killUnlessLasting() {
+      if (running != null && running.isLasting) {
+        running.isCarried = true;
+      } else {
+        kill();
+      }
     }
 
     private void kill() {

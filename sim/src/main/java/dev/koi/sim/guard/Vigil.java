@@ -268,9 +268,9 @@ final class Vigil {
     return guard.machine.isPromoting(cell.group);
   }
 
-  Runnable run(Guards.Program program, Tree tree, IntConsumer ended) {
+  Runnable run(Guards.Program program, @Nullable Tree tree, IntConsumer ended) {
     Epoch epoch = what == null ? Epoch.NONE : what.epoch();
-    Scripts.Place place = new Scripts.Place(cell.group, tree, epoch);
+    Scripts.Place place = tree == null ? null : new Scripts.Place(cell.group, tree, epoch);
     return guard.machine.run(program, place, code -> guard.reap(() -> ended.accept(code)));
   }
 

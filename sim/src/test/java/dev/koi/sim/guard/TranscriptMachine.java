@@ -93,7 +93,7 @@ final class TranscriptMachine implements Machine {
   public boolean empty(GroupName group, Predicate<Place> trees) {
     boolean found = false;
     for (Task task : tasks) {
-      if (task.lives && trees.test(task.place)) {
+      if (task.lives && task.place != null && trees.test(task.place)) {
         found = true;
         kill(task);
       }
@@ -111,7 +111,8 @@ final class TranscriptMachine implements Machine {
     String name = program.command().getFirst();
     List<String> next = outcomes.get(name);
     String outcome = next.size() > 1 ? next.removeFirst() : next.getFirst();
-    print("starts " + name + " in " + place.tree().name().toLowerCase(Locale.ROOT));
+    String tree = place == null ? "no tree" : place.tree().name().toLowerCase(Locale.ROOT);
+    print("starts " + name + " in " + tree);
     addProcess(name, place, outcome.equals("unkillable"));
     Task task = tasks.getLast();
     task.ended = ended;

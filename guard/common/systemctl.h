@@ -1,0 +1,47 @@
+/*
+ * Asks systemd about units, and starts and stops them, through systemctl.
+ */
+#ifndef KOI_COMMON_SYSTEMCTL_H
+#define KOI_COMMON_SYSTEMCTL_H
+
+#include "base.h"
+
+enum { MAX_RELATED = 64, UNIT_NAME_SIZE = 256, NO_SYSTEMCTL = 127 };
+
+enum relation {
+  SELF,
+  TRIGGER,   /* a socket, timer or path unit that would start it again */
+  TRIGGERED, /* what such a unit has started, which does not stop with it */
+  PART,      /* it has PartOf= */
+};
+
+struct unit {
+  char name[UNIT_NAME_SIZE];
+  enum relation relation;
+  char load[32], active[32], sub[32], result[32], type[32], file_state[32], freezer[32], cgroup[1024];
+  pid_t control; /* of the ExecStop= or other command that systemd waits for; 0: none */
+  uint64_t restarts;
+  uint64_t started; /* when it last began to start, in nanoseconds of CLOCK_MONOTONIC */
+};
+
+/* A unit, which is the first, and all that must be stopped with it. */
+struct units { size_t count; struct unit items[MAX_RELATED]; };
+
+/* Is called every few milliseconds while a function here waits for systemctl. */
+extern void (*while_waiting)(void);
+
+bool is_down(const struct unit *unit);
+
+/* These return the exit code of systemctl, or NO_SYSTEMCTL. */
+int show_unit(struct unit *unit);
+int show_related(const char *name, struct units *units);
+int start_unit(const char *name);
+
+/* Returns the systemctl that waits until all of them have stopped. */
+pid_t begin_stop(const struct units *units);
+
+/* Whether it has ended. The code is then 0 also for an unknown unit, which does not run either. */
+bool has_stopped(pid_t systemctl, int *code);
+int await_stop(pid_t systemctl);
+
+#endif

@@ -1,0 +1,181 @@
+#define _GNU_SOURCE
+#include "unit.h"
+
+#include <dirent.h>
+#include <linux/limits.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "../common/systemctl.h"
+#include "../common/trees.h"
+
+enum { MAX_DEPTH = 32, POLL_MILLIS = 2 };
+
+/* These only relay to a container elsewhere. Killed, they would leave it running behind a stopped unit. */
+static const char *const CONTAINER_CLIENTS[] = {"docker", "docker-compose", "podman", "nerdctl", "ctr"};
+
+static struct units units;
+static const char *hierarchy;                          /* where systemd's cgroups are mounted */
+static char own_cgroup[1024], named_cgroup[PATH_MAX];  /* below that; the second is found without systemd */
+static uint64_t kill_service_at, kill_all_at;          /* CLOCK_MONOTONIC */
+static uint64_t first_tick;                            /* when this removal began, as /proc counts */
+
+static const char *find_hierarchy(void) {
+  if (access("/sys/fs/cgroup/unified/cgroup.procs", F_OK) == 0) return "/sys/fs/cgroup/unified";
+  return access("/sys/fs/cgroup/cgroup.procs", F_OK) == 0 ? "/sys/fs/cgroup" : "/sys/fs/cgroup/systemd";
+}
+
+static void read_cgroup_of(const char *file, char *cgroup, size_t size) {
+  char text[4096] = "\n";
+  read_text(file, text + 1, sizeof text - 1);
+  const char *key = strcmp(hierarchy, "/sys/fs/cgroup/systemd") == 0 ? ":name=systemd:" : "\n0::";
+  const char *line = strstr(text, key), *path = line == NULL ? "" : line + strlen(key);
+  snprintf(cgroup, size, "%.*s", (int) strcspn(path, "\n"), path);
+}
+
+static bool ends_with(const char *text, const char *end) {
+  return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
+}
+
+static bool join(char path[static PATH_MAX], const char *folder, const char *name) {
+  return snprintf(path, PATH_MAX, "%s/%s", folder, name) < PATH_MAX;
+}
+
+/* Only through slices: below a service or scope, units of the same name are a user's or a container's. */
+static void search_slice(const char *slice, const char *name, int depth) {
+  char path[PATH_MAX];
+  DIR *folder = depth < MAX_DEPTH && join(path, hierarchy, slice) ? opendir(path) : NULL;
+  if (folder == NULL) return;
+  for (const struct dirent *entry; named_cgroup[0] == 0 && (entry = readdir(folder)) != NULL;) {
+    if (entry->d_type != DT_DIR || !join(path, slice, entry->d_name)) continue;
+    if (strcmp(entry->d_name, name) == 0) strcpy(named_cgroup, path);
+    else if (ends_with(entry->d_name, ".slice")) search_slice(path, name, depth + 1);
+  }
+  closedir(folder);
+}
+
+static void find_cgroup_by_name(const char *name) {
+  char root[1024];
+  read_cgroup_of("/proc/1/cgroup", root, sizeof root);
+  if (!ends_with(root, "/init.scope")) return; /* process 1 is not systemd */
+  root[strlen(root) - strlen("/init.scope")] = 0;
+  search_slice(root, name, 0);
+}
+
+enum victims { NOBODY, OLD_PROCESSES, EVERYBODY };
+
+struct scan {
+  enum victims victims;
+  pid_t spared_session;
+  bool populated, has_client;
+};
+
+static void visit_process(pid_t pid, struct scan *scan) {
+  struct process p;
+  scan->populated = true;
+  int handle = pid > 0 ? handle_of(pid) : -1;
+  if (handle < 0) return;
+  if (read_process(pid, &p) == 1) {
+    for (size_t i = 0; i < sizeof CONTAINER_CLIENTS / sizeof *CONTAINER_CLIENTS; i++) {
+      scan->has_client |= strcmp(p.name, CONTAINER_CLIENTS[i]) == 0;
+    }
+    bool old = p.begun < first_tick && p.session != scan->spared_session;
+    if (scan->victims == EVERYBODY || (scan->victims == OLD_PROCESSES && old)) kill_through(handle);
+  }
+  close(handle);
+}
+
+static void visit_cgroup(const char *cgroup, struct scan *scan, int depth) {
+  char path[PATH_MAX], line[32];
+  if (scan->victims == EVERYBODY && join(path, cgroup, "cgroup.kill")) write_text(path, "1");
+  FILE *procs = join(path, cgroup, "cgroup.procs") ? fopen(path, "re") : NULL;
+  if (procs == NULL) return;
+  while (fgets(line, sizeof line, procs) != NULL) visit_process((pid_t) strtol(line, NULL, 10), scan);
+  fclose(procs);
+  DIR *folder = depth < MAX_DEPTH ? opendir(cgroup) : NULL;
+  if (folder == NULL) return;
+  for (const struct dirent *entry; (entry = readdir(folder)) != NULL;) {
+    bool dots = strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0;
+    if (entry->d_type != DT_DIR || dots) continue;
+    if (join(path, cgroup, entry->d_name)) visit_cgroup(path, scan, depth + 1);
+  }
+  closedir(folder);
+}
+
+static bool contains_koi(const char *cgroup) {
+  size_t length = strlen(cgroup);
+  return length <= 1 || (strncmp(own_cgroup, cgroup, length) == 0 && strchr("/", own_cgroup[length]) != NULL);
+}
+
+/* Returns whether the unit has a process. Until it has stopped, what its end depends on is not killed. */
+static bool kill_unit(const struct unit *unit, enum victims victims, bool stopped) {
+  char path[PATH_MAX];
+  const char *cgroup = unit->cgroup[0] == 0 && unit->relation == SELF ? named_cgroup : unit->cgroup;
+  if (contains_koi(cgroup) || !join(path, hierarchy, cgroup)) return false;
+  struct scan scan = {NOBODY, -1, false, false};
+  visit_cgroup(path, &scan, 0);
+  if (!scan.populated || (scan.has_client && !stopped)) return scan.populated;
+  scan.victims = victims;
+  /* Only its own stop command undoes what a oneshot service, a mount or a socket unit has set up. */
+  bool undone_by_command = strcmp(unit->type, "oneshot") == 0 || !ends_with(unit->name, ".service");
+  if (undone_by_command && !stopped) scan.victims = OLD_PROCESSES, scan.spared_session = unit->control;
+  visit_cgroup(path, &scan, 0);
+  return true;
+}
+
+static bool kill_units(enum victims victims, bool stopped) {
+  bool populated = false;
+  for (size_t i = 0; i < units.count; i++) populated |= kill_unit(&units.items[i], victims, stopped);
+  return populated;
+}
+
+static void kill_when_due(void) {
+  uint64_t t = read_clock(CLOCK_MONOTONIC);
+  if (t >= kill_service_at) kill_units(t >= kill_all_at ? EVERYBODY : OLD_PROCESSES, false);
+}
+
+static uint64_t least(uint64_t a, uint64_t b) { return a < b ? a : b; }
+
+/* The service is killed as soon as systemd has begun the stop. Earlier, systemd would take that for a crash:
+   it would skip ExecStop= and obey Restart=. ExecStop= and ExecStopPost= get half of the time. */
+static int stop_and_kill(void) {
+  pid_t systemctl = begin_stop(&units);
+  int code = 0;
+  while (read_clock(CLOCK_MONOTONIC) < kill_service_at) {
+    if (has_stopped(systemctl, &code)) return code;
+    bool begun = true;
+    for (size_t i = 0; begun && i < units.count; i++) {
+      struct unit seen = units.items[i];
+      begun = show_unit(&seen) == 0 && (is_down(&seen) || strcmp(seen.active, "deactivating") == 0);
+    }
+    if (begun) kill_service_at = 0;
+    else poll(NULL, 0, POLL_MILLIS);
+  }
+  return await_stop(systemctl);
+}
+
+int remove_unit(const char *name, bool cut, uint64_t time) {
+  uint64_t begun = read_clock(CLOCK_MONOTONIC);
+  hierarchy = find_hierarchy();
+  read_cgroup_of("/proc/self/cgroup", own_cgroup, sizeof own_cgroup);
+  find_cgroup_by_name(name);
+  if (cut) {
+    first_tick = read_clock(CLOCK_BOOTTIME) / (SECOND / (uint64_t) sysconf(_SC_CLK_TCK));
+    kill_service_at = begun + least(time / 4, 2 * SECOND);
+    kill_all_at = begun + least(time / 2, 4 * SECOND);
+    while_waiting = kill_when_due;
+  }
+  int shown = show_related(name, &units);
+  int code = cut ? stop_and_kill() : await_stop(begin_stop(&units));
+  if (code != 0 && cut) kill_units(EVERYBODY, false);
+  if (code != 0) return code;
+  /* With KillMode=process or none, a stopped unit can still have processes. */
+  if (named_cgroup[0] == 0) find_cgroup_by_name(name);
+  while (kill_units(EVERYBODY, true)) poll(NULL, 0, POLL_MILLIS);
+  return shown;
+}

@@ -1,0 +1,184 @@
+"""Type systemd and unit leftovers, as koi-guard handles them, against a real systemd."""
+
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+from container import Container, cgroup_mount
+from debian import ROOT, eventually, minimal_root, require, run
+
+sys.path.append(str(ROOT / "test/guard"))
+import native  # noqa: E402 (found by the line above)
+
+# Only SIGKILL ends it, and systemd never sends that.
+STUBBORN = "ExecStart=/bin/sh -c 'trap \"\" TERM; exec sleep 7001'\nTimeoutStopSec=infinity\n"
+CUT = "KOI_CUT_MS=8000 timeout 30 ./koi-guard remove"
+
+
+class UnitsTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        require("debootstrap", "unshare", "nsenter", "ip")
+        if cgroup_mount() is None or native.compiler() is None:
+            raise unittest.SkipTest("needs cgroup v2 and a C compiler")
+        folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="koi-units-")))
+        namespace = f"koi-units-{os.getpid()}"
+        run("ip", "netns", "add", namespace)
+        cls.addClassCleanup(run, "ip", "netns", "delete", namespace)
+        cls.node = Container("a", minimal_root(), folder / "a", namespace)
+        cls.addClassCleanup(cls.node.cut_power)
+        shutil.copy(native.compiled(sanitized=False), cls.node.home / "koi-guard")
+        cls.node.boot()
+
+    def setUp(self):
+        self.name = self.id().rpartition(".test_")[2][:60]
+        self.unit = f"{self.name}.service"
+
+    def install(self, files, start=None):
+        """The unit files by their suffix, with NAME for this test's name."""
+        for suffix, text in files.items():
+            path = Path(f"/proc/{self.node.init}/root/etc/systemd/system/{self.name}{suffix}")
+            path.write_text(text.replace("NAME", self.name))
+        self.addCleanup(self.node.attempt, f"systemctl stop --no-block '{self.name}*'")
+        self.addCleanup(self.kill_sleepers)
+        self.node.run(f"systemctl daemon-reload; systemctl start {start or self.unit}")
+
+    def sleepers(self):
+        """The processes `sleep 7001`, seen from outside."""
+        found = []
+        for procs in self.node.cgroup.glob("system.slice/**/cgroup.procs"):
+            try:
+                pids = procs.read_text().split()
+                found += [int(p) for p in pids if Path(f"/proc/{p}/cmdline").read_bytes().endswith(b"7001\0")]
+            except OSError:  # it has just ended
+                continue
+        return found
+
+    def kill_sleepers(self):
+        for pid in self.sleepers():
+            os.kill(pid, signal.SIGKILL)
+
+    def service(self, verb, unit=None):
+        return self.node.attempt(f"./koi-guard service {verb} 60000 - - systemd {unit or self.unit}")
+
+    def state(self, unit=None):
+        return self.node.attempt(f"systemctl is-active {unit or self.unit}").stdout.strip()
+
+    def assert_cut(self, unit=None):
+        eventually(self.sleepers, "it runs")
+        self.node.run(f"{CUT} {unit or self.unit}")
+        self.assertEqual([], self.sleepers())
+        self.assertIn(self.state(), ("inactive", "failed"))
+
+    def test_a_cut_kills_a_unit_that_does_not_end_and_it_is_not_restarted(self):
+        self.install({".service": f"[Service]\n{STUBBORN}Restart=always\nRestartSec=0\n"})
+        self.assert_cut()
+        self.assertEqual("0\n", self.node.run(f"systemctl show --value -p NRestarts {self.unit}"))
+
+    def test_a_cut_runs_exec_stop_and_kills_it_when_it_hangs(self):
+        stop = "ExecStop=/bin/sh -c 'touch /run/NAME; exec sleep 7001'\nExecStopPost=/bin/sleep 7001\n"
+        self.install({".service": f"[Service]\n{STUBBORN}{stop}"})
+        self.assert_cut()
+        self.node.run(f"test -e /run/{self.name}")
+
+    def test_a_cut_lets_a_oneshot_unit_undo_its_work(self):
+        text = "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/touch /run/NAME\n"
+        self.install({".service": f"[Service]\n{text}ExecStop=/bin/sh -c 'sleep 1; rm /run/NAME'\n"})
+        self.node.run(f"KOI_CUT_MS=400 ./koi-guard remove {self.unit} && test ! -e /run/{self.name}")
+
+    def test_a_cut_does_not_kill_the_client_of_a_container(self):
+        self.node.run("cp /bin/sh /run/docker")
+        relay = 'trap "sleep 1; touch /run/NAME; exit" TERM; touch /run/NAME.up; while :; do sleep 0.1; done'
+        self.install({".service": f"[Service]\nExecStart=/run/docker -c '{relay}'\nKillMode=mixed\n"})
+        self.node.run(f"until test -e /run/{self.name}.up; do sleep 0.1; done")
+        self.node.run(f"KOI_CUT_MS=400 ./koi-guard remove {self.unit} && test -e /run/{self.name}")
+
+    def test_a_cut_kills_the_parts_of_a_unit(self):
+        whole = (
+            "[Unit]\nWants=NAME.service\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n"
+        )
+        part = f"[Unit]\nPartOf=NAME-all.service\n[Service]\n{STUBBORN}"
+        self.install({"-all.service": whole, ".service": part}, start=f"{self.name}-all {self.unit}")
+        self.assert_cut(f"{self.name}-all.service")
+
+    def test_a_cut_kills_while_systemd_does_not_answer_and_confirms_only_later(self):
+        self.install({".service": f"[Service]\n{STUBBORN}Restart=always\n"})
+        eventually(self.sleepers, "it runs")
+        os.kill(self.node.init, signal.SIGSTOP)
+        line = f"KOI_CUT_MS=400 timeout 60 ./koi-guard remove {self.unit}"
+        with subprocess.Popen(self.node.command(line)) as removal:
+            try:
+                eventually(lambda: not self.sleepers(), "it is killed", 20)
+                self.assertIsNone(removal.poll())
+            finally:
+                os.kill(self.node.init, signal.SIGCONT)
+        self.assertEqual((0, []), (removal.returncode, self.sleepers()))
+        self.assertIn(self.state(), ("inactive", "failed"))
+
+    def test_a_move_ends_what_kill_mode_leaves(self):
+        start = "ExecStart=/bin/sh -c 'sleep 7001 & exec sleep 7002'\nKillMode=process\n"
+        self.install({".service": f"[Service]\n{start}"})
+        eventually(self.sleepers, "it runs")
+        self.assertEqual(0, self.service("stop").returncode)
+        self.node.run(f"./koi-guard remove {self.unit}")
+        self.assertEqual([], self.sleepers())
+
+    def test_a_move_does_not_hurry_a_unit(self):
+        stop = "ExecStop=/bin/sh -c 'sleep 1; kill -0 $MAINPID && touch /run/NAME'\n"
+        self.install({".service": f"[Service]\nExecStart=/bin/sleep 7001\n{stop}"})
+        self.node.run(f"./koi-guard remove {self.unit} && test -e /run/{self.name}")
+
+    def test_triggers_stop_and_start_with_the_unit(self):
+        install = "[Install]\nWantedBy=multi-user.target\n"
+        files = {
+            ".service": "[Service]\nExecStart=/bin/sleep 7001\n",
+            ".socket": f"[Socket]\nListenStream=/run/NAME.socket\n{install}",
+            ".timer": f"[Timer]\nOnActiveSec=1h\n{install}",
+            ".path": f"[Path]\nPathExists=/run/NAME.absent\n{install}",
+        }
+        triggers = " ".join(self.name + suffix for suffix in files if suffix != ".service")
+        self.install(files, start=triggers)
+        self.node.run(f"systemctl enable {triggers}")
+        self.assertEqual(91, self.service("probe").returncode)
+        self.assertEqual(0, self.service("stop").returncode)
+        self.assertEqual(
+            (["inactive"] * 3, 92), (self.state(triggers).split(), self.service("probe").returncode)
+        )
+        self.assertEqual(0, self.service("start").returncode)
+        self.assertEqual(["active"] * 4, self.state(f"{triggers} {self.unit}").split())
+        self.assert_cut(f"{self.name}.timer")
+        self.assertEqual(["inactive"] * 3, self.state(triggers).split())
+
+    def test_a_unit_that_awaits_its_restart_fails_the_check(self):
+        self.install({".service": "[Service]\nExecStart=/bin/false\nRestart=on-failure\nRestartSec=1h\n"})
+        eventually(lambda: "auto-restart" in self.node.run(f"systemctl show {self.unit}"), "it has ended")
+        checked = self.service("monitor")
+        self.assertEqual(1, checked.returncode)
+        self.assertIn("about to restart it", checked.stdout)
+        self.assertEqual(91, self.service("probe").returncode)
+
+    def test_a_unit_that_is_restarted_at_once_fails_the_check_the_third_time(self):
+        self.install({".service": "[Service]\nExecStart=/bin/sleep 7001\nRestart=always\nRestartSec=0\n"})
+        codes = []
+        for _ in range(3):
+            before = eventually(self.sleepers, "it runs")
+            self.kill_sleepers()
+            eventually(lambda before=before: self.sleepers() not in ([], before), "it runs again")
+            codes.append(self.service("monitor").returncode)
+        self.assertEqual([91, 91, 1], codes)
+
+    def test_a_unit_that_hangs_on_its_way_up_or_down_is_a_problem(self):
+        text = f"[Service]\nType=notify\nTimeoutStartSec=infinity\n{STUBBORN}"
+        self.install({".service": text}, start=f"--no-block {self.unit}")
+        eventually(self.sleepers, "it runs")
+        self.assertIn(f"KOI_PROBLEM The unit {self.unit} is starting", self.service("monitor").stdout)
+        self.node.run(f"systemctl stop --no-block {self.unit}")
+        eventually(lambda: self.state() == "deactivating", "it stops")
+        checked = self.service("monitor")
+        self.assertEqual(91, checked.returncode)
+        self.assertIn(f"KOI_PROBLEM The unit {self.unit} is stopping", checked.stdout)
