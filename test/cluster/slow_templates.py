@@ -7,6 +7,7 @@ import sys
 import unittest
 from pathlib import Path
 
+from case import LONG_LEASE, PATIENCE
 from machines import ROOT, demo
 from network import run
 from template_case import ADDRESSES, VIP, TemplateCase
@@ -17,11 +18,16 @@ import cgroups  # noqa: E402 (found by the line above)
 # A file name that would create the file "injected" if a shell ever read it as code.
 HOSTILE = 'it\'s "$(touch injected)" `touch injected`; touch injected #{x} %s \\ *'
 
+# No node may be passed over or chosen again because the machine is slow: a node that has failed stays
+# behind the others for longer than a failover can take.
+TIMES = LONG_LEASE + "time {\n  auto_recover_time 1s\n  failure_promotion_timeout 10m\n}\n"
+
 
 class WebServerTests:
     """A server on every node behind a virtual IP. Each answers with its node's name."""
 
     template = config = None
+    rest = TIMES
 
     @classmethod
     def build(cls):
@@ -150,6 +156,7 @@ class FilesystemTest(TemplateCase):
     """One ext4 file system on a loop device stands for a shared disk."""
 
     programs = ("losetup", "mkfs.ext4", "nsenter")
+    rest = TIMES
 
     @classmethod
     def build(cls):
@@ -207,6 +214,29 @@ class FilesystemTest(TemplateCase):
             self.await_other_master(old)
             self.assertFalse(self.is_mounted(witness.pid))
 
+    def test_a_bind_mount_and_its_writer_do_not_outlive_a_move(self):
+        old = self.settle()
+        (self.seen_by(old) / "uploads").mkdir()
+        bound = self.site.folder / "bound"
+        bound.mkdir()
+        enter = ["nsenter", "-m", "-t", str(self.site[old].process.pid)]
+        run(*enter, "mount", "--bind", self.directory / "uploads", bound)
+        write = f"exec 3>{bound}/file; echo; exec cat"  # in a namespace of its own, as with PrivateTmp=
+        command = [*enter, "unshare", "-m", "sh", "-c", write]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as writer:
+            writer.stdout.readline()
+            target = self.site.others(old)[0].name
+            self.site[old].koi("promote", target)
+            self.assertEqual([self.await_other_master(old)], self.mounted_on())
+            self.assertEqual(-signal.SIGKILL, writer.poll())
+
+    def test_a_disk_that_is_mounted_on_a_standby_is_unmounted(self):
+        master = self.settle()
+        standby = self.site.others(master)[0]
+        run("nsenter", "-m", "-t", standby.process.pid, "mount", self.device, "/mnt")
+        self.eventually(lambda: self.mounted_on() == [master], "only the master has it")
+        self.assertEqual(master, self.settle())
+
     def test_a_file_system_that_turns_read_only_fails_over(self):
         old = self.settle()
         run("nsenter", "-m", "-t", self.site[old].process.pid, "mount", "-o", "remount,ro", self.directory)
@@ -219,6 +249,7 @@ class CronTest(TemplateCase):
     """Each machine's cron sees empty crontabs of its own."""
 
     programs = ("cron", "nsenter", "runuser")
+    rest = TIMES
     own_cron = (
         "mount -t tmpfs -o mode=755 none /etc/cron.d && mount -t tmpfs none /var/spool/cron"
         " && mount --bind /dev/null /etc/crontab && exec cron"
@@ -231,6 +262,11 @@ class CronTest(TemplateCase):
             raise unittest.SkipTest("koi exec needs cgroup v2")
         cgroup = cgroups.Cgroup(root)
         cls.addClassCleanup(cgroup.remove)
+        events = cgroup.folder / "cgroup.events"  # a killed process leaves its cgroup a moment later
+        cls.addClassCleanup(
+            demo.await_that, lambda: "populated 0" in events.read_text(), PATIENCE, "all ended"
+        )
+        cls.addClassCleanup((cgroup.folder / "cgroup.kill").write_text, "1")
         cls.addClassCleanup(demo.kill_marked, cls.site.folder)
         cls.site.environment["KOI_TEST_CGROUP"] = cgroup.name
         super().build()

@@ -47,6 +47,7 @@ stop_server() {
   for signal in TERM KILL; do
     server_remains || break
     kill "-$signal" -- "-$server_pid" "$server_pid" 2>/dev/null
+    kill -CONT -- "-$server_pid" "$server_pid" 2>/dev/null # a stopped process handles no SIGTERM
     end=$((SECONDS + 5))
     while server_remains && ((SECONDS < end)); do
       sleep 0.02
@@ -62,6 +63,11 @@ http_status() (
   printf 'HEAD %s HTTP/1.0\r\nUser-Agent: koi-status\r\n\r\n' "$3" >&3
   read -r -t 3 protocol code _ <&3 && [[ $protocol == HTTP/* ]] && echo "$code"
 )
+
+# What a server passes requests to may run on the master only, so only there is its absence a problem.
+on_master() {
+  [[ -n ${KOI_MASTER:-} && $KOI_MASTER == "${KOI_NODE:-}" ]]
+}
 
 # Ends a status script unless the server runs: 92 if it was stopped, else a failure.
 require_server() {

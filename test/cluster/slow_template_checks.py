@@ -1,0 +1,139 @@
+"""What `status` of the templates filesystem, nginx, haproxy and cron finds, without a daemon.
+
+Each test has network, mount and pid namespaces of its own.
+"""
+
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+TEMPLATES = Path(__file__).resolve().parents[2] / "cli/src/main/resources/dev/koi/cli/templates"
+PRELUDE = """
+ip link set lo up
+act() { KOI_ACTION=$1 ./service >out 2>&1; echo "$1 $?"; grep -v KOI_ADVICE out; }
+"""
+# EXT4_IOC_SHUTDOWN, which leaves the file system as a failed journal does.
+SHUT_DOWN = "import fcntl, os; fcntl.ioctl(os.open('data', os.O_RDONLY), 0x8004587D, bytes(4))"
+
+
+class TemplateChecksTest(unittest.TestCase):
+    def prepare(self, template, *programs):
+        if os.geteuid() != 0 or not all(map(shutil.which, ("ip", "unshare", *programs))):
+            self.skipTest(f"needs root, and {programs}")
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="koi-checks-")))
+        for name in (f"{template}/service", "common.sh", "server.sh"):
+            shutil.copy(TEMPLATES / name, self.folder)
+        (self.folder / "service").chmod(0o755)
+        self.variables = {"STATE_FOLDER": self.folder / "state", "KOI_NODE": "a", "KOI_MASTER": "a"}
+
+    def inside(self, *lines):
+        command = [
+            "unshare",
+            "-nmpf",
+            "--mount-proc",
+            "--kill-child",
+            "sh",
+            "-c",
+            "\n".join((PRELUDE, *lines)),
+        ]
+        done = subprocess.run(
+            command,
+            cwd=self.folder,
+            env=os.environ | self.variables,
+            capture_output=True,
+            text=True,
+            timeout=120,
+        )
+        return done.stdout.splitlines()
+
+    def prepare_disk(self):
+        self.prepare("filesystem", "mkfs.ext4", "losetup")
+        image = self.folder / "image"
+        subprocess.run(["mkfs.ext4", "-q", image, "8M"], check=True, stdout=subprocess.DEVNULL)
+        device = subprocess.check_output(["losetup", "-f", "--show", image], text=True).strip()
+        self.addCleanup(subprocess.run, ["losetup", "--detach", device], check=True)
+        self.data = self.folder / "data"
+        self.variables |= {"FS_DEVICE": device, "FS_DIRECTORY": self.data, "FS_TYPE": "auto"}
+        self.variables |= {"FS_OPTIONS": "defaults", "KOI_CLASS": "fence"}
+
+    def test_a_file_system_that_was_shut_down_has_failed(self):
+        self.prepare_disk()
+        said = self.inside("act promote; act status", f'python3 -c "{SHUT_DOWN}"', "act status; act demote")
+        failure = f"{self.data} cannot be written (Input/output error); see dmesg."
+        self.assertEqual(["promote 0", "status 90", "status 1", failure, "demote 0"], said)
+
+    def test_a_full_file_system_is_a_problem(self):
+        self.prepare_disk()
+        said = self.inside(
+            "act promote; cat /dev/zero >data/big; act status; rm data/big; sync -f data; act status"
+        )
+        problem = f"KOI_PROBLEM The file system on {self.data} is full"
+        self.assertEqual(["promote 0", "status 90", problem, "status 90"], said)
+
+    def test_under_an_older_daemon_demote_removes_a_bind_mount_too(self):
+        self.prepare_disk()
+        said = self.inside(
+            "act promote; mkdir data/sub bound; mount --bind data/sub bound; umount data",
+            "act check | head -n 1; act status; KOI_IS_PROMOTED=1 act status; act demote; act status",
+            'grep -c "$FS_DEVICE " /proc/mounts',
+        )
+        self.assertEqual(
+            ["promote 0", "check 1", "status 90", "status 91", "demote 0", "status 91", "0"], said
+        )
+
+    def test_a_server_error_of_nginx_is_a_problem_on_the_master(self):
+        self.prepare("nginx", "nginx")
+        temporary = " ".join(
+            f"{kind}_temp_path {self.folder}/temp;"
+            for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+        )
+        server = "listen 80; location / { proxy_pass http://127.0.0.1:81; } location /well { return 200; }"
+        (self.folder / "conf").write_text(
+            f"pid {self.folder}/pid; error_log {self.folder}/log; events {{}}\n"
+            f"http {{ access_log off; {temporary} server {{ {server} }} }}\n"
+        )
+        self.variables |= {"NGINX_PROGRAM": "nginx", "NGINX_CONFIG": self.folder / "conf"}
+        self.variables |= {"NGINX_HOST": "127.0.0.1", "NGINX_PORT": "80"}
+        said = self.inside("act start; act status; KOI_MASTER=b act status; NGINX_PATH=/well act status")
+        problem = "KOI_PROBLEM nginx answers / on port 80 with a server error"
+        self.assertEqual(["start 0", "status 0", problem, "status 0", "status 0"], said)
+
+    def test_a_backend_of_haproxy_without_a_server_is_a_problem_on_the_master(self):
+        self.prepare("haproxy", "haproxy")
+        (self.folder / "conf").write_text(
+            "defaults\n mode http\n timeout client 5s\n timeout server 5s\n timeout connect 5s\n"
+            "frontend web\n bind :80\n default_backend app\n"
+            "backend app\n server one 127.0.0.1:81 disabled\nbackend well\n server two 127.0.0.1:82\n"
+        )
+        self.variables |= {"PROXY_PROGRAM": "haproxy", "PROXY_CONFIG": self.folder / "conf"}
+        self.variables |= {"PROXY_MONITOR_PORT": "8409"}
+        said = self.inside(
+            "act start; act status; KOI_MASTER=b act status; act stop",
+            "cp service new; sed -i '/stats uri/d' service; act start; cp new service; act status",
+        )
+        problem = "KOI_PROBLEM HAProxy does not serve: backend app is DOWN"
+        self.assertEqual(["start 0", "status 0", problem, "status 0", "stop 0", "start 0", "status 0"], said)
+
+    def test_a_job_that_cannot_start_is_a_problem(self):
+        self.prepare("cron", "flock")
+        self.variables |= {
+            "JOB_CRONTABS": self.folder,
+            "KOI_GROUP": "g",
+            "KOI_SERVICE": "s",
+            "JOB_USER": "root",
+        }
+        self.variables |= {
+            "JOB_SCHEDULE": "@daily",
+            "JOB_KOI": "false",
+            "JOB_KOI_CONF": "c",
+            "JOB_COMMAND": ":",
+        }
+        said = self.inside(
+            "mount -t tmpfs run /run; printf cron >/proc/$$/comm; echo $$ >/run/crond.pid",
+            "act promote; bash state/job; act status | head -n 2; act promote; act status",
+        )
+        problem = "KOI_PROBLEM The last run of the job did not start, because `koi exec` failed"
+        self.assertEqual(["promote 0", "status 90", problem, "promote 0", "status 90"], said)
