@@ -12,6 +12,7 @@ import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.FenceAgent;
+import dev.koi.wire.config.Loader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,28 @@ class MissingFenceAgentTest {
     assertThat(far.nodes).noneMatch(node -> node.scripts().isMaster());
     assertThat(status(far).problems())
         .anyMatch(p -> p.text().contains("no fence agent for " + master.name()));
+  }
+
+  @Test
+  void theSuccessOfAStorageAgentFreesNothing() throws MalformedResponse {
+    String conf =
+        """
+        cluster { password long-enough-secret transport 192.0.2.1 }
+        fence { command "/usr/sbin/fence_scsi --plug" }
+        """;
+    Agent agent = new Agent();
+    agent.fence = requireNonNull(requireNonNull(Loader.parse("c", conf).configuration()).fence());
+    Distance far = new Distance(0, agent);
+    SimNode master = far.master();
+    assertThat(status(far).problems())
+        .anyMatch(p -> p.text().matches("Cannot fence .*needs unfencing.*"));
+
+    master.crash();
+    far.pass(Duration.ofSeconds(5));
+    assertThat(far.nodes).noneMatch(node -> node.scripts().isMaster());
+    assertThat(status(far).problems())
+        .anyMatch(
+            p -> !p.text().startsWith("Cannot fence") && p.text().contains("needs unfencing"));
   }
 
   private static StatusView status(Distance far) throws MalformedResponse {

@@ -51,6 +51,7 @@ final class ConfigCheck implements Callable<Integer> {
     List<Path> files = ConfigKeys.files(options);
     Configuration configuration = load(files);
     List<Problem> ofServices = List.of();
+    List<String> gaps = List.of();
     if (configuration != null) {
       keyFile(files, configuration.cluster().keyfile());
       EtcdConfig etcd = configuration.cluster().etcd();
@@ -62,6 +63,7 @@ final class ConfigCheck implements Callable<Integer> {
         FolderChecks folders = new FolderChecks(files, configuration, host);
         folders.run().stream().filter(this::isNew).forEach(problems::add);
         ofServices = folders.serviceProblems();
+        gaps = folders.leaseGaps();
       }
     }
     boolean starts = errors() == 0;
@@ -77,7 +79,7 @@ final class ConfigCheck implements Callable<Integer> {
     int code = errors() + slips == 0 ? ExitCode.DONE : ExitCode.FAILED;
     List<String> bounds = new ArrayList<>();
     if (configuration != null && starts) {
-      bounds.addAll(Bounds.describe(configuration));
+      bounds.addAll(Bounds.describe(configuration, gaps));
       bounds.addAll(limitations(configuration));
     }
     if (options.format == Options.Format.JSON) {

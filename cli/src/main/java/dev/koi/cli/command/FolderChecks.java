@@ -81,6 +81,11 @@ final class FolderChecks {
     return serviceConfs.problems();
   }
 
+  /** What a cut cannot end in time, after {@link #run}. */
+  List<String> leaseGaps() {
+    return serviceConfs.gaps();
+  }
+
   /** Only where the state folder can be read, and no recovery is about to replace the store. */
   private void storeFolder() {
     Path state = Path.of(configuration.node().stateDir());

@@ -8,6 +8,7 @@ import dev.koi.wire.config.ShortLeases;
 import dev.koi.wire.config.Suspicion;
 import dev.koi.wire.info.Mistake;
 import dev.koi.wire.services.FolderScan;
+import dev.koi.wire.services.LeaseGaps;
 import dev.koi.wire.services.ServiceChecks;
 import dev.koi.wire.services.ServiceConf;
 import dev.koi.wire.services.ServiceConflicts;
@@ -28,6 +29,7 @@ final class ServiceConfChecks {
   private final Configuration configuration;
   private final ServiceChecks checks;
   private final List<Problem> problems = new ArrayList<>();
+  private final List<String> gaps = new ArrayList<>();
 
   /** The services of the groups that were checked before, by their folders. */
   private final Map<String, ServiceConf> earlier = new TreeMap<>();
@@ -40,6 +42,8 @@ final class ServiceConfChecks {
   }
 
   void check(GroupName group, FolderScan scan) {
+    LeaseGaps ofGroup = new LeaseGaps(configuration, group);
+    gaps.addAll(ofGroup.ofGroup());
     for (FolderScan.Service service : scan.services()) {
       ServiceConf conf = service.conf();
       Path file = service.path().resolve(ServiceConf.FILE_NAME);
@@ -52,6 +56,10 @@ final class ServiceConfChecks {
         add(Severity.ERROR, checks.all(conf, service.path()));
         add(Severity.ERROR, ServiceConflicts.sharedResources(conf, earlier));
         add(Severity.ERROR, ServiceConflicts.withConfiguration(conf, group, configuration));
+        if (conf.errors().isEmpty()) {
+          boolean promotable = checks.installed(conf, service.path()).promotable();
+          gaps.addAll(ofGroup.ofService(service.name().text(), conf.options(), promotable));
+        }
       }
       String misfit = ShortLeases.misfit(configuration, group, conf.options().type());
       if (misfit != null) {
@@ -59,6 +67,11 @@ final class ServiceConfChecks {
       }
     }
     scan.services().forEach(service -> earlier.put(service.path().toString(), service.conf()));
+  }
+
+  /** See {@link LeaseGaps}. */
+  List<String> gaps() {
+    return List.copyOf(gaps);
   }
 
   List<Problem> problems() {

@@ -2,10 +2,14 @@ package dev.koi.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.message.Action;
+import dev.koi.wire.services.ServiceChecks;
+import dev.koi.wire.services.ServiceConf;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,8 +22,11 @@ class ConfigCheckServicesTest {
       echo '<?xml version="1.0"?><!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd"><resource-agent><parameters>
       <parameter name="device" required="1"><content type="string" default=""/></parameter>
       <parameter name="mode" required="1"><content type="string" default="rw"/></parameter>
-      </parameters></resource-agent>'
+      </parameters><actions><action name="stop" timeout="2m"/><action name="start" timeout="soon"/>
+      <action name="monitor" timeout="90"/><action name="monitor" timeout="20s"/></actions></resource-agent>'
       """;
+
+  private static final String QUORUM = "cluster { quorum 2 }\n";
 
   @TempDir Path folder;
 
@@ -83,6 +90,43 @@ class ConfigCheckServicesTest {
         .contains("e/service.conf:2:1: error: address: it is a node's own address")
         .contains("f/service.conf:2:1: error: address: it is a leftover of group web")
         .contains("g/service.conf:1:1: error: role: role standby needs a stop script");
+  }
+
+  @Test
+  void theTimeoutsOfAnAgentAreRead() throws IOException {
+    write("ocf/resource.d/test/Disk", AGENT);
+    ServiceConf conf = ServiceConf.parse("c", disk());
+    assertThat(new ServiceChecks(null).installed(conf, folder).timeouts())
+        .containsEntry(Action.STOP, Duration.ofMinutes(2))
+        .containsEntry(Action.STATUS, Duration.ofSeconds(90));
+  }
+
+  @Test
+  void whatACutCannotEndWithdrawsThePromise() throws IOException {
+    write("ocf/resource.d/test/Disk", AGENT);
+    write("flat/a/service.conf", disk() + "leftover 10.0.0.9\n");
+    write("flat/b/service.conf", "type run\ncommand \"sleep 1\"\n");
+    assertThat(check(QUORUM).out()).contains("never two masters");
+    assertThat(check(QUORUM + "node { guard off }\n").out()).doesNotContain("never two masters");
+
+    write("flat/a/service.conf", disk());
+    write("flat/c/service.conf", "leftover /srv/data\n");
+    assertThat(check(QUORUM + "group default { leftovers srv.mount }\n").out())
+        .doesNotContain("never two masters")
+        .contains("one lease at a time", "with group default: stopping srv.mount")
+        .contains("two masters are possible with service a of default: only the agent test:Disk")
+        .contains("service c of default: unmounting /srv/data", "class watchdog or fence");
+    assertThat(check(QUORUM + "node { last_resort reboot }\n").out()).contains("never two masters");
+
+    write("flat/b/service.conf", "type run\ncommand \"env docker run app\"\n");
+    assertThat(check(QUORUM + "node { last_resort reboot }\n").out())
+        .doesNotContain("never two masters")
+        .contains("does not end the container");
+  }
+
+  private String disk() {
+    return "type ocf\nenvironment { OCF_ROOT \"%s/ocf\" }\nagent test:Disk\nparams { device x }\n"
+        .formatted(folder);
   }
 
   @Test

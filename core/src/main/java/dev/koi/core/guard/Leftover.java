@@ -37,13 +37,13 @@ public record Leftover(Kind kind, String name) {
 
   /**
    * Lower ones are removed first: who reaches an address reaches the service, and a unit may still use what
-   * is mounted.
+   * is mounted. A block device comes after its mount point, to find what is left then.
    */
   public int rank() {
     return switch (kind) {
       case ADDRESS -> 0;
       case UNIT -> 1;
-      case MOUNT -> 2;
+      case MOUNT -> name.startsWith("/dev/") ? 3 : 2;
     };
   }
 

@@ -157,6 +157,11 @@ public record RunnerState(
     return services.values().stream().flatMap(s -> s.spec().leftovers().stream()).distinct().toList();
   }
 
+  /** Those of them that no other group may have. */
+  public List<Leftover> resources() {
+    return services.values().stream().flatMap(s -> s.spec().resources().stream()).distinct().toList();
+  }
+
   /** The longest time that one of its services may take to demote and stop. */
   public Duration longestTakeDown(RunnerSettings group) {
     Duration longest = group.timeout(Action.DEMOTE).plus(group.timeout(Action.STOP));

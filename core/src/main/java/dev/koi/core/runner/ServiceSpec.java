@@ -4,6 +4,7 @@ import dev.koi.core.guard.Leftover;
 import dev.koi.core.message.Action;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.runner.ServiceSetup.Fitness;
+import dev.koi.core.service.ImpliedLeftovers;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
@@ -93,7 +94,12 @@ public record ServiceSpec(
    * @param target see {@link TypeAdapter}
    */
   public ServiceSpec adapted(boolean promotableAgent, String target) {
-    TypeAdapter types = TypeAdapter.of(options, scripts, promotableAgent, target);
+    return adapted(promotableAgent, target, Map.of());
+  }
+
+  /** The same for an agent that advises time-outs. */
+  public ServiceSpec adapted(boolean promotableAgent, String target, Map<Action, Duration> advised) {
+    TypeAdapter types = TypeAdapter.of(options, scripts, promotableAgent, target, advised);
     return types == null
         ? this
         : with(types.scripts(options.type(), folder), new ServiceSetup(types, Fitness.FIT, null));
@@ -113,8 +119,14 @@ public record ServiceSpec(
     return setup.adapter() != null || options.user() != null;
   }
 
-  /** What its promote leaves on the machine: what its service.conf names, and its address or unit. */
+  /** What its promote leaves on the machine. */
   public List<Leftover> leftovers() {
+    List<Leftover> implied = setup.isRunnable() ? ImpliedLeftovers.of(options) : List.of();
+    return Stream.concat(resources().stream(), implied.stream()).distinct().toList();
+  }
+
+  /** The leftovers that no other group may have: what its service.conf names, and its address or unit. */
+  public List<Leftover> resources() {
     List<Leftover> all = new ArrayList<>(setup.isRunnable() ? options.leftovers() : List.of());
     TypeAdapter types = setup.adapter();
     if (types != null && options.type() instanceof ServiceType.Vip vip) {

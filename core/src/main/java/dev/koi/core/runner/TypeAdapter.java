@@ -21,9 +21,14 @@ import org.jspecify.annotations.Nullable;
  * @param promotable it has a promote and a demote of its own
  * @param target the path of an OCF agent, or the lock file of a program; else empty
  * @param files the scripts in its folder
+ * @param advised the time-outs that its OCF agent advises, by the agent's action
  */
 public record TypeAdapter(
-    ServiceRole role, boolean promotable, String target, Map<Action, Script> files) {
+    ServiceRole role,
+    boolean promotable,
+    String target,
+    Map<Action, Script> files,
+    Map<Action, Duration> advised) {
 
   /** koi-guard, when the launcher or a guard runs the command. */
   static final String GUARD = "/proc/self/exe";
@@ -35,6 +40,7 @@ public record TypeAdapter(
     EnumMap<Action, Script> sorted = new EnumMap<>(Action.class);
     sorted.putAll(files);
     files = Collections.unmodifiableMap(sorted);
+    advised = Collections.unmodifiableMap(new TreeMap<>(advised));
   }
 
   /**
@@ -43,7 +49,11 @@ public record TypeAdapter(
    * @param promotableAgent whether its OCF agent offers promote and demote
    */
   static @Nullable TypeAdapter of(
-      ServiceOptions options, Map<Action, Script> files, boolean promotableAgent, String target) {
+      ServiceOptions options,
+      Map<Action, Script> files,
+      boolean promotableAgent,
+      String target,
+      Map<Action, Duration> advised) {
     boolean scripts = options.type() instanceof ServiceType.Scripts;
     ServiceRole role =
         Objects.requireNonNullElse(
@@ -53,7 +63,7 @@ public record TypeAdapter(
     }
     boolean promotable =
         scripts ? files.containsKey(Action.PROMOTE) : promotableAgent && role == ServiceRole.ANY;
-    return new TypeAdapter(role, promotable, target, files);
+    return new TypeAdapter(role, promotable, target, files, advised);
   }
 
   /** The actions that the runner sees, each with the file that stands for it. */
@@ -115,12 +125,17 @@ public record TypeAdapter(
 
   /**
    * A promote that starts or stops the service, and a demote that stops it, have the time of that
-   * step.
+   * step. What an agent advises for the step extends the group's time-out.
    */
   Duration timeout(ServiceOptions options, Action action, RunnerSettings group) {
-    Duration usual = group.timeout(action);
-    if (action == Action.PROMOTE && role == ServiceRole.MASTER) {
-      return options.timeout("start", group.timeout(Action.START));
+    boolean starts = action == Action.PROMOTE && role == ServiceRole.MASTER;
+    Duration usual = group.timeout(starts ? Action.START : action);
+    for (Action step : steps(options.type(), action)) {
+      Duration wanted = advised.getOrDefault(step, usual);
+      usual = wanted.compareTo(usual) > 0 ? wanted : usual;
+    }
+    if (starts) {
+      return options.timeout("start", usual);
     }
     boolean stops = action == (role == ServiceRole.STANDBY ? Action.PROMOTE : Action.DEMOTE);
     return stops && role != ServiceRole.ANY ? options.timeout("stop", usual) : usual;

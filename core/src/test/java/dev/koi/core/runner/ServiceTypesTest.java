@@ -166,6 +166,77 @@ class ServiceTypesTest {
   }
 
   @Test
+  void whatAnAgentAdvisesExtendsTheTimeoutsUnlessServiceConfSetsThem() {
+    var advised = Map.of(Action.STOP, Duration.ofHours(2), Action.STATUS, Duration.ofMillis(1));
+    var type = new ServiceType.Ocf("p", "a", Map.of());
+    var own =
+        new ServiceOptions(
+            type,
+            null,
+            Map.of(),
+            null,
+            Map.of("stop", Duration.ofSeconds(7)),
+            null,
+            1,
+            1,
+            null,
+            List.of());
+    find(
+        Stage.spec("s", null, Map.of(), false)
+            .with(options(type, null))
+            .adapted(false, "", advised));
+    List<Duty> duties = stage.runner.duties(stage.state, new Epoch(7));
+    assertThat(duties.subList(0, 2)).extracting(Duty::timeout).containsOnly(Duration.ofHours(2));
+    assertThat(duties.getLast().timeout()).isGreaterThan(Duration.ofSeconds(1));
+    find(Stage.spec("s", null, Map.of(), false).with(own).adapted(false, "", advised));
+    assertThat(stage.runner.duties(stage.state, new Epoch(7)).getFirst().timeout()).hasSeconds(7);
+  }
+
+  @Test
+  void theAddressOrMountOfAKnownAgentIsALeftoverAndNoClaim() {
+    assertThat(leftovers("IPaddr2", null, Map.of("ip", "10.0.0.9"))).containsExactly("10.0.0.9");
+    assertThat(leftovers("IPaddr2", ServiceRole.ANY, Map.of("ip", "10.0.0.9"))).isEmpty();
+    assertThat(leftovers("IPaddr2", null, Map.of("ip", "ssh.service"))).isEmpty();
+    assertThat(leftovers("IPaddr2", null, Map.of("ip", "10.0.0.9", "lvs_support", "true")))
+        .isEmpty();
+    assertThat(leftovers("Filesystem", null, Map.of("directory", "/srv/d/", "device", "-U ab")))
+        .containsExactly("/srv/d", "/dev/disk/by-uuid/ab");
+    assertThat(
+            leftovers(
+                "Filesystem",
+                null,
+                Map.of("directory", "/d", "device", "/dev/a", "options", "subvol=x")))
+        .containsExactly("/d");
+  }
+
+  @Test
+  void theDiskOfTheFileSystemTemplateIsRemovedAfterItsMountPoint() {
+    var variables = Map.of("FS_DEVICE", "/dev/sdb", "FS_DIRECTORY", "/d");
+    var options =
+        new ServiceOptions(
+            SCRIPTS,
+            null,
+            variables,
+            null,
+            Map.of(),
+            null,
+            1,
+            1,
+            null,
+            List.of(Leftover.named("/d")));
+    assertThat(spec(options).leftovers())
+        .extracting(each -> each.rank() + each.name())
+        .containsExactly("2/d", "3/dev/sdb");
+  }
+
+  private static List<String> leftovers(
+      String agent, @Nullable ServiceRole role, Map<String, String> params) {
+    ServiceSpec spec = spec(options(new ServiceType.Ocf("heartbeat", agent, params), role));
+    assertThat(spec.resources()).isEmpty();
+    return spec.leftovers().stream().map(Leftover::name).toList();
+  }
+
+  @Test
   void aVirtualIpGetsItsProbeTime() {
     find(spec(options(new ServiceType.Vip("192.0.2.1", null, null, Duration.ofMillis(6)), null)));
     end(91);

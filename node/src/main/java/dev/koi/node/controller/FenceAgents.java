@@ -124,10 +124,15 @@ public final class FenceAgents {
     scripts.launch(FenceLaunch.of(launch.id(), fence, launch.name(), environment));
   }
 
-  private static String describe(Failure failure) {
+  private String describe(Failure failure) {
     return switch (failure) {
-      case Failure.NoAgent f ->
-          "this leader has no fence agent for " + f.node() + " in its koi.conf";
+      case Failure.NoAgent f -> {
+        Configuration.Fence fence = self.configuration().fence();
+        String refusal = fence == null ? null : fence.refusal(f.node());
+        yield refusal != null
+            ? refusal
+            : "this leader has no fence agent for " + f.node() + " in its koi.conf";
+      }
       case Failure.TooManyAgents f -> f.hanging() + " fence agents hang";
       case Failure.Unkillable _ -> "it survived SIGKILL; it may be blocked on disk I/O";
       case Failure.AgentFailed f -> f.ending();

@@ -45,7 +45,9 @@ final class ServiceConfigurer {
     List<String> errors = new ArrayList<>();
     installed.errors().forEach(error -> errors.add(error.toString()));
     ServiceSpec configured = scripts.with(found.conf().options());
-    ServiceSpec adapted = configured.adapted(installed.promotable(), target(configured, installed));
+    ServiceSpec adapted =
+        configured.adapted(
+            installed.promotable(), target(configured, installed), installed.timeouts());
     if (guard == null && adapted.needsGuard()) {
       errors.add(found.path() + " needs the program koi-guard, which is not installed");
     }

@@ -163,7 +163,7 @@ final class SelfReport {
   }
 
   private static List<String> resources(RunnerState services) {
-    return services.leftovers().stream().map(Leftover::key).distinct().sorted().toList();
+    return services.resources().stream().map(Leftover::key).distinct().sorted().toList();
   }
 
   private List<ServiceProblem> setupProblems() {

@@ -67,7 +67,7 @@ final class ServiceClaims {
     List<ServiceProblem> problems = new ArrayList<>(found.problems());
     for (ServiceSpec service : found.services()) {
       int before = problems.size();
-      for (Leftover leftover : service.leftovers()) {
+      for (Leftover leftover : service.resources()) {
         String use = otherUse(found.group(), leftover.key());
         if (use != null) {
           String text =

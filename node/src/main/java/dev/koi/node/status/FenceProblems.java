@@ -4,16 +4,22 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.message.NodeHealth.Finding;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.config.Configuration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Reports the runners that this elector could not fence. koi.conf alone cannot tell: it lists only
  * electors.
  */
 final class FenceProblems {
+
+  private static final String NO_AGENT = "koi.conf on this elector has no agent for that";
 
   private FenceProblems() {}
 
@@ -23,24 +29,31 @@ final class FenceProblems {
     if (!cluster.self().isElector() || !usesFencing(cluster)) {
       return List.of();
     }
-    List<String> names =
-        cluster.heard().fresh(now, cluster.self().patience()).stream()
-            .filter(peer -> peer.card().runner() && !peer.id().equals(cluster.self().id()))
-            .filter(peer -> mayNeedFencing(cluster, peer))
-            .map(peer -> peer.card().name())
-            .filter(name -> fence == null || !fence.covers(name))
-            .map(name -> name.text())
-            .toList();
-    return names.isEmpty()
-        ? List.of()
-        : List.of(
-            new Finding(
-                "Cannot fence "
-                    + String.join(", ", names)
-                    + ": koi.conf on this elector has no agent for that",
-                "Add fence { node NAME { ... } } to koi.conf on every elector, then run `koi"
-                    + " reconfigure`",
-                true));
+    Map<String, List<String>> byCause = new TreeMap<>();
+    for (Peer peer : cluster.heard().fresh(now, cluster.self().patience())) {
+      NodeName name = peer.card().name();
+      boolean other = peer.card().runner() && !peer.id().equals(cluster.self().id());
+      if (other && mayNeedFencing(cluster, peer) && (fence == null || !fence.covers(name))) {
+        String refusal = fence == null ? null : fence.refusal(name);
+        byCause
+            .computeIfAbsent(refusal == null ? NO_AGENT : refusal, _ -> new ArrayList<>())
+            .add(name.text());
+      }
+    }
+    return byCause.entrySet().stream()
+        .map(each -> finding(each.getValue(), each.getKey()))
+        .toList();
+  }
+
+  private static Finding finding(List<String> names, String cause) {
+    String edit =
+        cause.equals(NO_AGENT)
+            ? "Add fence { node NAME { ... } } to"
+            : "Name an agent that switches the machine off in";
+    return new Finding(
+        "Cannot fence " + String.join(", ", names) + ": " + cause,
+        edit + " koi.conf on every elector, then run `koi reconfigure`",
+        true);
   }
 
   private static boolean usesFencing(ClusterView cluster) {

@@ -49,7 +49,8 @@ final class Assembly {
     List<String> command = FenceSettings.command(values);
     return command.isEmpty() && agents.isEmpty()
         ? null
-        : new Configuration.Fence(command, values.get(FenceSettings.TIMEOUT), agents);
+        : new Configuration.Fence(
+            command, values.get(FenceSettings.TIMEOUT), agents, FenceAgentTraits.refusals(command, agents));
   }
 
   private Configuration.Node node(GroupsConfig groups) {

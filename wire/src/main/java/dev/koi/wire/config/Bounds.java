@@ -39,6 +39,11 @@ public final class Bounds {
 
   /** One line a bound; what needs a decision begins with {@code warning: }. */
   public static List<String> describe(Configuration configuration) {
+    return describe(configuration, List.of());
+  }
+
+  /** The same for services with effects that a cut cannot end in time: one sentence for each. */
+  public static List<String> describe(Configuration configuration, List<String> gaps) {
     Bounds bounds = new Bounds(configuration.time(), configuration.cluster());
     bounds.lease();
     bounds.failover();
@@ -47,7 +52,9 @@ public final class Bounds {
     bounds.demotion(configuration.service().demoteTimeout());
     bounds.lastMeans(configuration.node().guards());
     bounds.firstPromotion(configuration.groups());
-    bounds.quorum(configuration.cluster());
+    boolean enforced = gaps.isEmpty() && configuration.node().guards().on();
+    bounds.quorum(configuration.cluster(), enforced ? "never two masters" : "one lease at a time");
+    gaps.forEach(gap -> bounds.lines.add(WARNING + "two masters are possible with " + gap));
     bounds.lines.addAll(GroupBounds.describe(configuration.groups(), bounds.election));
     bounds.lines.addAll(ShortLeases.describe(configuration, bounds.election));
     bounds.lines.addAll(EtcdBounds.describe(configuration));
@@ -181,20 +188,19 @@ public final class Bounds {
     }
   }
 
-  private void quorum(Configuration.Cluster cluster) {
+  private void quorum(Configuration.Cluster cluster, String promise) {
     int electors = cluster.electors().size();
     if (electors == 1) {
-      lines.add("one elector decides: never two masters, and none while it is down");
+      lines.add("one elector decides: " + promise + ", and none while it is down");
     } else if (cluster.etcd() != null) {
       lines.add(
-          "etcd decides: never two masters, and a master as long as one of the %d electors reaches it"
-              .formatted(electors));
+          "etcd decides: %s, and a master as long as one of the %d electors reaches it"
+              .formatted(promise, electors));
     } else if (cluster.hasStore()) {
       lines.add(
           String.format(
-              "%d of the %d electors decide: never two masters, and a master as long as these are"
-                  + " connected",
-              electors / 2 + 1, electors));
+              "%d of the %d electors decide: %s, and a master as long as these are connected",
+              electors / 2 + 1, electors, promise));
     } else if (cluster.quorum() == 0) {
       lines.add(
           WARNING
@@ -202,9 +208,8 @@ public final class Bounds {
     } else {
       lines.add(
           String.format(
-              "%d electors must confirm a lease: never two masters while fewer than %d electors"
-                  + " exist",
-              cluster.quorum(), 2 * cluster.quorum()));
+              "%d electors must confirm a lease: %s while fewer than %d electors exist",
+              cluster.quorum(), promise, 2 * cluster.quorum()));
     }
   }
 

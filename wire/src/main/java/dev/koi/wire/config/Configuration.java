@@ -52,12 +52,23 @@ public record Configuration(
    *
    * @param command a program and its arguments, for nodes without an agent; empty: none
    * @param agents the ClusterLabs agent of each node that has one
+   * @param refusals by program: why its success proves nothing
    */
-  public record Fence(List<String> command, Duration timeout, Map<NodeName, FenceAgent> agents) {
+  public record Fence(
+      List<String> command,
+      Duration timeout,
+      Map<NodeName, FenceAgent> agents,
+      Map<String, String> refusals) {
 
     public Fence {
       command = List.copyOf(command);
       agents = Map.copyOf(agents);
+      refusals = Map.copyOf(refusals);
+    }
+
+    /** With programs of which none is refused. */
+    public Fence(List<String> command, Duration timeout, Map<NodeName, FenceAgent> agents) {
+      this(command, timeout, agents, Map.of());
     }
 
     /** With one command for all nodes. */
@@ -67,7 +78,14 @@ public record Configuration(
 
     /** Whether there is a way to fence this node. */
     public boolean covers(NodeName node) {
-      return !command.isEmpty() || agents.containsKey(node);
+      return (!command.isEmpty() || agents.containsKey(node)) && refusal(node) == null;
+    }
+
+    /** Why koi does not run the node's agent; null if it does, or if there is none. */
+    public @Nullable String refusal(NodeName node) {
+      FenceAgent agent = agents.get(node);
+      List<String> words = agent == null ? command : List.of(agent.program());
+      return words.stream().filter(refusals::containsKey).findFirst().map(refusals::get).orElse(null);
     }
   }
 

@@ -6,6 +6,7 @@ import dev.koi.wire.info.Position;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +35,7 @@ final class FenceChecks {
   /** What can be told from the text alone. */
   void checkText() {
     checkCommand();
+    checkRefusals();
     Map<FenceAgent, NodeName> devices = new HashMap<>();
     sections.nodes().forEach((node, section) -> checkNode(node, section.at(), devices));
     FenceSections.Section defaults = sections.defaults();
@@ -84,15 +86,67 @@ final class FenceChecks {
                   .formatted(node, same)
               + " give each its own ip or plug");
     }
-    if (agent.action().equals("reboot")
-        && "cycle".equalsIgnoreCase(agent.parameters().get("method"))) {
+    FenceAgentTraits traits = FenceAgentTraits.of(agent.program());
+    checkTimeout(node, at, agent, traits);
+    String method =
+        agent.parameters().getOrDefault("method", traits.cyclesByDefault() ? "cycle" : "onoff");
+    if (agent.action().equals("reboot") && method.equalsIgnoreCase("cycle")) {
       problems.warning(
           at,
           "fence.node."
               + node
-              + ": with `method cycle` the agent can report success before the machine is"
-              + " off; write `method onoff`");
+              + ": with `method cycle`"
+              + (agent.parameters().containsKey("method") ? "" : ", which is its default,")
+              + " the agent can report success before the machine is off; write `method onoff`");
     }
+  }
+
+  private void checkTimeout(NodeName node, Position at, FenceAgent agent, FenceAgentTraits traits) {
+    long waits =
+        seconds(agent, "power_timeout", traits.powerTimeout())
+            + seconds(agent, "power_wait", 0)
+            + seconds(agent, "delay", 0);
+    Duration timeout = values.get(FenceSettings.TIMEOUT);
+    if (waits >= timeout.toSeconds()) {
+      problems.warning(
+          at,
+          ("fence.node.%s: the agent may wait %ds for the machine to go off, and koi kills it after"
+               + " %s; write fence { timeout %ds }, or a shorter power_timeout")
+              .formatted(node, waits, Durations.text(timeout), Math.min(waits + 30, 600)));
+    }
+  }
+
+  private static long seconds(FenceAgent agent, String parameter, long otherwise) {
+    String text = agent.parameters().getOrDefault(parameter, "");
+    return text.matches("[0-9]{1,6}") ? Long.parseLong(text) : otherwise;
+  }
+
+  /** No errors, because a file that an earlier release accepted must still start. */
+  private void checkRefusals() {
+    List<String> command = FenceSettings.command(values);
+    Map<String, String> refusals = FenceAgentTraits.refusals(command, agents);
+    Written written = values.written(FenceSettings.COMMAND);
+    for (String word : command) {
+      if (written != null && refusals.containsKey(word)) {
+        refuse(written.valueAt(), "fence.command", refusals.get(word));
+      }
+    }
+    sections
+        .nodes()
+        .forEach(
+            (node, section) -> {
+              FenceAgent agent = agents.get(node);
+              if (agent != null && refusals.containsKey(agent.program())) {
+                refuse(section.at(), "fence.node." + node, refusals.get(agent.program()));
+              }
+            });
+  }
+
+  private void refuse(Position at, String key, String why) {
+    problems.warning(
+        at,
+        "%s: %s. koi does not run it, and a failover waits for `koi confirm-dead`; use an agent that switches the machine off"
+            .formatted(key, why));
   }
 
   /**

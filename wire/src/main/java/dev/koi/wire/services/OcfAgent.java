@@ -1,5 +1,6 @@
 package dev.koi.wire.services;
 
+import dev.koi.core.message.Action;
 import dev.koi.wire.config.Closest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,7 +8,9 @@ import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +18,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.xml.stream.XMLInputFactory;
@@ -27,8 +32,26 @@ import org.jspecify.annotations.Nullable;
  * What an installed OCF resource agent says about itself.
  *
  * @param promotable whether it offers promote and demote
+ * @param timeouts the longest that it advises for each action
  */
-record OcfAgent(Map<String, Parameter> parameters, boolean promotable) {
+record OcfAgent(
+    Map<String, Parameter> parameters, boolean promotable, Map<Action, Duration> timeouts) {
+
+  private static final Map<String, Action> TIMED_ACTIONS =
+      Map.of(
+          "start",
+          Action.START,
+          "stop",
+          Action.STOP,
+          "promote",
+          Action.PROMOTE,
+          "demote",
+          Action.DEMOTE,
+          "monitor",
+          Action.STATUS);
+
+  private static final Pattern TIMEOUT =
+      Pattern.compile("([0-9]{1,6}) *(|s|sec|ms|msec|m|min|h|hr)");
 
   /** Pacemaker's commands, and the function of ocf-shellfuncs that only calls them. */
   private static final Pattern PACEMAKER_TOOL =
@@ -82,6 +105,7 @@ record OcfAgent(Map<String, Parameter> parameters, boolean promotable) {
     XMLStreamReader xml = factory.createXMLStreamReader(new StringReader(text.strip()));
     Map<String, Parameter> parameters = new TreeMap<>();
     Set<String> actions = new TreeSet<>();
+    Map<Action, Duration> timeouts = new TreeMap<>();
     String parameter = "";
     while (xml.hasNext()) {
       String element = xml.next() == XMLStreamConstants.START_ELEMENT ? xml.getLocalName() : "";
@@ -92,9 +116,32 @@ record OcfAgent(Map<String, Parameter> parameters, boolean promotable) {
         parameters.replace(parameter, new Parameter(false));
       } else if (element.equals("action")) {
         actions.add(attribute(xml, "name"));
+        Action action = TIMED_ACTIONS.get(attribute(xml, "name"));
+        if (action != null) {
+          timeouts.merge(
+              action,
+              timeout(attribute(xml, "timeout")),
+              BinaryOperator.maxBy(Comparator.naturalOrder()));
+        }
       }
     }
-    return new OcfAgent(parameters, actions.contains("promote") && actions.contains("demote"));
+    return new OcfAgent(
+        parameters, actions.contains("promote") && actions.contains("demote"), timeouts);
+  }
+
+  /** A number without a unit is seconds. What is no duration advises nothing, and is zero. */
+  private static Duration timeout(String text) {
+    Matcher parts = TIMEOUT.matcher(text.strip());
+    if (!parts.matches()) {
+      return Duration.ZERO;
+    }
+    long number = Long.parseLong(parts.group(1));
+    return switch (parts.group(2)) {
+      case "ms", "msec" -> Duration.ofMillis(number);
+      case "m", "min" -> Duration.ofMinutes(number);
+      case "h", "hr" -> Duration.ofHours(number);
+      default -> Duration.ofSeconds(number);
+    };
   }
 
   private static String attribute(XMLStreamReader xml, String name) {

@@ -1,5 +1,6 @@
 package dev.koi.wire.services;
 
+import dev.koi.core.message.Action;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
 import dev.koi.wire.config.Closest;
@@ -11,6 +12,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,8 +38,18 @@ public final class ServiceChecks {
    * @param errors why the service cannot run here
    * @param agent the file of its OCF agent; null for other types
    * @param promotable whether that agent offers promote and demote
+   * @param timeouts those that the agent advises
    */
-  public record Installed(List<Mistake> errors, @Nullable Path agent, boolean promotable) {}
+  public record Installed(
+      List<Mistake> errors,
+      @Nullable Path agent,
+      boolean promotable,
+      Map<Action, Duration> timeouts) {
+
+    Installed(List<Mistake> errors) {
+      this(errors, null, false, Map.of());
+    }
+  }
 
   private record KnownAgent(FileTime modified, OcfAgent agent) {}
 
@@ -65,7 +77,7 @@ public final class ServiceChecks {
   public Installed installed(ServiceConf conf, Path folder) {
     List<Mistake> errors = new ArrayList<>(conf.errors());
     if (!errors.isEmpty()) {
-      return new Installed(errors, null, false);
+      return new Installed(errors);
     }
     ServiceOptions options = conf.options();
     String user = options.user();
@@ -78,7 +90,7 @@ public final class ServiceChecks {
     }
     return options.type() instanceof ServiceType.Ocf ocf
         ? agent(conf, ocf, errors)
-        : new Installed(errors, null, false);
+        : new Installed(errors);
   }
 
   /**
@@ -145,14 +157,14 @@ public final class ServiceChecks {
         OcfAgent agent = metaData(file, root);
         String key = conf.positions().containsKey("params") ? "params" : "agent";
         agent.check(ocf.params()).forEach(text -> errors.add(conf.mistake(key, name + " " + text)));
-        return new Installed(errors, file, agent.promotable());
+        return new Installed(errors, file, agent.promotable(), agent.timeouts());
       }
       errors.add(conf.mistake("agent", name + " " + refusal));
     } catch (IOException | InvalidPathException e) {
       errors.add(
           conf.mistake("agent", "cannot read the meta-data of " + name + ": " + e.getMessage()));
     }
-    return new Installed(errors, null, false);
+    return new Installed(errors);
   }
 
   private static @Nullable String refusal(Path agent) throws IOException {

@@ -2,6 +2,7 @@ package dev.koi.wire.config;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.koi.core.name.NodeName;
 import java.io.IOException;
@@ -109,6 +110,48 @@ class FenceConfigurationTest {
         .asString()
         .contains("warning: fence.command runs fence_ipmilan", "ignores the node name");
     assertThat(problems("fence { command \"fence_virsh --ip host --plug\" }")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"fence_scsi", "fence_mpath", "fence_heuristics_ping", "DIR/own"})
+  void anAgentThatCanSucceedWithoutFencingStartsAndCoversNoNode(String agent) throws IOException {
+    Files.writeString(folder.resolve("own"), "echo '<action name=\"on\" automatic=\"1\"/>'\n");
+    String program = agent.replace("DIR", folder.toString());
+    String section = "fence { node a { agent " + program + " }\ncommand /etc/koi/fence }";
+    Loaded loaded =
+        Loader.parse("c", CLUSTER + section);
+    assertThat(loaded.problems())
+        .singleElement()
+        .asString()
+        .contains("without fencing", "does not run it");
+    Configuration.Fence fence = requireNonNull(requireNonNull(loaded.configuration()).fence());
+    assertThat(fence.covers(new NodeName("a"))).isFalse();
+    assertThat(fence.covers(new NodeName("b"))).isTrue();
+  }
+
+  /** The installed agents are only read. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "fence_brocade | plug 1 | 30s | needs unfencing",
+        "fence_sbd | action reboot | 60s | `method cycle`, which is its default",
+        "fence_sbd | plug 1 | 60s |",
+        "fence_azure_arm | plug 1 | 30s | may wait 150s for the machine to go off",
+        "fence_azure_arm | plug 1 | 180s |",
+        "fence_ibmz | plug 1 | 30s | write fence { timeout 330s }",
+        "fence_ipmilan | power_timeout 40 | 30s | may wait 40s",
+        "fence_ipmilan | action reboot | 30s |",
+      })
+  void theDefaultsOfAnInstalledAgentCount(
+      String agent, String line, String timeout, String warning) {
+    assumeTrue(Files.exists(Path.of("/usr/sbin", agent)), "install fence-agents");
+    List<String> problems = problems("fence { node a {\nagent %s\n%s\n}\ntimeout %s\ncommand /x }".formatted(agent, line, timeout));
+    if (warning == null) {
+      assertThat(problems).isEmpty();
+    } else {
+      assertThat(problems).singleElement().asString().contains(warning);
+    }
   }
 
   @Test

@@ -1,0 +1,100 @@
+package dev.koi.wire.config;
+
+import dev.koi.core.name.NodeName;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the name and the text of a fence agent tell about it. The agent is not asked for its
+ * metadata: a program that ignores that request would fence a machine.
+ *
+ * @param refusal why its success proves nothing; null if it does
+ * @param cyclesByDefault whether {@code reboot} uses {@code method cycle} unless told otherwise
+ * @param powerTimeout its default of {@code power_timeout}, in seconds; 0: unknown
+ */
+record FenceAgentTraits(@Nullable String refusal, boolean cyclesByDefault, long powerTimeout) {
+
+  private static final Set<String> STORAGE_AGENTS = Set.of("fence_scsi", "fence_mpath");
+  private static final int SEARCHED_BYTES = 1 << 20;
+
+  /** The library of the ClusterLabs agents turns the first into the second, in their metadata. */
+  private static final Pattern NEEDS_UNFENCING =
+      Pattern.compile("(?m)^[^#\\n]*([\"']fabric_fencing[\"']|automatic=\\\\?[\"']1)");
+
+  private static final Pattern CYCLES = defaultOf("method", "\"cycle\"");
+  private static final Pattern POWER_TIMEOUT =
+      defaultOf("power_timeout", "(?:[\"']([0-9]{1,6})[\"']|([A-Z_]+))");
+
+  private static Pattern defaultOf(String option, String value) {
+    return Pattern.compile("all_opt\\[\"" + option + "\"]\\[\"default\"] *= *" + value);
+  }
+
+  /** Reads the program. Of one that cannot be read only the name counts. */
+  static FenceAgentTraits of(String program) {
+    String name = program.substring(program.lastIndexOf('/') + 1);
+    String text = read(program);
+    String refusal = null;
+    if (STORAGE_AGENTS.contains(name) || NEEDS_UNFENCING.matcher(text).find()) {
+      refusal =
+          name
+              + " leaves the machine running and needs unfencing, which koi does not do, so it can"
+              + " succeed without fencing";
+    } else if (name.startsWith("fence_heuristics_")) {
+      refusal = name + " only tests a condition, and succeeds without fencing";
+    }
+    return new FenceAgentTraits(refusal, CYCLES.matcher(text).find(), powerTimeout(text));
+  }
+
+  /** By program, for the agents and for a word of the command that names an agent. */
+  static Map<String, String> refusals(List<String> command, Map<NodeName, FenceAgent> agents) {
+    Map<String, String> refusals = new TreeMap<>();
+    Stream.concat(
+            command.stream().filter(word -> word.matches("(.*/)?fence_\\w+")),
+            agents.values().stream().map(FenceAgent::program))
+        .distinct()
+        .forEach(
+            program ->
+                Optional.ofNullable(of(program).refusal())
+                    .ifPresent(why -> refusals.put(program, why)));
+    return refusals;
+  }
+
+  private static String read(String program) {
+    try {
+      if (!Files.isRegularFile(Path.of(program))) {
+        return "";
+      }
+      try (InputStream in = Files.newInputStream(Path.of(program))) {
+        return new String(in.readNBytes(SEARCHED_BYTES), StandardCharsets.ISO_8859_1);
+      }
+    } catch (IOException | InvalidPathException _) {
+      return ""; // FenceChecks reports a program that is missing
+    }
+  }
+
+  private static long powerTimeout(String text) {
+    Matcher found = POWER_TIMEOUT.matcher(text);
+    if (!found.find()) {
+      return 0;
+    }
+    if (found.group(1) != null) {
+      return Long.parseLong(found.group(1));
+    }
+    Matcher constant =
+        Pattern.compile(found.group(2) + " *= *[\"']([0-9]{1,6})[\"']").matcher(text);
+    return constant.find() ? Long.parseLong(constant.group(1)) : 0;
+  }
+}

@@ -1,0 +1,154 @@
+package dev.koi.wire.services;
+
+import dev.koi.core.guard.Leftover;
+import dev.koi.core.lease.GroupClass;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.service.ImpliedLeftovers;
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.ServiceRole;
+import dev.koi.core.service.ServiceType;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.GroupConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds what a cut cannot end within the lease, so that a node that is cut off may still have it
+ * when another is promoted (docs/fencing.md, "What outlives a kill"). The methods block.
+ */
+public final class LeaseGaps {
+
+  private static final String RESET = "give the group class watchdog or fence";
+
+  /** Agents of the provider heartbeat whose resource is only the processes that they start. */
+  private static final Set<String> PROCESS_AGENTS =
+      Set.of(
+          "anything",
+          "apache",
+          "Delay",
+          "Dummy",
+          "named",
+          "nginx",
+          "rsyncd",
+          "slapd",
+          "Squid",
+          "tomcat");
+
+  private static final Pattern CONTAINER_CLIENT =
+      Pattern.compile("(?<![\\w.-])(docker|docker-compose|podman|nerdctl|ctr)(?=\\s)");
+
+  private final GroupName group;
+  private final List<Leftover> ofGroup;
+
+  /** Whether a machine that cannot confirm its demotion is reset before the next promotion. */
+  private final boolean resets;
+
+  public LeaseGaps(Configuration configuration, GroupName group) {
+    GroupConfig section = configuration.groups().sections().get(group);
+    GroupClass kind = (section == null ? configuration.time().lease() : section.lease()).kind();
+    Configuration.Guards guards = configuration.node().guards();
+    this.group = group;
+    this.ofGroup = section == null ? guards.leftovers() : section.leftovers();
+    this.resets = kind == GroupClass.WATCHDOG || kind == GroupClass.FENCE || guards.reboot();
+  }
+
+  /** For the leftovers that koi.conf names: a sentence for each gap, with what would close it. */
+  public List<String> ofGroup() {
+    return ofGroup.stream()
+        .flatMap(this::ofLeftover)
+        .map(gap -> "group " + group + ": " + gap)
+        .toList();
+  }
+
+  /**
+   * The same for one service.
+   *
+   * @param promotable whether its OCF agent offers promote and demote
+   */
+  public List<String> ofService(String name, ServiceOptions options, boolean promotable) {
+    List<Leftover> leftovers = new ArrayList<>(options.leftovers());
+    List<String> gaps = new ArrayList<>();
+    boolean onMaster = options.role() == null || options.role() == ServiceRole.MASTER;
+    switch (options.type()) {
+      case ServiceType.Systemd systemd when onMaster ->
+          leftovers.add(Leftover.named(systemd.unit()));
+      case ServiceType.Run run when onMaster && runsContainer(String.join(" ", run.command())) ->
+          gaps.add(
+              "killing its command does not end the container; run it as a unit with `type"
+                  + " systemd`, and "
+                  + RESET);
+      case ServiceType.Ocf ocf
+          when onMaster || (promotable && options.role() == ServiceRole.ANY) -> {
+        ImpliedLeftovers.of(options).stream().limit(1).forEach(leftovers::add);
+        boolean processes =
+            ocf.provider().equals("heartbeat") && PROCESS_AGENTS.contains(ocf.agent());
+        if (leftovers.isEmpty() && !processes && !resets) {
+          gaps.add(
+              ("only the agent %s:%s can undo what it has set up, and a cut may end it first; name"
+                   + " its address, mount or unit with `leftover`, or %s")
+                  .formatted(ocf.provider(), ocf.agent(), RESET));
+        }
+      }
+      default -> {}
+    }
+    leftovers.stream().distinct().flatMap(this::ofLeftover).forEach(gaps::add);
+    return gaps.stream().map(gap -> "service " + name + " of " + group + ": " + gap).toList();
+  }
+
+  private Stream<String> ofLeftover(Leftover leftover) {
+    return switch (leftover.kind()) {
+      case ADDRESS -> Stream.empty();
+      case MOUNT ->
+          withoutReset("unmounting " + leftover + " writes to its disk, and can outlast the lease");
+      case UNIT -> ofUnit(leftover.name());
+    };
+  }
+
+  private Stream<String> ofUnit(String unit) {
+    if (unit.matches(".*\\.(mount|automount|swap)")) {
+      return withoutReset("stopping " + unit + " writes to its disk, and can outlast the lease");
+    }
+    Map<String, String> shown = new HashMap<>();
+    try {
+      List<String> command =
+          List.of("systemctl", "show", "--property=Type,ExecStart,ExecStop,ConsistsOf", "--", unit);
+      CommandOutput output = CommandOutput.of(command, Map.of());
+      if (output.exitCode() != 0) {
+        throw new IOException(output.cause());
+      }
+      for (String line : output.out().lines().filter(each -> each.contains("=")).toList()) {
+        String[] parts = line.split("=", 2);
+        shown.merge(parts[0], parts[1], String::concat);
+      }
+    } catch (IOException e) {
+      return withoutReset("systemctl does not tell how " + unit + " ends (" + e.getMessage() + ")");
+    }
+    if (unit.endsWith(".target") && shown.getOrDefault("ConsistsOf", "").isBlank()) {
+      return Stream.of(
+          "stopping " + unit + " stops no service; write PartOf=" + unit + " in their units");
+    }
+    if (runsContainer(shown.getOrDefault("ExecStart", ""))) {
+      return withoutReset(unit + " runs a container, which koi cannot kill");
+    }
+    boolean undoneByCommand =
+        "oneshot".equals(shown.get("Type")) && !shown.getOrDefault("ExecStop", "").isBlank();
+    return undoneByCommand
+        ? withoutReset(
+            "only its ExecStop= undoes what " + unit + " has set up, and can outlast the lease")
+        : Stream.empty();
+  }
+
+  private static boolean runsContainer(String command) {
+    return CONTAINER_CLIENT.matcher(command).find();
+  }
+
+  private Stream<String> withoutReset(String gap) {
+    return resets ? Stream.empty() : Stream.of(gap + "; " + RESET);
+  }
+}
