@@ -70,6 +70,7 @@ static bool unmount(const struct table *table, const struct mount *mount) {
   if (strcmp(mount->point, "/") == 0) return note_obstacle(table, mount, "it is the root folder"), false;
   struct statx s;
   bool entered = enter_table(table);
+  /* An unmount in another namespace may have propagated here since the table was read. */
   if (entered && ask(mount->point, &s) && (int) s.stx_mnt_id != mount->id) {
     return note_obstacle(table, mount, "its path leads to another mount"), false;
   }
@@ -85,7 +86,6 @@ static bool unmount_others(void) {
       bool own = table == tables.items && mount->id == disk.mount;
       if (mount->selected && !own && !has_children(table, mount)) progress |= unmount(table, mount);
     }
-    if (progress) break; /* the unmounts may have propagated, so the other tables are out of date */
   }
   must(enter_table(tables.items) ? 0 : -1, "return to its mount namespace");
   return progress;

@@ -80,7 +80,8 @@ void find_users(const struct disk *disk, const struct tables *tables, struct use
   users->names[0] = 0;
   rewind_proc();
   for (pid_t pid; (pid = next_pid()) != 0;) {
-    if (pid == getpid() || (disk->shared && namespace_of(pid) != tables->items[0].inode)) continue;
+    if (pid == getpid() || pid == getppid()) continue; /* the caller waits for the result */
+    if (disk->shared && namespace_of(pid) != tables->items[0].inode) continue;
     struct process p;
     int handle = users->kill ? handle_of(pid) : -1; /* first, so that a reused pid is not killed */
     enum use use = use_of_process(disk, tables, pid, users->mappings);

@@ -62,8 +62,7 @@ class RemoveTest(unittest.TestCase):
         said = self.inside(
             "mount -t tmpfs one /mnt", "mount -t tmpfs two /mnt",
             "cd /mnt", "remove /mnt", "cd /", "remove /mnt", "grep -c ' /mnt ' /proc/self/mountinfo")
-        self.assertEqual(["/mnt: 1", "/mnt: 0", "0"], said[1:])
-        self.assertRegex(said[0], r"^cannot remove /mnt: Device or resource busy; in use by sh \(pid \d+\)$")
+        self.assertEqual(["cannot remove /mnt: Device or resource busy", "/mnt: 1", "/mnt: 0", "0"], said)
 
     def test_a_unit_is_stopped_by_systemctl_and_one_that_is_unknown_does_not_run(self):
         said = self.inside(
