@@ -18,16 +18,29 @@ import cgroups  # noqa: E402 (found by the line above)
 # A file name that would create the file "injected" if a shell ever read it as code.
 HOSTILE = 'it\'s "$(touch injected)" `touch injected`; touch injected #{x} %s \\ *'
 
-# No node may be passed over or chosen again because the machine is slow: a node that has failed stays
-# behind the others for longer than a failover can take.
-TIMES = LONG_LEASE + "time {\n  auto_recover_time 1s\n  failure_promotion_timeout 10m\n}\n"
+
+class FailoverCase(TemplateCase):
+    """A failed node waits for `settle`: on a slow machine it would recover before its group moves."""
+
+    rest = LONG_LEASE + "time {\n  auto_recover_time 1h\n  failure_promotion_timeout 3s\n}\n"
+
+    def settle(self):
+        self.site.start()
+
+        def recovered():
+            machine = self.site.running()[0]
+            for node in (machine.status() or {}).get("nodes", []):
+                if node["state"] == "Failed":
+                    machine.koi("recover", node["name"])
+            return self.site.settled()
+
+        return self.eventually(recovered, "all machines are well", PATIENCE + demo.LATENESS_IS_TOLD)
 
 
 class WebServerTests:
     """A server on every node behind a virtual IP. Each answers with its node's name."""
 
     template = config = None
-    rest = TIMES
 
     @classmethod
     def build(cls):
@@ -106,7 +119,7 @@ class WebServerTests:
         self.settle()
 
 
-class NginxTest(WebServerTests, TemplateCase):
+class NginxTest(WebServerTests, FailoverCase):
     template = "nginx"
     programs = ("nginx",)
     config = """\
@@ -139,7 +152,7 @@ http {
         self.assertEqual(["60-nginx", "80-vip"], sorted(os.listdir(machine.folder / "etc/services")))
 
 
-class HaproxyTest(WebServerTests, TemplateCase):
+class HaproxyTest(WebServerTests, FailoverCase):
     template = "haproxy"
     programs = ("haproxy",)
     config = """\
@@ -152,11 +165,10 @@ frontend web
 """
 
 
-class FilesystemTest(TemplateCase):
+class FilesystemTest(FailoverCase):
     """One ext4 file system on a loop device stands for a shared disk."""
 
     programs = ("losetup", "mkfs.ext4", "nsenter")
-    rest = TIMES
 
     @classmethod
     def build(cls):
@@ -245,11 +257,10 @@ class FilesystemTest(TemplateCase):
         self.assertIn("read-only", self.obeyed(self.site[old], "failures", "-o", "json"))
 
 
-class CronTest(TemplateCase):
+class CronTest(FailoverCase):
     """Each machine's cron sees empty crontabs of its own."""
 
     programs = ("cron", "nsenter", "runuser")
-    rest = TIMES
     own_cron = (
         "mount -t tmpfs -o mode=755 none /etc/cron.d && mount -t tmpfs none /var/spool/cron"
         " && mount --bind /dev/null /etc/crontab && exec cron"
