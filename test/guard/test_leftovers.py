@@ -104,14 +104,14 @@ class CutTest(GuardCase):
 
     def test_a_removal_that_outlasts_the_cut_is_not_killed_and_later_ones_begin(self):
         self.begin()
-        slow = self.order("L", "address", "until [ -e free ]; do sleep 0.01; done; touch gone", service=8)
+        slow = self.order("L", "address", "until [ -e free ]; do sleep 0.01; done", service=8, millis=600_000)
         unit = self.order("L", "unit", 'test -n "$KOI_CUT_MS" && touch killed', service=9, rank=1)
-        self.arm(*self.service(), slow, unit, cut=SOON)
+        self.arm(*self.service(), slow, unit, cut=SOON, retry=SOON)
         self.eventually(lambda: self.cell.get("phase") == UNCONFIRMED, "the cut is over")
-        (self.folder / "free").touch()
-        self.eventually((self.folder / "gone").exists, "the removal ends", seconds=20)
+        self.eventually((self.folder / "killed").exists, "the next removal runs")
         self.assertEqual(1, self.names().count("address"))
-        self.assertTrue((self.folder / "killed").exists())
+        (self.folder / "free").touch()
+        self.confirmed()
 
 
 class CutWithoutCgroupsTest(CutTest):
