@@ -13,7 +13,7 @@ from .postgresql import SLOW_ARCHIVE_FLAG, PostgreSQL
 from .run import RECOVERY_SECONDS, NotApplied, Run
 
 # Longer than `start` waits for a recovery, so that koi must decide what to do with one that goes on.
-RECOVERY_HOLD_SECONDS = 25
+RECOVERY_HOLD_SECONDS = 40
 BACKLOG_SEGMENTS = 12
 
 
@@ -110,6 +110,13 @@ def blocked_opening(file: Path) -> Iterator[Callable[[], bool]]:
         yield lambda: fcntl.fcntl(held, fcntl.F_GETLEASE) != fcntl.F_WRLCK
 
 
+def is_stopping(pid_file: Path) -> bool:
+    try:
+        return "stopping" in pid_file.read_text().split()
+    except FileNotFoundError:
+        return True
+
+
 def long_recovery(run: Run) -> None:
     """The master dies with changes that no standby has, and its crash recovery takes long.
 
@@ -135,7 +142,9 @@ def long_recovery(run: Run) -> None:
     if not startup:
         raise NotApplied("no crash recovery has begun")
     run.log(f"the recovery on {master} is held")
-    run.pause(RECOVERY_HOLD_SECONDS)
+    pid_file = f"{database.data}/postmaster.pid"
+    if run.wait(lambda: is_stopping(master.path(pid_file)), RECOVERY_HOLD_SECONDS):
+        run.log("koi stops the server before the recovery has ended")
     master.signal("CONT", startup)
 
 

@@ -21,4 +21,36 @@ class Revert:
                 edit(machine, f"{folder}/{script}", pattern, replacement)
 
 
-REVERTS: dict[str, Revert] = {}
+REVERTS = {
+    # pg_rewind runs on a server that was stopped in the middle of its crash recovery.
+    "early-rewind": Revert(
+        "postgresql",
+        "long-recovery",
+        "the data differs",
+        (("rewind.sh", r"^  stop_at_end_of_wal \|\| return 1$", "  stop_server fast 600000; read_control"),),
+    ),
+    # A former master does not archive the segments that it left behind.
+    "unarchived-wal": Revert(
+        "postgresql",
+        "archive-backlog",
+        "the WAL archive has a hole",
+        (("archive.sh", r"^spool_unarchived_wal\(\) \{$", r"\g<0> return 0"),),
+    ),
+    # Status does not mind a lowered synchronous_commit.
+    "asynchronous-ok": Revert(
+        "postgresql",
+        "unsafe-setting",
+        "acknowledged writes are lost",
+        (("health.sh", r"^check_durability\(\) \{$", r"\g<0> return 0"),),
+    ),
+    # A crashed Redis master ranks above its replicas, whatever its files hold.
+    "short-aof": Revert(
+        "redis",
+        "shortened-aof",
+        "acknowledged writes are lost",
+        (
+            ("history.sh", r"elif \[\[ \$files == short && \(\$state == master .*; then$", "elif false; then"),
+            ("aof.sh", r"^highest_offset\(\) \{$", r"\g<0> return 1"),
+        ),
+    ),
+}

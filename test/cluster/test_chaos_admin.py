@@ -1,16 +1,19 @@
 """The pure parts of bin/chaos --admin: each rule finds its violation, and lets a correct history pass."""
 
+import re
 import sys
 import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "chaos"))
 
-from admin import advice, checks
+from admin import ROOT, advice, checks
 from admin.checks import Contents, Sample, Span, Write
 from admin.deck import MAX_ATTEMPTS, UPGRADE, Deck
+from admin.reverts import REVERTS
 
 MEGABYTE = 2**20
+TEMPLATES = "cli/src/main/resources/dev/koi/cli/templates"
 
 
 def writes(*outcomes):
@@ -150,3 +153,12 @@ class DeckTest(unittest.TestCase):
         deck = Deck(self.NAMES, seed=1)
         self.assertEqual(MAX_ATTEMPTS, self.play(deck, never_applies="c").count("c"))
         self.assertEqual(["c"], deck.missing)
+
+
+class RevertsTest(unittest.TestCase):
+    def test_each_edit_applies_to_its_template_once(self):
+        for name, revert in REVERTS.items():
+            for script, pattern, _ in revert.edits:
+                text = (ROOT / TEMPLATES / revert.database / script).read_text()
+                found = re.findall(pattern, text, re.MULTILINE)
+                self.assertEqual(1, len(found), f"adapt {name} in chaos/admin/reverts.py to {script}")
