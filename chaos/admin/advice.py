@@ -25,4 +25,6 @@ def recommended(problem: Problem, candidate: str | None = None) -> list[str]:
             words = [node if word == "NODE" and node else word for word in command.split()]
             if not any(word.isupper() for word in words):  # a placeholder that only a person can fill
                 lines.append(shlex.join(words))
+                if accepts_loss:
+                    return lines  # further ones are alternatives
     return lines

@@ -123,7 +123,7 @@ class AdviceTest(unittest.TestCase):
             self.assertEqual([], self.recommended(text))
 
     def test_loss_is_accepted_only_where_an_action_allows_it(self):
-        text = "run `koi promote NODE --accept-data-loss`"
+        text = "run `koi promote NODE --accept-data-loss`, or `koi elect --accept-data-loss`"
         self.assertEqual([], self.recommended(text))
         self.assertEqual(["koi promote c --accept-data-loss"], self.recommended(text, "c"))
 
