@@ -45,6 +45,7 @@ def power_all_without_master(run: Run) -> None:
     begin, master, candidate = time.monotonic(), run.master, run.standby()
     run.pause(1)
     cut_all_power(run)
+    cut = time.monotonic()
     for machine in run.standbys:
         machine.power_on()
     booted = time.monotonic()
@@ -53,7 +54,7 @@ def power_all_without_master(run: Run) -> None:
 
     def takes_writes() -> bool:
         if any(ACCEPT_LOSS in line for line in run.follow_advice(candidate if may_accept_loss else None)):
-            run.excuse(begin, booted)  # all replicas were compared just before `begin`
+            run.excuse(begin, cut)  # the last writes may have reached only the other replica
         return run.writer.acknowledged_since(booted) > 0
 
     if not run.wait(takes_writes, RECOVERY_SECONDS):

@@ -49,7 +49,11 @@ REVERTS = {
         "shortened-aof",
         "acknowledged writes are lost",
         (
-            ("history.sh", r"elif \[\[ \$files == short && \(\$state == master .*; then$", "elif false; then"),
+            (
+                "history.sh",
+                r"elif \[\[ \$files == short && \(\$state == master .*; then$",
+                "elif false; then",
+            ),
             ("aof.sh", r"^highest_offset\(\) \{$", r"\g<0> return 1"),
         ),
     ),

@@ -228,6 +228,9 @@ class Run:
         self._check_verdicts()
         for machine in self.site.machines:
             self.database.remove_old_copies(machine)
+        answers = [monitor.latest for monitor in self.monitors]
+        if not all(s and s["verdict"] == "OK" and master_of(s) == self.master.name for s in answers):
+            self.settle()  # the next action must know the master
 
     def _check_writes(self) -> str | None:
         writes = self.writer.writes[:]
