@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets a token for the user, and a new one when etcd rejects it. Checking a password takes etcd
- * longer than many requests may wait, so a login has its own deadline, and outlives the request
- * that began it.
+ * Gets a token for the user, and a new one when etcd rejects it or leaves requests unanswered.
+ * Checking a password takes etcd longer than many requests may wait, so a login has its own
+ * deadline, and outlives the request that began it.
  */
 final class Authenticator {
 
@@ -32,6 +32,9 @@ final class Authenticator {
 
   /** A refused password is not sent again sooner: each check costs etcd much CPU time. */
   private static final int REFUSAL_SECONDS = 2;
+
+  /** Time-outs cause at most one login in this time. */
+  private static final int RELOGIN_SECONDS = 2;
 
   private record Waiter(Consumer<String> then, Consumer<EtcdFailure> otherwise) {}
 
@@ -47,6 +50,7 @@ final class Authenticator {
   private @Nullable String token;
 
   private @Nullable Refusal refusal;
+  private Deadline nextRelogin = Deadline.after(0, SECONDS);
 
   /** Null as the login: no user is configured. */
   Authenticator(
@@ -88,6 +92,21 @@ final class Authenticator {
     return login != null;
   }
 
+  /**
+   * A request with this token got no answer. A simple token names a Raft index, and etcd holds each
+   * request until it has applied that index, which a restored etcd may never do. The token stays in
+   * use until the login succeeds, so that an election in etcd costs no extra time.
+   */
+  void timedOut(String used) {
+    if (login != null && !used.isEmpty() && used.equals(token) && nextRelogin.isExpired()) {
+      nextRelogin = Deadline.after(RELOGIN_SECONDS, SECONDS);
+      Endpoint endpoint = endpoints.pick();
+      if (asked.add(endpoint)) {
+        logIn(login, endpoint);
+      }
+    }
+  }
+
   private void logIn(AuthenticateRequest request, Endpoint endpoint) {
     long answers = endpoint.answers();
     Future<?> slow =
@@ -121,6 +140,7 @@ final class Authenticator {
   private void failed(Endpoint endpoint, long answersBefore, EtcdFailure failure) {
     endpoints.failed(endpoint, answersBefore, failure);
     if (failure.cause() == Cause.AUTHENTICATION) {
+      token = null; // a restore may have brought back another password
       refusal = new Refusal(failure, Deadline.after(REFUSAL_SECONDS, SECONDS));
     }
     if (asked.isEmpty()) {

@@ -75,6 +75,9 @@ final class UnaryCall<Q, A> {
                 ? Status.UNAVAILABLE.withDescription("closed without an answer")
                 : status);
     endpoints.failed(endpoint, answersBefore, failure);
+    if (failure.cause() == EtcdFailure.Cause.TIMEOUT) {
+      authenticator.timedOut(token);
+    }
     answer(new Reply.Failed(failure));
   }
 
