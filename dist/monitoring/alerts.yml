@@ -19,6 +19,14 @@ groups:
         annotations:
           summary: "No node of {{ $labels.job }} hears a quorum"
           description: "Masters are demoted until a majority of the electors is back. Run `koi status`."
+      # The two rules above end with their series when the last node stops. This one has no `for`,
+      # so that it fires in the evaluation in which they resolve.
+      - alert: KoiClusterDown
+        expr: max by (job) (up{job=~"koi.*"}) == 0
+        labels: { severity: critical }
+        annotations:
+          summary: "No node of {{ $labels.job }} answers"
+          description: "Probably no group has a master. Run `systemctl status koinode` on the nodes."
       - alert: KoiNodeDown
         expr: up{job=~"koi.*"} == 0
         for: 2m
