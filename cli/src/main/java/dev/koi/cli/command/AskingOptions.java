@@ -41,7 +41,11 @@ final class AskingOptions {
     flag("--yes", on);
   }
 
-  @Option(names = "--force", description = "Accepted, and changes nothing in this version.")
+  @Option(
+      names = "--force",
+      description =
+          "Lets kv set, unset, if, cas and import write below koi/tokens/, where the API's tokens are."
+              + " It changes no other order.")
   void force(boolean on) {
     flag("--force", on);
   }
