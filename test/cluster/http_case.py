@@ -27,7 +27,9 @@ class HttpNode(demo.Node):
         self.url = f"http://127.0.0.1:{self.http_port}"
 
     def koi(self, *words):
-        command = [ROOT / "bin/koi", "-f", self.conf, *words]
+        # On a busy machine the command's own start can outlast its default time to reach the daemon.
+        reach = [] if words[0] == "config" else ["-t", str(int(PATIENCE))]
+        command = [ROOT / "bin/koi", "-f", self.conf, *words, *reach]
         return subprocess.run(command, text=True, capture_output=True, check=False, stdin=subprocess.DEVNULL)
 
     def call(self, path, token=None, body=None):

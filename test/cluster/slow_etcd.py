@@ -4,13 +4,16 @@ After each test the scripts' log is checked: never two masters, and epochs only 
 """
 
 import os
+import re
 import subprocess
+import sys
 import unittest
 import zipfile
 from pathlib import Path
 
 import etcd_site
 from case import PATIENCE, ClusterCase, configuration
+from certificates import self_signed
 from etcd_site import Authority, EtcdSite
 from machines import demo, now
 
@@ -23,6 +26,9 @@ time {
   guard_budget 4s
 }
 """
+
+# On a busy machine the start of `koi` can outlast its default time to reach the daemon.
+REACH = ("-t", str(int(PATIENCE)))
 
 
 class EtcdCase(ClusterCase):
@@ -126,8 +132,12 @@ class LostMemberTest(EtcdCase):
         self.settle()
         leader = self.site[self.leads()]
         since = now()
-        self.obeyed(leader, "handover")
         self.addCleanup(leader.kill)  # the site does not know the successor's process
+        for _ in range(3):  # a successor that starts too slowly is refused, and the old daemon goes on
+            done = leader.koi("handover", *REACH)
+            if "was not ready within" not in done.stdout:
+                break
+        self.assertEqual((0, 0), (done.returncode, leader.exit_code()), done.stdout)
         self.set("after", "handover", leader.name)
         self.assert_nothing_moves(since, 8)
 
@@ -243,6 +253,78 @@ class RestoreTest(EtcdCase):
         self.assertEqual(*(self.value("key", name, stale=True) for name in self.electors))
 
 
+class ReplicaRestoreTest(EtcdCase):
+    names = electors = ("a", "b")
+
+    @classmethod
+    def build(cls):
+        super().build()
+        for machine in cls.site.machines.values():
+            machine.service("2-rows")
+            (machine.folder / "data").mkdir()
+            (machine.folder / "data/rows").write_text("100\n")
+            (machine.folder / "data/role").write_text("stopped\n")
+
+    def power_off(self, machine):
+        machine.kill()
+        (machine.folder / "data/role").write_text("stopped\n")
+
+    def test_a_standby_that_the_restored_set_counts_on_waits_for_the_last_master(self):
+        master = self.site[self.settle()]
+        (standby,) = self.site.others(master.name)
+        snapshot = self.etcd.snapshot()
+        self.power_off(standby)
+        sync = master.folder / "data/sync"
+        self.eventually(lambda: sync.read_text().startswith("0 of"), "the master goes on alone")
+        (master.folder / "data/rows").write_text("200\n")
+        self.power_off(master)
+        since = now()
+
+        self.etcd.restore(snapshot)
+        standby.start()
+
+        self.assertIn(f"{master.name} is not heard", self.await_problem(standby.name, "only copy of a write"))
+        self.assert_no_promotion(since)
+        self.assertEqual(master.name, self.settle())
+        self.assertEqual("200\n", (standby.folder / "data/rows").read_text())
+
+        self.power_off(standby)  # an outage while a data node is down, and the advice for it
+        self.power_off(master)
+        master.start()
+        self.await_problem(master.name, "only copy of a write")
+        self.obeyed(master, "promote", master.name, "--accept-data-loss", *REACH)
+        self.assertEqual(master.name, self.settle())
+        since = now()
+        self.power_off(master)
+        self.assertEqual(standby.name, self.promoted(since).node)
+
+
+class PasswordRestoreTest(EtcdCase):
+    names = electors = ("a",)
+    options = {"auth": True}
+
+    def test_a_token_from_before_a_restore_is_replaced(self):
+        """The token names a Raft index, and the restored etcd holds each request until it has reached it."""
+        machine = self.site["a"]
+        self.etcd.start()
+        address = self.etcd.members[0].client_url.removeprefix("http://")
+        inside = ["ip", "netns", "exec", self.site.network.machine("a")]
+        command = [*inside, sys.executable, Path(__file__).with_name("delaying_proxy.py"), "2379", address]
+        proxy = self.enterContext(subprocess.Popen(command))
+        self.addCleanup(proxy.kill)
+        self.configure("a", endpoints="http://127.0.0.1:2379")
+        self.settle()
+        for number in range(200):
+            self.set("index", str(number))
+        machine.kill()  # the next login gets a token with a high index
+        self.settle()
+
+        self.etcd.restore(self.etcd.snapshot())
+
+        self.set("after", "restore")
+        self.assertEqual("a", self.settle())
+
+
 class LimitsTest(EtcdCase):
     options = {"max_request_bytes": 8192, "max_txn_ops": 3}
 
@@ -297,7 +379,7 @@ class CredentialsTest(EtcdCase):
             self.await_problem("a", words)
         self.assert_no_promotion(since)
         self.configure("a")
-        self.assertIn("store.tls_key: in place", self.obeyed(self.site["a"], "reconfigure"))
+        self.assertIn("store.tls_key: in place", self.obeyed(self.site["a"], "reconfigure", *REACH))
         self.settle()
 
     def test_tokens_and_passwords_are_renewed_while_it_runs(self):
@@ -313,6 +395,34 @@ class CredentialsTest(EtcdCase):
         self.await_problem("a", "authentication failed")
         file.write_text(password)
         self.settle()
+
+    def test_a_bad_client_certificate_is_refused_and_named_and_the_connection_stays(self):
+        machine = self.site["a"]
+        certificate, key = self.etcd.authority.sign("renewed")
+        self.restart_with(tls_cert=certificate, tls_key=key)
+        self.settle()
+        for spoil, words in (
+            (lambda: self_signed(key.with_name("other.crt"), key), "does not belong to store.tls_cert"),
+            (lambda: self_signed(certificate, key, days=(-9, -1)), "expired on"),
+        ):
+            spoil()
+            for command in (["config", "check"], ["reconfigure", *REACH], ["handover", *REACH]):
+                done = machine.koi(*command)
+                self.assertEqual((1, True), (done.returncode, words in done.stdout), done.stdout)
+            self.await_problem("a", words)
+            self.eventually(
+                lambda w=words: re.search(f"keeps its previous settings.*{w}", machine.said()), "it is read"
+            )
+            self.set("still", "connected")
+        self.etcd.authority.sign("renewed")
+        self.assertIn("store.tls_cert: in place", self.obeyed(machine, "reconfigure", *REACH))
+        self.settle()
+
+    def test_without_tls_ca_the_authorities_of_the_system_are_trusted(self):
+        self.site.environment["SSL_CERT_FILE"] = str(self.etcd.authority.certificate)
+        self.addCleanup(self.site.environment.pop, "SSL_CERT_FILE")
+        self.restart_with(tls_ca=None)
+        self.set("trusted", "by the system")
 
     def test_keys_in_the_formats_of_cfssl_and_kubeadm_are_read(self):
         authority = self.etcd.authority

@@ -4,17 +4,20 @@ import http.server
 import json
 import re
 import shutil
+import ssl
 import subprocess
 import threading
 import unittest
+from pathlib import Path
 
 from case import LONG_LEASE
+from certificates import self_signed
 from http_case import HttpCase
 from machines import ROOT
 
 SHIPPED = ROOT / "dist/monitoring"
-# Only a failed or a replicated service has these.
-NOT_HERE = {"koi_service_failed", "koi_replica_lag", "koi_group_sync_standbys"}
+# Only a failed or a replicated service has these, or trouble with etcd.
+NOT_HERE = {"koi_service_failed", "koi_replica_lag", "koi_group_sync_standbys", "koi_store_trouble"}
 
 
 class Webhook(http.server.BaseHTTPRequestHandler):
@@ -119,3 +122,39 @@ class MonitoringTest(HttpCase):
             ids, [json.loads(line)["id"] for line in logged.read_text().splitlines()][: len(ids)]
         )
         self.assertNotIn("secret", observer.log.read_text())
+
+
+@unittest.skipUnless(shutil.which("promtool"), "promtool is missing")
+class AlertRulesTest(unittest.TestCase):
+    def test_a_critical_alert_fires_throughout_an_outage_that_becomes_total(self):
+        self.assertEqual(0, promtool("test", "rules", Path(__file__).with_name("alerts_test.yml")))
+
+
+@unittest.skipUnless(shutil.which("openssl"), "openssl is missing")
+class SystemAuthoritiesTest(HttpCase):
+    names = "a"
+    cluster = "quorum 1"
+
+    def test_a_webhook_is_trusted_once_its_authority_is_in_the_systems_bundle(self):
+        node, _ = self.settle()
+        certificate, key, bundle = (self.folder / name for name in ("hook.crt", "hook.key", "bundle.crt"))
+        self_signed(bundle, key)
+        self_signed(certificate, key)
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(certificate, key)
+        server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), Webhook))
+        server.socket = tls.wrap_socket(server.socket, server_side=True)
+        server.refused, server.events = set(), []
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        node.kill()
+        self.environment["SSL_CERT_FILE"] = str(bundle)
+        section = f'notify {{ webhooks "https://127.0.0.1:{server.server_port}/" events promoted }}'
+        node.conf.write_text(node.conf.read_text() + section)
+        self.settle()
+        self.eventually(lambda: "PKIX path" in node.log.read_text(), "the stranger is refused")
+        self.assertEqual(set(), server.refused)
+
+        bundle.write_text(f"# A comment\n{bundle.read_text()}{certificate.read_text()}")
+
+        self.eventually(lambda: server.events, "the webhook gets the event")

@@ -2,19 +2,28 @@ package dev.koi.etcd;
 
 import dev.koi.core.etcd.EtcdFailure.Cause;
 import dev.koi.node.log.Words;
+import dev.koi.node.real.SystemTrust;
 import dev.koi.wire.config.EtcdConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration with what its files held at one moment.
  *
  * @param texts by file
  * @param errors by file: why it has no text
+ * @param trust null if it is not needed, or cannot be read
+ * @param trustError why it cannot
  */
-record ClientSettings(EtcdConfig config, Map<Path, String> texts, Map<Path, String> errors) {
+record ClientSettings(
+    EtcdConfig config,
+    Map<Path, String> texts,
+    Map<Path, String> errors,
+    @Nullable SystemTrust trust,
+    String trustError) {
 
   /** It blocks. */
   static ClientSettings read(EtcdConfig config) {
@@ -31,7 +40,20 @@ record ClientSettings(EtcdConfig config, Map<Path, String> texts, Map<Path, Stri
                 errors.put(file, key + ": " + Words.of(e));
               }
             });
-    return new ClientSettings(config, texts, errors);
+    boolean needsTrust = config.usesTls() && config.credentials().tlsCa() == null;
+    try {
+      return new ClientSettings(config, texts, errors, needsTrust ? SystemTrust.read() : null, "");
+    } catch (IOException e) {
+      String error = "the system's certificate authorities cannot be read: " + Words.of(e);
+      return new ClientSettings(config, texts, errors, null, error);
+    }
+  }
+
+  SystemTrust systemTrust() throws UnusableSettings {
+    if (trust == null) {
+      throw new UnusableSettings(Cause.TLS, trustError);
+    }
+    return trust;
   }
 
   String text(String file, Cause otherwise) throws UnusableSettings {

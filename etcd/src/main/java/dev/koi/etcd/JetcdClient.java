@@ -69,7 +69,12 @@ public final class JetcdClient implements EtcdClient {
   /** Null until the thread has run its first task. */
   private @Nullable Session session;
 
-  private @Nullable ClientSettings lastRead;
+  /** What {@link #session} was made from. */
+  private @Nullable ClientSettings inUse;
+
+  /** Why the latest settings were not taken over, so that it is logged once. */
+  private @Nullable String refusal;
+
   private boolean reading;
 
   public JetcdClient(EtcdConfig config, Consumer<Event> inbox, Journal journal) {
@@ -173,23 +178,30 @@ public final class JetcdClient implements EtcdClient {
 
   /** Files that cannot be used, as in the middle of a rotation, do not end a session that works. */
   private void use(ClientSettings read) {
-    if (read.equals(lastRead)) {
+    if (read.equals(inUse)) {
+      refusal = null;
       return;
     }
-    lastRead = read;
     Session old = session;
     try {
+      if (old instanceof EtcdSession) {
+        TlsContexts.requireValid(read, Objects.requireNonNull(inUse));
+      }
       session = connect(read);
     } catch (UnusableSettings e) {
       settled.countDown();
       if (old instanceof EtcdSession) {
-        journal.say(
-            Journal.Level.WARN,
-            "The etcd client keeps its previous settings: " + e.failure().detail());
+        if (!e.failure().detail().equals(refusal)) {
+          refusal = e.failure().detail();
+          journal.say(
+              Journal.Level.WARN, "The etcd client keeps its previous settings: " + refusal);
+        }
         return;
       }
       session = new RefusingSession(e.failure());
     }
+    inUse = read;
+    refusal = null;
     if (old != null) {
       old.close();
       journal.say(

@@ -1,20 +1,19 @@
 package dev.koi.etcd;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.koi.core.etcd.EtcdFailure.Cause;
+import dev.koi.node.log.Words;
 import dev.koi.wire.config.EtcdConfig;
+import dev.koi.wire.tls.Certificates;
+import dev.koi.wire.tls.CertifiedKey;
+import dev.koi.wire.tls.CertifiedKey.Pem;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import java.io.ByteArrayInputStream;
-import java.security.GeneralSecurityException;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
-import java.util.List;
+import java.io.IOException;
+import java.time.Instant;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the client's TLS context. gRPC checks a member's certificate against the endpoint's host.
@@ -27,43 +26,55 @@ final class TlsContexts {
     EtcdConfig.Credentials files = settings.config().credentials();
     SslContextBuilder builder =
         GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-    if (files.tlsCa() != null) {
-      builder.trustManager(certificates(settings, "store.tls_ca", files.tlsCa()));
-    }
-    if (files.tlsCert() != null && files.tlsKey() != null) {
-      List<X509Certificate> chain = certificates(settings, "store.tls_cert", files.tlsCert());
-      try {
-        String pem = settings.text(files.tlsKey(), Cause.TLS);
-        builder.keyManager(PrivateKeys.parse(pem, chain.getFirst().getPublicKey()), chain);
-      } catch (GeneralSecurityException e) {
-        throw new UnusableSettings(
-            Cause.TLS, "store.tls_key: " + files.tlsKey() + ": " + e.getMessage());
-      }
-    }
     try {
+      if (files.tlsCa() != null) {
+        builder.trustManager(pem(settings, "store.tls_ca", files.tlsCa()).certificates());
+      } else {
+        builder.trustManager(settings.systemTrust().trustManagers());
+      }
+      CertifiedKey identity = identity(settings);
+      if (identity != null) {
+        builder.keyManager(identity.key(), identity.chain());
+      }
       return builder.build();
+    } catch (CertifiedKey.Unusable e) {
+      throw new UnusableSettings(Cause.TLS, String.valueOf(e.getMessage()));
     } catch (SSLException e) {
       throw new UnusableSettings(Cause.TLS, Failures.innermostMessage(e));
+    } catch (IOException e) {
+      throw new UnusableSettings(Cause.TLS, Words.of(e));
     }
   }
 
-  private static List<X509Certificate> certificates(
-      ClientSettings settings, String key, String file) throws UnusableSettings {
-    byte[] pem = settings.text(file, Cause.TLS).getBytes(UTF_8);
-    String problem = key + ": " + file + " holds no PEM certificate";
-    try {
-      List<X509Certificate> found =
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(pem))
-              .stream()
-              .map(X509Certificate.class::cast)
-              .toList();
-      if (found.isEmpty()) {
-        throw new UnusableSettings(Cause.TLS, problem);
-      }
-      return found;
-    } catch (CertificateException e) {
-      throw new UnusableSettings(Cause.TLS, problem + ": " + e.getMessage());
+  /** Refuses a new client certificate that etcd would not accept today. */
+  static void requireValid(ClientSettings next, ClientSettings inUse) throws UnusableSettings {
+    String file = next.config().credentials().tlsCert();
+    if (file == null || inUse.texts().containsValue(next.text(file, Cause.TLS))) {
+      return;
     }
+    Pem pem = pem(next, "store.tls_cert", file);
+    try {
+      String invalid = Certificates.invalidity(pem.certificates().getFirst(), Instant.now());
+      if (invalid != null) {
+        throw new UnusableSettings(Cause.TLS, pem + " " + invalid);
+      }
+    } catch (CertifiedKey.Unusable e) {
+      throw new UnusableSettings(Cause.TLS, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static @Nullable CertifiedKey identity(ClientSettings settings)
+      throws UnusableSettings, CertifiedKey.Unusable {
+    EtcdConfig.Credentials files = settings.config().credentials();
+    return files.tlsCert() == null || files.tlsKey() == null
+        ? null
+        : CertifiedKey.of(
+            pem(settings, "store.tls_cert", files.tlsCert()),
+            pem(settings, "store.tls_key", files.tlsKey()));
+  }
+
+  private static Pem pem(ClientSettings settings, String setting, String file)
+      throws UnusableSettings {
+    return new Pem(setting, file, settings.text(file, Cause.TLS));
   }
 }

@@ -17,9 +17,12 @@ import dev.koi.wire.config.Loader;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.config.Severity;
 import dev.koi.wire.keys.KeyFile;
+import dev.koi.wire.tls.CredentialFiles;
+import dev.koi.wire.tls.CredentialFiles.Kind;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -74,6 +77,7 @@ final class ConfigCheck implements Callable<Integer> {
     long ofFiles = errors();
     problems.addAll(ofServices);
     long ofServiceConfs = errors() - ofFiles;
+    long ofCertificates = configuration == null ? 0 : credentials(files, configuration);
     problems.replaceAll(problem -> problem.suspicion().isSlip() ? problem.asError() : problem);
     long slips = problems.stream().filter(problem -> problem.suspicion().isSlip()).count();
     int code = errors() + slips == 0 ? ExitCode.DONE : ExitCode.FAILED;
@@ -97,6 +101,9 @@ final class ConfigCheck implements Callable<Integer> {
     }
     if (slips > 0) {
       world.out().println(count(slips) + (starts ? SLIPS : " more in names, units or folders"));
+    }
+    if (ofCertificates > 0) {
+      world.out().println(count(ofCertificates) + " in certificates or keys: TLS does not work with them");
     }
     if (ofServiceConfs > 0) {
       String consequence = " in service.conf: this node is no candidate for the groups of these services";
@@ -163,6 +170,19 @@ final class ConfigCheck implements Callable<Integer> {
     } catch (IOException e) {
       told(files, "store.backend", Severity.ERROR, Problems.of(e));
     }
+  }
+
+  /** A node starts with these, and is without HTTPS or etcd. Returns the number of errors. */
+  private long credentials(List<Path> files, Configuration configuration) {
+    long before = errors();
+    for (CredentialFiles.Fault fault : CredentialFiles.read(configuration).faults(Instant.now())) {
+      if (problems.stream().noneMatch(p -> p.text().startsWith(fault.setting() + ": "))) {
+        boolean warns = fault.kind() == Kind.EXPIRING || fault.kind() == Kind.DENIED;
+        String text = fault.text() + (fault.kind() == Kind.DENIED ? ", so it is not checked" : "");
+        told(files, fault.setting(), warns ? Severity.WARNING : Severity.ERROR, text);
+      }
+    }
+    return errors() - before;
   }
 
   private void etcdFile(List<Path> files, String key, Path file) {

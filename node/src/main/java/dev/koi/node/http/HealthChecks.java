@@ -5,9 +5,12 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.LeaseView;
 import dev.koi.wire.api.LocalView;
 import dev.koi.wire.api.Request;
+import dev.koi.wire.config.Configuration;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** What load balancers ask. Each answer comes from this node's event loop, and is 200 or 503. */
 final class HealthChecks {
@@ -16,17 +19,27 @@ final class HealthChecks {
 
   private final DaemonClient daemon;
 
-  HealthChecks(DaemonClient daemon) {
+  /** A master stays one while its event loop stalls for less than its lease. */
+  private final Duration roleLimit;
+
+  HealthChecks(DaemonClient daemon, Configuration configuration) {
     this.daemon = daemon;
+    this.roleLimit =
+        Stream.concat(
+                Stream.of(LIMIT, configuration.time().lease().soft()),
+                configuration.groups().sections().values().stream().map(g -> g.lease().soft()))
+            .max(Comparator.naturalOrder())
+            .orElseThrow();
   }
 
   CompletableFuture<HttpAnswer> live() {
-    return ask(Request.of(Command.LOCAL).summarized(), _ -> HttpAnswer.text(200, "live"));
+    return ask(Request.of(Command.LOCAL).summarized(), LIMIT, _ -> HttpAnswer.text(200, "live"));
   }
 
   CompletableFuture<HttpAnswer> ready() {
     return ask(
         Request.of(Command.LOCAL).summarized(),
+        LIMIT,
         local -> {
           if (local.leader() == null) {
             return HttpAnswer.text(503, "This node hears no leader.");
@@ -48,6 +61,7 @@ final class HealthChecks {
     }
     return ask(
         Request.ofGroup(Command.LOCAL, group, null),
+        roleLimit,
         local -> {
           LeaseView lease = local.lease();
           return lease != null && role.equals(lease.role())
@@ -57,9 +71,9 @@ final class HealthChecks {
   }
 
   private CompletableFuture<HttpAnswer> ask(
-      Request request, Function<LocalView, HttpAnswer> judge) {
+      Request request, Duration limit, Function<LocalView, HttpAnswer> judge) {
     return daemon
-        .read(request, LIMIT)
+        .read(request, limit)
         .thenApply(
             answer -> {
               LocalView local = answer.response().local();

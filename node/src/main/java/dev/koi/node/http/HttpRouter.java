@@ -51,6 +51,7 @@ final class HttpRouter {
 
   HttpRouter(
       DaemonClient daemon,
+      HealthChecks health,
       OriginPolicy origins,
       TokenVerifier tokens,
       EventFeed events,
@@ -60,17 +61,18 @@ final class HttpRouter {
     this.origins = origins;
     this.tokens = tokens;
     this.thread = thread;
-    this.health = new HealthChecks(daemon);
+    this.health = health;
     this.events = events;
     this.metrics = metrics;
   }
 
   CompletableFuture<HttpAnswer> answer(HttpCall call) {
-    String foreign = origins.refusal(call);
+    Supplier<CompletableFuture<HttpAnswer>> open = openRoute(call);
+    // Monitors and load balancers use any name of the node, and these routes hold no secret.
+    String foreign = open == null ? origins.refusal(call) : OriginPolicy.refusalOfPage(call);
     if (foreign != null) {
       return refuse(403, Refusal.NOT_ALLOWED, foreign);
     }
-    Supplier<CompletableFuture<HttpAnswer>> open = openRoute(call);
     if (open != null) {
       // HAProxy's default check is OPTIONS.
       return isRead(call) || call.method().equals("OPTIONS") ? open.get() : wrongMethod("GET");

@@ -98,7 +98,7 @@ final class HttpServer implements AutoCloseable {
   void configure(Configuration configuration, List<String> names) {
     thread.execute(
         () -> {
-          load(configuration, names);
+          serve(configuration, names, identity(configuration));
           listen(configuration);
         });
   }
@@ -106,22 +106,32 @@ final class HttpServer implements AutoCloseable {
   private void retry() {
     Site current = site;
     if (current != null) {
-      if (current.tls() == null && current.configuration().api().tlsCert() != null) {
-        load(current.configuration(), current.names());
+      TlsIdentity tls = identity(current.configuration());
+      if (!Objects.equals(tls, current.tls())) {
+        serve(current.configuration(), current.names(), tls);
       }
       listen(current.configuration());
     }
   }
 
-  private void load(Configuration configuration, List<String> names) {
+  /** From the files as they are now, or the previous one if they cannot be used. */
+  private @Nullable TlsIdentity identity(Configuration configuration) {
     TlsIdentity tls = site == null ? null : site.tls();
     try {
-      tls = TlsIdentity.load(configuration.api());
+      TlsIdentity loaded = TlsIdentity.load(configuration.api(), tls);
+      if (tls != null && loaded != null && !loaded.equals(tls)) {
+        journal.say(Journal.Level.INFO, "HTTPS uses the new " + loaded.files().getFirst());
+      }
       logged.remove("tls");
+      return loaded;
     } catch (IOException e) {
       String effect = tls == null ? "HTTPS is off: " : "HTTPS keeps its previous certificate: ";
       log("tls", Journal.Level.ERROR, effect + e.getMessage());
+      return tls;
     }
+  }
+
+  private void serve(Configuration configuration, List<String> names, @Nullable TlsIdentity tls) {
     List<String> hosts = new ArrayList<>(names);
     hosts.addAll(configuration.api().hosts());
     hosts.addAll(tls == null ? List.of() : tls.names());
@@ -138,7 +148,14 @@ final class HttpServer implements AutoCloseable {
             configuration,
             names,
             tls,
-            new HttpRouter(daemon, new OriginPolicy(hosts), tokens, events, metrics, thread));
+            new HttpRouter(
+                daemon,
+                new HealthChecks(daemon, configuration),
+                new OriginPolicy(hosts),
+                tokens,
+                events,
+                metrics,
+                thread));
   }
 
   private void listen(Configuration configuration) {

@@ -36,6 +36,12 @@ final class OriginPolicy {
       return "This node is not known by the host name of the request. Use its address, or add the"
           + " name to api.hosts in koi.conf.";
     }
+    return refusalOfPage(call);
+  }
+
+  /** The same without the check of the host name. */
+  static @Nullable String refusalOfPage(HttpCall call) {
+    String host = call.header("host");
     String origin = call.header("origin");
     // Either scheme: a proxy in front may have ended TLS.
     boolean otherOrigin =

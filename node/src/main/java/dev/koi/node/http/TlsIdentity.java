@@ -1,16 +1,20 @@
 package dev.koi.node.http;
 
+import dev.koi.node.log.Words;
 import dev.koi.wire.config.ApiConfig;
+import dev.koi.wire.config.EtcdConfig;
+import dev.koi.wire.tls.Certificates;
+import dev.koi.wire.tls.CertifiedKey;
+import dev.koi.wire.tls.CertifiedKey.Pem;
+import dev.koi.wire.tls.CredentialFiles;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,54 +23,70 @@ import org.jspecify.annotations.Nullable;
  * The server's certificate and key.
  *
  * @param names the host names that the certificate is for
+ * @param files what it was made from
  */
-record TlsIdentity(SslContext context, List<String> names) {
+record TlsIdentity(SslContext context, List<String> names, List<Pem> files) {
 
   private static final Integer DNS_NAME = 2;
   private static final int SESSIONS = 256;
 
-  /** Null if the configuration names neither file. */
-  static @Nullable TlsIdentity load(ApiConfig api) throws IOException {
-    String certificate = api.tlsCert();
-    String key = api.tlsKey();
-    if (certificate == null && key == null) {
+  /**
+   * Null if the configuration names neither file.
+   *
+   * @param current is returned while the files are the same, and is not replaced by a certificate
+   *     that has expired
+   */
+  static @Nullable TlsIdentity load(ApiConfig api, @Nullable TlsIdentity current)
+      throws IOException {
+    String certificateFile = api.tlsCert();
+    String keyFile = api.tlsKey();
+    if (certificateFile == null && keyFile == null) {
       return null;
     }
-    if (certificate == null || key == null) {
+    if (certificateFile == null || keyFile == null) {
       throw new IOException("api.tls_cert and api.tls_key must both be set");
     }
-    List<String> names = names(Path.of(certificate));
+    Pem certificate = read(CredentialFiles.API_CERTIFICATE, certificateFile);
+    Pem key = read(CredentialFiles.API_KEY, keyFile);
+    if (current != null && current.files().equals(List.of(certificate, key))) {
+      return current;
+    }
     try {
+      CertifiedKey pair = CertifiedKey.of(certificate, key);
+      String invalid = Certificates.invalidity(pair.certificate(), Instant.now());
+      if (invalid != null && current != null) {
+        throw new IOException(certificate + " " + invalid);
+      }
       SslContext context =
-          SslContextBuilder.forServer(Path.of(certificate).toFile(), Path.of(key).toFile())
+          SslContextBuilder.forServer(pair.key(), pair.chain())
               .sslProvider(SslProvider.JDK)
               .protocols("TLSv1.3", "TLSv1.2")
               .sessionCacheSize(SESSIONS)
               .build();
-      return new TlsIdentity(context, names);
-    } catch (IllegalArgumentException e) {
-      throw new IOException(
-          "api.tls_key: "
-              + key
-              + " is not a readable, unencrypted PKCS #8 key; `openssl pkey -in KEY` converts other"
-              + " forms",
-          e);
+      return new TlsIdentity(context, names(pair.certificate()), List.of(certificate, key));
+    } catch (CertifiedKey.Unusable e) {
+      throw new IOException(e.getMessage(), e);
+    } catch (CertificateParsingException e) {
+      throw new IOException(certificate + " has unreadable host names: " + e.getMessage(), e);
     }
   }
 
-  private static List<String> names(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      var certificate =
-          (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
-      Collection<List<?>> entries = certificate.getSubjectAlternativeNames();
-      return entries == null
-          ? List.of()
-          : entries.stream()
-              .filter(e -> DNS_NAME.equals(e.get(0)))
-              .map(e -> e.get(1).toString())
-              .toList();
-    } catch (CertificateException | IOException e) {
-      throw new IOException("api.tls_cert: " + file + " is not a readable PEM certificate", e);
+  private static Pem read(String setting, String file) throws IOException {
+    try {
+      return new Pem(setting, file, EtcdConfig.Credentials.read(Path.of(file)));
+    } catch (IOException e) {
+      throw new IOException(setting + ": " + Words.of(e), e);
     }
+  }
+
+  private static List<String> names(X509Certificate certificate)
+      throws CertificateParsingException {
+    Collection<List<?>> entries = certificate.getSubjectAlternativeNames();
+    return entries == null
+        ? List.of()
+        : entries.stream()
+            .filter(e -> DNS_NAME.equals(e.get(0)))
+            .map(e -> e.get(1).toString())
+            .toList();
   }
 }

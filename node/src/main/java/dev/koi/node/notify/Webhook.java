@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import javax.net.ssl.HttpsURLConnection;
 
 /** A URL that events are posted to. A user and password in it are sent as basic authentication. */
 record Webhook(URI url) implements Receiver {
@@ -24,6 +25,9 @@ record Webhook(URI url) implements Receiver {
     byte[] body = ApiJson.write(event).getBytes(StandardCharsets.UTF_8);
     HttpURLConnection post = (HttpURLConnection) url.toURL().openConnection();
     try {
+      if (post instanceof HttpsURLConnection secure) {
+        secure.setSSLSocketFactory(HttpsSockets.current());
+      }
       post.setRequestMethod("POST");
       post.setInstanceFollowRedirects(false);
       post.setConnectTimeout((int) timeout.toMillis());

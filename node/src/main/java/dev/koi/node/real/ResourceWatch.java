@@ -50,7 +50,7 @@ public final class ResourceWatch implements AutoCloseable {
    * A watch that is not started yet.
    *
    * @param resources asked in each round, because the configuration may change
-   * @param others further findings; must not block
+   * @param others further findings; asked in the thread that checks the files
    */
   public ResourceWatch(
       Supplier<List<Resource>> resources, Supplier<List<Finding>> others, Consumer<Event> inbox) {

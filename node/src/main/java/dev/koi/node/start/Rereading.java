@@ -43,6 +43,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("koi-config").daemon().factory());
 
   private final List<Consumer<Reread.Fresh>> observers = new ArrayList<>();
+  private final CredentialReload credentials;
   private volatile Reread.Fresh current;
 
   /** Whether the last reading found a request to replace the store, which takes a restart. */
@@ -52,6 +53,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
       Reader reader, Reread.Fresh first, Consumer<Event> inbox, Journal journal, Logging.Open log) {
     this.reader = reader;
     this.current = first;
+    this.credentials = new CredentialReload(first.configuration());
     this.inbox = inbox;
     this.journal = journal;
     this.log = log;
@@ -59,7 +61,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
 
   @Override
   public void read(long ticket) {
-    thread.execute(() -> inbox.accept(new Event.Reread(ticket, readNow())));
+    thread.execute(() -> inbox.accept(new Event.Reread(ticket, readForReload())));
   }
 
   private boolean isRecoveryRequested() {
@@ -124,6 +126,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
               password ? "cluster.password" : "cluster.keyfile",
               seals ? OnReload.IN_PLACE : OnReload.RESTART));
     }
+    credentials.addRenewals(changes);
     if (recovering) {
       changes.add(new Changed("the store", OnReload.RESTART));
     }
@@ -152,8 +155,18 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
         });
   }
 
-  /** What the files say now. It blocks. */
+  private Reread readForReload() {
+    Reread read = readFiles();
+    return read instanceof Reread.Fresh fresh && !recovering ? credentials.forReload(fresh) : read;
+  }
+
+  /** What the files say now, for a handover. It blocks. */
   Reread readNow() {
+    Reread read = readFiles();
+    return read instanceof Reread.Fresh fresh ? credentials.forHandover(fresh) : read;
+  }
+
+  private Reread readFiles() {
     recovering = isRecoveryRequested();
     Reread read = reader.read();
     if (!(read instanceof Reread.Fresh fresh)) {
@@ -221,6 +234,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   /** The node goes by this, and so does the log; one that cannot be written leaves it where it is. */
   void goBy(Reread.Fresh next) {
     current = next;
+    credentials.taken();
     observers.forEach(observer -> observer.accept(next));
     try {
       log.follow(next.configuration());

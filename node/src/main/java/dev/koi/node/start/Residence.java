@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,9 +120,14 @@ final class Residence {
     Path binary = Path.of(System.getProperty("koi.guard", ""));
     Path guard = Files.isRegularFile(binary) ? binary : null;
     List<Path> paths = files.paths().stream().filter(Files::isRegularFile).toList();
+    CredentialWatch credentials = new CredentialWatch();
     return new ResourceWatch(
         () -> RequiredResources.of(files.current().configuration(), house.socket().path(), guard, paths),
-        files.log()::findings,
+        () ->
+            Stream.concat(
+                    files.log().findings().stream(),
+                    credentials.findings(files.current().configuration()).stream())
+                .toList(),
         house::post);
   }
 

@@ -174,6 +174,17 @@ class HttpAccessTest {
   }
 
   @Test
+  void monitorsMayUseAnyNameOfTheNodeButOtherPagesMayNot() throws IOException {
+    String host = "Host: db1.example.org:4280";
+    for (String path : List.of("/metrics", "/health/live", "/health/ready", "/groups/web/master")) {
+      assertThat(server.call("GET " + path, "", host).status()).as(path).isIn(200, 503);
+      assertThat(server.call("GET " + path, "", host, "Origin: http://other.example").status())
+          .as(path)
+          .isEqualTo(403);
+    }
+  }
+
+  @Test
   void statusThroughAProxyNeedsAToken() throws IOException {
     assertThat(server.call("GET /v1/status", "", "X-Forwarded-For: 192.0.2.1").status())
         .isEqualTo(401);
@@ -181,7 +192,8 @@ class HttpAccessTest {
 
   @Test
   void anotherMachineGetsNoApiWithoutTls() {
-    HttpRouter router = new HttpRouter(null, new OriginPolicy(List.of()), null, null, null, null);
+    HttpRouter router =
+        new HttpRouter(null, null, new OriginPolicy(List.of()), null, null, null, null);
     for (String path : List.of("/", "/v1/status", "/v1/demote")) {
       var call =
           new HttpCall(

@@ -88,6 +88,14 @@ class HttpLimitsTest {
   }
 
   @Test
+  void theCheckOfAMasterWaitsAsLongAsItsLeaseLasts() throws IOException {
+    try (TestServer server = new TestServer(HttpLimits.DEFAULT, "time { lease_soft 1200ms }")) {
+      server.daemon = _ -> null;
+      assertThat(server.call("GET /groups/web/master", "").body()).contains("within 1200 ms");
+    }
+  }
+
+  @Test
   void aStreamResumesAndRepeatsNoEventAndKeepsTextInOneLine() throws IOException {
     try (TestServer server = server(256, LONG)) {
       server.daemon =

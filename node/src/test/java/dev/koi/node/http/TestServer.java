@@ -46,12 +46,17 @@ final class TestServer implements AutoCloseable {
   private final int port;
 
   TestServer(HttpLimits limits) {
+    this(limits, "");
+  }
+
+  TestServer(HttpLimits limits, String sections) {
     CompletableFuture<Integer> bound = new CompletableFuture<>();
     server =
         new HttpServer(
             requests, new MeasurementQueue(), limits, (_, text) -> bound.complete(portIn(text)));
     Configuration c =
-        Loader.parse("c", "cluster { password 0123456789abcdef electors a }").configuration();
+        Loader.parse("c", "cluster { password 0123456789abcdef electors a } " + sections)
+            .configuration();
     var api =
         new ApiConfig(
             List.of(new Configuration.Endpoint("127.0.0.1", 0)),

@@ -20,7 +20,7 @@ final class ApiSettings {
       file(
           "api.tls_cert", "none", "Certificate chain for HTTPS, PEM. Tokens need it off loopback.");
   private static final Setting<String> TLS_KEY =
-      file("api.tls_key", "none", "Its private key, PEM (PKCS #8, not encrypted).");
+      file("api.tls_key", "none", "Its private key, PEM and not encrypted.");
   private static final Setting<String> TOKEN_FILE =
       file("api.token_file", "STATE_DIR/tokens", "Hashed tokens of a cluster without a store.");
   private static final Setting<List<String>> HOSTS =

@@ -1,4 +1,4 @@
-package dev.koi.etcd;
+package dev.koi.wire.tls;
 
 import java.io.ByteArrayOutputStream;
 import java.security.GeneralSecurityException;
@@ -8,6 +8,7 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.SignatureException;
+import java.security.interfaces.RSAKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
@@ -16,9 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a PEM key. Java reads only PKCS #8, while cfssl and kubeadm, which make most of etcd's
- * certificates, write PKCS #1 and SEC 1. Those become PKCS #8 when they are wrapped with the
- * certificate's algorithm.
+ * Reads a PEM key. Java reads only PKCS #8, while cfssl, kubeadm and {@code openssl ecparam} write
+ * PKCS #1 and SEC 1. Those become PKCS #8 when they are wrapped with the certificate's algorithm.
  */
 final class PrivateKeys {
 
@@ -30,7 +30,9 @@ final class PrivateKeys {
 
   private PrivateKeys() {}
 
-  static PrivateKey parse(String pem, PublicKey certified) throws GeneralSecurityException {
+  /** The key of this certified public key, which the setting names. */
+  static PrivateKey parse(String pem, PublicKey certified, String setting)
+      throws GeneralSecurityException {
     Matcher block = PEM.matcher(pem);
     if (!block.find()) {
       throw new InvalidKeyException(
@@ -50,19 +52,21 @@ final class PrivateKeys {
       requirePair(key, certified);
       return key;
     } catch (IllegalArgumentException | InvalidKeySpecException | SignatureException e) {
-      throw new InvalidKeyException("the key is damaged, or does not belong to store.tls_cert", e);
+      throw new InvalidKeyException("the key is damaged, or does not belong to " + setting, e);
     }
   }
 
   private static void requirePair(PrivateKey key, PublicKey certified)
       throws GeneralSecurityException {
+    if (key instanceof RSAKey own && certified instanceof RSAKey other) { // RSASSA-PSS too
+      if (!own.getModulus().equals(other.getModulus())) {
+        throw new SignatureException("the certificate has another key");
+      }
+      return;
+    }
     Signature signature =
         Signature.getInstance(
-            switch (certified.getAlgorithm()) {
-              case "RSA" -> "SHA256withRSA";
-              case "EC" -> "SHA256withECDSA";
-              default -> certified.getAlgorithm();
-            });
+            certified.getAlgorithm().equals("EC") ? "SHA256withECDSA" : certified.getAlgorithm());
     signature.initSign(key);
     byte[] signed = signature.sign();
     signature.initVerify(certified);
