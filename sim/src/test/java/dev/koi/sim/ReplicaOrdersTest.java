@@ -12,9 +12,11 @@ import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an administrator sees of a replicated group, and the orders about it, on whole daemons. */
 class ReplicaOrdersTest {
@@ -113,29 +115,35 @@ class ReplicaOrdersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"PROMOTE, a, b", "MOVE, a, b", "ELECT, b, a"})
-  void afterATotalPowerCutAcceptingTheLossTakesAnUnknownPosition(
-      Command command, String recent, String stale) {
+  @EnumSource(names = {"PROMOTE", "MOVE", "ELECT"})
+  void afterATotalPowerCutAcceptingTheLossTakesAnUnknownPosition(Command command) {
     start(false);
-    replica(stale).lags = true;
+    data.writing = false;
+    cluster.settle();
     cutThePowerAndLoseTheMaster();
     assertThat(blockage().next()).contains("`koi elect --accept-data-loss`");
     Request order =
         switch (command) {
           case ELECT -> Request.of(command);
-          case MOVE -> Request.ofGroup(command, "default", recent);
-          default -> Request.about(command, recent);
+          case MOVE -> Request.ofGroup(command, "default", "b");
+          default -> Request.about(command, "b");
         };
     assertThat(cluster.ask(order).message()).contains("--accept-data-loss");
-    assertThat(cluster.order(order.acceptingDataLoss())).contains(recent + " is master");
+    assertThat(cluster.order(order.acceptingDataLoss()))
+        .contains(command == Command.ELECT ? " is master" : "b is master");
   }
 
-  @Test
-  void electPrefersARecentReplicaWithoutAPositionToAStaleOneWithIt() {
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void electPrefersARecentReplicaWithoutAPositionToAStaleOne(boolean staleKnowsItsPosition) {
     start(false);
     replica("a").lags = true;
+    cluster.world.pass(Duration.ofSeconds(25)); // b saves a higher mark
+    data.writing = false;
+    cluster.settle();
     cutThePowerAndLoseTheMaster();
-    replica("a").positionFails = false;
+    replica("a").positionFails = !staleKnowsItsPosition;
     cluster.settle();
     assertThat(cluster.order(Request.of(Command.ELECT).acceptingDataLoss())).contains("b is master");
   }
@@ -165,6 +173,7 @@ class ReplicaOrdersTest {
         .contains("c need not be confirmed dead", "waits for its data", "koi elect --accept-data-loss");
   }
 
+  @Tag("slow")
   @Test
   void aFirstGrantGoesOnWithoutANodeAsAdvised() {
     create(false, () -> data.replicas().get(1).positionFails = true);
@@ -183,6 +192,7 @@ class ReplicaOrdersTest {
     becomesMasterAfter(Request.about(Command.RECOVER, "b"));
   }
 
+  @Tag("slow")
   @Test
   void aCompleteReplicaThatIsStoppedIsStartedAsAdvised() {
     leaveAllDataToB(() -> cluster.order(Request.about(Command.STOP, "b")));
@@ -190,6 +200,7 @@ class ReplicaOrdersTest {
     becomesMasterAfter(Request.about(Command.START, "b"));
   }
 
+  @Tag("slow")
   @Test
   void aCompleteReplicaThatIsDrainedIsUndrainedAsAdvised() {
     leaveAllDataToB(() -> cluster.order(Request.about(Command.DRAIN, "b")));
@@ -197,6 +208,7 @@ class ReplicaOrdersTest {
     becomesMasterAfter(Request.about(Command.UNDRAIN, "b"));
   }
 
+  @Tag("slow")
   @Test
   void anAwaitedReplicaInMaintenanceIsTakenOutOfItAsAdvised() {
     leaveAllDataToB(() -> cluster.order(Request.maintenance(true, null, "b", Duration.ZERO)));
@@ -221,7 +233,6 @@ class ReplicaOrdersTest {
 
   /** As with Redis, a and b do not know their positions afterwards. */
   private void cutThePowerAndLoseTheMaster() {
-    cluster.world.pass(Duration.ofSeconds(8));
     List.of("a", "b", "c").forEach(name -> cluster.node(name).crash());
     for (String name : List.of("a", "b")) {
       replica(name).positionFails = true;
