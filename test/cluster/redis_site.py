@@ -164,7 +164,9 @@ class Replica:
         self.variables.update(KOI_IS_PROMOTED=0, KOI_MASTER="")
 
     def last_file(self):
-        return max(self.data.glob("appendonlydir/appendonly.aof.*.incr.aof"), key=lambda f: int(f.suffixes[1][1:]))
+        return max(
+            self.data.glob("appendonlydir/appendonly.aof.*.incr.aof"), key=lambda f: int(f.suffixes[1][1:])
+        )
 
     def shorten(self, share=0.5):
         os.truncate(self.last_file(), int(self.last_file().stat().st_size * share))

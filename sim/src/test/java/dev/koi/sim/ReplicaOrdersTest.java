@@ -65,7 +65,9 @@ class ReplicaOrdersTest {
     StatusView.Problem problem = cluster.status().problems().getFirst();
     assertThat(problem.text())
         .contains(
-            "1 of the 2 replicas needed", "b does not know how current its data is", "c is not heard");
+            "1 of the 2 replicas needed",
+            "b does not know how current its data is",
+            "c is not heard");
     assertThat(problem.next()).contains("koi promote NODE --accept-data-loss");
 
     Request promote = Request.about(Command.PROMOTE, "a");
@@ -145,7 +147,8 @@ class ReplicaOrdersTest {
     cutThePowerAndLoseTheMaster();
     replica("a").positionFails = !staleKnowsItsPosition;
     cluster.settle();
-    assertThat(cluster.order(Request.of(Command.ELECT).acceptingDataLoss())).contains("b is master");
+    assertThat(cluster.order(Request.of(Command.ELECT).acceptingDataLoss()))
+        .contains("b is master");
   }
 
   @Test
@@ -168,9 +171,23 @@ class ReplicaOrdersTest {
   void confirmDeadSaysThatTheDataIsAwaited() {
     start(false);
     cutThePowerAndLoseTheMaster();
-    Request confirm = new Request(1, Command.CONFIRM_DEAD, "c", null, "it burnt", false, false, 0, null, null, null, null);
+    Request confirm =
+        new Request(
+            1,
+            Command.CONFIRM_DEAD,
+            "c",
+            null,
+            "it burnt",
+            false,
+            false,
+            0,
+            null,
+            null,
+            null,
+            null);
     assertThat(cluster.ask(confirm).message())
-        .contains("c need not be confirmed dead", "waits for its data", "koi elect --accept-data-loss");
+        .contains(
+            "c need not be confirmed dead", "waits for its data", "koi elect --accept-data-loss");
   }
 
   @Tag("slow")
@@ -243,7 +260,9 @@ class ReplicaOrdersTest {
   }
 
   private void await(String problem) {
-    for (int i = 0; i < 40 && cluster.problems().stream().noneMatch(p -> p.contains(problem)); i++) {
+    for (int i = 0;
+        i < 40 && cluster.problems().stream().noneMatch(p -> p.contains(problem));
+        i++) {
       cluster.world.pass(Duration.ofSeconds(1));
     }
     assertThat(blockage().text()).contains(problem);

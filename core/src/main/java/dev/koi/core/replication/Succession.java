@@ -150,7 +150,9 @@ public record Succession(
     Comparator<Replica> hasData =
         Comparator.comparing(node -> answer(node) == null || !estimate(node).isZero());
     Comparator<Replica> first =
-        survey.outdated() ? hasData.thenComparing(this::lineage) : hasData.thenComparing(this::shared);
+        survey.outdated()
+            ? hasData.thenComparing(this::lineage)
+            : hasData.thenComparing(this::shared);
     return first
         .thenComparing(this::estimate)
         .thenComparing(node -> answer(node) != null)

@@ -40,7 +40,8 @@ class AddressOrderTest {
   private List<String> demotions(ServiceOptions database, Goal goal) {
     Map<Action, String> scripts = Map.of(Action.PROMOTE, "1", Action.DEMOTE, "1");
     var address = new ServiceType.Vip("192.0.2.1", null, null);
-    var vip = new ServiceOptions(address, null, Map.of(), null, Map.of(), null, 1, 1, null, List.of());
+    var vip =
+        new ServiceOptions(address, null, Map.of(), null, Map.of(), null, 1, 1, null, List.of());
     stage.goal = new Goal.Up();
     stage.step(
         new RunnerInput.Found(
@@ -65,7 +66,8 @@ class AddressOrderTest {
       if (launch.action() == Action.DEMOTE) {
         demoted.add(launch.service().text());
       }
-      stage.step(new RunnerInput.Ended(launch.id(), new Ending.Report(new Ending.Exited(0), List.of())));
+      stage.step(
+          new RunnerInput.Ended(launch.id(), new Ending.Report(new Ending.Exited(0), List.of())));
     }
     return demoted;
   }

@@ -1,16 +1,16 @@
 package dev.koi.node.admin;
 
 import dev.koi.core.agreed.Change;
+import dev.koi.core.elector.Candidates;
 import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.Situation;
-import dev.koi.core.elector.Candidates;
-import dev.koi.core.message.NodeState;
-import dev.koi.core.reason.ElectorReason.Fitness;
-import dev.koi.core.reason.English;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.NodeState;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.ElectorReason.Obstacle;
+import dev.koi.core.reason.English;
 import dev.koi.core.reason.ReplicationWords;
 import dev.koi.core.replication.Blocker;
 import dev.koi.core.replication.Condition;
@@ -163,7 +163,9 @@ final class ReplicaOrders {
     }
     return "no replica is ready"
         + (causes.isEmpty() ? "" : " (" + String.join("; ", causes) + ")")
-        + "\nnext: the order stays in force, so the first replica that is ready becomes master; `koi demote"
+        + "\n"
+        + "next: the order stays in force, so the first replica that is ready becomes master; `koi"
+        + " demote"
         + GroupNames.option(group)
         + "` withdraws it";
   }

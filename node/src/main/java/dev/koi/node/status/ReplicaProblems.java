@@ -1,10 +1,10 @@
 package dev.koi.node.status;
 
-import dev.koi.core.name.GroupName;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.NodeState;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ReplicationWords;
