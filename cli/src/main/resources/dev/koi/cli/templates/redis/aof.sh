@@ -43,7 +43,7 @@ save_record() {
 }
 
 # Compares the files with the manifest and the record. Sets `files` to whole, short or missing; `last_file`,
-# `last_seq` and `last_size`; and `recent_files`, the recorded file and those after it, unless it was rewritten.
+# `last_seq` and `last_size`; and `recent_files`, the recorded file and later ones, unless it was rewritten.
 inspect_files() {
   local manifest=- latest
   load_record
@@ -114,7 +114,8 @@ highest_offset() {
   seconds=$(($(stat -L -c %Y "$last_file") - $(stat -c %Y koi.aof)))
   period=$(configured repl-ping-replica-period 3)
   # The stream also has a REPLCONF GETACK (37 bytes) for each WAIT, PINGs (14) and a first SELECT (23).
-  echo $((record[offset] + bytes + 37 * (commands + 1) + 14 * ((seconds > 0 ? seconds : 0) / period + 2) + 23))
+  ((seconds > 0)) || seconds=0
+  echo $((record[offset] + bytes + 37 * (commands + 1) + 14 * (seconds / period + 2) + 23))
 }
 
 recent_writes() {

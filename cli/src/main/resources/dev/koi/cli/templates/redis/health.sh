@@ -7,9 +7,9 @@ readonly SETTINGS='appendonly appendfsync no-appendfsync-on-rewrite replica-read
 # It changes nothing, since the key does not exist, but it is refused whenever a client's write would be.
 readonly WRITE_PROBE='SET __koi__:probe 0 XX'
 
-# problem TEXT ADVICE
+# problem TEXT ADVICE...
 problem() {
-  printf 'KOI_PROBLEM %s\nKOI_ADVICE %s\n' "$1" "$2"
+  printf 'KOI_PROBLEM %s\nKOI_ADVICE %s\n' "$1" "${*:2}"
 }
 
 # lasted NAME SECONDS: whether the first call was that long ago. Removing koi.since-NAME starts anew.
@@ -71,7 +71,8 @@ status_without_answer() {
   fi
   if is_refused; then
     problem "The server refuses new connections, also koi's: it has reached maxclients." \
-      "Close client connections, or raise maxclients in the service's config file and run \`koi stop $KOI_NODE\` and \`koi start $KOI_NODE\`."
+      "Close client connections, or raise maxclients in the service's config file" \
+      "and run \`koi stop $KOI_NODE\` and \`koi start $KOI_NODE\`."
     exit_with_role
   fi
   if [[ -z $answer && $state != master ]] && is_working; then
@@ -93,7 +94,8 @@ check_persistence() {
     has_setting no-appendfsync-on-rewrite no && has_setting replica-ignore-maxmemory yes &&
     has_setting replica-ignore-disk-write-errors no && has_setting replica-read-only yes; }; then
     ask 'CONFIG SET appendfsync always no-appendfsync-on-rewrite no replica-ignore-maxmemory yes' \
-      'CONFIG SET replica-ignore-disk-write-errors no replica-read-only yes' 'CONFIG SET appendonly yes' >/dev/null
+      'CONFIG SET replica-ignore-disk-write-errors no replica-read-only yes' \
+      'CONFIG SET appendonly yes' >/dev/null
     sync "$last_file" 2>/dev/null
     problem "appendonly, appendfsync or a replica- setting was changed by hand. koi is setting it back." \
       "Leave these settings alone: confirmed writes depend on them."
@@ -170,7 +172,10 @@ check_master() {
         "Bring a replica back."
       ;;
     *probe-answered*) ;;
-    *) problem "The server does not answer writes, as after CLIENT PAUSE." "Send it CLIENT UNPAUSE as the user koi." ;;
+    *)
+      problem "The server does not answer writes, as after CLIENT PAUSE." \
+        "Send it CLIENT UNPAUSE as the user koi."
+      ;;
   esac
   [[ $room != none ]] || give_way "The disk of $REDIS_DATA is full"
   for name in "${!info[@]}"; do
@@ -233,7 +238,8 @@ status() {
   else
     check_standby
   fi
-  [[ ${info[loading]} == 0 ]] || problem "The server is loading its data, and clients get the error LOADING." Wait.
+  [[ ${info[loading]} == 0 ]] ||
+    problem "The server is loading its data, and clients get the error LOADING." "Wait until it has loaded."
   report_set_aside
   [[ -z $summary ]] || echo "KOI_REPORT $summary"
   exit "$code"

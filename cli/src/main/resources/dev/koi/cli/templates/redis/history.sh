@@ -34,7 +34,7 @@ save_state() {
     { sync koi.state.new "${@:4}" && mv -f koi.state.new koi.state && sync .; } || exit 1
   else
     # The disk is full. The line lies in one sector, which is written whole or not at all.
-    [[ -s koi.state ]] && echo "$line" 1<>koi.state && sync koi.state "${@:4}" ||
+    { [[ -s koi.state ]] && echo "$line" 1<>koi.state && sync koi.state "${@:4}"; } ||
       fail "Cannot write $REDIS_DATA/koi.state."
   fi
   load_state
@@ -62,7 +62,7 @@ recover_state() {
     save_state frozen "$EMPTY_TERM" 0
     rm -f appendonlydir/*
   elif [[ $files == short && ($state == master || $state == frozen) ]]; then
-    echo "The files in $REDIS_DATA/appendonlydir lack writes that the server had. Another replica must be master."
+    echo "The files in $REDIS_DATA/appendonlydir lack writes that the server had."
     save_state frozen "$UNRANKED_TERM" 0
   elif [[ $state == master ]] && highest=$(highest_offset); then
     save_state frozen "$term" "$highest"
@@ -96,7 +96,8 @@ adopt_files() {
 
 # Whether the server that answers is the one that `start` launched.
 is_our_server() {
-  [[ $state != master && $state != standby || $run_id == "${info[run_id]}" ]] && has_marker "${info[process_id]}"
+  [[ $state != master && $state != standby || $run_id == "${info[run_id]}" ]] &&
+    has_marker "${info[process_id]}"
 }
 
 # Whether the server has taken data from elsewhere, or was promoted, without koi.
@@ -143,7 +144,7 @@ freeze() {
 set_aside() {
   local target
   target=set-aside/$(date -u +%Y%m%dT%H%M%S.%3NZ)-epoch-$epoch
-  mkdir -p "$target" && cp koi.state "$target" || fail "Cannot set the data aside in $REDIS_DATA/$target."
+  { mkdir -p "$target" && cp koi.state "$target"; } || fail "Cannot set the data aside in $REDIS_DATA/$target."
   cp -al appendonlydir "$target" 2>/dev/null || cp -a --remove-destination appendonlydir "$target" ||
     fail "Cannot set the data aside in $REDIS_DATA/$target."
   # Adopted and damaged data may be the only copy of much more than a master's last writes.

@@ -155,7 +155,8 @@ sha256() {
 configured() {
   local value
   value=$(settings_in "${REDIS_CONFIG:-/dev/null}" 1 | tr -d "\"'\r" |
-    awk -v name="$1" '{ key = tolower($1); sub(/slave/, "replica", key) } key == name { v = $2 } END { print v }')
+    awk -v name="$1" '{ key = tolower($1); sub(/slave/, "replica", key) }
+      key == name { value = $2 } END { print value }')
   if [[ $value =~ ^[0-9]+$ ]]; then echo $((10#$value)); else echo "$2"; fi
 }
 
@@ -177,8 +178,8 @@ write_config() {
   local text
   check_bind
   [[ $REDIS_PORT =~ ^[0-9]+$ ]] || fail "REDIS_PORT: expected a number, found '$REDIS_PORT'"
-  [[ koi-extra.conf -ef ${REDIS_CONFIG:-/dev/null} ]] || ln -sfn "${REDIS_CONFIG:-/dev/null}" koi-extra.conf ||
-    exit 1
+  [[ koi-extra.conf -ef ${REDIS_CONFIG:-/dev/null} ]] ||
+    ln -sfn "${REDIS_CONFIG:-/dev/null}" koi-extra.conf || exit 1
   read -r -d '' text <<END
 # Written at every start. Your own settings belong in the file that REDIS_CONFIG names in service.conf.
 repl-backlog-size 64mb
