@@ -81,6 +81,23 @@ class BackendStatusTest {
     assertThat(cluster.masters("default")).hasSize(1);
   }
 
+  @Test
+  void anElectorOfTheOtherBackendThatWouldBlockAFailoverIsDegraded() {
+    var services = List.of(Distance.service("s", null, Distance.ALL));
+    Site four = new Site(4, 4, services, true, true, false, false, 0);
+    GroupCluster cluster = new GroupCluster(four, _ -> {});
+    cluster.move("default", "a");
+    cluster.order(Request.about(Command.MEMBER_REMOVE, "d"));
+    cluster.node("d").crash();
+    cluster.world.configures = BackendStatusTest::onlyElector;
+    EtcdCluster.install(cluster.world);
+    cluster.node("d").powerOn();
+    cluster.node("d").startDaemon();
+    cluster.settle();
+    assertThat(cluster.status().verdict()).isEqualTo(Verdict.DEGRADED);
+    assertThat(cluster.problems()).anyMatch(text -> text.startsWith("A failover of default would"));
+  }
+
   /** It lists itself alone, and so founds a store of its own. */
   private static Settings onlyElector(Settings s) {
     Configuration.Cluster was = s.configuration().cluster();

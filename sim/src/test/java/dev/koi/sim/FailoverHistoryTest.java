@@ -5,13 +5,18 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.koi.cli.render.FailoversText;
+import dev.koi.cli.render.Look;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExplainRequest;
+import dev.koi.wire.api.FailoversView;
 import dev.koi.wire.api.FailoversView.Failover;
 import dev.koi.wire.api.FailoversView.Step;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.WhyView;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +56,46 @@ class FailoverHistoryTest {
         .containsSubsequence("detection", "lease wait", "grant", "promotion");
     assertThat(crash.steps())
         .allMatch(step -> step.startMillis() + step.durationMillis() <= crash.outageMillis());
-    assertThat(failovers("b")).hasSize(2);
+    assertThat(failovers("b")).hasSize(2).noneMatch(Failover::outageIsMinimum);
+  }
+
+  @Test
+  void theOutageAfterAPowerCutOfAllIsAMinimum() {
+    cluster.settle();
+    List.of("a", "b", "c").forEach(node -> cluster.node(node).crash());
+    cluster.world.pass(Duration.ofSeconds(20));
+    List.of("b", "c", "a").forEach(this::start);
+    for (String node : List.of("a", "b", "c")) {
+      assertThat(failovers(node)).singleElement().matches(Failover::outageIsMinimum);
+    }
+    FailoversView view = new FailoversView(FailoversView.VERSION, failovers("a"));
+    Look look = new Look(Instant.EPOCH, 100, false, false);
+    for (boolean detailed : List.of(false, true)) {
+      assertThat(FailoversText.render(view, detailed, ZoneOffset.UTC, look)).contains("at least ");
+    }
+    cluster.restart("b");
+    assertThat(failovers("b"))
+        .as("read from the file")
+        .filteredOn(Failover::outageIsMinimum)
+        .extracting(Failover::id)
+        .containsExactly(view.failovers().getFirst().id());
+  }
+
+  @Test
+  void theTimeWithoutAQuorumCountsOrTheOutageIsAMinimum() {
+    cluster.settle();
+    for (String leader : List.of("a", "b", "c")) {
+      cluster.move("web", "a");
+      cluster.order(Request.about(Command.MEMBER_TRANSFER, leader));
+      List.of("a", "c").forEach(node -> cluster.node(node).crash());
+      cluster.world.pass(Duration.ofSeconds(10));
+      start("c");
+      Failover failover = failovers("b").getFirst();
+      assertThat(failover.outageIsMinimum() || requireNonNull(failover.outageMillis()) > 9_000)
+          .as("led by %s: %s", leader, failover)
+          .isTrue();
+      start("a");
+    }
   }
 
   @Test

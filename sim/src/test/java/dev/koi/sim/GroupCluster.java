@@ -15,6 +15,7 @@ import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
+import dev.koi.wire.api.Verdict;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.Loaded;
 import dev.koi.wire.config.Loader;
@@ -72,6 +73,22 @@ final class GroupCluster {
   GroupCluster(Site site, BiFunction<SimNode, Ports, Ports> ports, Consumer<Distance> beforeStart) {
     this.ports = ports;
     world = new Distance(1, site, null, UnaryOperator.identity(), this::listening, beforeStart);
+  }
+
+  /** Three data nodes with a replicated service and clients that write, once all are following. */
+  static GroupCluster replicated(boolean syncScript) {
+    var replication = new Shape.Replication(1, false, syncScript, false);
+    var service =
+        new Shape.Service("db", null, false, Distance.ALL, Shape.Carrier.START, replication);
+    GroupCluster cluster =
+        new GroupCluster(
+            new Site(3, List.of(service), true, false),
+            world ->
+                new SimReplication(world.scene, world.nodes, world.network, new Chance(1)).begin());
+    for (int i = 0; i < 30 && cluster.status().verdict() != Verdict.OK; i++) {
+      cluster.world.pass(Duration.ofSeconds(1));
+    }
+    return cluster;
   }
 
   /** A section with the fast profile and these further lines. */

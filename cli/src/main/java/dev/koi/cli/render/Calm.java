@@ -109,7 +109,8 @@ public final class Calm {
         group.maintenance(),
         group.failures(),
         group.standbys(),
-        group.replication() == null ? null : group.replication().withoutPositions());
+        group.replication() == null ? null : group.replication().withoutPositions(),
+        group.lastHolder());
   }
 
   private static List<StatusView.Service> idle(List<StatusView.Service> services) {

@@ -16,6 +16,7 @@ public final class FailoversText {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
   private static final int LABEL_WIDTH = 12;
+  private static final String UNSEEN = "; no running node saw it begin";
 
   private FailoversText() {}
 
@@ -37,7 +38,7 @@ public final class FailoversText {
               Cell.of(failover.group()),
               Cell.of(orDash(failover.from())),
               Cell.of(orDash(failover.to())),
-              outage == null ? Cell.of("ongoing", Ink.BAD) : Cell.of(time(outage)),
+              outage == null ? Cell.of("ongoing", Ink.BAD) : Cell.of(outage(failover, outage)),
               Cell.of(failover.cause(), failover.planned() ? Ink.PLAIN : Ink.DOUBTFUL)));
     }
     table.appendTo(out, look);
@@ -65,7 +66,7 @@ public final class FailoversText {
         "Outage",
         outage == null
             ? "ongoing; `koi why " + failover.group() + "` says what blocks a promotion"
-            : time(outage) + " without a master",
+            : outage(failover, outage) + " without a master" + (failover.outageIsMinimum() ? UNSEEN : ""),
         look);
     Table steps = new Table(List.of("AT", "TOOK", "NODE", "STEP", "RESULT")).foldingTheLast();
     for (Step step : failover.steps()) {
@@ -88,6 +89,10 @@ public final class FailoversText {
       out.append(look.wide() ? plain : Words.foldBehind(LABEL_WIDTH, plain, look.width()))
           .append('\n');
     }
+  }
+
+  private static String outage(Failover failover, long millis) {
+    return (failover.outageIsMinimum() ? "at least " : "") + time(millis);
   }
 
   private static String orDash(@Nullable String name) {

@@ -30,7 +30,8 @@ public final class ProgressText {
     nodes.forEach(node -> scripts(node, lines));
     for (StatusView.Group group : view.groups()) {
       if (only == null && group.phase() != Phase.PROMOTED && group.phase() != Phase.MANUAL) {
-        String holder = group.master() == null ? "" : " on " + group.master();
+        String node = group.master() == null ? group.lastHolder() : group.master();
+        String holder = node == null ? "" : " on " + node;
         lines.add("group " + group.name() + " is " + group.phase().word() + holder);
       }
     }

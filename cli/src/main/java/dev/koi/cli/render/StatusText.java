@@ -309,13 +309,22 @@ public final class StatusText {
   }
 
   static String phase(StatusView.Group group, Look look) {
-    String maintenance = maintenance(group.maintenance(), look);
+    String notes = holder(group) + maintenance(group.maintenance(), look);
     Long until = group.untilMillis();
     if (until != null) {
-      return group.phase().word() + " " + Ages.text(until) + " more" + maintenance;
+      return group.phase().word() + " " + Ages.text(until) + " more" + notes;
     }
     boolean sayManual = group.manual() && group.phase() != Phase.MANUAL;
-    return group.phase().word() + (sayManual ? " (manual)" : "") + maintenance;
+    return group.phase().word() + (sayManual ? " (manual)" : "") + notes;
+  }
+
+  /** The node that the phase is about, if it is not named as master. */
+  private static String holder(StatusView.Group group) {
+    String node = group.lastHolder();
+    if (node == null || group.master() != null) {
+      return "";
+    }
+    return group.phase() == Phase.GRANTED ? " (to " + node + ")" : " (" + node + " was the last)";
   }
 
   private String heard(StatusView.Node node) {

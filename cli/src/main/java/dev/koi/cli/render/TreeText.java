@@ -1,5 +1,7 @@
 package dev.koi.cli.render;
 
+import dev.koi.core.message.NodeState;
+import dev.koi.core.message.ServiceState;
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.api.StatusView;
 import java.util.Map;
@@ -24,19 +26,26 @@ public final class TreeText {
       line(out, "  ", node.name(), rest, look);
       for (StatusView.Service service : node.services()) {
         String action = service.action();
+        String state = state(node, service);
         boolean idle = !service.failed() && (action == null || action.equals("status"));
         if (brief && idle && !service.group().equals(GroupName.DEFAULT.text())) {
-          counted.merge(service.state().word(), 1, Integer::sum);
+          counted.merge(state, 1, Integer::sum);
           continue;
         }
         String runs = action == null ? "" : " (executing: " + Words.oneLine(action) + ")";
-        String end = " : " + service.state().word() + runs + (service.failed() ? " [FAILED]" : "");
+        String end = " : " + state + runs + (service.failed() ? " [FAILED]" : "");
         line(out, "    ", name(service), end, look);
       }
       counted.forEach(
           (state, n) -> line(out, "    ", "(" + Words.count(n, "service") + ")", " : " + state, look));
     }
     return out.toString();
+  }
+
+  /** A silent node's last report must not read as a master. */
+  private static String state(StatusView.Node node, StatusView.Service service) {
+    boolean outdated = node.state() == NodeState.DISCONNECTED && service.state() == ServiceState.PROMOTED;
+    return (outdated ? "was " : "") + service.state().word();
   }
 
   /** Only names are cut, and none to nothing. */

@@ -26,7 +26,7 @@ class ReplicasTextTest {
   void listsEachReplicaWithItsPositionAndLag() {
     var group =
         new StatusView.Group(
-            "db", "a", 7L, Phase.PROMOTED, null, false, null, List.of(), null, 0, 1, VIEW);
+            "db", "a", 7L, Phase.PROMOTED, null, false, null, List.of(), null, 0, 1, VIEW, "a");
     StringBuilder out = new StringBuilder();
     ReplicasText.table(List.of(group)).appendTo(out, new Look(Instant.EPOCH, 80, false, false));
     assertThat(out.toString())

@@ -176,6 +176,29 @@ public final class Elector {
         && !Ground.of(situation).isPinned(name, group, desk);
   }
 
+  /**
+   * Whether the holder's lease has run out for certain, although the electors still wait before
+   * they end its epoch. In maintenance a master stays one without renewing.
+   */
+  public static boolean isLeaseOver(Situation situation, GroupName name) {
+    GroupState group = situation.agreed().group(name);
+    Desk desk = situation.leadership().desk(name, group);
+    if (desk == null || group.holder() == null || situation.agreed().maintenance(name)) {
+      return false;
+    }
+    Moment sign = desk.renewed();
+    if (sign == null) {
+      sign = new Elector(situation).lastSign(name, desk);
+    }
+    return situation.now().since(sign).compareTo(group.holder().timing().soft()) > 0
+        && isEndedByTime(situation, name);
+  }
+
+  /** The elector of another backend that forbids every grant of the group; null if none does. */
+  public static @Nullable Obstacle otherBackend(Situation situation, GroupName name) {
+    return OtherBackend.obstacle(situation, name);
+  }
+
   /** Every group that is agreed, declared or reported. */
   static SortedSet<GroupName> known(Situation at) {
     SortedSet<GroupName> names = new TreeSet<>(at.agreed().groups().keySet());

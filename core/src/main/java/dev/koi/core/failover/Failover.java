@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param by who gave the order that caused it, and {@code reason} why
  * @param end null while the group has no master
  * @param evidence from how many events it was assembled
+ * @param startUnobserved nobody saw the old master go, so it may have begun long before {@code began}
  */
 public record Failover(
     GroupName group,
@@ -29,7 +30,8 @@ public record Failover(
     @Nullable String reason,
     @Nullable End end,
     List<Step> steps,
-    int evidence) {
+    int evidence,
+    boolean startUnobserved) {
 
   /** With the limits on texts, an entry fits into one message. */
   static final int MOST_STEPS = 32;

@@ -31,6 +31,9 @@ public final class FailoverAssembly {
   /** A daemon's end or a failed script leads to a demotion within this time. */
   private static final Duration AT_ONCE = Duration.ofSeconds(5);
 
+  /** A leader notes its election within this time of starting to count. */
+  private static final Duration SAME_TURN = Duration.ofMillis(50);
+
   private static final What[] ENDINGS = {
     What.RECALLED,
     What.DEMOTING,
@@ -151,7 +154,8 @@ public final class FailoverAssembly {
         open.reason(),
         end,
         all,
-        open.evidence());
+        open.evidence(),
+        open.startUnobserved());
   }
 
   private Failover assemble() {
@@ -212,7 +216,31 @@ public final class FailoverAssembly {
         ordered.reason(),
         end,
         all,
-        evidence);
+        evidence,
+        !isStartObserved(fault));
+  }
+
+  /** Events are lost with their daemons, so after a restart of all only the end of the epoch is known. */
+  private boolean isStartObserved(@Nullable Told fault) {
+    Told lapsed = ending.of(What.LAPSED).first();
+    return fault != null
+        || ending.of(What.RECALLED, What.DEMOTING).first() != null
+        || (lapsed != null && !countsFromElection(lapsed))
+        || before().of(What.SILENT, What.LEADER_LOST, What.DAEMON_GONE).first() != null;
+  }
+
+  /** A leader that never saw a renewal counts the holder's silence from about its own election. */
+  private boolean countsFromElection(Told lapsed) {
+    return cluster.of(What.LEADER).between(lastSign(lapsed).minus(SAME_TURN), lapsed.at()).first() != null;
+  }
+
+  /** What was told about the old master shortly before its epoch ended. */
+  private RecentEvents before() {
+    return cluster.about(from).between(first.at().minus(LOOK_BACK), first.at());
+  }
+
+  private static Moment lastSign(Told told) {
+    return told.at().minus(told.happening().detail().silence());
   }
 
   private static boolean isOnTheWayTo(Told told, Told promoted) {
@@ -267,7 +295,7 @@ public final class FailoverAssembly {
   /** The earliest sign of the cause. Of a lost node that is the last time it was heard. */
   private Moment began(Cause cause, @Nullable Told fault) {
     Moment began = fault != null && cause == Cause.SERVICE_FAILED ? fault.at() : first.at();
-    RecentEvents before = cluster.about(from).between(first.at().minus(LOOK_BACK), first.at());
+    RecentEvents before = before();
     Told gone = before.of(What.DAEMON_GONE).last();
     Told sign = ending.of(What.LAPSED).first();
     if (cause == Cause.DAEMON_LOST && gone != null) {
@@ -278,8 +306,11 @@ public final class FailoverAssembly {
               .first(); // several tell it
     } else if (sign == null && (cause == Cause.NODE_LOST || cause == Cause.DAEMON_LOST)) {
       sign = before.of(What.SILENT, What.LEADER_LOST).last();
+    } else if (sign != null && countsFromElection(sign)) {
+      Told noticed = before.of(What.SILENT, What.LEADER_LOST, What.DAEMON_GONE).last();
+      began = noticed == null ? began : began.min(lastSign(noticed));
     }
-    return sign == null ? began : began.min(sign.at().minus(sign.happening().detail().silence()));
+    return sign == null ? began : began.min(lastSign(sign));
   }
 
   /** The latest order that can have caused it. A drain stays in force, so it may be old. */

@@ -1,10 +1,15 @@
 package dev.koi.core.status;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Candidates;
+import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.ServiceComparison;
+import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.Timing;
@@ -13,7 +18,9 @@ import dev.koi.core.message.Held;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.replication.Risk;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
@@ -52,6 +59,9 @@ public record Assessment(Level level, List<Cause> causes) {
     /** Nobody could grant a group. */
     record NoLeader() implements Cause {}
 
+    /** The observer is not a leader with a quorum, so what it knows may be out of date. */
+    record ViewUnconfirmed() implements Cause {}
+
     record ElectorsMissing(int heard, int known) implements Cause {}
 
     /** The quorum needs both of two electors, and at least one of them also runs services. */
@@ -61,6 +71,18 @@ public record Assessment(Level level, List<Cause> causes) {
     record QuorumNeedsMaster(GroupName group) implements Cause {}
 
     record DemotionUnconfirmed(GroupName group) implements Cause {}
+
+    /** The group needs no master, and its last holder has yet to give it up. */
+    record NotReleased(GroupName group, NodeId holder) implements Cause {}
+
+    /** The group's next grant would be refused. */
+    record GrantBlocked(GroupName group, Obstacle obstacle) implements Cause {}
+
+    /** The group may run on any runner, there are others, and only its master has it. */
+    record OnlyOnMaster(GroupName group, NodeId master) implements Cause {}
+
+    /** The group has no standby, and these of its listed runners are not known at all. */
+    record RunnersAbsent(GroupName group, List<NodeName> runners) implements Cause {}
 
     record AllGuardsLate() implements Cause {}
 
@@ -84,10 +106,12 @@ public record Assessment(Level level, List<Cause> causes) {
    * The electors as the observer counts them.
    *
    * @param founding the store does not exist yet
+   * @param confirmed the observer leads, and has a quorum
    * @param voting the nodes that count for the quorum, of those that were ever heard
    */
   public record Electors(
-      int known, int heard, int needed, boolean founding, boolean hasLeader, Set<NodeId> voting) {
+      int known, int heard, int needed, boolean founding, boolean hasLeader, boolean confirmed,
+      Set<NodeId> voting) {
 
     /** Whether the loss of any elector would end the quorum. */
     boolean areAllNeeded() {
@@ -101,7 +125,7 @@ public record Assessment(Level level, List<Cause> causes) {
    * @param promoted the groups whose holder is known to be promoted
    * @param replaced silent nodes whose name another node has taken over
    * @param faulty nodes with a problem that endangers a failover
-   * @param candidates null unless the observer leads
+   * @param situation null unless the observer leads
    * @param lease what the observer's configuration would grant
    * @param patience how long a node may be silent
    */
@@ -113,7 +137,7 @@ public record Assessment(Level level, List<Cause> causes) {
       Set<GroupName> promoted,
       Set<NodeId> replaced,
       SortedSet<NodeId> faulty,
-      @Nullable Candidates candidates,
+      @Nullable Situation situation,
       Timing lease,
       Duration patience,
       Moment now) {}
@@ -153,6 +177,8 @@ public record Assessment(Level level, List<Cause> causes) {
     Electors electors = facts.electors();
     if (!electors.hasLeader()) {
       causes.add(new Cause.NoLeader());
+    } else if (!electors.confirmed()) {
+      causes.add(new Cause.ViewUnconfirmed());
     }
     if (electors.heard() != electors.known()) {
       causes.add(new Cause.ElectorsMissing(electors.heard(), electors.known()));
@@ -178,6 +204,8 @@ public record Assessment(Level level, List<Cause> causes) {
       }
     }
     facts.faulty().forEach(node -> causes.add(new Cause.NodeFault(node)));
+    Situation at = facts.situation();
+    Candidates candidates = at == null ? null : new Candidates(at);
     for (GroupName group : facts.groups()) {
       GroupState state = facts.agreed().group(group);
       new ServiceComparison(group, facts.agreed(), facts.heard(), facts.patience(), facts.now())
@@ -186,8 +214,25 @@ public record Assessment(Level level, List<Cause> causes) {
       if (state.unconfirmed()) {
         causes.add(new Cause.DemotionUnconfirmed(group));
       }
-      if (facts.promoted().contains(group) && Groups.needsMaster(facts.agreed(), group)) {
-        SortedMap<NodeId, Fitness> standbys = standbys(group, facts);
+      Holder holder = state.holder();
+      if (holder == null || facts.agreed().maintenance(group)) {
+        continue;
+      }
+      boolean promoted = facts.promoted().contains(group);
+      if (!Groups.needsMaster(facts.agreed(), group)) {
+        if (!promoted) {
+          causes.add(new Cause.NotReleased(group, holder.node()));
+        }
+      } else if (promoted) {
+        Obstacle obstacle = at == null ? null : Elector.otherBackend(at, group);
+        if (obstacle != null) {
+          causes.add(new Cause.GrantBlocked(group, obstacle));
+        }
+        SortedMap<NodeId, Fitness> standbys = standbys(group, facts, candidates);
+        Cause absent = standbys.isEmpty() ? absentStandbys(group, holder, runners, facts) : null;
+        if (absent != null && at != null) {
+          causes.add(absent);
+        }
         if (!standbys.isEmpty() && standbys.values().stream().noneMatch(Candidates::mayServe)) {
           causes.add(new Cause.NoStandby(group, standbys));
         }
@@ -237,6 +282,7 @@ public record Assessment(Level level, List<Cause> causes) {
     boolean unconfirmed = group.held() != null && group.held().phase() == Held.Phase.UNCONFIRMED;
     return group.state() != NodeState.FAILED
         && !group.cleaning()
+        && !group.stray()
         && !unconfirmed
         && !group.isImpaired();
   }
@@ -245,15 +291,13 @@ public record Assessment(Level level, List<Cause> causes) {
    * The standbys up to the first that could take over. A node that was stopped, drained or put into
    * maintenance is not expected to.
    */
-  private static SortedMap<NodeId, Fitness> standbys(GroupName group, Facts facts) {
+  private static SortedMap<NodeId, Fitness> standbys(
+      GroupName group, Facts facts, @Nullable Candidates candidates) {
     SortedMap<NodeId, Fitness> standbys = new TreeMap<>();
-    Candidates candidates = facts.candidates();
     for (Peer peer : Groups.concerned(facts.agreed(), group, facts.heard())) {
       if (!facts.agreed().group(group).isHeldBy(peer.id())
           && peer.isFresh(facts.now(), facts.patience())
-          && !facts.agreed().wish(group, peer.id()).stopped()
-          && !facts.agreed().spec().drained().contains(peer.id())
-          && !facts.agreed().maintenance(group, peer.id())) {
+          && !isExcused(group, peer.id(), facts.agreed())) {
         Fitness fitness =
             candidates == null
                 ? reportedFitness(peer, group, Groups.timing(facts.agreed(), group, facts.lease()))
@@ -265,6 +309,38 @@ public record Assessment(Level level, List<Cause> causes) {
       }
     }
     return standbys;
+  }
+
+  private static boolean isExcused(GroupName group, NodeId node, Agreed agreed) {
+    return agreed.wish(group, node).stopped()
+        || agreed.spec().drained().contains(node)
+        || agreed.maintenance(group, node);
+  }
+
+  /** Why a group has no standby at all; null if the administrator has arranged that. */
+  private static @Nullable Cause absentStandbys(
+      GroupName group, Holder holder, List<Peer> runners, Facts facts) {
+    Agreed agreed = facts.agreed();
+    if (Groups.isRunByCommand(agreed, group)) {
+      return null;
+    }
+    GroupSpec spec = agreed.spec().group(group);
+    if (spec != null && !spec.runners().isEmpty()) {
+      List<NodeName> absent =
+          spec.runners().stream().filter(name -> facts.heard().called(name).isEmpty()).toList();
+      return absent.isEmpty() ? null : new Cause.RunnersAbsent(group, absent);
+    }
+    // A runner of the first release cannot have a named group.
+    boolean lacking =
+        Groups.concerned(agreed, group, facts.heard()).size() == 1
+            && runners.stream()
+                .anyMatch(
+                    peer ->
+                        !peer.id().equals(holder.node())
+                            && peer.card().supports(FeatureLevel.GROUPS)
+                            && !Groups.isStarting(agreed, peer, facts.now())
+                            && !isExcused(group, peer.id(), agreed));
+    return lacking ? new Cause.OnlyOnMaster(group, holder.node()) : null;
   }
 
   /** The part of a runner's fitness that a follower can know. */

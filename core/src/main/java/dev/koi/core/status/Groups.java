@@ -149,10 +149,9 @@ public final class Groups {
     return peer.report() == null ? List.of() : peer.report().groups();
   }
 
-  /** The state of a runner that is heard. */
-  public static NodeState nodeState(List<GroupReport> groups) {
+  /** The state of a runner that is heard, from its state in each group. */
+  public static NodeState nodeState(List<NodeState> groups) {
     return groups.stream()
-        .map(GroupReport::state)
         .min(Comparator.comparingInt(PRECEDENCE::indexOf))
         .orElse(NodeState.OTHER);
   }

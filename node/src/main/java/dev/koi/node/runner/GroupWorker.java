@@ -791,7 +791,7 @@ final class GroupWorker {
       NodeName master =
           orders == null || orders.state().isHeldBy(self.id()) ? null : orders.master();
       reason =
-          " is not promoted on this node" + (master == null ? "" : "; its master is " + master);
+          " is not promoted on this node" + (master == null ? "" : "; it was last granted to " + master);
     } else if (standing != Tenure.Standing.MASTER) {
       reason = " is being demoted on this node";
     } else if (!lease.epoch().equals(services.reached())) {

@@ -41,7 +41,8 @@ public record FailoverList(ClusterView cluster, FailoverRecorder recorder) {
         failover.why(),
         failover.by(),
         failover.reason(),
-        failover.steps().stream().map(FailoverList::view).toList());
+        failover.steps().stream().map(FailoverList::view).toList(),
+        failover.startUnobserved());
   }
 
   private static FailoversView.Step view(Failover.Step step) {

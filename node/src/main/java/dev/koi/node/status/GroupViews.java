@@ -13,6 +13,7 @@ import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.English;
@@ -57,7 +58,7 @@ final class GroupViews {
   StatusView.Group status(GroupName name, boolean withCandidates) {
     GroupState state = agreed.group(name);
     Holder holder = state.holder();
-    Phase phase = phases.phase(name, now);
+    Phase phase = phases.phase(name, at, now);
     List<StatusView.Candidate> listed = new ArrayList<>();
     long failures = 0;
     int standbys = 0;
@@ -77,9 +78,10 @@ final class GroupViews {
     if (until == null && holder != null) {
       until = agreed.spec().nodeMaintenance().get(holder.node());
     }
+    NodeId master = phases.master(name, at, now);
     return new StatusView.Group(
         name.text(),
-        holder == null ? null : cluster.nameOf(holder.node()).text(),
+        master == null ? null : cluster.nameOf(master).text(),
         state.epoch().number() == 0 ? null : state.epoch().number(),
         phase,
         phase == Phase.WAITING ? untilMillis(name) : null,
@@ -89,7 +91,8 @@ final class GroupViews {
         maintenance(until),
         failures,
         standbys,
-        ReplicaViews.of(cluster, name, now));
+        ReplicaViews.of(cluster, name, phase, now),
+        holder == null ? null : cluster.nameOf(holder.node()).text());
   }
 
   /** Null for null: no maintenance. */
@@ -138,7 +141,7 @@ final class GroupViews {
         candidates == null
             ? new StatusView.Candidate(node, false, "Not known without the leader")
             : candidate(peer, agreed.group(name), candidates.fitness(peer, name));
-    NodeState reported = report == null ? NodeState.OTHER : report.state();
+    NodeState reported = report == null ? NodeState.OTHER : state(peer, report);
     return new GroupsView.Runner(
         node,
         peer.isFresh(now, cluster.self().patience()) ? reported : NodeState.DISCONNECTED,
@@ -148,6 +151,10 @@ final class GroupViews {
         report == null
             ? List.of()
             : report.services().stream().map(s -> service(name, s)).toList());
+  }
+
+  NodeState state(Peer peer, GroupReport report) {
+    return phases.state(peer, report, at, now);
   }
 
   static StatusView.Service service(GroupName group, ServiceReport service) {

@@ -2,11 +2,16 @@ package dev.koi.node.status;
 
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
+import dev.koi.core.elector.Desk;
+import dev.koi.core.elector.Elector;
+import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
+import dev.koi.core.message.NodeState;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Clock;
@@ -58,8 +63,9 @@ final class PhaseTracker {
     SortedSet<GroupName> groups = tracked();
     phases.keySet().retainAll(groups);
     idle = groups.size() > MANY_GROUPS;
+    Situation at = cluster.situation(now);
     for (GroupName group : groups) {
-      Phase phase = phase(group, now);
+      Phase phase = phase(group, at, now);
       if (since(group, phase) == null) {
         phases.put(group, new Since(phase, cluster.agreed().group(group).epoch(), clock.wall()));
       }
@@ -93,14 +99,18 @@ final class PhaseTracker {
     return since != null && same ? since.at().truncatedTo(ChronoUnit.SECONDS) : null;
   }
 
-  /** What this node can know: without a leader only what it holds itself. */
-  Phase phase(GroupName name, Moment now) {
+  /**
+   * What this node can know: without a leader only what it holds itself.
+   *
+   * @param at null unless this node leads
+   */
+  Phase phase(GroupName name, @Nullable Situation at, Moment now) {
     GroupState state = cluster.agreed().group(name);
     Holder holder = state.holder();
     if (holder == null) {
       return state.manual() ? Phase.MANUAL : Phase.VACANT;
     }
-    if (state.unconfirmed()) {
+    if (state.unconfirmed() || state.fencing()) {
       return Phase.WAITING;
     }
     Peer peer = cluster.heard().peer(holder.incarnation());
@@ -116,10 +126,45 @@ final class PhaseTracker {
     }
     return switch (held.phase()) {
       case GRANTED -> Phase.GRANTED;
-      case PROMOTING -> Phase.PROMOTING;
-      case PROMOTED -> Phase.PROMOTED;
+      case PROMOTING -> isLeaseOver(name, at) ? Phase.WAITING : Phase.PROMOTING;
+      case PROMOTED -> isLeaseOver(name, at) ? Phase.WAITING : Phase.PROMOTED;
       case DEMOTING -> Phase.DEMOTING;
       case UNCONFIRMED -> Phase.WAITING;
     };
+  }
+
+  /** The holder's last report may be older than the end of its lease. Only the leader can tell. */
+  private static boolean isLeaseOver(GroupName name, @Nullable Situation at) {
+    return at != null && Elector.isLeaseOver(at, name);
+  }
+
+  /** The holder if its lease is known to be valid; otherwise null. */
+  @Nullable NodeId master(GroupName name, @Nullable Situation at, Moment now) {
+    GroupState state = cluster.agreed().group(name);
+    Holder holder = state.holder();
+    boolean valid =
+        switch (phase(name, at, now)) {
+          case PROMOTING, PROMOTED -> true;
+          case GRANTED -> isRenewing(name, at);
+          // A holder that lost its lease is demoting too; a recalled one keeps renewing.
+          case DEMOTING -> state.recall() != null && isRenewing(name, at);
+          case VACANT, MANUAL, WAITING -> false;
+        };
+    return valid && holder != null ? holder.node() : null;
+  }
+
+  private boolean isRenewing(GroupName name, @Nullable Situation at) {
+    if (at == null || !cluster.isQuorateLeader(at.now())) {
+      return false;
+    }
+    Desk desk = at.leadership().desk(name, cluster.agreed().group(name));
+    return desk != null && desk.confirmed() && !isLeaseOver(name, at);
+  }
+
+  /** The state that a node reports of a group, but Master only if it is {@link #master}. */
+  NodeState state(Peer peer, GroupReport report, @Nullable Situation at, Moment now) {
+    boolean outdated =
+        report.state() == NodeState.MASTER && !peer.id().equals(master(report.group(), at, now));
+    return outdated ? NodeState.LIVE : report.state();
   }
 }

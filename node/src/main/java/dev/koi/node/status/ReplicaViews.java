@@ -9,6 +9,7 @@ import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.time.Moment;
+import dev.koi.wire.api.Phase;
 import dev.koi.wire.api.ReplicationView;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -19,21 +20,23 @@ final class ReplicaViews {
 
   private final GroupReplicas replicas;
   private final GroupState state;
+  private final Phase phase;
   private final @Nullable ReplicaSet set;
 
-  private ReplicaViews(GroupReplicas replicas, GroupState state) {
+  private ReplicaViews(GroupReplicas replicas, GroupState state, Phase phase) {
+    this.phase = phase;
     this.replicas = replicas;
     this.state = state;
     this.set = state.replicas();
   }
 
   /** Null if the group is not replicated. */
-  static @Nullable ReplicationView of(ClusterView cluster, GroupName name, Moment now) {
+  static @Nullable ReplicationView of(ClusterView cluster, GroupName name, Phase phase, Moment now) {
     GroupReplicas replicas =
         GroupReplicas.of(name, cluster.agreed(), cluster.heard(), cluster.self().patience(), now);
     return replicas == null
         ? null
-        : new ReplicaViews(replicas, cluster.agreed().group(name)).view();
+        : new ReplicaViews(replicas, cluster.agreed().group(name), phase).view();
   }
 
   private ReplicationView view() {
@@ -61,7 +64,7 @@ final class ReplicaViews {
           replicas.survey().conditions().getOrDefault(node, new Condition.NotHeard());
       position = position(condition);
       word = word(condition, "answered");
-    } else if (report != null && state.isHeldBy(node.id())) {
+    } else if (report != null && state.isHeldBy(node.id()) && !isGivenUp()) {
       word = report.isMasterOf(state.epoch()) ? "master" : "promoting";
     } else {
       Condition condition = replicas.heard().standby(node, state.epoch());
@@ -80,6 +83,10 @@ final class ReplicaViews {
         set != null && set.sync().count() > 0 && set.sync().standbys().contains(node),
         position == null ? null : position.toString(),
         lag);
+  }
+
+  private boolean isGivenUp() {
+    return phase == Phase.WAITING || phase == Phase.DEMOTING;
   }
 
   private static @Nullable Position position(Condition condition) {

@@ -1,7 +1,6 @@
 package dev.koi.node.status;
 
 import dev.koi.core.agreed.ClusterSpec;
-import dev.koi.core.elector.Candidates;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
@@ -83,15 +82,15 @@ public final class StatusBuilder {
       return Response.refused(
           Refusal.UNKNOWN_NODE, "no node " + node + " is known in this cluster");
     }
+    GroupViews views = new GroupViews(cluster, phases, now);
     List<StatusView.Node> nodes = new ArrayList<>();
     Map<NodeId, List<Path>> paths = cluster.paths(now).stream().collect(Collectors.groupingBy(Path::peer));
     for (Peer peer : heard().peers().values()) {
       if (only.isEmpty() || only.get().id().equals(peer.id())) {
-        nodes.add(node(peer, paths.getOrDefault(peer.id(), List.of()), names, summary, now));
+        nodes.add(node(peer, paths.getOrDefault(peer.id(), List.of()), names, views, summary, now));
       }
     }
     nodes.sort((a, b) -> a.name().compareTo(b.name()));
-    GroupViews views = new GroupViews(cluster, phases, now);
     List<StatusView.Group> groups = names.stream().map(g -> views.status(g, !summary)).toList();
     NodeId leader = cluster.leader();
     Assessment.Facts facts = facts(names, now);
@@ -161,7 +160,9 @@ public final class StatusBuilder {
         configuration.node().elector(),
         clock.wall().minus(now.since(self().began())).truncatedTo(ChronoUnit.SECONDS),
         self().settings().version(),
-        me == null ? NodeState.OTHER : state(me, Groups.reports(me), now),
+        me == null
+            ? NodeState.OTHER
+            : state(me, Groups.reports(me).stream().map(GroupReport::state).toList(), now),
         configuration.cluster().id(),
         leader == null ? null : cluster.nameOf(leader).text(),
         configuration.cluster().hasStore()
@@ -184,7 +185,7 @@ public final class StatusBuilder {
     StatusView.Electors electors = electors(now);
     Situation at = cluster.situation(now);
     SortedSet<GroupName> promoted = new TreeSet<>(groups);
-    promoted.removeIf(group -> phases.phase(group, now) != Phase.PROMOTED);
+    promoted.removeIf(group -> phases.phase(group, at, now) != Phase.PROMOTED);
     SortedSet<NodeId> replaced = new TreeSet<>();
     SortedSet<NodeId> faulty = new TreeSet<>();
     for (Peer peer : heard().peers().values()) {
@@ -203,12 +204,13 @@ public final class StatusBuilder {
             cluster.quorumSize(),
             !led && (cluster.foundingWait() != null || cluster.usesEtcd()),
             led || at != null,
+            cluster.isQuorateLeader(now),
             voting()),
         groups,
         promoted,
         replaced,
         faulty,
-        at == null ? null : new Candidates(at),
+        at,
         self().configuration().time().lease(),
         patience(),
         now);
@@ -237,6 +239,7 @@ public final class StatusBuilder {
 
   private List<StatusView.Problem> withoutFailover(Assessment assessment, Assessment.Facts facts) {
     List<StatusView.Problem> found = new ArrayList<>(HealthProblems.ofStandbys(assessment.causes(), cluster));
+    found.addAll(FailoverProblems.of(assessment.causes(), cluster));
     found.addAll(ReplicaProblems.of(assessment.causes()));
     found.addAll(QuorumProblems.of(assessment.causes(), facts.electors(), cluster));
     return found;
@@ -281,7 +284,8 @@ public final class StatusBuilder {
   }
 
   private StatusView.Node node(
-      Peer peer, List<Path> paths, SortedSet<GroupName> groups, boolean summary, Moment now) {
+      Peer peer, List<Path> paths, SortedSet<GroupName> groups, GroupViews views, boolean summary,
+      Moment now) {
     List<GroupReport> reports =
         Groups.reports(peer).stream().filter(report -> groups.contains(report.group())).toList();
     List<StatusView.Service> services = new ArrayList<>();
@@ -299,7 +303,7 @@ public final class StatusBuilder {
         peer.id().toString(),
         peer.card().elector(),
         peer.card().runner(),
-        state(peer, reports, now),
+        state(peer, reports.stream().map(report -> views.state(peer, report)).toList(), now),
         address(paths),
         me ? 0L : now.since(peer.heardAt()).toMillis(),
         peer.uptime(now).toSeconds(),
@@ -334,14 +338,14 @@ public final class StatusBuilder {
         now.since(path.heard()).toMillis());
   }
 
-  private NodeState state(Peer peer, List<GroupReport> reports, Moment now) {
+  private NodeState state(Peer peer, List<NodeState> inGroups, Moment now) {
     if (!peer.isFresh(now, patience())) {
       return NodeState.DISCONNECTED;
     }
     if (!peer.card().runner()) {
       return NodeState.ELECTOR;
     }
-    return Groups.nodeState(reports);
+    return Groups.nodeState(inGroups);
   }
 
   private SortedSet<GroupName> groupNames(Request request) {

@@ -162,7 +162,7 @@ public final class WhyBuilder {
   private String held(GroupName name, GroupState state, String node, Held.@Nullable Phase phase) {
     String now =
         switch (phase) {
-          case null -> "No master is known: %s holds the lease, but does not report it.";
+          case null -> "No master is known; %s was the last, and does not report a valid lease.";
           case GRANTED, PROMOTING -> "No master yet: %s is being promoted.";
           case PROMOTED -> "%s is master.";
           case DEMOTING -> "No master: %s is being demoted.";
@@ -183,7 +183,11 @@ public final class WhyBuilder {
         peer != null && peer.isFresh(at.now(), Heard.patience(at.settings().heartbeat()));
     GroupReport report = peer != null && heard ? peer.group(name) : null;
     Held held = report == null ? null : report.held();
-    return held != null && held.epoch().equals(state.epoch()) ? held.phase() : null;
+    if (held == null || !held.epoch().equals(state.epoch())) {
+      return null;
+    }
+    boolean over = state.fencing() || Elector.isLeaseOver(at, name);
+    return over && held.phase() == Held.Phase.PROMOTED ? null : held.phase();
   }
 
   private List<WhyView.Node> nodes(GroupName name, Situation at, Held.@Nullable Phase phase) {

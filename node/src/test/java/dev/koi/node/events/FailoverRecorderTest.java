@@ -108,6 +108,7 @@ class FailoverRecorderTest {
         null,
         null,
         List.of(),
-        1);
+        1,
+        false);
   }
 }

@@ -147,7 +147,7 @@ public record StatusView(
   /**
    * One group.
    *
-   * @param master the node that holds it, null if none
+   * @param master the node that holds it under a valid lease; null if none is known to
    * @param epoch of the last grant (one decimal integer), null before the first
    * @param untilMillis how long {@link Phase#WAITING} goes on from this answer; null in other phases
    * @param manual whether nobody is elected until someone says so
@@ -157,6 +157,8 @@ public record StatusView(
    * @param failures of its services on all nodes, since their daemons started
    * @param standbys how many other nodes could take it over
    * @param replication null unless it has a replicated service
+   * @param lastHolder the node of the last grant until its epoch has ended, even if its lease is no
+   *     longer valid; null from a node that is too old to say
    */
   @Json
   public record Group(
@@ -171,7 +173,8 @@ public record StatusView(
       @Nullable Maintenance maintenance,
       long failures,
       int standbys,
-      @Nullable ReplicationView replication) {
+      @Nullable ReplicationView replication,
+      @Nullable String lastHolder) {
 
     public Group {
       Checks.present(name, "groups.name");
@@ -179,7 +182,7 @@ public record StatusView(
       candidates = Checks.list(candidates, "groups.candidates");
     }
 
-    /** One that is not replicated. */
+    /** One that is not replicated, and whose last holder is its master. */
     public Group(
         String name,
         @Nullable String master,
@@ -194,7 +197,7 @@ public record StatusView(
         int standbys) {
       this(
           name, master, epoch, phase, untilMillis, manual, since, candidates, maintenance, failures, standbys,
-          null);
+          null, master);
     }
 
     /** One without maintenance or failures. */

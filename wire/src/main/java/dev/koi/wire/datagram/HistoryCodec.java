@@ -90,7 +90,8 @@ public final class HistoryCodec {
             .setWhy(f.why())
             .setBy(orEmpty(f.by()))
             .setReason(orEmpty(f.reason()))
-            .setEvidence(f.evidence());
+            .setEvidence(f.evidence())
+            .setStartUnobserved(f.startUnobserved());
     Failover.End end = f.end();
     if (end != null) {
       b.setTo(end.to()).setEpoch(end.epoch().number()).setOutageNanos(Fields.nanos(end.outage()));
@@ -125,7 +126,8 @@ public final class HistoryCodec {
             : new Failover.End(
                 p.getTo(), new Epoch(p.getEpoch()), Fields.duration(p.getOutageNanos())),
         p.getStepsList().stream().map(HistoryCodec::read).toList(),
-        p.getEvidence());
+        p.getEvidence(),
+        p.getStartUnobserved());
   }
 
   private static Failover.Step read(HistoryProto.FailoverStep p) {

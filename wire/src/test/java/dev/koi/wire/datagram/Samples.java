@@ -120,7 +120,7 @@ final class Samples {
     var failover =
         new Failover(
             new GroupName("db"), new Epoch(4), "a", Instant.ofEpochMilli(1_000), "move", true, "Moved.",
-            "root on a", "kernel", end, List.of(step), 6);
+            "root on a", "kernel", end, List.of(step), 6, false);
     all.put("history-reply", new Message.HistoryReply("db-3", List.of(failover)));
     all.put("news-seen", new Message.NewsSeen(0x5a5aL, 12));
     ofLeases(all);

@@ -15,6 +15,7 @@ export function showFailovers(failovers) {
 /** @param {Failover} failover @param {boolean} newest */
 function entry(failover, newest) {
   const outage = failover.outageMillis;
+  const atLeast = failover.outageIsMinimum ? "at least " : "";
   const summary = element(
     "summary",
     { "data-focus": `failover ${failover.id}` },
@@ -23,7 +24,7 @@ function entry(failover, newest) {
     `${failover.from ?? "none"} → ${failover.to ?? "none"} `,
     outage === null
       ? element("span", { class: "bad" }, "no master yet")
-      : element("span", { class: "muted" }, `${duration(outage)} without a master`),
+      : element("span", { class: "muted" }, `${atLeast}${duration(outage)} without a master`),
   );
   const details = element(
     "details",

@@ -21,7 +21,7 @@ function cell(group, node, services) {
   const replica = group.replication?.replicas.find((each) => each.node === node.name);
   /** @param {string} kind @param {string} label */
   const as = (kind, label) => ({ kind, label, lag: kind === "standby" ? (replica?.lag ?? null) : null });
-  const holds = group.master === node.name;
+  const holds = (group.master ?? group.lastHolder) === node.name;
   if (!holds && !replica && !services) return as("absent", "");
   if (node.state === "Disconnected") return as("unheard", "Not heard");
   if (holds) return group.phase === "Promoted" ? as("master", "Master") : as("busy", group.phase);
@@ -72,6 +72,7 @@ export function showMatrix(status, placed, filter, open) {
         name,
         master,
         phase,
+        last: master === null && phase !== "Granted" ? group.lastHolder : null,
         held: group.maintenance !== null,
         urgency: urgency(group, cells),
         cells,
@@ -94,7 +95,12 @@ export function showMatrix(status, placed, filter, open) {
       ),
       row.phase === "Promoted"
         ? element("td", { class: "master-name" }, row.master)
-        : element("td", { class: "master-name bad" }, `none (${row.phase.toLowerCase()})`),
+        : element(
+            "td",
+            { class: "master-name bad" },
+            `none (${row.phase.toLowerCase()})`,
+            row.last ? element("small", {}, `${row.last} was the last`) : null,
+          ),
       ...row.cells.map((each) => element("td", {}, each.kind !== "absent" && chip(each, row.compact))),
     ),
   );

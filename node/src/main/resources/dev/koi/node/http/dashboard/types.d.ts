@@ -23,6 +23,7 @@ interface Replica {
 interface Group {
   name: string;
   master: string | null;
+  lastHolder?: string | null;
   epoch: number | null;
   phase: string;
   since: string | null;
@@ -67,6 +68,7 @@ interface Failover {
   to: string | null;
   began: string;
   outageMillis: number | null;
+  outageIsMinimum?: boolean;
   why: string;
   by: string | null;
   reason: string | null;

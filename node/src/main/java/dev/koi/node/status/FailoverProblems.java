@@ -1,0 +1,96 @@
+package dev.koi.node.status;
+
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.reason.English;
+import dev.koi.core.status.Assessment.Cause;
+import dev.koi.wire.api.StatusView.Problem;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Describes the causes of a verdict that concern no single service, replica or elector. */
+final class FailoverProblems {
+
+  /** Stands for the groups in a text. No name can contain it. */
+  private static final String GROUPS = "<groups>";
+
+  private final ClusterView cluster;
+  private final Map<Problem, List<GroupName>> found = new LinkedHashMap<>();
+
+  private FailoverProblems(ClusterView cluster) {
+    this.cluster = cluster;
+  }
+
+  /** What is the same for several groups is one problem. */
+  static List<Problem> of(List<Cause> causes, ClusterView cluster) {
+    FailoverProblems problems = new FailoverProblems(cluster);
+    causes.forEach(problems::describe);
+    List<Problem> all = new ArrayList<>();
+    NodeId leader = cluster.leader();
+    if (causes.contains(new Cause.ViewUnconfirmed()) && leader != null) {
+      all.add(problems.unconfirmedView(leader));
+    }
+    problems.found.forEach(
+        (problem, groups) -> {
+          String text = problem.text().replace(GROUPS, GroupNames.list(groups));
+          all.add(new Problem(text, problem.node(), null, problem.next()));
+        });
+    return all;
+  }
+
+  private Problem unconfirmedView(NodeId leader) {
+    String self = cluster.self().settings().name().text();
+    return cluster.leads()
+        ? ProblemList.problem(
+            "The leader has no quorum, so it renews and grants no lease",
+            self,
+            "start koinode on the other electors, or repair the network to them")
+        : ProblemList.problem(
+            "The leader, %s, did not answer: this view may be out of date".formatted(name(leader)),
+            self,
+            "ask again; if it lasts, check the load on %s and the network from here to it"
+                .formatted(name(leader)));
+  }
+
+  private void describe(Cause cause) {
+    if (cause instanceof Cause.NotReleased(GroupName group, NodeId holder)) {
+      add(
+          group,
+          "It has not released " + GROUPS + " yet",
+          name(holder),
+          "wait; `koi tree` shows the scripts that run there");
+    } else if (cause instanceof Cause.GrantBlocked blocked) {
+      add(
+          blocked.group(),
+          "A failover of " + GROUPS + " would wait: " + English.of(blocked.obstacle(), this::name),
+          null,
+          "write the same store section on every elector, or stop that one");
+    } else if (cause instanceof Cause.OnlyOnMaster(GroupName group, NodeId master)) {
+      add(
+          group,
+          "No standby can take over " + GROUPS + ": it is configured on " + name(master) + " only",
+          null,
+          "add the group on another runner and run `koi reconfigure` there; if it is meant to run on"
+              + " one node, write `runners %s` in its section".formatted(name(master)));
+    } else if (cause instanceof Cause.RunnersAbsent absent) {
+      add(
+          absent.group(),
+          "No standby can take over %s (%s: not heard)"
+              .formatted(GROUPS, GroupNames.list(absent.runners())),
+          null,
+          "start koinode there, or correct `runners` and run `koi reconfigure`");
+    }
+  }
+
+  private void add(GroupName group, String text, @Nullable String node, String next) {
+    Problem problem = ProblemList.problem(text, node, next);
+    found.computeIfAbsent(problem, _ -> new ArrayList<>()).add(group);
+  }
+
+  private String name(NodeId node) {
+    return cluster.nameOf(node).text();
+  }
+}
