@@ -1,5 +1,6 @@
 """Three electors, and two runners that talk to them only."""
 
+import re
 import time
 
 from case import LONG_LEASE
@@ -35,14 +36,26 @@ class RunnersTest(StoreCase):
             return (self.datagrams(idle) - before) / (time.monotonic() - begin) <= 20
 
         self.eventually(quiet, "the idle runner sends and receives at most 20 datagrams a second")
-        self.assertNotIn(master, idle.ask("local")["local"]["nodes"])
-        self.assertEqual(set(self.names), {node["name"] for node in idle.status()["nodes"]})
-        self.assertIn(master, self.obeyed(idle, "events"))
+
+        def local_nodes(**how):
+            return set((idle.ask("local", **how) or {"local": {"nodes": []}})["local"]["nodes"])
+
+        def shown():
+            return {node["name"] for node in (idle.status() or {"nodes": []})["nodes"]}
+
+        def checked():
+            report = idle.koi("doctor").stdout
+            complete = "never heard" not in report and "could not be checked" not in report
+            return complete and all(re.search(rf"^{name} ", report, re.MULTILINE) for name in self.names)
+
+        # A summary has only what the runner hears itself; otherwise it asks the leader for the rest.
+        self.assertNotIn(master, self.eventually(lambda: local_nodes(summary=True), "it answers"))
+        self.eventually(lambda: local_nodes() == set(self.names), "koi local lists every node")
+        self.eventually(lambda: shown() == set(self.names), "koi status shows every node")
+        self.eventually(lambda: f"granted to {master}" in idle.koi("events").stdout, "it shows the grant")
         self.obeyed(idle, "reconfigure", master)
-        report = idle.koi("doctor").stdout
-        self.assertNotIn("never heard", report)
-        self.assertNotIn("could not be checked", report)
-        self.obeyed(idle, "promote", idle.name)
+        self.eventually(checked, "koi doctor checks every node")
+        self.eventually(lambda: idle.koi("promote", idle.name).returncode == 0, "it is promoted")
         self.assertEqual(idle.name, self.settle())
 
     def test_a_lost_leader_moves_nothing_and_the_next_one_replaces_a_lost_master(self):

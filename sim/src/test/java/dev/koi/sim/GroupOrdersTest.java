@@ -205,7 +205,9 @@ class GroupOrdersTest {
     cluster.move("db", "d");
 
     cluster.order(Request.maintenance(true, "web", null, Duration.ZERO));
-    assertThat(cluster.status().verdict()).isEqualTo(Verdict.MAINTENANCE);
+    // Without a store this cluster's quorum is all three electors, and one is master of default.
+    assertThat(cluster.status().verdict())
+        .isEqualTo(store ? Verdict.MAINTENANCE : Verdict.DEGRADED);
     assertThat(cluster.status().maintenance()).isFalse();
     assertRefused(
         cluster.ask(Request.ofGroup(Command.MOVE, "web", "a")), Refusal.MAINTENANCE, "--group web");

@@ -25,7 +25,8 @@ class VerdictEvidenceTest {
   @Test
   void aGroupWhoseOnlyListedStandbyIsNotThereIsDegraded() {
     GroupCluster cluster =
-        new GroupCluster(4, true, _ -> section("web", "runners \"a, d\""), UnaryOperator.identity());
+        new GroupCluster(
+            4, true, _ -> section("web", "runners \"a, d\""), UnaryOperator.identity());
     cluster.move("web", "a");
     assertVerdict(cluster, Verdict.OK, "");
     cluster.node("d").tell(new Event.Stop("SIGTERM"));

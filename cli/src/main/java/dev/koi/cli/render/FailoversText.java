@@ -66,7 +66,9 @@ public final class FailoversText {
         "Outage",
         outage == null
             ? "ongoing; `koi why " + failover.group() + "` says what blocks a promotion"
-            : outage(failover, outage) + " without a master" + (failover.outageIsMinimum() ? UNSEEN : ""),
+            : outage(failover, outage)
+                + " without a master"
+                + (failover.outageIsMinimum() ? UNSEEN : ""),
         look);
     Table steps = new Table(List.of("AT", "TOOK", "NODE", "STEP", "RESULT")).foldingTheLast();
     for (Step step : failover.steps()) {

@@ -591,7 +591,7 @@ public final class Elector {
       return new Obstacle.GroupMaintenance(name);
     }
     if (group.manual()) {
-      return new Obstacle.Manual();
+      return new Obstacle.Manual(name);
     }
     if (runsNowhere(name)) {
       return new Obstacle.NotRun(name);

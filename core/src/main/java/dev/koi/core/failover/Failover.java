@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param by who gave the order that caused it, and {@code reason} why
  * @param end null while the group has no master
  * @param evidence from how many events it was assembled
- * @param startUnobserved nobody saw the old master go, so it may have begun long before {@code began}
+ * @param startUnobserved nobody saw the old master go, so it may have begun long before {@code
+ *     began}
  */
 public record Failover(
     GroupName group,

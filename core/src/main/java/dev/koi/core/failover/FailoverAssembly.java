@@ -220,7 +220,10 @@ public final class FailoverAssembly {
         !isStartObserved(fault));
   }
 
-  /** Events are lost with their daemons, so after a restart of all only the end of the epoch is known. */
+  /**
+   * Events are lost with their daemons, so after a restart of all only the end of the epoch is
+   * known.
+   */
   private boolean isStartObserved(@Nullable Told fault) {
     Told lapsed = ending.of(What.LAPSED).first();
     return fault != null
@@ -231,7 +234,8 @@ public final class FailoverAssembly {
 
   /** A leader that never saw a renewal counts the holder's silence from about its own election. */
   private boolean countsFromElection(Told lapsed) {
-    return cluster.of(What.LEADER).between(lastSign(lapsed).minus(SAME_TURN), lapsed.at()).first() != null;
+    return cluster.of(What.LEADER).between(lastSign(lapsed).minus(SAME_TURN), lapsed.at()).first()
+        != null;
   }
 
   /** What was told about the old master shortly before its epoch ended. */

@@ -211,7 +211,7 @@ public sealed interface ElectorReason extends Reason {
   /** What stands in the way of a grant. */
   sealed interface Obstacle {
     /** A person said so. */
-    record Manual() implements Obstacle {}
+    record Manual(GroupName group) implements Obstacle {}
 
     /** Maintenance. */
     record Maintenance() implements Obstacle {}

@@ -2,6 +2,7 @@ package dev.koi.core.reason;
 
 import dev.koi.core.agreed.Proof;
 import dev.koi.core.lease.GroupClass;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.ElectorReason.Obstacle;
@@ -64,11 +65,11 @@ public final class English {
       case Fitness.NotListed _ -> "not listed in the group's runners";
       case Fitness.Stopped s ->
           s.isPackage()
-              ? "the package does not run there (koi package run starts it)"
-              : "the group is stopped there (koi start --group starts it)";
+              ? "the package does not run there (koi package run NAME on that node starts it)"
+              : "the group is stopped there (koi start NODE --group GROUP starts it)";
       case Fitness.DataUnfit d -> "it " + ReplicationWords.of(d.condition());
-      case Fitness.Drained _ -> "drained (koi undrain ends it)";
-      case Fitness.InMaintenance _ -> "in maintenance (koi maintenance off --node ends it)";
+      case Fitness.Drained _ -> "drained (koi undrain NODE ends it)";
+      case Fitness.InMaintenance _ -> "in maintenance (koi maintenance off --node NODE ends it)";
     };
   }
 
@@ -113,7 +114,10 @@ public final class English {
 
   private String obstacle(Obstacle obstacle) {
     return switch (obstacle) {
-      case Obstacle.Manual _ -> "manual mode (koi elect ends it)";
+      case Obstacle.Manual m ->
+          m.group().equals(GroupName.DEFAULT)
+              ? "manual mode (koi elect ends it)"
+              : "manual mode (koi elect --group " + m.group() + " ends it)";
       case Obstacle.Maintenance _ -> "maintenance (koi maintenance off ends it)";
       case Obstacle.NoQuorum q ->
           "only " + q.followers() + " of " + q.needed() + " needed electors follow";

@@ -130,7 +130,8 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
         Impact.DEGRADED,
         service.name()
             + " runs with its earlier settings: its service.conf changed while it is promoted",
-        "move the group to another node with `koi move`; the change applies after the demotion");
+        "move the group to another node with `koi move GROUP NODE`; the change applies after the"
+            + " demotion");
   }
 
   private static ServiceProblem looping(ServiceRun service) {

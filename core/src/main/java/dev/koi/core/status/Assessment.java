@@ -110,7 +110,12 @@ public record Assessment(Level level, List<Cause> causes) {
    * @param voting the nodes that count for the quorum, of those that were ever heard
    */
   public record Electors(
-      int known, int heard, int needed, boolean founding, boolean hasLeader, boolean confirmed,
+      int known,
+      int heard,
+      int needed,
+      boolean founding,
+      boolean hasLeader,
+      boolean confirmed,
       Set<NodeId> voting) {
 
     /** Whether the loss of any elector would end the quorum. */

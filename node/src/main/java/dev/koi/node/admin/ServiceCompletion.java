@@ -83,7 +83,7 @@ final class ServiceCompletion implements Plan.Completion {
     }
     String later =
         postponed.isEmpty() ? "" : " (after their maintenance: " + GroupNames.list(postponed) + ")";
-    return Response.done(node + ": " + result() + later);
+    return Response.done(node + ": " + result(node) + later);
   }
 
   /** A group that another order has stopped or started since is not waited for. */
@@ -98,16 +98,16 @@ final class ServiceCompletion implements Plan.Completion {
     };
   }
 
-  private String result() {
+  private String result(NodeName node) {
     if (group == null) {
       return switch (command) {
-        case STOP -> "its services are stopped until koi start";
+        case STOP -> "its services are stopped until koi start " + node;
         case START -> "its services run";
         default -> "it has recovered";
       };
     }
     return switch (command) {
-      case STOP -> group + " is stopped until `koi start --group " + group + "`";
+      case STOP -> group + " is stopped until `koi start " + node + " --group " + group + "`";
       case START -> "the services of " + group + " run";
       default -> group + " has recovered";
     };

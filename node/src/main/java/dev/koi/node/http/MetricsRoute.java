@@ -103,7 +103,9 @@ final class MetricsRoute {
     List<LeaseView> leases = new ArrayList<>();
     CompletableFuture<?>[] asked =
         status.groups().stream()
-            .filter(group -> self.name().equals(group.master()) || self.name().equals(group.lastHolder()))
+            .filter(
+                group ->
+                    self.name().equals(group.master()) || self.name().equals(group.lastHolder()))
             .map(group -> daemon.ask(Request.ofGroup(Command.LOCAL, group.name(), null), LIMIT))
             .map(local -> local.thenAccept(reply -> addLease(reply, leases)))
             .toArray(CompletableFuture[]::new);

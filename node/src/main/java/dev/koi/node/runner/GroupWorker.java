@@ -791,7 +791,8 @@ final class GroupWorker {
       NodeName master =
           orders == null || orders.state().isHeldBy(self.id()) ? null : orders.master();
       reason =
-          " is not promoted on this node" + (master == null ? "" : "; it was last granted to " + master);
+          " is not promoted on this node"
+              + (master == null ? "" : "; it was last granted to " + master);
     } else if (standing != Tenure.Standing.MASTER) {
       reason = " is being demoted on this node";
     } else if (!lease.epoch().equals(services.reached())) {

@@ -73,7 +73,8 @@ final class FailoverProblems {
           group,
           "No standby can take over " + GROUPS + ": it is configured on " + name(master) + " only",
           null,
-          "add the group on another runner and run `koi reconfigure` there; if it is meant to run on"
+          "add the group on another runner and run `koi reconfigure` there; if it is meant to run"
+              + " on"
               + " one node, write `runners %s` in its section".formatted(name(master)));
     } else if (cause instanceof Cause.RunnersAbsent absent) {
       add(

@@ -31,7 +31,8 @@ final class ReplicaViews {
   }
 
   /** Null if the group is not replicated. */
-  static @Nullable ReplicationView of(ClusterView cluster, GroupName name, Phase phase, Moment now) {
+  static @Nullable ReplicationView of(
+      ClusterView cluster, GroupName name, Phase phase, Moment now) {
     GroupReplicas replicas =
         GroupReplicas.of(name, cluster.agreed(), cluster.heard(), cluster.self().patience(), now);
     return replicas == null

@@ -84,7 +84,7 @@ final class ServiceProblems {
                   + " is demoted" + running(group),
               node,
               "wait; if it lasts, see the log there, fix the status, demote or stop script, then run `koi"
-                  + " recover NODE`"));
+                  + " recover " + node + "`"));
     } else if (group.cleaning()) {
       problems.add(
           ProblemList.problem(
@@ -115,7 +115,8 @@ final class ServiceProblems {
               group.group() + " was granted to it " + idle.toSeconds()
                   + " s ago, and it has not started to promote",
               node,
-              "see the log there: lease renewals may be too slow; 'koi promote NODE' moves the group"));
+              "see the log there: lease renewals may be too slow; `koi move " + group.group()
+                  + " NODE` moves the group"));
     }
   }
 

@@ -58,7 +58,7 @@ final class StoreProblems {
     Members members = member == null ? Members.NOBODY : member.raft().members();
     if (member != null && !members.voters().isEmpty()) {
       differs(members, problems);
-      unheard(members, problems);
+      unheard(members, problems, now);
     }
     if (member != null && member.leads()) {
       silent(member, problems, now);
@@ -96,7 +96,9 @@ final class StoreProblems {
   }
 
   /** Those whom this node has never heard, so that no line of the nodes speaks of them. */
-  private void unheard(Members members, List<Problem> problems) {
+  private void unheard(Members members, List<Problem> problems, Moment now) {
+    // The members change only through a leader with a quorum.
+    boolean quorate = cluster.isQuorateLeader(now);
     for (MemberId voter : members.voters()) {
       String name = voter.name().text();
       if (cluster.heard().named(name).isEmpty()) {
@@ -105,9 +107,21 @@ final class StoreProblems {
                 "not heard: a voting member of the store",
                 name,
                 null,
-                "see whether it runs; if it is gone for good, koi member remove " + name));
+                "start koinode there" + (quorate ? removal(name) : recovery(members, now))));
       }
     }
+  }
+
+  private static String removal(String name) {
+    return "; if it is gone for good, run `koi member remove " + name + "`";
+  }
+
+  /** Empty while enough voters are heard to elect a leader. */
+  private String recovery(Members members, Moment now) {
+    StatusView.Electors voters = voters(cluster, now);
+    return voters != null && voters.heard() < members.majority()
+        ? "; if half of the voters or more are gone for good, run `koi force-new-cluster` here"
+        : "";
   }
 
   private void silent(StoreMember member, List<Problem> problems, Moment now) {

@@ -47,7 +47,7 @@ class LogLevelsTest {
   void noMasterIsAWarningUnlessItWasOrdered() {
     assertThat(level(new ElectorReason.Waiting(GROUP, new Obstacle.NoCandidate())))
         .isEqualTo(Level.WARN);
-    assertThat(level(new ElectorReason.Waiting(GROUP, new Obstacle.Manual())))
+    assertThat(level(new ElectorReason.Waiting(GROUP, new Obstacle.Manual(GROUP))))
         .isEqualTo(Level.INFO);
   }
 

@@ -33,8 +33,8 @@ public record FailoversView(int version, List<Failover> failovers) {
    * @param why the cause as a sentence
    * @param by who gave the order; null if nobody did
    * @param reason the {@code --reason} of that order
-   * @param outageIsMinimum no node that is still running saw the old master go, as after a power cut
-   *     of all: the outage began at {@code began} or earlier
+   * @param outageIsMinimum no node that is still running saw the old master go, as after a power
+   *     cut of all: the outage began at {@code began} or earlier
    */
   @Json
   public record Failover(
