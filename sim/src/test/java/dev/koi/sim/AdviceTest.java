@@ -53,7 +53,7 @@ class AdviceTest {
           "kv export");
 
   /** They prepare a repair by hand, and remove no problem themselves. */
-  private static final List<String> PREPARATIONS = List.of("drain b", "stop b");
+  private static final List<String> PREPARATIONS = List.of("drain b", "stop b", "demote");
 
   /** They need real files or processes, or no cluster. With the test that runs each. */
   private static final Map<String, String> ELSEWHERE = elsewhere();

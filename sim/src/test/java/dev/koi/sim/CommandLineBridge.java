@@ -43,7 +43,7 @@ record CommandLineBridge(GroupCluster cluster, Path folder) {
       List<String> words = new ArrayList<>(List.of(command.replace("'", "").split(" ")));
       words.removeFirst();
       // With JSON it asks for no progress, and so real time decides nothing.
-      words.addAll(List.of("-f", conf.toString(), "-o", "json", "-t", "1h"));
+      words.addAll(List.of("--file", conf.toString(), "-o", "json", "-t", "1h"));
       CompletableFuture<Result> result =
           CompletableFuture.supplyAsync(() -> koi(words), Thread.ofPlatform().daemon()::start)
               .whenComplete((_, _) -> close(server));
