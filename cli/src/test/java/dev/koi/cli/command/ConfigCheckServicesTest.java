@@ -124,6 +124,14 @@ class ConfigCheckServicesTest {
         .contains("does not end the container");
   }
 
+  @Test
+  void aStorageFenceAgentFailsTheCheck() throws IOException {
+    write("flat/a/service.conf", "type run\ncommand \"sleep 1\"\n");
+    Run run = check("fence { node a { agent fence_scsi } }\n");
+    assertThat(run.code()).isEqualTo(1);
+    assertThat(run.out()).contains("error: fence.node.a: fence_scsi", "a node still starts");
+  }
+
   private String disk() {
     return "type ocf\nenvironment { OCF_ROOT \"%s/ocf\" }\nagent test:Disk\nparams { device x }\n"
         .formatted(folder);

@@ -111,7 +111,7 @@ final class FenceChecks {
       problems.warning(
           at,
           ("fence.node.%s: the agent may wait %ds for the machine to go off, and koi kills it after"
-               + " %s; write fence { timeout %ds }, or a shorter power_timeout")
+                  + " %s; write fence { timeout %ds }, or a shorter power_timeout")
               .formatted(node, waits, Durations.text(timeout), Math.min(waits + 30, 600)));
     }
   }
@@ -145,8 +145,10 @@ final class FenceChecks {
   private void refuse(Position at, String key, String why) {
     problems.warning(
         at,
-        "%s: %s. koi does not run it, and a failover waits for `koi confirm-dead`; use an agent that switches the machine off"
-            .formatted(key, why));
+        ("%s: %s. koi does not run it, and a failover waits for `koi confirm-dead`; use an agent"
+                + " that switches the machine off")
+            .formatted(key, why),
+        Suspicion.SLIP);
   }
 
   /**

@@ -146,7 +146,10 @@ class FenceConfigurationTest {
   void theDefaultsOfAnInstalledAgentCount(
       String agent, String line, String timeout, String warning) {
     assumeTrue(Files.exists(Path.of("/usr/sbin", agent)), "install fence-agents");
-    List<String> problems = problems("fence { node a {\nagent %s\n%s\n}\ntimeout %s\ncommand /x }".formatted(agent, line, timeout));
+    List<String> problems =
+        problems(
+            "fence { node a {\nagent %s\n%s\n}\ntimeout %s\ncommand /x }"
+                .formatted(agent, line, timeout));
     if (warning == null) {
       assertThat(problems).isEmpty();
     } else {
