@@ -17,8 +17,17 @@ final class LocalData {
   private boolean detached;
   private @Nullable Moment marked;
 
+  /** Unlike {@link DataRecord#lost}, a {@code follow} from an unknown position does not set it. */
+  private boolean seenWiped;
+
   LocalData(DataRecord record) {
     this.record = record;
+    this.seenWiped = record.lost();
+  }
+
+  /** The highest position that it has had; null if there is none, or it was seen to lose data. */
+  @Nullable Position reached() {
+    return seenWiped || record.mark().isZero() ? null : record.mark();
   }
 
   /** As it shall be on disk. */
@@ -60,6 +69,7 @@ final class LocalData {
     position = next;
     read = true;
     detached = isFinal;
+    seenWiped = next == null ? seenWiped : record.isWipedAt(next);
     boolean due = marked == null || now.since(marked).compareTo(SAVE_INTERVAL) >= 0;
     if (next != null && (due || isFinal || record.mark().isZero())) {
       record = record.reached(next);

@@ -494,9 +494,7 @@ public final class ReplicaRunner {
     data.read(position, true, now);
     finals.backOff(now, LONGEST_FINAL_WAIT);
     answeredWiped = data.record().isWipedAt(position);
-    Position mark = data.record().mark();
-    boolean estimates = position == null && !answeredWiped && !mark.isZero();
-    FinalAnswer next = new FinalAnswer(vacancy, position, estimates ? mark : null);
+    FinalAnswer next = new FinalAnswer(vacancy, position, position == null ? data.reached() : null);
     if (position != null && !next.equals(answer)) {
       String loss =
           answeredWiped
