@@ -95,6 +95,8 @@ class RewindTest(ScriptsCase):
         self.assertFalse((b.data / "pg_wal" / redo).exists())
         a.run("./start")
         self.assertIn("rewinding", a.follow(b))
+        a.run("touch", a.state / "incomplete")  # as if that call had ended before the recovery did
+        a.follow(b)
         self.await_rows(a, "1 2 3 4")
         self.assertEqual([], a.set_aside())
 

@@ -40,6 +40,10 @@ class ScriptsTest(ScriptsCase):
         self.assertEqual("koi_dead koi_listed", a.sql(slots))
         a.sync(KOI_CLUSTER_MEMBERS="db-1 witness")
         self.assertEqual("koi_listed", a.sql(slots))
+        (a.state / "members").unlink()  # as after an upgrade
+        a.sql("SELECT pg_create_physical_replication_slot(name) FROM unnest('{koi_gone,own}'::name[]) name")
+        a.sync(KOI_SET_MEMBERS="db-1 listed", KOI_CLUSTER_MEMBERS="db-1 witness")
+        self.assertEqual("koi_listed own", a.sql(slots))
 
     def test_standby_synchronizes_logical_slots(self):
         a, b = self.a, self.b

@@ -43,6 +43,7 @@ class SynchronousTest(ScriptsCase):
         (a.data / "standby.signal").unlink()
         a.start_by_hand()
         a.sql("INSERT INTO t VALUES (3)")
+        a.sync(b)  # after maintenance it may come before any status
         self.assert_lapse_lasts_until_the_standby_has_all(a, b)
         self.assertIn("was started outside koi\n", a.status(a))
         self.assertIn("listens on '127.0.0.11' instead of '*'", a.status(a, LISTEN="*"))

@@ -79,7 +79,7 @@ check_archiver() {
   if is_due archive_retry 10000; then archive_spool_in_background; fi
   text="The WAL archive lacks files from when $KOI_NODE was master"
   if has_lasted spool "$STALL_LIMIT_MS" "$spooled"; then
-    problem "$text" "archive_command fails (see $LOG); remove those that the archive has from $SPOOL"
+    problem "$text" "archive_command fails (see $LOG); remove those that the archive has in full from $SPOOL"
   else
     notice "$text" "koi is archiving them from $SPOOL"
   fi

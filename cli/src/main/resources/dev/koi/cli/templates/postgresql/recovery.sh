@@ -8,12 +8,16 @@ read_recovery_point() {
   find_server_process startup || return 0
   case $title in
     *' recovering '* | *' waiting for '*)
-      written=0
-      { while read -r label value; do
-        if [ "$label" = wchar: ]; then written=$((value >> 20)); fi
-      done <"/proc/$process/io"; } 2>/dev/null || : # the process has ended
       title=${title% waiting}
-      recovery_point="WAL segment ${title##* }, $written MB written"
+      startup=$process segment=${title##* } counted=wchar: bytes=0
+      # Without a source of WAL it reads the last page again and again.
+      if find_server_process walreceiver && [ "${title#* streaming }" != "$title" ]; then
+        counted='wchar: rchar:'
+      fi
+      { while read -r label value; do
+        case $counted in *"$label"*) bytes=$((bytes + value)) ;; esac
+      done <"/proc/$startup/io"; } 2>/dev/null || : # the process has ended
+      recovery_point="WAL segment $segment, $((bytes >> 20)) MB of I/O"
       ;;
     *)
       ticks=$(awk '{ print $14 + $15 }' "/proc/$process/stat" 2>/dev/null) || return 0

@@ -54,7 +54,7 @@ find_server_process() {
     { read -r title <"/proc/$process/cmdline"; } 2>/dev/null || : # it has no newline, or has ended
     case "$title " in postgres:*" $1 "*) ;; *) continue ;; esac
     # The title of a client's session has its user and database there, and later its address or [local].
-    case $title in *'[local]'* | *'('*) ;; *) return 0 ;; esac
+    case $title in *'[local]'* | *'('[0-9]*')'*) ;; *) return 0 ;; esac
   done
   return 1
 }

@@ -23,8 +23,17 @@ read_wanted_slots() {
 # absence of a name alone proves nothing: a runner that is only listed in koi.conf is never a member.
 drop_slots_of_removed_members() {
   [ -n "${KOI_CLUSTER_MEMBERS:-}" ] || return 0
+  if ! { read -r former <"$STATE/members"; } 2>/dev/null; then
+    # An earlier release kept no list, so each unused slot outside the replica set counts.
+    read_wanted_slots
+    former=$(
+      sql 20 -v "wanted=$slot_names" <<'EOF'
+SELECT string_agg(slot_name, ',') FROM pg_replication_slots WHERE slot_name LIKE 'koi\_%'
+  AND slot_type = 'physical' AND NOT active AND slot_name <> ALL (string_to_array(:'wanted', ','));
+EOF
+    ) || return 0 # the next call tries again
+  fi
   standby_names "$KOI_CLUSTER_MEMBERS"
-  { read -r former <"$STATE/members"; } 2>/dev/null || former=
   removed=
   while [ -n "$former" ]; do
     name=${former%%,*}
