@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator
 
 from .checks import Violation
-from .deck import Action
+from .deck import MAX_ATTEMPTS, Action
 from .installation import CONFIG, PACKAGE, SECOND_GROUP, copy_package, edit
 from .machines import VIP, Machine
 from .monitor import master_of
@@ -17,6 +17,18 @@ MAIN_PID = "systemctl show -P MainPID koinode"
 UPGRADE_LOOP = "until koi local && koi status; do sleep 1; done"
 
 
+def repeat_handover(run: Run, machine: Machine, refusal: str) -> None:
+    """As the package recommends. On a busy machine the new daemon may not be ready in time."""
+    for _ in range(MAX_ATTEMPTS):
+        run.log(f"the handover was refused: {' '.join(refusal.splitlines()[-4:])}")
+        run.await_ok(follow_advice=False)
+        old_daemon = machine.run(MAIN_PID)
+        _, refusal = machine.attempt("koi handover --timeout 2m")
+        if machine.run(MAIN_PID) != old_daemon:
+            return  # also if it was so late that the master moved, which koi reports as a failure
+    raise Violation(f"`koi handover` is refused again and again on {machine}: {refusal}")
+
+
 def install_package(run: Run, machine: Machine, options: str = "") -> None:
     run.log(f"apt-get install on {run.describe(machine)}")
     old_daemon = machine.run(MAIN_PID)
@@ -25,9 +37,7 @@ def install_package(run: Run, machine: Machine, options: str = "") -> None:
     if machine.run(MAIN_PID) == old_daemon:
         if "koi handover" not in said:
             raise Violation(f"the old koinode still runs on {machine}, and apt-get said only: {said}")
-        run.log("the handover was refused; the package recommends to repeat it")
-        run.await_ok(follow_advice=False)
-        machine.run("koi handover --timeout 2m")
+        repeat_handover(run, machine, said)
     # The loop starts two programs each second, so it runs when it should end at once.
     run.await_ok(follow_advice=False)
     if not machine.attempt(f"timeout {RECOVERY_SECONDS} sh -c '{UPGRADE_LOOP}'")[0]:
