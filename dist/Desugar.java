@@ -10,6 +10,7 @@ import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeTransform;
 import java.lang.classfile.Label;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
@@ -59,8 +60,9 @@ public final class Desugar implements ClassTransform {
     isInterface = (model.flags().flagsMask() & ClassFile.ACC_INTERFACE) != 0;
   }
 
-  /** The arguments are the jars. */
+  /** The arguments are the jars. {@code -Dstrip=true} also drops the names of local variables. */
   public static void main(String[] jars) throws IOException {
+    boolean strip = Boolean.getBoolean("strip");
     for (String name : jars) {
       Path jar = Path.of(name);
       Path fresh = Path.of(name + ".new");
@@ -71,7 +73,10 @@ public final class Desugar implements ClassTransform {
           ZipEntry copy = new ZipEntry(entry.getName());
           copy.setTimeLocal(entry.getTimeLocal());
           out.putNextEntry(copy);
-          out.write(entry.getName().endsWith(".class") ? rewrite(bytes) : bytes);
+          if (entry.getName().endsWith(".class")) {
+            bytes = strip ? strip(rewrite(bytes)) : rewrite(bytes);
+          }
+          out.write(bytes);
         }
       }
       Files.move(fresh, jar, StandardCopyOption.ATOMIC_MOVE);
@@ -84,7 +89,19 @@ public final class Desugar implements ClassTransform {
         || model.methods().stream().noneMatch(Desugar::needsRewriting)) {
       return bytes;
     }
-    byte[] rewritten = ClassFile.of().transformClass(model, new Desugar(model));
+    return verified(ClassFile.of().transformClass(model, new Desugar(model)));
+  }
+
+  /** Line numbers stay. The rest would take room in the jar, and again in the AOT cache. */
+  private static byte[] strip(byte[] bytes) {
+    ClassFile format =
+        ClassFile.of(
+            ClassFile.DebugElementsOption.DROP_DEBUG, ClassFile.ConstantPoolSharingOption.NEW_POOL);
+    ClassTransform copy = ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL);
+    return verified(format.transformClass(format.parse(bytes), copy));
+  }
+
+  private static byte[] verified(byte[] rewritten) {
     List<VerifyError> errors = ClassFile.of().verify(rewritten); // the daemon's JVM does not verify
     if (!errors.isEmpty()) {
       throw errors.getFirst();

@@ -82,7 +82,7 @@ class DesugarTest(unittest.TestCase):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         jar = folder / "sample.jar"
         (folder / "Sample.java").write_text(SAMPLE, encoding="utf-8")
-        run(tools / "javac", folder / "Sample.java")
+        run(tools / "javac", "-g", folder / "Sample.java")
         with zipfile.ZipFile(jar, "w") as archive:
             for file in folder.glob("*.class"):
                 archive.write(file, file.name)
@@ -93,10 +93,13 @@ class DesugarTest(unittest.TestCase):
             return printed, log.read_text(encoding="utf-8")
 
         before, loaded_before = results_and_classes()
-        run(tools / "java", "-cp", jar, "dist/Desugar.java", jar)
+        run(tools / "java", "-Dstrip=true", "-cp", jar, "dist/Desugar.java", jar)
         after, loaded_after = results_and_classes()
         self.assertEqual(before, after)
         self.assertEqual(run(tools / "java", "-cp", jar, "Sample", "constants"), "[11, 22, 33]")
         for bootstrap in ("java.lang.runtime.SwitchBootstraps", "java.lang.runtime.ObjectMethods"):
             self.assertIn(bootstrap, loaded_before)
             self.assertNotIn(bootstrap, loaded_after)
+        listing = run(tools / "javap", "-l", "-c", "-p", "-cp", jar, "Sample")
+        self.assertIn("LineNumberTable", listing)
+        self.assertNotIn("LocalVariableTable", listing)
