@@ -1,13 +1,22 @@
-"""Upgrades a running cluster of the level 1 release to this checkout, node by node."""
+"""Upgrades running clusters of both releases to this checkout, node by node."""
 
+import contextlib
 import itertools
 import json
+import os
+import shutil
+import signal
 import threading
+import unittest
 
 from case import LONG_LEASE, PATIENCE, ClusterCase, configuration
-from machines import ROOT, demo, now
+from machines import ROOT, demo, now, only_late
+from network import run
+from scripts_log import tenures
 from store_case import StoreCase
-from versions import VersionedMachine, add_machines, release
+from versions import HANDOVER_LEASE, VersionedMachine, add_machines, release
+
+NGINX = "error_log stderr;\nevents {}\nhttp { access_log off; server { listen 80; } }\n"
 
 
 class Writer(threading.Thread):
@@ -33,15 +42,39 @@ class Writer(threading.Thread):
         self.join()
 
 
+class InstalledMachine(VersionedMachine):
+    """Its daemon starts through a link, so that a handover finds what is installed by then."""
+
+    def executable(self, root, program):
+        return [self.folder / "koinode"] if program == "koinode" else super().executable(root, program)
+
+    def install(self):
+        (self.folder / "koinode").unlink(missing_ok=True)
+        (self.folder / "koinode").symlink_to(self.daemon_root / "bin/koinode")
+
+    def start(self):
+        self.install()
+        super().start()
+
+    def daemon_pid(self):
+        lock = self.folder / "state/lock"
+        return int(lock.read_text() or 0) if lock.exists() else 0
+
+    def ended(self):
+        """After a handover the daemon is not the process that the test started."""
+        return super().ended() and not (self.daemon_pid() and not demo.is_dead(self.daemon_pid()))
+
+
 class UpgradeSteps:
     """Steps for both backends. Each ends with a healthy cluster and a check of the scripts' log."""
 
     names = ()
+    level = 1
 
     @classmethod
     def build(cls):
-        cls.old, cls.new = release(), ROOT
-        add_machines(cls.site, VersionedMachine)
+        cls.old, cls.new = release(cls.level), ROOT
+        add_machines(cls.site, InstalledMachine)
         for machine in cls.site.machines.values():
             machine.daemon_root = machine.cli_root = cls.old
             machine.configure(
@@ -176,7 +209,7 @@ class UpgradeSteps:
         self.obeyed(machine, "reconfigure")
 
 
-class StoreUpgrade(UpgradeSteps, StoreCase):
+class StoreSteps(UpgradeSteps):
     # Frequent snapshots: a node that was down needs one from a leader of either version.
     snapshot_period = 20
     rest = LONG_LEASE + f"store {{\n  snapshot_period {snapshot_period}\n}}\n"
@@ -239,6 +272,8 @@ class StoreUpgrade(UpgradeSteps, StoreCase):
         self.assertEqual("second", self.value(machine, key))
         self.assertEqual(3, len(self.koi_json(machine, "member", "list")["members"]))
 
+
+class StoreUpgrade(StoreSteps, StoreCase):
     def test_rolling_upgrade_under_writes(self):
         members = self.ids()
         self.one_node_upgraded()
@@ -279,6 +314,71 @@ class StoreUpgrade(UpgradeSteps, StoreCase):
         self.restart("a", self.new)
         self.restart("c", self.new)
         self.fail_over("c")
+
+
+class Level2Upgrade(StoreSteps, StoreCase):
+    """As in a checkout: `koi handover` on each node, with a template's service in a named group."""
+
+    level = 2
+    rest = HANDOVER_LEASE + "store {\n  snapshot_period 20\n}\n"
+
+    @classmethod
+    def build(cls):
+        if shutil.which("nginx") is None:
+            raise unittest.SkipTest("nginx is missing")
+        super().build()
+        for machine in cls.site.machines.values():
+            machine.configure(machine.conf.read_text(encoding="ascii") + "group web {\n}\n")
+            (machine.folder / "etc/nginx.conf").write_text(NGINX, encoding="ascii")
+            done = machine.koi("service", "add", "nginx", "/etc/koi/nginx.conf", "--group", "web")
+            assert done.returncode == 0, done.stdout
+        cls.addClassCleanup(cls.end_servers)
+
+    @classmethod
+    def end_servers(cls):
+        """nginx overwrites its environment, by which a site finds its processes."""
+        for machine in cls.site.machines.values():
+            machine.kill()
+            for pid in run("ip", "netns", "pids", cls.site.network.machine(machine.name)).split():
+                with contextlib.suppress(ProcessLookupError):
+                    os.kill(int(pid), signal.SIGKILL)
+
+    def settle(self):
+        """As the manual's loop, on every node."""
+        self.site.start()
+        for machine in self.site.machines.values():
+            self.eventually(
+                lambda m=machine: (view := m.status()) and (view["verdict"] == "OK" or only_late(view)),
+                f"{machine.name} says OK",
+                4 * PATIENCE,
+            )
+        return self.master_of("default")
+
+    def masters(self):
+        return [
+            (group["name"], group["master"], group["epoch"]) for group in self.site["a"].status()["groups"]
+        ]
+
+    def test_rolling_upgrade_by_handover_under_writes(self):
+        self.make_leader("a")
+        masters, since = self.masters(), now()
+        for machine in self.site.machines.values():  # the leader first, so that both versions answer status
+            server = machine.folder / "run/services/web/nginx/process"
+            running = server.read_text()
+            machine.daemon_root = machine.cli_root = self.new
+            machine.install()
+            self.assertIn("took over", self.obeyed(machine, "handover"))
+            self.check()
+            services = self.koi_json(machine, "service", "list", "--group", "web")["services"]
+            self.assertEqual(["current"], [service["scripts"] for service in services])
+            self.make_leader(machine.name)
+            self.assertEqual((masters, running), (self.masters(), server.read_text()))
+        self.assertEqual([], self.site.log.moves(since))
+        self.assertEqual([], self.koi_json(self.site["a"], "failures")["failures"])
+        master = self.master_of("default")
+        self.site[master].kill()
+        self.eventually(lambda: tenures(self.site.log.lines())[-1].node != master, "a failover", 4 * PATIENCE)
+        self.await_writes(3)
 
 
 class BullyUpgrade(UpgradeSteps, ClusterCase):

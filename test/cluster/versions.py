@@ -1,4 +1,4 @@
-"""Test machines that run either this checkout or the level 1 release."""
+"""Test machines that run either this checkout or a release."""
 
 import fcntl
 import os
@@ -9,21 +9,36 @@ from pathlib import Path
 
 from machines import ROOT, Machine
 
-RELEASE_COMMIT = "54327c5"
+# By feature level: the commit, and the variable that may name a built checkout of it.
+RELEASES = {1: ("54327c5", "KOI_RELEASE"), 2: ("2a4f82ef", "KOI_RELEASE_2")}
+
+# A handover starts a JVM within the lease, and these tests assert that nothing moves.
+HANDOVER_LEASE = """\
+time {
+  profile relaxed
+  heartbeat_interval 1s
+  election_timeout 8s
+  renew_interval 2s
+  lease_soft 20s
+  lease_hard 22s
+  guard_budget 10s
+}
+"""
 
 
-def release():
-    """The root of a built release: $KOI_RELEASE, or a cached build from the git history."""
-    if named := os.environ.get("KOI_RELEASE"):
+def release(level=1):
+    """The root of a built release: that of its variable, or a cached build from the git history."""
+    commit, variable = RELEASES[level]
+    if named := os.environ.get(variable):
         if not Path(named, "build/launch/koinode").is_file():
-            raise RuntimeError(f"KOI_RELEASE={named} is not a built checkout: run its bin/build")
+            raise RuntimeError(f"{variable}={named} is not a built checkout: run its bin/build")
         return Path(named).resolve()
-    root = ROOT / "build" / f"release-{RELEASE_COMMIT}"
+    root = ROOT / "build" / f"release-{commit}"
     root.parent.mkdir(exist_ok=True)
     with open(root.with_suffix(".lock"), "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not root.is_dir():
-            extract_release(root)
+            extract_release(root, commit, variable)
         # Returns at once if the build is up to date.
         done = subprocess.run([root / "bin/build"], text=True, capture_output=True, check=False)
     if done.returncode != 0:
@@ -31,14 +46,14 @@ def release():
     return root
 
 
-def extract_release(root):
+def extract_release(root, commit, variable):
     if shutil.which("git") is None:
-        raise unittest.SkipTest("git is missing: install it, or set KOI_RELEASE to a built release")
-    archive = subprocess.run(["git", "-C", ROOT, "archive", RELEASE_COMMIT], capture_output=True, check=False)
+        raise unittest.SkipTest(f"git is missing: install it, or set {variable} to a built release")
+    archive = subprocess.run(["git", "-C", ROOT, "archive", commit], capture_output=True, check=False)
     if archive.returncode != 0:
         raise unittest.SkipTest(
-            f"commit {RELEASE_COMMIT} is not in the git history ({archive.stderr.decode().strip()}): "
-            "run `git fetch --unshallow`, or set KOI_RELEASE to a built release"
+            f"commit {commit} is not in the git history ({archive.stderr.decode().strip()}): "
+            f"run `git fetch --unshallow`, or set {variable} to a built release"
         )
     partial = root.with_suffix(".partial")
     shutil.rmtree(partial, ignore_errors=True)
@@ -63,9 +78,9 @@ class VersionedMachine(Machine):
         return [root / "bin" / program]
 
 
-def add_machines(site, kind):
-    """Adds machines a, b and c at 10.9.0.1 to 10.9.0.3, each with the service that logs its actions."""
-    for number, name in enumerate("abc", 1):
+def add_machines(site, kind, names="abc"):
+    """Adds machines from 10.9.0.1 on, each with the service that logs its actions."""
+    for number, name in enumerate(names, 1):
         site.machines[name] = kind(site, name)
         site.network.connect(name, "lan", f"10.9.0.{number}/24")
         site[name].service("1-witness")

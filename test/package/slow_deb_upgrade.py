@@ -1,0 +1,208 @@
+"""Upgrades from the .deb of the last release to that of this checkout, under systemd."""
+
+import json
+import re
+import shutil
+import sys
+import tempfile
+import threading
+import unittest
+from pathlib import Path
+
+import debian
+from container import Container, cgroup_mount
+from debian import ROOT, eventually, require
+
+sys.path.append(str(ROOT / "test/cluster"))
+from network import Network
+from versions import HANDOVER_LEASE
+
+VIP = "192.0.2.10"
+INSTALL_NEW = "apt-get install -y ./new/koi_*.deb"
+# As the last release's manual has it.
+RELEASED_LOOP = "timeout 180 sh -c 'until koi local && koi status; do sleep 1; done'"
+MAIN_PID = "systemctl show -P MainPID koinode"
+
+# A service whose demotion takes longer than systemd needs to send SIGKILL after SIGTERM.
+TRACE = """#!/bin/sh
+case $1 in
+  demote) sleep 1; echo "demote $KOI_REASON" >>/var/log/trace ;;
+  start | promote | stop) echo "$1" >>/var/log/trace ;;
+esac
+"""
+
+
+class UpgradeCase(unittest.TestCase):
+    def boot(self, root, names):
+        """Machines with the last release installed, and the new package in /root/new."""
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory(dir=debian.CACHE)))
+        network = Network()
+        self.addCleanup(network.remove)
+        self.passed = False
+        nodes = []
+        for number, name in enumerate(names, 1):
+            network.connect(name, "lan", f"192.0.2.{number}/24")
+            node = Container(name, root, folder / name, network.machine(name))
+            self.addCleanup(self.remove, node)
+            shutil.copy(debian.released_deb(), node.home)
+            (node.home / "new").mkdir()
+            shutil.copy(debian.deb(), node.home / "new")
+            (node.home / "trace").write_text(TRACE)
+            (node.home / "lease.conf").write_text(HANDOVER_LEASE)
+            node.boot()
+            node.run("dpkg --install koi_*.deb && install trace /etc/koi/services/10-trace")
+            nodes.append(node)
+        return nodes
+
+    def setUp(self):
+        require("debootstrap", "ip", "nsenter", "unshare", "git")
+        if cgroup_mount() is None:
+            self.skipTest("cgroup v2 is not mounted")
+
+    def remove(self, node):
+        if not self.passed and node.init:
+            print(node.attempt("koi status; journalctl -n 60 -u koinode").stdout, file=sys.stderr)
+        node.cut_power()
+
+    def start(self, node):
+        node.run("cat lease.conf >>/etc/koi/koi.conf && systemctl enable --now koinode")
+
+    def assert_stop_is_orderly(self, master):
+        """The daemon itself demotes and stops the services, and systemctl waits for that."""
+        trace = master.run(": >/var/log/trace && systemctl stop koinode && cat /var/log/trace")
+        self.assertEqual(["demote stop", "stop"], trace.splitlines())
+        self.assertEqual("success\n", master.run("systemctl show -P Result koinode"))
+
+
+class HandoverByHandTest(UpgradeCase):
+    def check(self, version):
+        (node,) = self.boot(debian.minimal_root(version), "a")
+        node.run("koi init --electors 1")
+        self.start(node)
+        node.run(RELEASED_LOOP)
+        node.run("dpkg --unpack new/koi_*.deb && /usr/lib/koi/pin-runtime")
+        for old_daemon in ("the last release", "this checkout"):
+            with self.subTest(old_daemon=old_daemon):
+                self.assertIn("stays master", node.run("systemctl daemon-reload && koi handover"))
+                self.assert_stop_is_orderly(node)
+            node.run("systemctl start koinode")
+            node.run(RELEASED_LOOP)
+        self.passed = True
+
+    def test_systemctl_stop_is_orderly_on_debian_12(self):
+        self.check(12)
+
+    def test_systemctl_stop_is_orderly_on_debian_13(self):
+        self.check(13)
+
+
+def sql(node, statement):
+    connection = f"host={VIP} user=app password=app dbname=app connect_timeout=10"
+    return node.attempt(f"timeout 60 psql '{connection}' -XAtc '{statement}'")
+
+
+class Writer(threading.Thread):
+    """Inserts rows through the virtual IP, and remembers the acknowledged ones."""
+
+    def __init__(self, node):
+        super().__init__(daemon=True)
+        self.node = node
+        self.acknowledged, self.errors = [], []
+        self.stopping = threading.Event()
+
+    def run(self):
+        while not self.stopping.wait(0.3):  # limits the rate
+            number = len(self.acknowledged) + len(self.errors)
+            done = sql(self.node, f"insert into rows values ({number})")
+            if done.returncode == 0:
+                self.acknowledged.append(number)
+            else:
+                self.errors.append(done.stdout)
+
+    def await_more(self):
+        count = len(self.acknowledged)
+        eventually(lambda: len(self.acknowledged) > count + 1, "more rows are written")
+
+    def stop(self):
+        self.stopping.set()
+        self.join()
+
+
+class PostgresqlUpgradeTest(UpgradeCase):
+    def set_up_cluster(self):
+        nodes = self.boot(debian.database_root(13), "abc")
+        tokens = []
+        for node in nodes:
+            node.run("pg_createcluster --start $(ls /usr/lib/postgresql) main")
+            said = node.run(f"koi join {tokens.pop()}" if tokens else "koi init")
+            tokens += re.findall(r"koi join .*?(koi1-\S+)", said)
+            node.run(f"koi service add postgresql && koi service add vip {VIP}/24")
+            self.start(node)
+        eventually(lambda: nodes[0].attempt("koi status").returncode == 0, "the cluster is OK", 600)
+        return nodes
+
+    def master(self, node):
+        (group,) = json.loads(node.attempt("koi status -o json").stdout)["groups"]
+        return group["master"], group["epoch"]
+
+    def scripts(self, node):
+        services = json.loads(node.run("koi service list -o json"))["services"]
+        return next(service["scripts"] for service in services if service["name"] == "postgresql")
+
+    def test_a_rolling_upgrade_under_writes(self):
+        nodes = self.set_up_cluster()
+        before = self.master(nodes[0])
+        edited, standby, master = sorted(nodes, key=lambda node: node.name == before[0])
+        master.run(
+            "cd / && runuser -u postgres -- psql -c \"create user app password 'app'\""
+            " -c 'create database app owner app'"
+        )
+        self.assertEqual("CREATE TABLE\n", sql(standby, "create table rows (n int)").stdout)
+        edited.run("echo '# my change' >>/etc/koi/services/85-postgresql/follow")
+        writer = Writer(standby)
+        writer.start()
+        self.addCleanup(writer.stop)
+
+        for node in (edited, standby, master):
+            said = self.upgrade(node, nodes)
+            self.assertEqual(before, self.master(node))
+            self.assertEqual("edited" if node is edited else "current", self.scripts(node), said)
+            writer.await_more()
+        self.assertEqual([], writer.errors)
+        self.check_edit_is_named(edited, master)
+
+        self.assert_stop_is_orderly(master)
+        self.assertEqual("", master.attempt("pgrep -a postgres").stdout)
+        writer.await_more()
+        writer.stop()
+        rows = set(map(int, sql(standby, "select n from rows").stdout.split()))
+        self.assertEqual(set(), set(writer.acknowledged) - rows)
+        master.run("systemctl start koinode")
+        master.run(RELEASED_LOOP)
+        self.passed = True
+
+    def upgrade(self, node, nodes):
+        """No script but the checks runs, and the loop ends whichever node is asked."""
+        services = "cat /var/log/trace; head -n 1 /var/lib/postgresql/*/main/postmaster.pid"
+        running, daemon = node.run(services), node.run(MAIN_PID)
+        said = node.run(INSTALL_NEW)
+        self.assertIn("took over", said)
+        self.assertNotEqual(daemon, node.run(MAIN_PID))
+        for asked in nodes:
+            asked.run(RELEASED_LOOP)
+        self.assertEqual(running, node.run(services))
+        return said
+
+    def check_edit_is_named(self, edited, asked):
+        def notices():
+            problems = json.loads(asked.attempt("koi status -o json").stdout)["problems"]
+            return [problem for problem in problems if "edited" in problem["text"]]
+
+        edited.run("grep -q 'my change' /etc/koi/services/85-postgresql/follow")
+        (notice,) = notices()
+        self.assertEqual(edited.name, notice["node"])
+        self.assertIn("postgresql/follow", notice["text"])
+        edited.run(re.search(r"`(koi .*?)`", notice["next"])[1])
+        self.assertEqual("current", self.scripts(edited))
+        eventually(lambda: not notices(), "the notice is gone")
+        asked.run(RELEASED_LOOP)
