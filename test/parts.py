@@ -8,7 +8,7 @@ import tiers
 # The first part with a matching pattern has the module.
 PATTERNS = {
     "admin": ["*/slow_*admin*"],
-    "upgrade": ["*/slow_*upgrade*", "*/slow_*handover*"],
+    "upgrade": ["*/slow_*upgrade*", "*/slow_*handover*", "*/slow_level2*"],
     "postgresql": ["*/slow_postgresql*"],
     "redis": ["*/slow_redis*", "*/slow_replication*"],
     "package": ["package/*"],

@@ -45,6 +45,7 @@ class FixtureMachine(VersionedMachine):
 
 class FixtureCase(StoreCase):
     names = ()
+    fixtures = FIXTURES
 
     @classmethod
     def build(cls):
@@ -52,7 +53,7 @@ class FixtureCase(StoreCase):
 
     def install(self, backend):
         for machine in self.site.machines.values():
-            for file in [FIXTURES / "extra.conf", *(FIXTURES / f"{backend}-etc").iterdir()]:
+            for file in [self.fixtures / "extra.conf", *(self.fixtures / f"{backend}-etc").iterdir()]:
                 target = machine.folder / "etc" / file.name
                 shutil.copyfile(file, target)
                 target.chmod(0o600)
@@ -61,7 +62,7 @@ class FixtureCase(StoreCase):
         """As after a reboot: the run folders stay empty, since their process ids mean nothing here."""
         self.install(scenario.partition("-")[0])
         for machine in self.site.machines.values():
-            source = FIXTURES / scenario / machine.name / "state"
+            source = self.fixtures / scenario / machine.name / "state"
             for file in filter(lambda path: path.is_file(), source.rglob("*")):
                 target = machine.folder / "state" / str(file.relative_to(source)).removesuffix(".gz")
                 target.parent.mkdir(mode=0o700, exist_ok=True)

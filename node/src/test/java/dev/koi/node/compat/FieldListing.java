@@ -60,12 +60,13 @@ final class FieldListing {
   }
 
   /** Every expected line must be here. Further lines are allowed, since records may gain fields. */
-  void assertContains(String name) throws IOException {
-    Path actual = Path.of("target", "level1", name + ".txt");
+  void assertContains(Fixtures level, String name) throws IOException {
+    Path actual = Path.of("target", level.folderName(), name + ".txt");
     Files.createDirectories(actual.getParent());
     Files.write(actual, lines);
     List<String> missing =
-        new ArrayList<>(Files.readAllLines(Path.of("src/test/resources/level1", name + ".txt")));
+        new ArrayList<>(
+            Files.readAllLines(Path.of("src/test/resources", level.folderName(), name + ".txt")));
     assertThat(missing).isNotEmpty();
     missing.removeAll(lines);
     assertThat(missing).as("expected lines that are not in %s", actual).isEmpty();

@@ -1,5 +1,6 @@
 package dev.koi.node.compat;
 
+import static dev.koi.node.compat.Fixtures.LEVEL1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.raft.Bytes;
@@ -61,12 +62,12 @@ class Level1StateTest {
   void stateFilesHaveEveryField(String scenario) throws Exception {
     FieldListing listing = new FieldListing();
     for (String node : NODES) {
-      Path folder = Level1.copy(scenario + "/" + node + "/state", temporary.resolve(node));
+      Path folder = LEVEL1.copy(scenario + "/" + node + "/state", temporary.resolve(node));
       try (RealDisk disk = new RealDisk(folder, _ -> {})) {
         listing.add(node, StateCodec.decode(Objects.requireNonNull(disk.read("state"))));
       }
     }
-    listing.assertContains(scenario + "-state");
+    listing.assertContains(LEVEL1, scenario + "-state");
   }
 
   @ParameterizedTest
@@ -74,7 +75,7 @@ class Level1StateTest {
   void journalAndSnapshotHaveEveryField(String scenario) throws Exception {
     FieldListing listing = new FieldListing();
     try (JournalFolder journal =
-        JournalFolder.open(Level1.copy(scenario + "/a/state/store", temporary))) {
+        JournalFolder.open(LEVEL1.copy(scenario + "/a/state/store", temporary))) {
       Stored stored = journal.stored();
       listing.add("identity", journal.identity());
       listing.add("ballot", stored.ballot());
@@ -95,26 +96,26 @@ class Level1StateTest {
       }
       listing.add("replayed", replay(stored).agreed());
     }
-    listing.assertContains(scenario + "-journal");
+    listing.assertContains(LEVEL1, scenario + "-journal");
   }
 
   @ParameterizedTest
   @MethodSource("storeFolders")
   void replayGivesTheKeysThatTheReleaseExported(String folder) throws Exception {
-    try (JournalFolder journal = JournalFolder.open(Level1.copy(folder + "/store", temporary))) {
+    try (JournalFolder journal = JournalFolder.open(LEVEL1.copy(folder + "/store", temporary))) {
       Store store = replay(journal.stored()).store();
       List<String> lines =
           store.items().entrySet().stream()
               .map(item -> ApiJson.write(new KvPair(item.getKey().path(), item.getValue().value())))
               .toList();
-      assertThat(lines).isEqualTo(Files.readAllLines(Level1.FOLDER.resolve("export.jsonl")));
+      assertThat(lines).isEqualTo(Files.readAllLines(LEVEL1.resolve("export.jsonl")));
     }
   }
 
   @ParameterizedTest
   @MethodSource("allFolders")
   void everyVersionOfTheStateIsEncodedAsBefore(String folder) throws Exception {
-    for (byte[] record : records(Level1.read(folder + "/state"))) {
+    for (byte[] record : records(LEVEL1.read(folder + "/state"))) {
       byte[] version =
           Arrays.copyOfRange(
               record, Integer.BYTES, Integer.BYTES + ByteBuffer.wrap(record).getInt());
@@ -125,7 +126,7 @@ class Level1StateTest {
   @ParameterizedTest
   @MethodSource("allFolders")
   void aStateFileIsLaidOutAsBefore(String folder) throws Exception {
-    byte[] frozen = Level1.read(folder + "/state");
+    byte[] frozen = LEVEL1.read(folder + "/state");
     List<byte[]> records = records(frozen);
     try (RealDisk disk = new RealDisk(temporary, _ -> {})) {
       for (byte[] record : records) {
@@ -143,12 +144,12 @@ class Level1StateTest {
   @MethodSource("storeFolders")
   void journalAndSnapshotFilesAreEncodedAsBefore(String folder) throws Exception {
     List<String> names =
-        Level1.files(folder + "/store").stream().filter(name -> name.contains(".")).toList();
+        LEVEL1.files(folder + "/store").stream().filter(name -> name.contains(".")).toList();
     assertThat(names)
         .anyMatch(name -> name.endsWith(".base"))
         .anyMatch(name -> name.endsWith(".snapshot"));
     for (String name : names) {
-      byte[] frozen = Level1.read(folder + "/store/" + name);
+      byte[] frozen = LEVEL1.read(folder + "/store/" + name);
       long number = ByteBuffer.wrap(frozen).getLong(8);
       ByteArrayOutputStream file = new ByteArrayOutputStream();
       file.writeBytes(Segment.head(number));
@@ -166,7 +167,7 @@ class Level1StateTest {
   @ParameterizedTest
   @MethodSource("storeFolders")
   void commandsAndSnapshotStateAreEncodedAsBefore(String folder) throws Exception {
-    try (JournalFolder journal = JournalFolder.open(Level1.copy(folder + "/store", temporary))) {
+    try (JournalFolder journal = JournalFolder.open(LEVEL1.copy(folder + "/store", temporary))) {
       Bytes state = journal.stored().snapshot().state();
       assertThat(SnapshotCodec.encode(SnapshotCodec.decode(state)).toArray())
           .isEqualTo(state.toArray());
@@ -185,7 +186,7 @@ class Level1StateTest {
   @ParameterizedTest
   @MethodSource("storeFolders")
   void theFoundingDraftIsEncodedAsBefore(String folder) throws Exception {
-    byte[] frozen = Level1.read(folder + "/store/draft");
+    byte[] frozen = LEVEL1.read(folder + "/store/draft");
     assertThat(DraftCodec.encode(DraftCodec.decode(frozen))).isEqualTo(frozen);
   }
 
@@ -198,7 +199,7 @@ class Level1StateTest {
     return records;
   }
 
-  private static ReplicatedState replay(Stored stored) {
+  static ReplicatedState replay(Stored stored) {
     ReplicatedState state = new ReplicatedState();
     state.restore(stored.snapshot().index(), stored.snapshot().state());
     for (Entry entry : stored.entries()) {

@@ -1,5 +1,6 @@
 package dev.koi.node.compat;
 
+import static dev.koi.node.compat.Fixtures.LEVEL1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.name.NodeName;
@@ -27,7 +28,7 @@ class Level1TextFilesTest {
   @Test
   void theExportHasEveryPair() throws Exception {
     List<KvPair> pairs = new ArrayList<>();
-    for (String line : Files.readAllLines(Level1.FOLDER.resolve("export.jsonl"))) {
+    for (String line : Files.readAllLines(LEVEL1.resolve("export.jsonl"))) {
       pairs.add(ApiJson.pair(line));
       assertThat(ApiJson.write(pairs.getLast())).isEqualTo(line);
     }
@@ -51,8 +52,7 @@ class Level1TextFilesTest {
   void theConfigurationLoadsWithoutProblems(String backend, int quorum, String electors)
       throws Exception {
     Loaded loaded =
-        Loader.parse(
-            "koi.conf", Files.readString(Level1.FOLDER.resolve(backend + "-etc/koi.conf")));
+        Loader.parse("koi.conf", Files.readString(LEVEL1.resolve(backend + "-etc/koi.conf")));
     assertThat(loaded.problems()).isEmpty();
     Configuration configuration = Objects.requireNonNull(loaded.configuration());
     assertThat(configuration.node().elector()).isTrue();
@@ -78,7 +78,7 @@ class Level1TextFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"store", "bully"})
   void theKeyFileIsReadAndWrittenAsBefore(String backend) throws Exception {
-    String text = Files.readString(Level1.FOLDER.resolve(backend + "-etc/koi.key"));
+    String text = Files.readString(LEVEL1.resolve(backend + "-etc/koi.key"));
     String[] words = text.lines().toList().getLast().split(" ", -1);
     KeyFile file = KeyFile.parse(text);
     assertThat(file.keys()).hasSize(1);

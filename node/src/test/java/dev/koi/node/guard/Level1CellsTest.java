@@ -1,11 +1,11 @@
 package dev.koi.node.guard;
 
+import static dev.koi.node.compat.Fixtures.LEVEL1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
-import dev.koi.node.compat.Level1;
 import dev.koi.node.guard.Cells.Head;
 import dev.koi.node.guard.Cells.Vital;
 import dev.koi.node.guard.Cells.Word;
@@ -34,7 +34,7 @@ class Level1CellsTest {
   private static byte[] cells(String node) throws IOException {
     assumeTrue(
         ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN, "the frozen cells are little-endian");
-    return Level1.read(node + "/run/cells");
+    return LEVEL1.read(node + "/run/cells");
   }
 
   private static EarlierCells.Sound parse(String node) throws IOException {
@@ -105,7 +105,7 @@ class Level1CellsTest {
 
   @Test
   void theArmingFileOfAGroupHasItsProgramsAndDatagrams() throws IOException {
-    byte[] frozen = Level1.read("bully-killed/a/run/arm.1");
+    byte[] frozen = LEVEL1.read("bully-killed/a/run/arm.1");
     StringBuilder kinds = new StringBuilder();
     ByteArrayOutputStream written = new ByteArrayOutputStream();
     for (Frame frame : frames(frozen)) {
@@ -118,7 +118,7 @@ class Level1CellsTest {
 
   @Test
   void theArmingFileOfTheNodeIsEncodedAsBefore() throws IOException {
-    byte[] frozen = Level1.read("bully-killed/a/run/arm.0");
+    byte[] frozen = LEVEL1.read("bully-killed/a/run/arm.0");
     List<Datagram> datagrams = new ArrayList<>();
     for (Frame frame : frames(frozen)) {
       byte[] body = frame.body();

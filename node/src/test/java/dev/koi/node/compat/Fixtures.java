@@ -5,21 +5,28 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
-/** Access to the fixtures of level 1. */
-public final class Level1 {
+/** Access to the files that a release wrote. */
+public enum Fixtures {
+  LEVEL1,
+  LEVEL2;
 
-  public static final Path FOLDER = Path.of("..", "test", "fixtures", "level1");
+  public Path resolve(String name) {
+    return Path.of("..", "test", "fixtures", folderName(), name);
+  }
 
-  private Level1() {}
+  String folderName() {
+    return name().toLowerCase(Locale.ROOT);
+  }
 
   /** The bytes of a fixture as the release wrote them; large ones are stored compressed. */
-  public static byte[] read(String name) throws IOException {
-    Path compressed = FOLDER.resolve(name + ".gz");
+  public byte[] read(String name) throws IOException {
+    Path compressed = resolve(name + ".gz");
     if (!Files.exists(compressed)) {
-      return Files.readAllBytes(FOLDER.resolve(name));
+      return Files.readAllBytes(resolve(name));
     }
     try (InputStream in = new GZIPInputStream(Files.newInputStream(compressed))) {
       return in.readAllBytes();
@@ -27,8 +34,8 @@ public final class Level1 {
   }
 
   /** The names of the files below a folder of the fixtures, relative to it and without ".gz". */
-  static List<String> files(String folder) throws IOException {
-    Path root = FOLDER.resolve(folder);
+  List<String> files(String folder) throws IOException {
+    Path root = resolve(folder);
     try (Stream<Path> paths = Files.walk(root)) {
       return paths
           .filter(Files::isRegularFile)
@@ -39,7 +46,7 @@ public final class Level1 {
   }
 
   /** Copies a folder of the fixtures: opening a journal may write to it. */
-  static Path copy(String folder, Path target) throws IOException {
+  Path copy(String folder, Path target) throws IOException {
     for (String name : files(folder)) {
       Files.createDirectories(target.resolve(name).getParent());
       Files.write(target.resolve(name), read(folder + "/" + name));

@@ -1,0 +1,40 @@
+"""The service folders that the templates of the level 2 release wrote are read and refreshed."""
+
+import json
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+class Level2ServicesTest(unittest.TestCase):
+    def koi(self, *words):
+        command = [ROOT / "bin/koi", "-f", self.folder / "koi.conf", "service", *words, "-o", "json"]
+        done = subprocess.run(command, text=True, capture_output=True, check=False)
+        self.assertEqual(0, done.returncode, done.stdout + done.stderr)
+        return json.loads(done.stdout)
+
+    def settings(self):
+        files = [*self.folder.glob("groups/*/*/service.conf"), *self.folder.glob("groups/*/*/secrets/*")]
+        return {file: file.read_bytes() for file in files}
+
+    def test_every_template_is_refreshed_and_keeps_its_settings(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        archive = ROOT / "test/fixtures/level2/services.tar.xz"
+        subprocess.run(["tar", "-x", "--no-same-owner", "-f", archive, "-C", self.folder], check=True)
+        groups = sorted(self.folder.glob("groups/*"))
+        (self.folder / "koi.conf").write_text(
+            'node { runner true }\ncluster { password "only for this test"\ntransport 127.0.0.1 }\n'
+            f'service {{ folder "{self.folder}/services" }}\n'
+            + "".join(f'group {group.name} {{ folder "{group}" }}\n' for group in groups)
+        )
+        settings = self.settings()
+
+        self.assertNotIn("Kept the old scripts", self.koi("refresh")["message"])
+
+        listed = self.koi("list")
+        self.assertEqual([], listed["warnings"])
+        self.assertEqual(["current"] * 10, [service["scripts"] for service in listed["services"]])
+        self.assertEqual(settings, self.settings())
