@@ -128,13 +128,38 @@ class RestoreTest(ScriptsCase):
         self.await_rows(b, "1 2")
         self.assertIn("restored backup that waits for WAL", position)
 
+    def test_restore_to_the_end_of_the_archive_is_left_alone(self):
+        a, b, c = self.a, self.b, self.c
+        self.form()
+        for replica in (b, c):
+            self.back_up(a, replica)
+            replica.run("touch", replica.data / "recovery.signal")
+            with open(replica.data / "postgresql.auto.conf", "a") as settings:
+                settings.write(f"restore_command = 'cp {a.root}/scratch/archive/%f %p'\n")
+        a.sql("INSERT INTO t VALUES (2); SELECT pg_switch_wal()")
+        a.run("cp", "-r", a.data / "pg_wal", a.root / "scratch/archive")
+        (b.data / "standby.signal").unlink()
+        for replica in (b, c):
+            self.assertIn("is being restored from the WAL archive", replica.run("./start", code=1))
+            replica.run("./position", code=1, KOI_POSITION="final")
+            self.assertIn("is being restored", replica.promote(2, code=1))
+
+        # The two ways on that the message names.
+        b.start_by_hand()
+        b.await_answer("SELECT pg_is_in_recovery()", "f")
+        b.run("./start")
+        self.assertEqual("1 2", b.rows())
+        (c.data / "recovery.signal").unlink()
+        c.run("./start")
+        self.assertNotIn("cloning", c.follow(a))
+        self.await_rows(c, "1 2")
+
     def test_restore_to_a_point_in_time_is_left_alone(self):
         a, b = self.a, self.b
         self.form()
         self.back_up(a, b)
         a.sql("SELECT pg_create_restore_point('good')")
         a.sql("INSERT INTO t VALUES (2); SELECT pg_switch_wal()")
-        (b.data / "standby.signal").unlink()
         b.run("touch", b.data / "recovery.signal")
         b.run("cp", "-r", a.data / "pg_wal", b.root / "scratch/archive")
         with open(b.data / "postgresql.auto.conf", "a") as settings:
@@ -142,6 +167,8 @@ class RestoreTest(ScriptsCase):
             settings.write("recovery_target_name = 'good'\n")
         self.assertIn("is being restored to a point in time", b.run("./start", code=1))
 
+        (b.data / "standby.signal").unlink()
+        self.assertIn("is being restored to a point in time", b.run("./start", code=1))
         b.start_by_hand()
         b.await_answer("SELECT pg_is_wal_replay_paused()", "t")
         self.assertIn("is left as it is", b.run("./position", code=1, KOI_POSITION="final"))
@@ -182,6 +209,38 @@ class ForeignPrimaryTest(ScriptsCase):
 
 
 class ArchiveTest(ScriptsCase):
+    def test_standby_archives_on_although_the_archive_has_the_history_file_without_the_comment(self):
+        a, b = self.a, self.b
+        archive = a.root / "scratch"
+        a.run(PROGRAMS / "initdb", "--no-sync", "--wal-segsize=1")
+        command = f"cp %p {archive}/.$$; ln {archive}/.$$ {archive}/%f; cmp %p {archive}/%f"
+        with open(a.data / "postgresql.conf", "a") as settings:
+            settings.write(f"archive_mode = always\narchive_command = '{command}'\n")
+        a.run("./start")
+        a.promote(1)
+        b.follow(a)
+        a.demote("move")
+        b.position()
+        b.promote(2)
+        markers = [replica.data / "pg_wal/archive_status" for replica in (a, b)]
+        demo.await_that((markers[1] / "00000003.history.done").exists, PATIENCE, "b has archived it")
+        # Which version the archiver has read depends on timing.
+        history = (b.data / "pg_wal/00000003.history").read_text()
+        first_version = history[: history.rindex("# promoted")]
+        (archive / "00000003.history").write_text(first_version)
+        a.run("./start")
+        a.follow(b)
+        segment = b.sql("CREATE TABLE t (id int); SELECT pg_walfile_name(pg_switch_wal())")
+
+        def has_archived():
+            a.status(b)
+            return (markers[0] / f"{segment}.done").exists()
+
+        demo.await_that(has_archived, PATIENCE, "the standby archives the next segment", 1)
+        a.await_no_problem(b)
+        self.assertEqual(first_version, (archive / "00000003.history").read_text())
+        self.assertEqual(history, (a.data / "pg_wal/00000003.history").read_text())
+
     def test_archive_has_no_hole_after_a_move_and_a_failover(self):
         a, b = self.a, self.b
         archive = a.root / "scratch/archive"

@@ -103,6 +103,26 @@ class HealthTest(ScriptsCase):
         self.alter(a, "DATABASE postgres SET synchronous_commit = 'remote_apply'")
         self.assertEqual("KOI_REPORT primary, 0 streaming, commits wait for no standby\n", a.status(a))
 
+    def test_session_defaults_do_not_reach_the_scripts(self):
+        a, b = self.a, self.b
+        self.form(b)
+        a.sql("CREATE ROLE plain")
+        a.sql("ALTER SYSTEM SET default_transaction_isolation = serializable")
+        b.alter_system("default_transaction_isolation = serializable")
+        a.sql(
+            "ALTER ROLE postgres SET role = plain; ALTER ROLE ALL SET standard_conforming_strings = off;"
+            " ALTER ROLE ALL SET idle_session_timeout = 1;"
+            " ALTER ROLE ALL SET idle_in_transaction_session_timeout = 1"
+        )
+        self.assertEqual("KOI_REPORT standby, streaming\n", b.status(a))
+        self.assertEqual("KOI_REPORT primary, 1 streaming\n", a.status(a))
+        a.demote("move")
+        b.position()
+        b.promote(2)
+        a.run("./start")
+        self.assertNotIn("WARNING", a.follow(b))
+        self.assertEqual("KOI_REPORT standby, streaming\n", a.status(b))
+
     def alter(self, replica, change):
         psql = (
             PROGRAMS / "psql",
@@ -170,6 +190,12 @@ class FullDiskTest(ScriptsCase):
         with open(filler, "wb") as file:
             os.posix_fallocate(file.fileno(), 0, shutil.disk_usage(replica.folder).free - (megabytes << 20))
 
+    def assert_stays_although_full_for_a_minute(self, master):
+        self.leave_free(master, 0)
+        master.status(master)
+        master.run("touch", "-c", "-d", "1 minute ago", master.state / "full.since")
+        self.assertRegex(master.status(master), "KOI_PROBLEM The disk .* is full")
+
     def test_full_master_gives_way_only_to_a_standby_with_room(self):
         a, b = self.a, self.b
         for replica in (a, b):
@@ -182,11 +208,15 @@ class FullDiskTest(ScriptsCase):
         for replica in (b, a):
             self.leave_free(replica, 30)
             self.assertRegex(replica.status(a), "KOI_PROBLEM The disk .* is nearly full")
-        self.leave_free(a, 0)
-        self.assertRegex(a.status(a), "KOI_PROBLEM The disk .* is full")
+        self.assert_stays_although_full_for_a_minute(a)
 
         (b.folder / "filler").unlink()
         self.assertNotIn("KOI_PROBLEM", b.status(a))
+        self.leave_free(a, 30)
+        a.status(a)
+        self.leave_free(a, 0)
+        self.assertRegex(a.status(a), "KOI_PROBLEM The disk .* is full")  # only for a moment so far
+        a.run("touch", "-c", "-d", "1 minute ago", a.state / "full.since")
         self.assertIn("giving way", a.status(a, code=93))
         a.demote("failure")
         a.run("./start")
@@ -198,8 +228,7 @@ class FullDiskTest(ScriptsCase):
         a.promote(2, b)
         b.follow(a)
         b.status(a)
-        self.leave_free(a, 0)
-        self.assertRegex(a.status(a), "KOI_PROBLEM The disk .* is full")
+        self.assert_stays_although_full_for_a_minute(a)
 
 
 class UpgradeTest(ScriptsCase):

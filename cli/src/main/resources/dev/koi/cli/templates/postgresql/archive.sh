@@ -66,20 +66,25 @@ expand_archive_command() {
   expanded=$expanded$rest
 }
 
+# run_archive_command FOLDER NAME: for a file in $STATE/FOLDER. Needs archive_command in `configured`.
+run_archive_command() (
+  cd "$PGDATA" || exit 1
+  folder=../${STATE##*/}/$1
+  exec 8<"$STATE/$1"
+  case $folder in *[!A-Za-z0-9_./-]*) folder=/proc/self/fd/8 ;; esac # %p is not quoted
+  expand_archive_command "$configured" "$folder/$2"
+  env -u PGOPTIONS -u LC_ALL timeout 10m sh -c "$expanded" </dev/null >>"$LOG" 2>&1 9>&-
+)
+
 # Tries each file once, so that one which the archive refuses does not hold up the others.
 archive_spool() (
   flock -n 9 || exit 0 # another run is at work
   read_setting archive_command
   [ -n "$configured" ] || exit 1
-  cd "$PGDATA" || exit 1
-  folder=../${STATE##*/}/unarchived
-  exec 8<"$SPOOL"
-  case $folder in *[!A-Za-z0-9_./-]*) folder=/proc/self/fd/8 ;; esac # %p is not quoted
   for file in "$SPOOL"/????????*; do
     [ -f "$file" ] || continue
     file=${file##*/}
-    expand_archive_command "$configured" "$folder/$file"
-    if env -u PGOPTIONS -u LC_ALL timeout 10m sh -c "$expanded" </dev/null >>"$LOG" 2>&1 9>&-; then
+    if run_archive_command "${SPOOL##*/}" "$file"; then
       rm -f "$SPOOL/$file" "$SPOOL/archive_status/$file.ready"
     else
       echo "koi: archive_command failed for $SPOOL/$file" >>"$LOG"
@@ -94,3 +99,32 @@ archive_spool_in_background() {
     archive_spool
   ) &
 }
+
+# Sets `waiting_history` to the first history file that waits for the server's archiver; false if none does.
+find_waiting_history() {
+  for waiting_history in "$PGDATA"/pg_wal/archive_status/*.history.ready; do break; done
+  [ -e "$waiting_history" ] || return 1
+  waiting_history=${waiting_history##*/}
+  waiting_history=${waiting_history%.ready}
+}
+
+# The archive may have received a history file before `promote` appended its comment. If it compares contents,
+# it then refuses the file for ever, and the archiver tries no other. So this offers the first version.
+# An archive_library cannot be called; a standby then leaves the file to the primary.
+settle_waiting_history() (
+  mkdir -p "$STATE/history/archive_status"
+  exec 9<"$STATE/history"
+  flock -n 9 || exit 0 # another run is at work
+  read_setting archive_library
+  if [ -n "$configured" ]; then
+    [ "$state" != primary ] || exit 0
+  else
+    read_setting archive_command
+    [ -n "$configured" ] || exit 0
+    sed '${/^# promoted /d}' "$PGDATA/pg_wal/$waiting_history" >"$STATE/history/$waiting_history" || exit 1
+    run_archive_command history "$waiting_history" || exit 1
+  fi
+  marker=$PGDATA/pg_wal/archive_status/$waiting_history
+  mv -f "$marker.ready" "$marker.done"
+  if find_server_process archiver; then kill -USR1 "$process"; fi # it would pause for a minute
+)

@@ -1,6 +1,8 @@
 # shellcheck shell=sh disable=SC2034,SC2154
 # Watches the free space, and lets a master whose disk is full give way to a standby that has room.
 
+# A large sort can fill the disk for a moment.
+FULL_LIMIT_S=10
 # After giving way, a master is no candidate for this long, and does not give way again for that long.
 GIVE_WAY_S=30
 GIVE_WAY_PAUSE_S=600
@@ -35,6 +37,11 @@ has_room() {
 
 check_disk() {
   measure_disk
+  if [ "$disk" != full ]; then
+    if [ -e "$STATE/full.since" ]; then rm -f "$STATE/full.since"; fi
+  elif [ ! -e "$STATE/full.since" ]; then
+    touch "$STATE/full.since" 2>/dev/null || : # see has_stayed_full
+  fi
   advice="free some space or enlarge it"
   case $disk in
     low) notice "The disk of $disk_folder on $KOI_NODE is over 85 % full" "$advice" ;;
@@ -65,9 +72,14 @@ gave_way_within() {
   [ -e "$STATE/gave_way" ] && [ -n "$(find "$STATE/gave_way" -newermt "$1 seconds ago")" ]
 }
 
+# The time is that of an empty file. Without an inode for it, the server cannot create files either.
+has_stayed_full() {
+  [ "$disk" = full ] && [ -z "$(find "$STATE/full.since" -newermt "$FULL_LIMIT_S seconds ago" 2>/dev/null)" ]
+}
+
 # Whether this master should give up the group: a standby has room, and no commit is on this node alone.
 should_give_way() {
-  if [ "$disk" != full ] || [ -e "$STATE/unprotected" ] || gave_way_within "$GIVE_WAY_PAUSE_S"; then
+  if ! has_stayed_full || [ -e "$STATE/unprotected" ] || gave_way_within "$GIVE_WAY_PAUSE_S"; then
     return 1
   fi
   addresses=$(

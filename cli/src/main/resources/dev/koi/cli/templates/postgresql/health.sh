@@ -62,6 +62,15 @@ check_writability() {
 
 # The statistics miss an archive_command that hangs or is not found, so the oldest file is watched too.
 check_archiver() {
+  if [ "$archiver" = failing ] && find_waiting_history; then
+    if is_due history_retry 10000; then
+      (
+        exec </dev/null >/dev/null 2>&1
+        settle_waiting_history
+      ) &
+    fi
+    has_lasted history 5000 "$waiting_history" || archiver=on # it usually succeeds at once
+  fi
   waiting=
   if [ "$archiver" != off ]; then
     for waiting in "$PGDATA"/pg_wal/archive_status/*.ready; do break; done

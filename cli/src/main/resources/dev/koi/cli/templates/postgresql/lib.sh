@@ -47,7 +47,13 @@ fi
 
 # The checks do not depend on what is set for the role or the database.
 QUERY_OPTIONS='-c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0'
-QUERY_OPTIONS="$QUERY_OPTIONS -c client_min_messages=warning -c jit=off"
+QUERY_OPTIONS="$QUERY_OPTIONS -c client_min_messages=warning -c jit=off -c role=none"
+QUERY_OPTIONS="$QUERY_OPTIONS -c default_transaction_isolation=read\\ committed"
+QUERY_OPTIONS="$QUERY_OPTIONS -c idle_session_timeout=0 -c idle_in_transaction_session_timeout=0"
+QUERY_OPTIONS="$QUERY_OPTIONS -c standard_conforming_strings=on"
+if { read -r version <"$PGDATA/PG_VERSION" && [ "$version" -ge 17 ]; } 2>/dev/null; then
+  QUERY_OPTIONS="$QUERY_OPTIONS -c transaction_timeout=0"
+fi
 export PGOPTIONS="$QUERY_OPTIONS -c default_transaction_read_only=off"
 
 # How long recovery, replication or archiving may stand still before that is reported.

@@ -119,16 +119,20 @@ remove_stale_locks() {
   rm -f "$PGDATA/postmaster.pid"
 }
 
-# As a standby, the server would replay past the point that somebody wants to restore.
+# As koi's standby, the server would replay past the point that somebody wants to restore, or could be
+# promoted without the WAL in the archive. A backup of koi's primary has standby.signal too.
 refuse_pending_restore() {
-  [ -e "$PGDATA/recovery.signal" ] && [ ! -e "$PGDATA/standby.signal" ] || return 0
+  [ -e "$PGDATA/recovery.signal" ] || return 0
   write_main_settings
   [ -f "$STATE/role.conf" ] || : >"$STATE/role.conf"
-  for target in $RECOVERY_TARGETS; do
+  for target in $RECOVERY_TARGETS restore_command; do
     read_setting "$target"
     [ -n "$configured" ] || continue
-    fail "$PGDATA is being restored to a point in time ($target), and is left as it is." \
-      "Finish the recovery while koinode is stopped, or remove recovery.signal to make it a standby."
+    goal="to a point in time ($target)"
+    [ "$target" != restore_command ] || goal='from the WAL archive'
+    fail "$PGDATA is being restored $goal, and is left as it is." \
+      "Finish the recovery by hand, with koinode stopped and without standby.signal;" \
+      "or, if another node is master, remove recovery.signal to make it a standby."
   done
 }
 
