@@ -18,37 +18,60 @@ class CrashedMasterTest(ScriptsCase):
         self.a.run("start")
         return self.a.position()
 
-    def test_with_whole_files_it_is_ahead_of_its_replicas(self):
+    def test_with_whole_files_it_is_ahead_of_replicas_at_its_last_record(self):
         self.form(self.b)
         self.a.write(200)
+        self.a.admin("PUBLISH", "news", "x" * 5000)
+        behind = self.b.position()
+        reported = self.a.position("monitor")
+        self.a.write(1, "later", 0)
         self.a.crash()
-        self.assertGreater(self.restart(), self.b.position())
+        self.assertGreater(self.restart(), max(behind, reported))
 
-    def test_it_is_ahead_also_with_published_messages(self):
+    def test_after_a_total_power_cut_only_it_has_a_position_and_all_writes(self):
         self.form(self.b)
-        for _ in range(2):
-            self.a.position("monitor")
-            self.a.admin("PUBLISH", "news", "x" * 5000)
-        self.a.write(1)
-        self.a.crash()
-        self.assertGreater(self.restart(), self.b.position())
-
-    def test_it_is_ahead_also_after_a_rewrite(self):
-        self.form(self.b)
+        reported = self.a.position("monitor")
         self.a.write(50)
         self.a.admin("BGREWRITEAOF")
         self.a.await_rewrite()
-        self.a.write(1)
-        self.a.crash()
-        self.assertGreater(self.restart(), self.b.position())
+        self.a.write(1, "last")
+        for replica in (self.b, self.a):
+            replica.crash()
+        self.b.run("start")
+        self.assertIsNone(self.b.position())
+        self.assertGreater(self.restart(), reported)
+        self.a.promote(2)
+        self.b.follow(self.a)
+        self.assertEqual(61, self.b.admin("DBSIZE"))
+
+    def test_lost_writes_put_it_behind_also_with_few_waits_or_published_messages(self):
+        for epoch, messages in ((2, 0), (3, 2)):
+            with self.subTest(messages=messages):
+                self.a.run("start")
+                self.a.promote(epoch)
+                self.b.run("start")
+                self.b.follow(self.a)
+                self.a.position("monitor")
+                for _ in range(messages):
+                    self.a.admin("PUBLISH", "news", "x")
+                    self.a.position("monitor")
+                with self.a.client() as client:
+                    for number in range(1000):
+                        client.call("SET", f"key{number}", "x")
+                        if number % 10 == 9:
+                            client.call("WAIT", 1, 0)
+                self.a.crash()
+                self.a.shorten(0.8)
+                self.assertLess(self.restart(), self.b.position())
 
     def test_a_torn_last_command_is_no_loss(self):
         self.form(self.b)
+        reported = self.a.position("monitor")
         self.a.crash()
         with self.a.last_file().open("ab") as file:
             file.write(b"*3\r\n$3\r\nSE")
         position = self.restart()
-        self.assertGreater(position, self.b.position())
+        self.assertGreater(position, reported)
         self.a.crash()
         self.assertEqual(position, self.restart())
 
@@ -137,13 +160,14 @@ class ByHandTest(ScriptsCase):
 
     def test_a_master_that_was_restarted_by_hand_is_replaced_and_has_a_position(self):
         self.form(self.b)
+        reported = self.a.position("monitor")
         self.a.crash()
         server = self.start_by_hand(self.a, "./koi.conf")
         self.assertIn("restarted outside koi", self.a.run("status", 1, KOI_IS_PROMOTED=1))
         self.a.run("status", 92)
         self.a.run("start")
         server.wait()
-        self.assertGreater(self.a.position(), self.b.position())
+        self.assertGreater(self.a.position(), reported)
 
     def test_writes_of_another_server_in_the_data_folder_void_the_position(self):
         self.form(self.b)
@@ -387,15 +411,25 @@ class FullDiskTest(ScriptsCase):
         with (replica.data / "filler").open("ab", buffering=0) as file:
             file.write(bytes(shutil.disk_usage(replica.data).free - leave))
 
+    def let_a_minute_pass(self):
+        subprocess.run(["touch", "-c", "-d", "1 minute ago", self.a.data / "koi.since-full"], check=True)
+
     def test_the_master_warns_and_gives_way_only_to_a_replica_with_room(self):
         self.fill(self.a, 512 << 10)
         self.assertIn("nearly full", self.a.run("status", 90))
         self.fill(self.b, 64 << 10)
         self.assertIn("nearly full", self.b.run("status", 91))
         self.fill(self.a, 64 << 10)
+        self.a.run("status", 90)
+        self.let_a_minute_pass()
         self.assertIn("nearly full", self.a.run("status", 90))
         (self.b.data / "filler").unlink()
         self.assertEqual("", self.b.run("status", 91))
+        (self.a.data / "filler").unlink()
+        self.a.run("status", 90)
+        self.fill(self.a, 64 << 10)
+        self.assertIn("nearly full", self.a.run("status", 90))  # only for a moment so far
+        self.let_a_minute_pass()
         self.assertIn("is full, and a replica has room", self.a.run("status", 1))
         self.assertIn("nearly full", self.a.run("status", 90))
 

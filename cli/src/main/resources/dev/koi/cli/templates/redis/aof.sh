@@ -18,32 +18,26 @@ load_record() {
   local line='' number='([0-9]+)' word='([^ ]+)'
   record=()
   [[ ! -s koi.aof ]] || read -r line <koi.aof
-  [[ $line =~ ^"$term"\ $word\ $number\ $number\ $number\ $word\ $word\ $word$ ]] || return 0
+  [[ $line =~ ^"$term"\ $word\ $number\ $number\ $number\ $word\ $word$ ]] || return 0
   record=([state]=${BASH_REMATCH[1]} [offset]=${BASH_REMATCH[2]} [seq]=${BASH_REMATCH[3]}
-    [size]=${BASH_REMATCH[4]} [published]=${BASH_REMATCH[5]} [replid]=${BASH_REMATCH[6]}
-    [source]=${BASH_REMATCH[7]})
+    [size]=${BASH_REMATCH[4]} [replid]=${BASH_REMATCH[5]} [source]=${BASH_REMATCH[6]})
 }
 
 # save_record STATE OFFSET SIZE: for the last file that inspect_files saw. It is overwritten in place, so
 # that it needs no free space. Fails if there is no record afterwards.
 save_record() {
-  local published=${record[published]:--} replid=${record[replid]:--} source=${record[source]:--}
-  if [[ $published != yes && -n ${info[cmdstat_info]-} ]]; then
-    local now=${info[cmdstat_publish]:-0} sharded=${info[cmdstat_spublish]:-0}
-    now=${now%%,*}+${sharded%%,*}
-    if [[ $published == - || $published == "$now" ]]; then published=$now; else published=yes; fi
-  fi
+  local replid=${record[replid]:--} source=${record[source]:--}
   # A master takes a new replication id when its first replica connects.
   if [[ $replid == - && $1 != frozen && ${info[repl_backlog_active]-} == 1 ]]; then
     replid=${info[master_replid]} source=${info[master_host]:--}
   fi
-  { echo "$term $1 $2 $last_seq $3 $published $replid $source" 1<>koi.aof; } 2>/dev/null || rm -f koi.aof
+  { echo "$term $1 $2 $last_seq $3 $replid $source" 1<>koi.aof; } 2>/dev/null || rm -f koi.aof
   load_record
   [[ -n ${record[state]-} ]]
 }
 
 # Compares the files with the manifest and the record. Sets `files` to whole, short or missing; `last_file`,
-# `last_seq` and `last_size`; and `recent_files`, the recorded file and later ones, unless it was rewritten.
+# `last_seq` and `last_size`.
 inspect_files() {
   local manifest=- latest
   load_record
@@ -59,8 +53,8 @@ inspect_files() {
 }
 
 compare_files() {
-  local name seq type size
-  files=whole last_file='' last_seq=0 last_size=0 recent_files=()
+  local name seq type size recent_files=() # the recorded file and later ones, unless it was rewritten
+  files=whole last_file='' last_seq=0 last_size=0
   while read -r _ name _ seq _ type _; do
     [[ $type == [bi] ]] || continue
     [[ -e appendonlydir/$name ]] || files=missing
@@ -102,23 +96,4 @@ record_unsaved() {
   [[ $files == whole ]] && is_unsaved || return 0
   save_record "$state" "${record[offset]:-0}" "$UNSAVED" && sync koi.aof .
   files=short
-}
-
-# Prints the highest offset that a crashed master's files can stand for; a replica beyond it has writes that
-# they lack. Fails if there is no such limit, because published messages take offsets and are in no file.
-highest_offset() {
-  local bytes commands seconds period
-  [[ ${record[state]-} == master && ${record[published]} != yes && ${#recent_files[@]} -gt 0 ]] || return 1
-  bytes=$(recent_writes | wc -c)
-  commands=$(recent_writes | LC_ALL=C grep -ac $'^\\*[0-9][0-9]*\r$')
-  seconds=$(($(stat -L -c %Y "$last_file") - $(stat -c %Y koi.aof)))
-  period=$(configured repl-ping-replica-period 3)
-  # The stream also has a REPLCONF GETACK (37 bytes) for each WAIT, PINGs (14) and a first SELECT (23).
-  ((seconds > 0)) || seconds=0
-  echo $((record[offset] + bytes + 37 * (commands + 1) + 14 * (seconds / period + 2) + 23))
-}
-
-recent_writes() {
-  tail -c "+$((record[size] + 1))" "${recent_files[0]}"
-  cat /dev/null "${recent_files[@]:1}"
 }

@@ -132,6 +132,7 @@ lacks_room() {
 # A replica shows the master that it is short of space with replica-priority 0, which Sentinel reads alike.
 check_disk() {
   measure_room
+  [[ $room == none ]] || ended full
   if [[ $room != enough ]]; then
     problem "The disk of $REDIS_DATA is nearly full. The server exits when it cannot write." \
       "Free space there, or enlarge the disk."
@@ -141,15 +142,16 @@ check_disk() {
   fi
 }
 
-# give_way CAUSE: fails, so that the group moves, if a replica has room. koi may be unable to promote that
-# replica, so the master tries this only once in ten minutes.
+# give_way CONDITION CAUSE: fails, so that the group moves, if the condition has lasted and a replica has
+# room. koi may be unable to promote that replica, so the master tries this only once in ten minutes.
 give_way() {
   local name peer
+  lasted "$1" 10 || return 0 # a rewrite can fill the disk for a moment
   for name in "${!info[@]}"; do
     [[ $name == slave[0-9]* && ${info[$name]} =~ ^ip=([^,]+),.*state=online ]] || continue
     peer=$(ask_peer "${BASH_REMATCH[1]}" 'INFO persistence replication')
     if [[ $peer == *slave_priority:[1-9]* && $peer == *rdb_last_bgsave_status:ok* ]]; then
-      at_most_every give-way 600 && fail "$1, and a replica has room."
+      at_most_every give-way 600 && fail "$2, and a replica has room."
       return 0
     fi
   done
@@ -157,13 +159,14 @@ give_way() {
 
 check_master() {
   local name
+  [[ $reply == *$'\n'MISCONF\ * ]] || ended misconf
   case $reply in
     *$'\n'OOM\ *)
       problem "The server refuses writes: it has reached maxmemory." \
         "Delete keys, or raise maxmemory or choose a maxmemory-policy on every node."
       ;;
     *$'\n'MISCONF\ *)
-      give_way "The server refuses writes because it cannot save to $REDIS_DATA"
+      give_way misconf "The server refuses writes because it cannot save to $REDIS_DATA"
       problem "The server refuses writes because it cannot save to $REDIS_DATA (MISCONF)." \
         "Free space there; server.log has the cause."
       ;;
@@ -177,7 +180,7 @@ check_master() {
         "Send it CLIENT UNPAUSE as the user koi."
       ;;
   esac
-  [[ $room != none ]] || give_way "The disk of $REDIS_DATA is full"
+  [[ $room != none ]] || give_way full "The disk of $REDIS_DATA is full"
   for name in "${!info[@]}"; do
     [[ $name == slave[0-9]* && ${info[$name]} =~ ^ip=([^,]+),.*state=online.*lag=([0-9]+) ]] || continue
     ((BASH_REMATCH[2] < 5)) ||

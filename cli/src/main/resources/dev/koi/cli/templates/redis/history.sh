@@ -18,6 +18,9 @@
 # Adopted or damaged data ranks above an empty node, and below every promotion.
 readonly EMPTY_TERM=0-0-0 UNRANKED_TERM=0-1-0
 
+# In place of `run_id`: the files of a crashed master hold `offset`, and an unknown number of later writes.
+readonly CRASHED=crashed
+
 # How many old data sets are kept if keep_aside is not set.
 readonly DEFAULT_KEEP_ASIDE=3
 
@@ -41,6 +44,11 @@ save_state() {
   load_record
 }
 
+# A crashed master ranks above a replica at the same offset.
+print_frozen_position() {
+  if [[ $run_id == "$CRASHED" ]]; then echo "$epoch $count $offset 1"; else echo "$epoch $count $offset"; fi
+}
+
 # The data is no longer that of its term. Without the term's tag, `follow` sets it aside.
 save_changed_by_hand() {
   save_state unknown "$epoch-$count-0" 0
@@ -48,7 +56,6 @@ save_changed_by_hand() {
 
 # Settles the state before a server starts.
 recover_state() {
-  local highest
   rm -f appendonlydir/temp-appendonly.aof.incr
   inspect_files
   if [[ ! -e koi.state ]]; then
@@ -64,10 +71,13 @@ recover_state() {
   elif [[ $files == short && ($state == master || $state == frozen) ]]; then
     echo "The files in $REDIS_DATA/appendonlydir lack writes that the server had."
     save_state frozen "$UNRANKED_TERM" 0
-  elif [[ $state == master ]] && highest=$(highest_offset); then
-    save_state frozen "$term" "$highest"
+  elif [[ $state == master && ${record[size]:-$UNSAVED} != "$UNSAVED" ]]; then
+    # Nothing proves that the files hold all later writes, so a replica that is ahead must outrank them.
+    info[run_id]=$CRASHED
+    save_state frozen "$term" "${record[offset]}"
+    info=()
   elif [[ $state == master ]]; then
-    # The offset is lost, but a master's files hold all that any of its replicas has.
+    # Without a record the offset is lost, but a master's files hold all that any of its replicas has.
     save_state frozen "$epoch-$((count + 1))-0" 0
   elif [[ $state == standby ]]; then
     if [[ $files == short && ${record[size]} != "$UNSAVED" ]]; then
@@ -144,7 +154,8 @@ freeze() {
 set_aside() {
   local target
   target=set-aside/$(date -u +%Y%m%dT%H%M%S.%3NZ)-epoch-$epoch
-  { mkdir -p "$target" && cp koi.state "$target"; } || fail "Cannot set the data aside in $REDIS_DATA/$target."
+  { mkdir -p "$target" && cp koi.state "$target"; } ||
+    fail "Cannot set the data aside in $REDIS_DATA/$target."
   cp -al appendonlydir "$target" 2>/dev/null || cp -a --remove-destination appendonlydir "$target" ||
     fail "Cannot set the data aside in $REDIS_DATA/$target."
   # Adopted and damaged data may be the only copy of much more than a master's last writes.

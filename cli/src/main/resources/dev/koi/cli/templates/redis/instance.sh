@@ -10,7 +10,6 @@ readonly MARKER="koi:$KOI_NODE:$REDIS_DATA"
 
 declare -A info
 ask_timeout=10
-info_sections='server persistence replication'
 after_info=()
 
 # ask COMMAND...: sends the commands over one connection. Passwords never stand in a command line.
@@ -34,7 +33,7 @@ ask_master() {
 read_info() {
   local key value
   info=()
-  answer=$(ask "$@" "INFO $info_sections" "${after_info[@]}")
+  answer=$(ask "$@" 'INFO server persistence replication' "${after_info[@]}")
   while IFS=: read -r key value; do
     [[ -z $value || -z $key || $key == *[^a-z_0-9]* ]] || info[$key]=${value%$'\r'}
   done <<<"$answer"
