@@ -81,7 +81,8 @@ bool is_down(const struct unit *unit) {
 
 int show_unit(struct unit *unit) {
   char *properties = "--property=LoadState,ActiveState,SubState,Result,Type,UnitFileState,FreezerState,"
-      "ControlGroup,ControlPID,NRestarts,InactiveExitTimestampMonotonic,TriggeredBy,Triggers,ConsistsOf";
+      "ControlGroup,MainPID,ControlPID,NRestarts,InactiveExitTimestampMonotonic,TriggeredBy,Triggers,"
+      "ConsistsOf";
   int ends[2];
   must(pipe2(ends, O_CLOEXEC), "make a pipe");
   pid_t child = spawn((char *[]){"systemctl", "show", properties, "--", unit->name, NULL}, ends[1]);
@@ -97,6 +98,7 @@ int show_unit(struct unit *unit) {
   copy_property("FreezerState", unit->freezer, sizeof unit->freezer);
   /* A stopped unit no longer names its cgroup, although processes may be left in it. */
   if (*property("ControlGroup") == '/') copy_property("ControlGroup", unit->cgroup, sizeof unit->cgroup);
+  unit->main = (pid_t) number_property("MainPID");
   unit->control = (pid_t) number_property("ControlPID");
   unit->restarts = number_property("NRestarts");
   unit->started = number_property("InactiveExitTimestampMonotonic") * 1000;

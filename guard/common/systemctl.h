@@ -19,6 +19,7 @@ struct unit {
   char name[UNIT_NAME_SIZE];
   enum relation relation;
   char load[32], active[32], sub[32], result[32], type[32], file_state[32], freezer[32], cgroup[1024];
+  pid_t main;    /* 0: none */
   pid_t control; /* of the ExecStop= or other command that systemd waits for; 0: none */
   uint64_t restarts;
   uint64_t started; /* when it last began to start, in nanoseconds of CLOCK_MONOTONIC */

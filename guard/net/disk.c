@@ -2,6 +2,7 @@
 #include "disk.h"
 
 #include <linux/major.h>
+#include <mntent.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -39,6 +40,22 @@ bool is_on_disk(const struct disk *disk, dev_t device) {
 static bool is_root_device(const struct table *own, dev_t device) {
   EACH_MOUNT(mount, own) if (mount->device == device && strcmp(mount->point, "/") == 0) return true;
   return false;
+}
+
+/* Such a disk is the machine's own, which a device name of the group may lead to after a reboot. */
+static bool is_mounted_at_boot(const struct table *own, dev_t device) {
+  FILE *fstab = setmntent("/etc/fstab", "re");
+  if (fstab == NULL) return false;
+  bool found = false;
+  for (const struct mntent *line; (line = getmntent(fstab)) != NULL;) {
+    if (hasmntopt(line, "noauto") || hasmntopt(line, "bind") || hasmntopt(line, "rbind")) continue;
+    EACH_MOUNT(mount, own) {
+      found |= mount->device == device && is_within(mount->point, line->mnt_dir)
+          && is_within(line->mnt_dir, mount->point);
+    }
+  }
+  endmntent(fstab);
+  return found;
 }
 
 static void read_tables(struct tables *tables) {
@@ -84,7 +101,8 @@ void disk_of_block_device(struct disk *disk, struct tables *tables, dev_t block)
   EACH_TABLE(table, tables) {
     EACH_MOUNT(mount, table) if (block_device_of(mount) == block) disk->device = mount->device;
   }
-  disk->owned = !is_root_device(tables->items, disk->device);
+  disk->owned = !is_root_device(tables->items, disk->device)
+      && !is_mounted_at_boot(tables->items, disk->device);
   disk->block = disk->owned ? block : 0;
   look_for_other_nodes(disk, tables);
 }

@@ -14,6 +14,8 @@
 
 #include "../common/trees.h"
 
+enum { MAX_SLAVE_DEPTH = 64 };
+
 int proc_folder = -1;
 static ino_t entered, own_namespace;
 static int own_root; /* setns moves to the root of the namespace, which in a chroot is another */
@@ -125,7 +127,10 @@ static struct mount parse_line(char *line) {
   mount.device = makedev((unsigned) major, (unsigned) strtoul(colon + (*colon == ':'), NULL, 10));
   mount.root = unescape(next_field(&line));
   mount.point = unescape(next_field(&line));
-  while (strcmp(next_field(&line), "-") != 0) continue;
+  for (const char *field; strcmp(field = next_field(&line), "-") != 0;) {
+    if (strncmp(field, "shared:", 7) == 0) mount.shared = (int) strtol(field + 7, NULL, 10);
+    if (strncmp(field, "master:", 7) == 0) mount.master = (int) strtol(field + 7, NULL, 10);
+  }
   mount.type = next_field(&line);
   mount.source = unescape(next_field(&line));
   mount.options = unescape(next_field(&line));
@@ -176,4 +181,32 @@ bool is_reachable(const struct table *table, const struct mount *mount) {
     mount = mount_by_id(table, mount->parent);
   }
   return true;
+}
+
+static int master_of_group(const struct tables *tables, int group) {
+  EACH_TABLE(table, tables) EACH_MOUNT(mount, table) if (mount->shared == group) return mount->master;
+  return 0;
+}
+
+/* The folder of its parent's file system that it is mounted on. */
+static bool folder_of(const struct mount *mount, const struct mount *parent, char *folder, size_t size) {
+  if (!is_within(mount->point, parent->point)) return false;
+  const char *root = strcmp(parent->root, "/") == 0 ? "" : parent->root;
+  const char *rest = mount->point + (strcmp(parent->point, "/") == 0 ? 0 : strlen(parent->point));
+  return (size_t) snprintf(folder, size, "%s%s", root, rest) < size;
+}
+
+bool is_propagated_from(const struct tables *tables, const struct table *table, const struct mount *copy,
+    const struct mount *origin) {
+  char here[8192], there[8192];
+  const struct mount *from = mount_by_id(tables->items, origin->parent);
+  const struct mount *to = mount_by_id(table, copy->parent);
+  if (from == NULL || to == NULL || from->shared == 0) return false;
+  if (!folder_of(origin, from, here, sizeof here) || !folder_of(copy, to, there, sizeof there)) return false;
+  if (strcmp(here, there) != 0) return false;
+  int group = to->shared == from->shared ? to->shared : to->master;
+  for (int depth = 0; group != 0 && group != from->shared && depth < MAX_SLAVE_DEPTH; depth++) {
+    group = master_of_group(tables, group);
+  }
+  return group == from->shared;
 }

@@ -8,6 +8,7 @@
 
 struct mount {
   int id, parent;
+  int shared, master; /* the peer groups that it is in, and is a slave of; 0: none */
   dev_t device;
   char *root; /* the folder of the file system that it shows */
   char *point, *type, *source, *options;
@@ -20,6 +21,7 @@ struct table {
   int file;    /* for setns */
   pid_t pid;   /* a process in it */
   bool has_koi; /* a launcher or guard runs in it */
+  bool pins_disk; /* it has a mount of the disk that ends only with the namespace */
   char *text;
   struct mount *mounts;
   size_t count;
@@ -62,5 +64,9 @@ bool is_within(const char *path, const char *folder);
 
 /* Whether its path leads to it, so that umount(2) acts on it and on no other. */
 bool is_reachable(const struct table *table, const struct mount *mount);
+
+/* Whether the kernel unmounts `copy`, of that table, together with `origin`, of the first table. */
+bool is_propagated_from(const struct tables *tables, const struct table *table, const struct mount *copy,
+    const struct mount *origin);
 
 #endif

@@ -71,9 +71,18 @@ enum victims { NOBODY, OLD_PROCESSES, EVERYBODY };
 
 struct scan {
   enum victims victims;
-  pid_t spared_session;
-  bool populated, has_client;
+  pid_t spared_session, main;
+  bool spares_clients;
+  bool populated, has_client, main_is_client, oldest_is_client;
+  uint64_t oldest; /* when the oldest process began */
 };
+
+static bool is_client(const struct process *p) {
+  for (size_t i = 0; i < sizeof CONTAINER_CLIENTS / sizeof *CONTAINER_CLIENTS; i++) {
+    if (strcmp(p->name, CONTAINER_CLIENTS[i]) == 0) return true;
+  }
+  return false;
+}
 
 static void visit_process(pid_t pid, struct scan *scan) {
   struct process p;
@@ -81,18 +90,21 @@ static void visit_process(pid_t pid, struct scan *scan) {
   int handle = pid > 0 ? handle_of(pid) : -1;
   if (handle < 0) return;
   if (read_process(pid, &p) == 1) {
-    for (size_t i = 0; i < sizeof CONTAINER_CLIENTS / sizeof *CONTAINER_CLIENTS; i++) {
-      scan->has_client |= strcmp(p.name, CONTAINER_CLIENTS[i]) == 0;
-    }
+    bool client = is_client(&p);
+    scan->has_client |= client;
+    scan->main_is_client |= client && pid == scan->main;
+    if (p.begun < scan->oldest) scan->oldest = p.begun, scan->oldest_is_client = client;
     bool old = p.begun < first_tick && p.session != scan->spared_session;
-    if (scan->victims == EVERYBODY || (scan->victims == OLD_PROCESSES && old)) kill_through(handle);
+    bool due = scan->victims == EVERYBODY || (scan->victims == OLD_PROCESSES && old);
+    if (due && !(client && scan->spares_clients)) kill_through(handle);
   }
   close(handle);
 }
 
 static void visit_cgroup(const char *cgroup, struct scan *scan, int depth) {
   char path[PATH_MAX], line[32];
-  if (scan->victims == EVERYBODY && join(path, cgroup, "cgroup.kill")) write_text(path, "1");
+  bool all = scan->victims == EVERYBODY && !scan->spares_clients;
+  if (all && join(path, cgroup, "cgroup.kill")) write_text(path, "1");
   FILE *procs = join(path, cgroup, "cgroup.procs") ? fopen(path, "re") : NULL;
   if (procs == NULL) return;
   while (fgets(line, sizeof line, procs) != NULL) visit_process((pid_t) strtol(line, NULL, 10), scan);
@@ -117,9 +129,12 @@ static bool kill_unit(const struct unit *unit, enum victims victims, bool stoppe
   char path[PATH_MAX];
   const char *cgroup = unit->cgroup[0] == 0 && unit->relation == SELF ? named_cgroup : unit->cgroup;
   if (contains_koi(cgroup) || !join(path, hierarchy, cgroup)) return false;
-  struct scan scan = {NOBODY, -1, false, false};
+  struct scan scan = {.victims = NOBODY, .spared_session = -1, .main = unit->main, .oldest = UINT64_MAX};
   visit_cgroup(path, &scan, 0);
-  if (!scan.populated || (scan.has_client && !stopped)) return scan.populated;
+  /* Until systemd has answered, the oldest process stands for the main process. */
+  bool relays = unit->load[0] == 0 ? scan.oldest_is_client : scan.main_is_client;
+  if (!scan.populated || (relays && !stopped)) return scan.populated;
+  scan.spares_clients = scan.has_client && !stopped;
   scan.victims = victims;
   /* Only its own stop command undoes what a oneshot service, a mount or a socket unit has set up. */
   bool undone_by_command = strcmp(unit->type, "oneshot") == 0 || !ends_with(unit->name, ".service");

@@ -63,8 +63,14 @@ static bool isolate_parent(const struct table *table, const struct mount *child)
   return mount(NULL, parent->point, NULL, MS_PRIVATE, NULL) == 0;
 }
 
+static bool goes_with_own_mount(const struct table *table, const struct mount *mount) {
+  const struct mount *own = mount_by_id(tables.items, disk.mount);
+  return own != NULL && own->selected && !has_children(table, mount)
+      && is_propagated_from(&tables, table, mount, own);
+}
+
 /* Never lazily: a mount that only its users still see is still written to. */
-static bool unmount(const struct table *table, const struct mount *mount) {
+static bool unmount(struct table *table, const struct mount *mount) {
   if (!is_reachable(table, mount)) return note_obstacle(table, mount, "another mount hides it"), false;
   /* On the root of a namespace, umount(2) would make the file system read-only and report success. */
   if (strcmp(mount->point, "/") == 0) return note_obstacle(table, mount, "it is the root folder"), false;
@@ -75,7 +81,13 @@ static bool unmount(const struct table *table, const struct mount *mount) {
     return note_obstacle(table, mount, "its path leads to another mount"), false;
   }
   if (entered && isolate_parent(table, mount) && umount2(mount->point, UMOUNT_NOFOLLOW) == 0) return true;
-  return note_obstacle(table, mount, strerror(errno)), false;
+  int error = errno;
+  /* The kernel locks the mounts that a user namespace inherits, and refuses to unmount them there. */
+  bool locked = entered && error == EINVAL && table != tables.items && ask(mount->point, &s)
+      && (int) s.stx_mnt_id == mount->id;
+  if (locked && goes_with_own_mount(table, mount)) return false;
+  table->pins_disk |= locked && mount->of_disk;
+  return note_obstacle(table, mount, locked ? "it is locked in a user namespace" : strerror(error)), false;
 }
 
 /* Unmounts what has nothing below it, except the leftover's own mount. Returns whether it unmounted any. */
@@ -107,6 +119,16 @@ static bool is_block_device_held(void) {
   return file < 0 && errno == EBUSY;
 }
 
+/* A copy that is hidden or locked can go only by propagation. The kernel refuses that while it is in use. */
+static bool are_only_copies_left(const struct mount *own) {
+  EACH_TABLE(table, &tables) {
+    EACH_MOUNT(mount, table) {
+      if (mount->selected && mount != own && !goes_with_own_mount(table, mount)) return false;
+    }
+  }
+  return own != NULL;
+}
+
 enum outcome { GONE, PROGRESS, BLOCKED };
 
 /* The leftover's own mount goes last: while it exists, a later attempt can tell which disk is meant. */
@@ -114,7 +136,11 @@ static enum outcome remove_step(void) {
   size_t left = select_mounts(&disk, &tables);
   const struct mount *own = mount_by_id(tables.items, disk.mount);
   if (own != NULL && !own->selected) own = NULL;
-  if (left > (own != NULL)) return unmount_others() ? PROGRESS : BLOCKED;
+  EACH_TABLE(table, &tables) table->pins_disk = false;
+  if (left > (own != NULL)) {
+    if (unmount_others()) return PROGRESS;
+    if (!are_only_copies_left(own)) return BLOCKED;
+  }
   if (own != NULL && disk.owned) {
     struct users users = {0};
     find_users(&disk, &tables, &users);

@@ -57,6 +57,9 @@ static enum use use_of_process(const struct disk *disk, const struct tables *tab
     bool mappings) {
   static const char *const links[] = {"cwd", "root", "exe"};
   enum use worst = use_of_folder(disk, tables, pid, "fd");
+  EACH_TABLE(table, tables) {
+    if (worst == UNUSED && table->pins_disk && namespace_of(pid) == table->inode) worst = MOUNTED;
+  }
   for (size_t i = 0; i < sizeof links / sizeof *links; i++) {
     char path[48];
     snprintf(path, sizeof path, "%d/%s", pid, links[i]);

@@ -13,6 +13,7 @@ from pathlib import Path
 TEMPLATES = Path(__file__).resolve().parents[2] / "cli/src/main/resources/dev/koi/cli/templates"
 PRELUDE = """
 ip link set lo up
+mount -t tmpfs run /run
 act() { KOI_ACTION=$1 ./service >out 2>&1; echo "$1 $?"; grep -v KOI_ADVICE out; }
 """
 # EXT4_IOC_SHUTDOWN, which leaves the file system as a failed journal does.
@@ -57,7 +58,12 @@ class TemplateChecksTest(unittest.TestCase):
         self.addCleanup(subprocess.run, ["losetup", "--detach", device], check=True)
         self.data = self.folder / "data"
         self.variables |= {"FS_DEVICE": device, "FS_DIRECTORY": self.data, "FS_TYPE": "auto"}
-        self.variables |= {"FS_OPTIONS": "defaults", "KOI_CLASS": "fence"}
+        self.variables |= {
+            "FS_OPTIONS": "defaults",
+            "KOI_CLASS": "fence",
+            "KOI_GROUP": "g",
+            "KOI_SERVICE": "s",
+        }
 
     def test_a_file_system_that_was_shut_down_has_failed(self):
         self.prepare_disk()
@@ -83,6 +89,39 @@ class TemplateChecksTest(unittest.TestCase):
         self.assertEqual(
             ["promote 0", "check 1", "status 90", "status 91", "demote 0", "status 91", "0"], said
         )
+
+    def test_a_device_that_koi_has_not_mounted_is_a_failure_and_stays(self):
+        self.prepare_disk()
+        said = self.inside(
+            'act promote; act demote; mkdir var; mount "$FS_DEVICE" var',
+            "act status; act promote | head -n 1; act demote",
+            # As after a promotion by an older script.
+            'mount "$FS_DEVICE" data; act status; act demote; grep -c "$FS_DEVICE " /proc/mounts',
+        )
+        failure = (
+            f"{self.variables['FS_DEVICE']} is mounted on {self.folder}/var, but not by this service."
+            " If the name now belongs to another disk, correct FS_DEVICE in service.conf;"
+            " otherwise unmount it."
+        )
+        self.assertEqual(["promote 0", "demote 0", "status 1", failure, "promote 1", "demote 0"], said[:6])
+        self.assertEqual(["status 90", "demote 0", "1"], said[6:])
+
+    def test_a_disk_that_an_older_script_has_mounted_is_taken_over(self):
+        self.prepare_disk()
+        said = self.inside(
+            'mkdir data bound; mount "$FS_DEVICE" data; act status; mount --bind data bound; umount data',
+            'act demote; grep -c "$FS_DEVICE " /proc/mounts',
+        )
+        self.assertEqual(["status 90", "demote 0", "0"], said)
+
+    def test_a_device_name_that_can_change_gets_a_warning(self):
+        self.prepare_disk()
+        said = self.inside(
+            "mount -t tmpfs dev /dev; touch /dev/null /dev/sdb1 /dev/nvme0n1 /dev/drbd0",
+            "for name in sdb1 nvme0n1 drbd0; do",
+            "FS_DEVICE=/dev/$name act check | grep -c 'after a reboot'; done",
+        )
+        self.assertEqual(["1", "1", "0"], said)
 
     def test_a_server_error_of_nginx_is_a_problem_on_the_master(self):
         self.prepare("nginx", "nginx")
@@ -132,8 +171,9 @@ class TemplateChecksTest(unittest.TestCase):
             "JOB_COMMAND": ":",
         }
         said = self.inside(
-            "mount -t tmpfs run /run; printf cron >/proc/$$/comm; echo $$ >/run/crond.pid",
+            "printf cron >/proc/$$/comm; echo $$ >/run/crond.pid",
             "act promote; bash state/job; act status | head -n 2; act promote; act status",
+            "bash state/job; touch -d yesterday state/result; act status",  # of an earlier epoch
         )
         problem = "KOI_PROBLEM The last run of the job did not start, because `koi exec` failed"
-        self.assertEqual(["promote 0", "status 90", problem, "promote 0", "status 90"], said)
+        self.assertEqual(["promote 0", "status 90", problem, "promote 0", "status 90", "status 90"], said)

@@ -245,7 +245,8 @@ class FilesystemTest(FailoverCase):
     def test_a_disk_that_is_mounted_on_a_standby_is_unmounted(self):
         master = self.settle()
         standby = self.site.others(master)[0]
-        run("nsenter", "-m", "-t", standby.process.pid, "mount", self.device, "/mnt")
+        self.directory.mkdir(exist_ok=True)
+        run("nsenter", "-m", "-t", standby.process.pid, "mount", self.device, self.directory)
         self.eventually(lambda: self.mounted_on() == [master], "only the master has it")
         self.assertEqual(master, self.settle())
 

@@ -105,6 +105,49 @@ class RelatedMountsTest(MountCase):
         self.assertEqual(["removed: 1", "removed: 1", "1", "dead"], said)
 
 
+class CopiesTest(MountCase):
+    """Copies in other namespaces that umount(2) cannot be called on."""
+
+    HOME = "mkdir other/x; mount -t tmpfs disk other/x"
+    COVER = "mount -t tmpfs cover other"
+
+    def test_a_hidden_copy_goes_by_propagation(self):
+        # As in a unit with ProtectHome=, and in a namespace that such a unit makes.
+        slave = "unshare -m --propagation slave"
+        said = self.inside(
+            self.HOME,
+            f"hold 'mount --make-shared $SCRATCH; {self.COVER}' {slave}; first=$held",
+            f'hold : nsenter -t $first -m --wd="$PWD" {slave}',
+            'remove "$PWD/other/x"; mounts; mounts $first; mounts $held; state $held',
+        )
+        self.assertEqual(["removed: 0", "other", "other", "lives"], said)
+
+    def test_a_locked_copy_goes_by_propagation(self):
+        said = self.inside(
+            DISK,
+            "hold : unshare -Urm --propagation unchanged",
+            'remove "$PWD/data"; mounts; mounts $held; state $held',
+        )
+        self.assertEqual(["removed: 0", "lives"], said)
+
+    def test_a_hidden_copy_that_would_stay_is_never_confirmed(self):
+        said = self.inside(
+            self.HOME,
+            f"hold '{self.COVER}' unshare -m",
+            'remove "$PWD/other/x"; remove "$PWD/other/x"; mounts',
+        )
+        self.assertEqual(["removed: 1", "removed: 1", "other/x"], said)
+
+    def test_a_locked_copy_that_would_stay_ends_with_its_namespace_in_a_cut(self):
+        said = self.inside(
+            DISK,
+            "hold : unshare -Urm --propagation unchanged; bystander=$held; hold : unshare -Urm",
+            'remove "$PWD/data"; grep -c "in use by [a-z]* (pid $held)$" error; state $held',
+            'cut_until_gone "$PWD/data"; mounts; state $held; state $bystander',
+        )
+        self.assertEqual(["removed: 1", "1", "lives", "dead", "lives"], said)
+
+
 class UnrelatedMountsTest(MountCase):
     def test_the_origin_of_a_bind_mount_and_its_users_stay(self):
         for source in ("other", "other/sub"):
@@ -170,3 +213,12 @@ class BlockDeviceTest(MountCase):
             f"cut_until_gone {self.device}; state $held",
         )
         self.assertEqual(["removed: 1", "1", "dead"], said)
+
+    def test_a_device_that_fstab_mounts_at_boot_is_left_alone(self):
+        said = self.inside(
+            f"mount {self.device} other; hold 'cd other'; mount -t tmpfs etc /etc",
+            'echo "LABEL=var $PWD/other/ ext4 defaults 0 2" >/etc/fstab',
+            f'cut {self.device}; grep -c "$PWD/other" /proc/mounts; state $held',
+            f"sed -i s/defaults/noauto/ /etc/fstab; cut_until_gone {self.device}; state $held",
+        )
+        self.assertEqual(["cut: 0", "1", "lives", "dead"], said)

@@ -98,6 +98,17 @@ class UnitsTest(unittest.TestCase):
         self.node.run(f"until test -e /run/{self.name}.up; do sleep 0.1; done")
         self.node.run(f"KOI_CUT_MS=400 ./koi-guard remove {self.unit} && test -e /run/{self.name}")
 
+    def test_a_cut_kills_a_unit_that_only_calls_a_container_client(self):
+        self.node.run("cp /bin/sh /run/podman")
+        # The client ends only after the main process.
+        relay = 'trap "" TERM; touch /run/$1.up; while kill -0 $PPID; do sleep 0.1; done; : >/run/$1'
+        Path(f"/proc/{self.node.init}/root/run/relay").write_text(relay)
+        start = "ExecStart=/bin/sh -c '/run/podman /run/relay NAME & trap \"\" TERM; exec sleep 7001'\n"
+        self.install({".service": f"[Service]\n{start}TimeoutStopSec=infinity\n"})
+        self.node.run(f"until test -e /run/{self.name}.up; do sleep 0.1; done")
+        self.assert_cut()
+        self.node.run(f"test -e /run/{self.name}")
+
     def test_a_cut_kills_the_parts_of_a_unit(self):
         whole = (
             "[Unit]\nWants=NAME.service\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n"

@@ -27,6 +27,7 @@ import dev.koi.wire.config.GroupsConfig;
 import dev.koi.wire.config.OnReload;
 import dev.koi.wire.config.PeersFile;
 import dev.koi.wire.config.Stated;
+import dev.koi.wire.services.ServiceConf;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -201,6 +202,25 @@ class GroupWorkersTest {
     assertThat(masters(DB)).hasSize(1).doesNotContain("a");
     assertThat(Distance.line(far.ask(Request.of(Command.STATUS), far.addresses())))
         .contains("Not a candidate for db");
+  }
+
+  @Test
+  void nestedMountsOfTwoGroupsAreReportedAndMoveNothing() {
+    mount(DB, "/mnt");
+    mount(WEB, "/mnt/web");
+    assertThat(Distance.line(far.ask(Request.of(Command.STATUS), far.addresses())))
+        .contains("/mnt/web of group web lies below /mnt of group db");
+    assertThat(masters(WEB)).containsExactly("a");
+    mount(DB, "/mnt/db");
+    assertThat(Distance.line(far.ask(Request.of(Command.STATUS), far.addresses())))
+        .doesNotContain("lies below");
+  }
+
+  private void mount(GroupName group, String path) {
+    var options = ServiceConf.parse("service.conf", "leftover " + path).options();
+    var service = a.scripts().specs(group, "/srv/" + group).getFirst().with(options);
+    a.tell(new Event.Found(group, List.of(service), List.of(), List.of()));
+    far.pass(SOON);
   }
 
   @Test

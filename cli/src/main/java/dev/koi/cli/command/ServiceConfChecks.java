@@ -1,5 +1,6 @@
 package dev.koi.cli.command;
 
+import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.Problem;
@@ -9,6 +10,7 @@ import dev.koi.wire.config.Suspicion;
 import dev.koi.wire.info.Mistake;
 import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.LeaseGaps;
+import dev.koi.wire.services.NestedMounts;
 import dev.koi.wire.services.ServiceChecks;
 import dev.koi.wire.services.ServiceConf;
 import dev.koi.wire.services.ServiceConflicts;
@@ -30,6 +32,7 @@ final class ServiceConfChecks {
   private final ServiceChecks checks;
   private final List<Problem> problems = new ArrayList<>();
   private final List<String> gaps = new ArrayList<>();
+  private final NestedMounts mounts = new NestedMounts();
 
   /** The services of the groups that were checked before, by their folders. */
   private final Map<String, ServiceConf> earlier = new TreeMap<>();
@@ -44,6 +47,7 @@ final class ServiceConfChecks {
   void check(GroupName group, FolderScan scan) {
     LeaseGaps ofGroup = new LeaseGaps(configuration, group);
     gaps.addAll(ofGroup.ofGroup());
+    checkMounts(group, NestedMounts.declared(configuration, group), "koi.conf");
     for (FolderScan.Service service : scan.services()) {
       ServiceConf conf = service.conf();
       Path file = service.path().resolve(ServiceConf.FILE_NAME);
@@ -56,6 +60,7 @@ final class ServiceConfChecks {
         add(Severity.ERROR, checks.all(conf, service.path()));
         add(Severity.ERROR, ServiceConflicts.sharedResources(conf, earlier));
         add(Severity.ERROR, ServiceConflicts.withConfiguration(conf, group, configuration));
+        checkMounts(group, NestedMounts.of(conf.options()), file.toString());
         if (conf.errors().isEmpty()) {
           boolean promotable = checks.installed(conf, service.path()).promotable();
           gaps.addAll(ofGroup.ofService(service.name().text(), conf.options(), promotable));
@@ -76,6 +81,14 @@ final class ServiceConfChecks {
 
   List<Problem> problems() {
     return List.copyOf(problems);
+  }
+
+  private void checkMounts(GroupName group, List<Leftover> leftovers, String file) {
+    for (String conflict : mounts.conflicts(group, leftovers)) {
+      String text = conflict + "; " + NestedMounts.ADVICE;
+      problems.add(new Problem(Severity.ERROR, file, 1, 1, text, Suspicion.SLIP));
+    }
+    mounts.add(group, leftovers);
   }
 
   private void slip(Mistake slip) {

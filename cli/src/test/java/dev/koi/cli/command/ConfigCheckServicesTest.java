@@ -93,6 +93,22 @@ class ConfigCheckServicesTest {
   }
 
   @Test
+  void mountsOfDifferentGroupsMustNotBeNested() throws IOException {
+    write("flat/a/service.conf", "leftover /srv\n");
+    write("flat/b/service.conf", "leftover /srv/own\n");
+    write("web/c/service.conf", "leftover /srv2\n");
+    assertThat(check("group web { folder DIR/web }\n").out()).doesNotContain("lies below");
+    assertThat(check("group web { folder DIR/web leftovers /srv/web }\n").out())
+        .contains("/srv/web of group web lies below /srv of group default");
+    write("web/c/service.conf", "leftover /srv/db\n");
+    Run run = check("group web { folder DIR/web }\n");
+    assertThat(run.code()).isEqualTo(1);
+    assertThat(run.out())
+        .contains("/srv/db of group web lies below /srv of group default")
+        .doesNotContain("no candidate", "no node starts");
+  }
+
+  @Test
   void theTimeoutsOfAnAgentAreRead() throws IOException {
     write("ocf/resource.d/test/Disk", AGENT);
     ServiceConf conf = ServiceConf.parse("c", disk());

@@ -122,6 +122,17 @@ class ServiceCommandsTest {
   }
 
   @Test
+  void refusesAMountBelowThatOfAnotherGroup() throws IOException {
+    Path other = Files.createDirectories(folder.resolve("a/groups/db/disk"));
+    Files.writeString(other.resolve("service.conf"), "leftover " + folder.resolve("srv"));
+
+    Run run = service("a", "add", "filesystem", "device=/no", "directory=" + folder + "/srv/x");
+
+    assertThat(run.code()).isEqualTo(1);
+    assertThat(run.err()).contains("/srv/x of group default lies below", "/srv of group db");
+  }
+
+  @Test
   void refusesToOverwriteOrToClaimAnAddressTwice() throws IOException {
     service("a", "add", "vip", "127.0.0.9/8", "interface=lo");
 

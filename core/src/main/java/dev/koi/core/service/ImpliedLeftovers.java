@@ -21,6 +21,13 @@ public final class ImpliedLeftovers {
   private static final Pattern PARTIAL =
       Pattern.compile("(^|,)(r?bind|subvol(id)?=|X-mount\\.subdir=)");
 
+  /**
+   * The names of DRBD, LVM, device mapper and udev. Those that the kernel assigns, such as
+   * /dev/sdb1, can lead to another disk after a reboot.
+   */
+  private static final Pattern STABLE_DEVICE =
+      Pattern.compile("/dev/(drbd[0-9]+|(?!block/|disk/by-diskseq/)[^/]+/.+)");
+
   private static final Map<String, String> DEVICE_FOLDERS =
       Map.of(
           "UUID=", "by-uuid/",
@@ -79,7 +86,7 @@ public final class ImpliedLeftovers {
         DEVICE_FOLDERS.entrySet().stream()
             .filter(tag -> device.startsWith(tag.getKey()))
             .map(tag -> "/dev/disk/" + tag.getValue() + device.substring(tag.getKey().length()));
-    Stream<String> paths = device.startsWith("/dev/") ? Stream.of(device) : tagged;
+    Stream<String> paths = STABLE_DEVICE.matcher(device).matches() ? Stream.of(device) : tagged;
     return PARTIAL.matcher(options).find() ? List.of() : paths.map(Leftover::named).toList();
   }
 }

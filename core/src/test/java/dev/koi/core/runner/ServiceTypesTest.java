@@ -205,13 +205,25 @@ class ServiceTypesTest {
             leftovers(
                 "Filesystem",
                 null,
-                Map.of("directory", "/d", "device", "/dev/a", "options", "subvol=x")))
+                Map.of("directory", "/d", "device", "/dev/vg/a", "options", "subvol=x")))
         .containsExactly("/d");
   }
 
   @Test
+  void aDeviceWhoseNameCanChangeIsNoLeftover() {
+    for (String device : List.of("/dev/sdb1", "/dev/nvme0n1p2", "/dev/dm-3", "/dev/block/8:1")) {
+      assertThat(leftovers("Filesystem", null, Map.of("directory", "/d", "device", device)))
+          .containsExactly("/d");
+    }
+    for (String device : List.of("/dev/drbd0", "/dev/mapper/vg-a", "/dev/disk/by-id/wwn-1")) {
+      assertThat(leftovers("Filesystem", null, Map.of("directory", "/d", "device", device)))
+          .containsExactly("/d", device);
+    }
+  }
+
+  @Test
   void theDiskOfTheFileSystemTemplateIsRemovedAfterItsMountPoint() {
-    var variables = Map.of("FS_DEVICE", "/dev/sdb", "FS_DIRECTORY", "/d");
+    var variables = Map.of("FS_DEVICE", "/dev/vg/sdb", "FS_DIRECTORY", "/d");
     var options =
         new ServiceOptions(
             SCRIPTS,
@@ -226,7 +238,7 @@ class ServiceTypesTest {
             List.of(Leftover.named("/d")));
     assertThat(spec(options).leftovers())
         .extracting(each -> each.rank() + each.name())
-        .containsExactly("2/d", "3/dev/sdb");
+        .containsExactly("2/d", "3/dev/vg/sdb");
   }
 
   private static List<String> leftovers(

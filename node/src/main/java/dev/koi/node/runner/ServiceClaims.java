@@ -7,6 +7,7 @@ import dev.koi.core.runner.ServiceSpec;
 import dev.koi.node.base.Self;
 import dev.koi.node.port.Event;
 import dev.koi.wire.config.ResourceOwners;
+import dev.koi.wire.services.NestedMounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a service from an address, mount or unit that another group on this node has (SAFETY E10).
  * The leader checks this for a grant; a service that is added to a promoted group needs none.
+ * Nested mounts are only reported: both groups may be running, and neither has the better right.
  */
 final class ServiceClaims {
 
@@ -25,6 +27,7 @@ final class ServiceClaims {
   private final Self self;
   private final GroupReports reports;
   private final Map<GroupName, Refused> refused = new TreeMap<>();
+  private final NestedMounts mounts = new NestedMounts();
 
   ServiceClaims(Self self, GroupReports reports) {
     this.self = self;
@@ -39,6 +42,8 @@ final class ServiceClaims {
     if (!(look instanceof Event.Found found)) {
       return look;
     }
+    mounts.forget(found.group());
+    mounts.add(found.group(), leftovers(found));
     Event.Found checked = check(found);
     if (checked.problems().size() > found.problems().size()) {
       refused.put(found.group(), new Refused(found, checked));
@@ -60,6 +65,14 @@ final class ServiceClaims {
   /** The group no longer runs here. */
   void forget(GroupName group) {
     refused.remove(group);
+    mounts.forget(group);
+  }
+
+  private List<Leftover> leftovers(Event.Found found) {
+    List<Leftover> all =
+        new ArrayList<>(NestedMounts.declared(self.configuration(), found.group()));
+    found.services().forEach(service -> all.addAll(service.leftovers()));
+    return all;
   }
 
   private Event.Found check(Event.Found found) {
@@ -79,6 +92,9 @@ final class ServiceClaims {
         }
       }
       services.add(problems.size() == before ? service : service.unusable());
+    }
+    for (String text : mounts.conflicts(found.group(), leftovers(found))) {
+      problems.add(new ServiceProblem(ServiceProblem.Impact.DEGRADED, text, NestedMounts.ADVICE));
     }
     return new Event.Found(found.group(), services, found.complaints(), problems, found.digests());
   }

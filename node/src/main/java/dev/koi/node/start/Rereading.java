@@ -155,15 +155,10 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
         });
   }
 
-  private Reread readForReload() {
+  /** What the files say now, or why a reload refuses them. It blocks. */
+  Reread readForReload() {
     Reread read = readFiles();
     return read instanceof Reread.Fresh fresh && !recovering ? credentials.forReload(fresh) : read;
-  }
-
-  /** What the files say now, for a handover. It blocks. */
-  Reread readNow() {
-    Reread read = readFiles();
-    return read instanceof Reread.Fresh fresh ? credentials.forHandover(fresh) : read;
   }
 
   private Reread readFiles() {
@@ -179,10 +174,11 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
     return recovering ? read : unlessRefused(fresh);
   }
 
-  /** What a successor that starts now would read. It blocks. */
+  /** What a successor that starts now would read, or why it could not work with that. It blocks. */
   Reread readAsAtStart() {
     recovering = isRecoveryRequested();
-    return reader.readAtStart();
+    Reread read = reader.readAtStart();
+    return read instanceof Reread.Fresh fresh ? credentials.forHandover(fresh) : read;
   }
 
   @Override

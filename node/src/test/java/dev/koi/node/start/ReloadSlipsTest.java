@@ -132,7 +132,7 @@ class ReloadSlipsTest {
     String old = FILE.replace("30s", "30") + "backup { port 80 }\ngroup x { owner dba }\n";
     start(old);
     write("# moved down\n" + old.replace("prefer b", "prefer a"));
-    assertThat(files.readNow()).isInstanceOf(Reread.Fresh.class);
+    assertThat(files.readForReload()).isInstanceOf(Reread.Fresh.class);
   }
 
   @ParameterizedTest
@@ -179,7 +179,7 @@ class ReloadSlipsTest {
             FILE + "group later { }\ngroup db { prefer a }",
             FILE.strip())) {
       write(text);
-      assertThat(files.readNow()).as(text).isInstanceOf(Reread.Fresh.class);
+      assertThat(files.readForReload()).as(text).isInstanceOf(Reread.Fresh.class);
     }
   }
 
@@ -194,21 +194,21 @@ class ReloadSlipsTest {
     String peers = "elector a\nelector second\naddress 10.0.0.1:42012\naddress 10.0.0.2:42012\n";
     Files.writeString(home.resolve("koi.conf.peers"), peers);
     write(first + "group db { runners \"a, second\" prefer second }");
-    assertThat(files.readNow()).isInstanceOf(Reread.Fresh.class);
+    assertThat(files.readForReload()).isInstanceOf(Reread.Fresh.class);
     write(first + "group db { prefer secnd }");
     assertThat(refusal()).contains("did you mean second?");
 
     write(first + "group db { class fence }\nfence { node a { agent /bin/true } }");
-    assertThat(((Reread.Fresh) files.readNow()).warnings().toString())
+    assertThat(((Reread.Fresh) files.readForReload()).warnings().toString())
         .contains("second has no fence agent");
 
     Files.writeString(home.resolve("koi.conf.peers"), peers + "address 10.0.0.3:42012\n");
     write(first + "group db { prefer joined-runner }");
-    assertThat(files.readNow()).isInstanceOf(Reread.Fresh.class);
+    assertThat(files.readForReload()).isInstanceOf(Reread.Fresh.class);
   }
 
   private String refusal() {
-    Reread read = files.readNow();
+    Reread read = files.readForReload();
     assertThat(read).isInstanceOf(Reread.Mistakes.class);
     return String.join("\n", ((Reread.Mistakes) read).lines());
   }

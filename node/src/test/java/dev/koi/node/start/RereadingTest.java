@@ -52,14 +52,30 @@ class RereadingTest {
     try (Logging.Open log = Logging.open(options, first.configuration(), first.name());
         Rereading files = new Rereading(reader, first, inbox::add, (_, _) -> {}, log)) {
       write("} cluster { electors a");
-      assertThat(files.readNow().toString()).contains("store.backend cannot be changed by a reload");
+      assertThat(files.readForReload().toString()).contains("store.backend cannot be changed by a reload");
       write(etcd + "prefix /other");
-      assertThat(files.readNow().toString()).contains("store.prefix cannot be changed by a reload");
+      assertThat(files.readForReload().toString()).contains("store.prefix cannot be changed by a reload");
       write(etcd + "user koi password_file " + folder.resolve("absent"));
-      assertThat(files.readNow())
+      assertThat(files.readForReload())
           .isInstanceOfSatisfying(
               Reread.Mistakes.class,
               mistakes -> assertThat(mistakes.lines().getLast()).startsWith("store.password_file: "));
+    }
+  }
+
+  @Test
+  void aHandoverIsRefusedForAnUnusableCertificateFile() throws Exception {
+    Path authority = Files.writeString(folder.resolve("ca.crt"), "no certificate");
+    String etcd = "} cluster { electors a } store { backend etcd endpoints https://localhost ";
+    Options options = options();
+    Reader reader = new Reader(options);
+    Reread.Fresh first = (Reread.Fresh) said(reader, etcd + "tls_ca " + authority);
+    try (Logging.Open log = Logging.open(options, first.configuration(), first.name());
+        Rereading files = new Rereading(reader, first, inbox::add, (_, _) -> {}, log)) {
+      assertThat(files.readAsAtStart())
+          .isInstanceOfSatisfying(
+              Reread.Mistakes.class,
+              mistakes -> assertThat(mistakes.lines().getFirst()).contains("store.tls_ca"));
     }
   }
 

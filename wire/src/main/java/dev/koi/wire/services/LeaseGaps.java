@@ -12,6 +12,7 @@ import dev.koi.wire.config.GroupConfig;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,7 +50,19 @@ public final class LeaseGaps {
   /** Whether a machine that cannot confirm its demotion is reset before the next promotion. */
   private final boolean resets;
 
+  private final Systemctl systemctl;
+
+  /** Runs a systemctl command. */
+  interface Systemctl {
+    CommandOutput run(List<String> command) throws IOException;
+  }
+
   public LeaseGaps(Configuration configuration, GroupName group) {
+    this(configuration, group, command -> CommandOutput.of(command, Map.of()));
+  }
+
+  LeaseGaps(Configuration configuration, GroupName group, Systemctl systemctl) {
+    this.systemctl = systemctl;
     GroupConfig section = configuration.groups().sections().get(group);
     GroupClass kind = (section == null ? configuration.time().lease() : section.lease()).kind();
     Configuration.Guards guards = configuration.node().guards();
@@ -91,7 +104,7 @@ public final class LeaseGaps {
         if (leftovers.isEmpty() && !processes && !resets) {
           gaps.add(
               ("only the agent %s:%s can undo what it has set up, and a cut may end it first; name"
-                   + " its address, mount or unit with `leftover`, or %s")
+                      + " its address, mount or unit with `leftover`, or %s")
                   .formatted(ocf.provider(), ocf.agent(), RESET));
         }
       }
@@ -106,11 +119,15 @@ public final class LeaseGaps {
       case ADDRESS -> Stream.empty();
       case MOUNT ->
           withoutReset("unmounting " + leftover + " writes to its disk, and can outlast the lease");
-      case UNIT -> ofUnit(leftover.name());
+      case UNIT -> ofUnit(leftover.name(), new HashSet<>());
     };
   }
 
-  private Stream<String> ofUnit(String unit) {
+  /** The gaps of the unit, and of those that are PartOf= it and not yet among {@code seen}. */
+  private Stream<String> ofUnit(String unit, Set<String> seen) {
+    if (!seen.add(unit)) {
+      return Stream.empty();
+    }
     if (unit.matches(".*\\.(mount|automount|swap)")) {
       return withoutReset("stopping " + unit + " writes to its disk, and can outlast the lease");
     }
@@ -118,7 +135,7 @@ public final class LeaseGaps {
     try {
       List<String> command =
           List.of("systemctl", "show", "--property=Type,ExecStart,ExecStop,ConsistsOf", "--", unit);
-      CommandOutput output = CommandOutput.of(command, Map.of());
+      CommandOutput output = systemctl.run(command);
       if (output.exitCode() != 0) {
         throw new IOException(output.cause());
       }
@@ -129,11 +146,22 @@ public final class LeaseGaps {
     } catch (IOException e) {
       return withoutReset("systemctl does not tell how " + unit + " ends (" + e.getMessage() + ")");
     }
+    List<String> gaps = new ArrayList<>(ofProperties(unit, shown).toList());
+    for (String part : shown.getOrDefault("ConsistsOf", "").split(" ", -1)) {
+      if (!part.isEmpty()) {
+        // systemctl puts a name with a backslash in double quotes, and doubles the backslash.
+        ofUnit(part.replace("\"", "").replace("\\\\", "\\"), seen).forEach(gaps::add);
+      }
+    }
+    return gaps.stream();
+  }
+
+  private Stream<String> ofProperties(String unit, Map<String, String> shown) {
     if (unit.endsWith(".target") && shown.getOrDefault("ConsistsOf", "").isBlank()) {
       return Stream.of(
           "stopping " + unit + " stops no service; write PartOf=" + unit + " in their units");
     }
-    if (runsContainer(shown.getOrDefault("ExecStart", ""))) {
+    if (runsContainer(shown.getOrDefault("ExecStart", "") + shown.getOrDefault("ExecStop", ""))) {
       return withoutReset(unit + " runs a container, which koi cannot kill");
     }
     boolean undoneByCommand =

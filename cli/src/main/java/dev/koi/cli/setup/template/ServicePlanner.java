@@ -4,6 +4,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.wire.info.Mistake;
 import dev.koi.wire.services.FolderScan;
+import dev.koi.wire.services.NestedMounts;
 import dev.koi.wire.services.ServiceChecks;
 import dev.koi.wire.services.ServiceConf;
 import dev.koi.wire.services.ServiceConflicts;
@@ -153,8 +154,12 @@ public final class ServicePlanner {
           "A replicated service needs the store. Set cluster.electors on every node first.");
     }
     List<Mistake> conflicts = new ArrayList<>();
+    NestedMounts mounts = new NestedMounts();
     for (String otherGroup : groups.all().keySet()) {
+      GroupName owner = new GroupName(otherGroup);
+      mounts.add(owner, NestedMounts.declared(groups.configuration(), owner));
       for (FolderScan.Service service : groups.services(otherGroup)) {
+        mounts.add(owner, NestedMounts.of(service.conf().options()));
         Map<String, ServiceConf> other = Map.of(service.path().toString(), service.conf());
         conflicts.addAll(
             otherGroup.equals(group)
@@ -167,6 +172,10 @@ public final class ServicePlanner {
       }
     }
     TemplateException.throwIfAny(conflicts.stream().map(Mistake::text).toList());
+    TemplateException.throwIfAny(
+        mounts.conflicts(new GroupName(group), NestedMounts.of(conf.options())).stream()
+            .map(conflict -> conflict + "; " + NestedMounts.ADVICE)
+            .toList());
   }
 
   /** Only a warning, because the user may get in through a group or an access control list. */

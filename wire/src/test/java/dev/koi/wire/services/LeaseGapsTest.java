@@ -1,0 +1,50 @@
+package dev.koi.wire.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.core.name.GroupName;
+import dev.koi.wire.config.Loader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LeaseGapsTest {
+
+  @TempDir Path folder;
+
+  @Test
+  void thePartsOfAUnitAreCheckedToo() throws IOException {
+    Map<String, String> units =
+        Map.of(
+            "app.target", "ConsistsOf=web.service db.service",
+            "web.service", "ExecStart={ argv[]=/bin/web ; }\nConsistsOf=app.target db.service",
+            "db.service", "ExecStart={ argv[]=/usr/bin/docker run db ; }");
+    assertThat(gaps(units)).singleElement().asString().contains("db.service runs a container");
+  }
+
+  @Test
+  void aWrapperScriptIsFoundByItsStopCommand() throws IOException {
+    Map<String, String> units =
+        Map.of(
+            "app.target", "ConsistsOf=db.service",
+            "db.service", "ExecStart={ argv[]=/bin/db ; }\nExecStop={ argv[]=podman stop db ; }");
+    assertThat(gaps(units)).singleElement().asString().contains("db.service runs a container");
+  }
+
+  private List<String> gaps(Map<String, String> units) throws IOException {
+    String text =
+        """
+        node { name a runner true }
+        cluster { password long-enough-secret }
+        group default { leftovers app.target }
+        """;
+    Path file = Files.writeString(folder.resolve("koi.conf"), text);
+    LeaseGaps.Systemctl show = command -> new CommandOutput(0, units.get(command.getLast()), "");
+    return new LeaseGaps(Loader.load(List.of(file), null).configuration(), GroupName.DEFAULT, show)
+        .ofGroup();
+  }
+}
