@@ -91,7 +91,7 @@ class SlipTest(slow_handover.HandoverCase):
         self.koi("reconfigure")
         self.assert_undisturbed()
 
-        self.restart(self.good + "service { start_timeout 600 }\ngroup other { prefer nowhere }\n")
+        self.restart(self.good + "service { failed_timeout 600 }\ngroup other { prefer nowhere }\n")
         self.await_problem("did you mean 600s?")
         self.eventually(lambda: self.master.ask("status")["code"] == 0, "an upgrade could go on")
         self.eventually(lambda: self.cluster.koi(self.standby, "handover").returncode == 0, "handed over")

@@ -156,7 +156,7 @@ final class DifferenceProblems {
   }
 
   private static String ifIntended(String line) {
-    return "; if it is meant to differ, add the line \"%s\" to %s in the services folder of a node that has it"
+    return "; if it is meant to differ, add the line \"%s\" to %s in the services folder of a node with it"
         .formatted(line, ServiceDigester.NODE_SPECIFIC_FILE);
   }
 

@@ -158,7 +158,7 @@ public record StatusView(
    * @param standbys how many other nodes could take it over
    * @param replication null unless it has a replicated service
    * @param lastHolder the node of the last grant until its epoch has ended, even if its lease is no
-   *     longer valid; null from a node that is too old to say
+   *     longer valid. A node that is too old to say names it as {@code master}
    */
   @Json
   public record Group(
@@ -180,6 +180,7 @@ public record StatusView(
       Checks.present(name, "groups.name");
       Checks.present(phase, "groups.phase");
       candidates = Checks.list(candidates, "groups.candidates");
+      lastHolder = lastHolder == null ? master : lastHolder;
     }
 
     /** One that is not replicated, and whose last holder is its master. */
