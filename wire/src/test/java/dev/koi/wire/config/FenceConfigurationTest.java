@@ -118,8 +118,7 @@ class FenceConfigurationTest {
     Files.writeString(folder.resolve("own"), "echo '<action name=\"on\" automatic=\"1\"/>'\n");
     String program = agent.replace("DIR", folder.toString());
     String section = "fence { node a { agent " + program + " }\ncommand /etc/koi/fence }";
-    Loaded loaded =
-        Loader.parse("c", CLUSTER + section);
+    Loaded loaded = Loader.parse("c", CLUSTER + section);
     assertThat(loaded.problems())
         .singleElement()
         .asString()
