@@ -54,7 +54,7 @@ REVERTS = {
                 r"elif \[\[ \$files == short && \(\$state == master .*; then$",
                 "elif false; then",
             ),
-            ("aof.sh", r"^highest_offset\(\) \{$", r"\g<0> return 1"),
+            ("history.sh", r"elif \[\[ \$state == master && \$\{record.*; then$", "elif false; then"),
         ),
     ),
 }

@@ -110,11 +110,11 @@ class FailoverReadinessTest {
   }
 
   @Test
-  void standbysWithOtherServicesAreOk() {
+  void standbysThatLackAServiceAreDegraded() {
     Distance far = new Distance(1);
     standbys(far).forEach(node -> node.tell(new Event.Found(List.of(), List.of())));
     far.pass(A_WHILE);
-    assertEverywhere(far, Verdict.OK, "it lacks s");
+    assertEverywhere(far, Verdict.DEGRADED, "it lacks s");
   }
 
   @Test

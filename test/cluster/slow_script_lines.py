@@ -51,7 +51,12 @@ class ScriptLinesTest(unittest.TestCase):
         say = self.cluster.folder / "say"
         say.write_text("KOI_PROBLEM fsync is off\nKOI_ADVICE turn it on\n")
 
+        starts = self.cluster.folder / "starts"
+        starts.touch()
+
         self.node.start()
+        for count in range(5, 126, 5):
+            self.eventually(lambda c=count: starts.stat().st_size >= c, f"{count} starts have failed")
         self.eventually(lambda: "replayed 5 GB" in str(self.node.status()), "the 126th start progresses")
         (self.cluster.folder / "go").touch()
         self.shows("DEGRADED", ("db: fsync is off", "turn it on"))
