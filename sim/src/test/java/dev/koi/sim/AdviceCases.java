@@ -46,8 +46,11 @@ final class AdviceCases {
     }
   }
 
-  private static final Supplier<GroupCluster> WEB =
-      () -> new GroupCluster(section("web", "runners \"a, b\"", "prefer b"));
+  private static final Supplier<GroupCluster> WEB = AdviceCases::web;
+
+  private static GroupCluster web() {
+    return new GroupCluster(section("web", "runners \"a, b\"", "prefer b"));
+  }
 
   private static final Request MOVE_TO_B = Request.ofGroup(Command.MOVE, "web", "b");
 

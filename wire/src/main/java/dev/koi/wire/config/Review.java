@@ -115,8 +115,9 @@ public final class Review {
       if (old != null) {
         String text =
             ("this would stop group %s on every node and add group %s, which has no services of its"
-                + " own here; did you mean %1$s? If not, remove %1$s first, and add %2$s with a"
-                + " second reload").formatted(old, name);
+                    + " own here; did you mean %1$s? If not, remove %1$s first, and add %2$s with a"
+                    + " second reload")
+                .formatted(old, name);
         return error(next.placeOf(name), text);
       }
     }
@@ -174,7 +175,9 @@ public final class Review {
       Section now = next.sections.get(i);
       if (was.isGroup() && !heads.contains(was.head()) && twice.contains(now.head())) {
         String name = was.head().substring(Settings.GROUP.length() + 1);
-        String text = "%s is written twice, and %s would be removed; did you mean %s?".formatted(now.head(), was.head(), name);
+        String text =
+            "%s is written twice, and %s would be removed; did you mean %s?"
+                .formatted(now.head(), was.head(), name);
         errors.add(error(now.at(), text));
       }
     }
@@ -186,7 +189,9 @@ public final class Review {
       if ((before == Content.SOMETHING || before == Content.EMPTY)
           && next.folders.get(name) == Content.MISSING
           && !folderOf(name).equals(next.folderOf(name))) {
-        String text = "the folder of group %s would be %s, which does not exist; it was %s".formatted(name, next.folderOf(name), folderOf(name));
+        String text =
+            "the folder of group %s would be %s, which does not exist; it was %s"
+                .formatted(name, next.folderOf(name), folderOf(name));
         errors.add(error(next.placeOf(name), text));
       }
     }
