@@ -16,9 +16,11 @@ jars_of() {
 # copy_jars MODULES FOLDER
 copy_jars() { jars_of "$1" | xargs -d '\n' cp -t "$2"; }
 
-# desugar FOLDER [STRIP]: rewrites our own jars there, so that a failover generates no code (dist/Desugar.java).
+# desugar FOLDER [STRIP]: rewrites our own jars there, so that a failover generates no code
+# (dist/Desugar.java).
 desugar() {
-  "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dstrip="${2:-false}" -cp "$1/*" dist/Desugar.java \
+  "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dstrip="${2:-false}" \
+    -cp "$1/*" dist/Desugar.java \
     "$1"/core-[0-9]*.jar "$1"/wire-[0-9]*.jar "$1"/node-[0-9]*.jar
 }
 

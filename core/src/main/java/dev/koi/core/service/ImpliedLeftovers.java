@@ -28,14 +28,14 @@ public final class ImpliedLeftovers {
   private static final Pattern STABLE_DEVICE =
       Pattern.compile("/dev/(drbd[0-9]+|(?!block/|disk/by-diskseq/)[^/]+/.+)");
 
-  private static final Map<String, String> DEVICE_FOLDERS =
-      Map.of(
-          "UUID=", "by-uuid/",
-          "-U ", "by-uuid/",
-          "LABEL=", "by-label/",
-          "-L ", "by-label/",
-          "PARTUUID=", "by-partuuid/",
-          "PARTLABEL=", "by-partlabel/");
+  private static final List<Map.Entry<String, String>> DEVICE_FOLDERS =
+      List.of(
+          Map.entry("UUID=", "by-uuid/"),
+          Map.entry("-U ", "by-uuid/"),
+          Map.entry("LABEL=", "by-label/"),
+          Map.entry("-L ", "by-label/"),
+          Map.entry("PARTUUID=", "by-partuuid/"),
+          Map.entry("PARTLABEL=", "by-partlabel/"));
 
   private ImpliedLeftovers() {}
 
@@ -83,7 +83,7 @@ public final class ImpliedLeftovers {
   /** Finds mounts that are left when the mount point itself has been unmounted. */
   private static List<Leftover> disk(String device, String options) {
     Stream<String> tagged =
-        DEVICE_FOLDERS.entrySet().stream()
+        DEVICE_FOLDERS.stream()
             .filter(tag -> device.startsWith(tag.getKey()))
             .map(tag -> "/dev/disk/" + tag.getValue() + device.substring(tag.getKey().length()));
     Stream<String> paths = STABLE_DEVICE.matcher(device).matches() ? Stream.of(device) : tagged;

@@ -108,7 +108,8 @@ public final class LeaseGaps {
                   .formatted(ocf.provider(), ocf.agent(), RESET));
         }
       }
-      default -> {}
+      case ServiceType.Scripts _, ServiceType.Vip _, ServiceType.Run _ -> {}
+      case ServiceType.Systemd _, ServiceType.Ocf _ -> {}
     }
     leftovers.stream().distinct().flatMap(this::ofLeftover).forEach(gaps::add);
     return gaps.stream().map(gap -> "service " + name + " of " + group + ": " + gap).toList();
