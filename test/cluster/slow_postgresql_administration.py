@@ -27,7 +27,10 @@ class AdministrationTest(PostgresqlCase):
         self.remove_a_member(self.site.await_replicating())
 
     def await_status(self, name, text):
-        self.eventually(lambda: text in self.site[name].koi("status").stdout, f"status says {text}", PATIENCE)
+        def says():
+            return text in " ".join(self.site[name].koi("status").stdout.split())  # it wraps long lines
+
+        self.eventually(says, f"status says {text}", PATIENCE)
 
     def pg_ctlcluster(self, name, action):
         words = ("--skip-systemctl-redirect", self.site.version, "main", action)

@@ -27,6 +27,17 @@ class SynchronousTest(ScriptsCase):
         self.assertFalse(is_unprotected(master))
         self.assertEqual("quorum", master.sql(SYNC_STATES))
 
+    def test_checks_do_not_pile_up_behind_a_slow_checkpoint(self):
+        a = self.a
+        self.form(self.b)
+        checkpointer = a.child("checkpointer")
+        os.kill(checkpointer, signal.SIGSTOP)
+        self.addCleanup(os.kill, checkpointer, signal.SIGCONT)
+        a.sql("ALTER SYSTEM SET synchronous_standby_names = ''")
+        for _ in range(4):
+            self.assertIn("Commits did not wait", a.status(a))
+        self.assertEqual("1", a.sql("SELECT count(*) FROM pg_stat_activity WHERE query = 'CHECKPOINT'"))
+
     def test_commits_that_waited_for_no_standby_are_reported_until_one_has_them(self):
         a, b = self.a, self.b
         self.form(b)

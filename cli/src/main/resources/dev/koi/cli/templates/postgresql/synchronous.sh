@@ -17,6 +17,7 @@ is_expected_sync() {
 
 # Ends the lapse once the server confirms it. Commits wait again only when the checkpointer has reloaded its
 # settings, which a checkpoint that began after the repair proves. Its redo point is after all of the lapse.
+# The session of a CHECKPOINT outlives its client, so the lock keeps later checks from adding more of them.
 confirm_protection() {
   if ! read -r repaired_at <"$STATE/unprotected"; then
     repaired_at=$(echo 'SELECT pg_current_wal_insert_lsn()' | sql 5) || return 1
@@ -25,7 +26,8 @@ confirm_protection() {
   needed=${role_sync#ANY }
   confirmed=$(
     sql 5 -v "repaired_at=$repaired_at" -v "needed=${needed%% *}" <<'EOF'
-SELECT 'CHECKPOINT' FROM pg_control_checkpoint() WHERE redo_lsn < :'repaired_at' \gexec
+SELECT 'CHECKPOINT' FROM pg_control_checkpoint() WHERE redo_lsn < :'repaired_at'
+  AND pg_try_advisory_lock(7040873, 1) \gexec
 SELECT redo_lsn >= :'repaired_at' AND :needed <= (SELECT count(*) FROM pg_stat_replication
   WHERE sync_state = 'quorum' AND flush_lsn >= redo_lsn) FROM pg_control_checkpoint();
 EOF
