@@ -54,10 +54,10 @@ class AdministrationTest(PostgresqlCase):
 
     def lose_the_master_after_its_commits_did_not_wait(self, master):
         site, standby = self.site, self.site.others(master)[0].name
-        postmaster = site.postmaster(master)
-        for child in Path(f"/proc/{postmaster}/task/{postmaster}/children").read_text().split():
-            if b"checkpointer" in Path(f"/proc/{child}/cmdline").read_bytes():
-                os.kill(int(child), signal.SIGSTOP)  # so the repair is not confirmed
+        checkpointer = site.psql(
+            master, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"
+        )
+        os.kill(int(checkpointer), signal.SIGSTOP)  # so the repair is not confirmed
         site.psql(master, "ALTER SYSTEM SET synchronous_standby_names = ''", "SELECT pg_reload_conf()")
         self.await_status(standby, "Commits did not wait for a standby")
         self.await_status(standby, "may be on the master alone, so no failover is possible")

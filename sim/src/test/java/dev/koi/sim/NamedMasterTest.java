@@ -108,8 +108,14 @@ class NamedMasterTest {
 
   private static Settings withSlowHeartbeats(Settings s) {
     String text =
-        "cluster {\npassword \"simulated cluster\"\n}\n"
-            + "time {\nprofile normal\nheartbeat_interval 700ms\nelection_timeout 3s\n}\n";
+        """
+        cluster { password "simulated cluster" }
+        time {
+          profile normal
+          heartbeat_interval 700ms
+          election_timeout 3s
+        }
+        """;
     var loaded = Loader.parse("koi.conf", text);
     Configuration slow = requireNonNull(loaded.configuration(), loaded.problems()::toString);
     Configuration c = s.configuration();
