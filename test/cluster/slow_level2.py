@@ -47,4 +47,6 @@ class Databases(level2.DatabaseCase):
         self.await_promoted()
         self.assertEqual("1000", self.sql("select count(*) from rows"))
         self.assertEqual("Zurich", self.redis("get", "city"))
-        self.assertEqual([], self.order("failures")["failures"]["failures"])
+        # The list also has the ends of epochs, here those from the stop of the release's daemon.
+        listed = [each["what"] for each in self.order("failures")["failures"]["failures"]]
+        self.assertEqual([], [what for what in listed if "its daemon stops cleanly" not in what])
