@@ -67,6 +67,9 @@ public final class SetChanges {
       if (!grant.mayLose()) {
         members.addAll(before.members());
         required = before.required();
+        if (!policy.hasSyncScript() && !formerMasterReaches(before, grant, heard)) {
+          required = Math.max(0, required - 1); // SAFETY D3
+        }
         history = branched(before.history(), new ReplicaSet.Branch(epoch, grant.start()));
       }
     }
@@ -83,6 +86,19 @@ public final class SetChanges {
         Math.min(required, Math.min(count, standbys.size())),
         new SyncAssignment(before == null ? 1 : before.sync().number() + 1, standbys, count),
         history);
+  }
+
+  /**
+   * A crashed master may know only a lower bound of its position. That shows while it is the last
+   * master, but after this grant its answer would count like that of a standby.
+   */
+  private static boolean formerMasterReaches(
+      ReplicaSet before, Succession.Grant grant, HeardReplicas heard) {
+    ReplicaReport report = heard.report(before.master());
+    ReplicaReport.FinalAnswer answer = report == null ? null : report.answer();
+    Position position = answer == null ? null : answer.position();
+    return before.master().equals(grant.to())
+        || (position != null && position.reaches(grant.start()));
   }
 
   private static List<ReplicaSet.Branch> branched(

@@ -125,6 +125,28 @@ class SetChangesTest {
     assertThat(next(lowered, Map.of(A, master(1), B, follows, C, follows)).required()).isEqualTo(1);
   }
 
+  @Test
+  void aCrashedMasterThatKnowsOnlyALowerBoundDoesNotCompleteALaterQuorum() {
+    Epoch second = new Epoch(2);
+    var standbys = Map.of(B, answering(EPOCH, 150), C, answering(EPOCH, 120));
+    var all = new TreeMap<>(standbys);
+    all.put(A, answering(EPOCH, 100));
+    var grant = new Succession.Grant(B, Position.of(150), false);
+    var withoutB = heard(Map.of(A, answering(second, 100), C, answering(second, 120)));
+    for (var reports : List.of(standbys, all)) {
+      ReplicaSet set = SetChanges.granted(steady(), second, grant, heard(reports));
+      assertThat(Survey.of(set, second, withoutB, new TreeMap<>()).threshold()).isNull();
+    }
+
+    all.put(A, answering(EPOCH, 150));
+    assertThat(SetChanges.granted(steady(), second, grant, heard(all)).required()).isEqualTo(1);
+  }
+
+  private static ReplicaReport answering(Epoch vacancy, long position) {
+    return report(
+        ReplicaReport.State.IDLE, new ReplicaReport.FinalAnswer(vacancy, Position.of(position)));
+  }
+
   private static ReplicaSet steady() {
     return new ReplicaSet(
         1,
