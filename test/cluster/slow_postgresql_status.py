@@ -114,6 +114,43 @@ class HealthTest(ScriptsCase):
         self.alter(a, "DATABASE postgres SET synchronous_commit = 'remote_apply'")
         self.assertEqual("KOI_REPORT primary, 0 streaming, commits wait for no standby\n", a.status(a))
 
+    def test_settings_of_a_standby_that_would_spoil_a_failover_are_problems(self):
+        a, b = self.a, self.b
+        self.form(b)
+        cases = {
+            "synchronous_commit = off": f"PROBLEM synchronous_commit is off on {b.name}: ",
+            "default_transaction_read_only = on": f"PROBLEM PostgreSQL on {b.name} would refuse writes",
+        }
+        for setting, text in cases.items():
+            with self.subTest(setting):
+                self.alter(b, f"SYSTEM SET {setting}")
+                self.assertIn(text, b.status(a))
+            self.alter(b, f"SYSTEM RESET {setting.split()[0]}")
+        self.assertEqual("KOI_REPORT standby, streaming\n", b.status(a))
+
+    def test_access_rules_that_were_removed_are_added_again(self):
+        a, b = self.a, self.b
+        self.form()
+        rules = a.data / "pg_hba.conf"
+        rules.write_text("local all all peer\n")
+        a.sql("SELECT pg_reload_conf()")
+        a.status(a)
+        b.run("./start")
+        b.follow(a)
+        self.assertIn("\nlocal all all peer\n", rules.read_text())
+
+    def test_server_that_refuses_the_login_stays_master(self):
+        a = self.a
+        self.form()
+        rules = a.data / "pg_hba.conf"
+        before = rules.read_text()
+        rules.write_text("local all all scram-sha-256\n" + before)
+        os.kill(a.postmaster(), signal.SIGHUP)
+        a.await_problem(a, "refusing koi's login")
+        rules.write_text(before)
+        os.kill(a.postmaster(), signal.SIGHUP)
+        a.await_no_problem(a)
+
     def test_session_defaults_do_not_reach_the_scripts(self):
         a, b = self.a, self.b
         self.form(b)
@@ -206,6 +243,18 @@ class FullDiskTest(ScriptsCase):
         master.status(master)
         master.run("touch", "-c", "-d", "1 minute ago", master.state / "full.since")
         self.assertRegex(master.status(master), "KOI_PROBLEM The disk .* is full")
+
+    def test_full_disk_prevents_neither_a_final_position_nor_a_change_of_standbys(self):
+        a, b = self.a, self.b
+        for replica in (a, b):
+            self.mount_disk(replica)
+        self.form(b)
+        for replica in (a, b):
+            replica.status(a)
+            self.leave_free(replica, 0)
+        self.assertGreater(b.position(), (1, 0))
+        a.sync()
+        self.assertEqual("", a.sql("SHOW synchronous_standby_names"))
 
     def test_full_master_gives_way_only_to_a_standby_with_room(self):
         a, b = self.a, self.b

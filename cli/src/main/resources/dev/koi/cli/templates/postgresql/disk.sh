@@ -50,8 +50,8 @@ check_disk() {
   esac
 }
 
-# A start and a promotion need room for new WAL segments. They remove this file, so that a node with a full
-# disk can still be master when no other can.
+# A start, a promotion and a change of the role's settings need room. They remove this file, so that a node
+# with a full disk still takes part in a failover, and can be master when no other can.
 keep_reserve() {
   if [ "$disk" = fine ] && [ ! -e "$STATE/reserve" ]; then
     fallocate -l 48MiB "$STATE/reserve" 2>/dev/null || touch "$STATE/reserve" # not every file system can

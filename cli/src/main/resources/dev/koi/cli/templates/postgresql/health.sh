@@ -37,7 +37,8 @@ check_durability() {
   if [ "$fsync" = off ]; then
     problem "fsync is off on $KOI_NODE: a power cut can corrupt the database" "set fsync = on and reload"
   fi
-  [ "$state" = primary ] && [ -n "$async_commits" ] || return 0
+  [ -n "$async_commits" ] || return 0
+  [ "$state" = primary ] || async_commits="$async_commits on $KOI_NODE"
   if [ "${ALLOW_ASYNC_COMMITS:-false}" = true ]; then report=notice; else report=problem; fi
   "$report" "synchronous_commit is $async_commits: a failover can lose acknowledged commits" \
     "set it to on; if that is intended, add ALLOW_ASYNC_COMMITS true to the environment in service.conf"
@@ -47,11 +48,12 @@ check_writability() {
   if [ "$connections_left" -le 0 ]; then
     problem "PostgreSQL on $KOI_NODE is out of connections" "close idle sessions, or raise max_connections"
   fi
-  [ "$state" = primary ] || return 0
   case $read_only in
     '') ;;
     server)
-      problem "PostgreSQL refuses writes: default_transaction_read_only is on" "set it to off and reload"
+      refusal='refuses writes'
+      [ "$state" = primary ] || refusal="on $KOI_NODE would refuse writes as master"
+      problem "PostgreSQL $refusal: default_transaction_read_only is on" "set it to off and reload"
       ;;
     *)
       notice "The database $read_only refuses writes: default_transaction_read_only is on" \
@@ -104,10 +106,26 @@ SELECT format('%s, line %s: %s', current_setting('hba_file'), line_number, error
   FROM pg_hba_file_rules WHERE error IS NOT NULL LIMIT 1;
 EOF
     ) || return 0 # the next check tells whether the server answers
-    [ -n "$configuration_error" ] || return 0
+    if [ -z "$configuration_error" ]; then
+      check_access_rules
+      return 0
+    fi
   fi
   clear_condition configuration
   problem "PostgreSQL on $KOI_NODE would not start again: $configuration_error" "correct the file"
+}
+
+# Open connections outlast a replaced pg_hba.conf, but after a failover no standby could connect.
+check_access_rules() {
+  is_managed && is_configuration_valid hba_file || return 0
+  if grep -qs "$REPLICATION_ROLE .* # koi$" "$configured"; then return 0; fi
+  if (write_access_rules); then
+    echo "Added koi's lines to $configured again" >&2
+    reload
+  else
+    clear_condition configuration
+    problem "$configured on $KOI_NODE lacks koi's lines, and cannot be written" "make its folder writable"
+  fi
 }
 
 check_set_aside() {

@@ -47,13 +47,17 @@ write_drop_in() {
 
 # write_role_settings SYNCHRONOUS_STANDBY_NAMES [PRIMARY_CONNINFO SLOT]
 write_role_settings() {
-  {
-    setting primary_conninfo "${2:-}"
-    setting primary_slot_name "${3:-}"
-    setting synchronous_standby_names "$1"
-  } >"$STATE/role.conf.new"
+  if ! print_role_settings "$@" >"$STATE/role.conf.new" 2>/dev/null; then
+    release_reserve
+    print_role_settings "$@" >"$STATE/role.conf.new"
+  fi
   mv -f "$STATE/role.conf.new" "$STATE/role.conf"
   if is_running && ! is_managed; then pin_sync_setting "$1"; else remove_overrides; fi
+}
+
+print_role_settings() {
+  setting primary_conninfo "${2:-}" && setting primary_slot_name "${3:-}" &&
+    setting synchronous_standby_names "$1"
 }
 
 # Sets `role_sync` to the synchronous_standby_names that was written last. It has nothing that needs quoting.
@@ -167,16 +171,15 @@ write_access_rules() {
       echo "host replication,postgres $REPLICATION_ROLE $network scram-sha-256 # koi"
     done
     echo "host replication,all $REPLICATION_ROLE all reject # koi"
-    awk '!/ # koi$/' "$rules"
+    awk '!/ # koi$/' "$rules" || fail "Cannot copy the rules of $rules"
     for network in ${CLIENT_NETWORKS:-samenet}; do
       echo "host all all $network scram-sha-256 # koi"
     done
-  } >"$STATE/pg_hba.conf"
+  } >"$STATE/pg_hba.conf" || fail "Cannot write $STATE/pg_hba.conf"
   if ! cmp -s "$STATE/pg_hba.conf" "$rules"; then
     cp -p "$rules" "$rules.new" || fail "Cannot add the replication rules to $rules: its folder is read-only"
-    cat "$STATE/pg_hba.conf" >"$rules.new"
-    sync "$rules.new"
-    mv -f "$rules.new" "$rules"
+    { cat "$STATE/pg_hba.conf" >"$rules.new" && sync "$rules.new" && mv -f "$rules.new" "$rules"; } ||
+      fail "Cannot write $rules"
   fi
 }
 

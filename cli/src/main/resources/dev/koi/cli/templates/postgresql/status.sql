@@ -29,6 +29,16 @@ SELECT 'state ' || CASE
          WHEN pg_last_wal_replay_lsn() < pg_last_wal_receive_lsn()
            AND EXISTS (SELECT FROM pg_stat_wal_receiver) THEN pg_last_wal_replay_lsn()::text
          ELSE '' END;
+-- What only this server has. The master reports the settings of databases and roles.
+SELECT :'read_only' OR current_setting('synchronous_commit') NOT IN ('on', 'remote_apply') AS unusual \gset
+\if :unusual
+SELECT concat_ws(E'\n',
+  'async_commits ' || min(setting) FILTER (WHERE name = 'synchronous_commit'),
+  'read_only ' || min('server') FILTER (WHERE name = 'default_transaction_read_only'))
+  FROM pg_settings WHERE source NOT IN ('database', 'user', 'database user', 'global') AND (
+    name = 'synchronous_commit' AND setting NOT IN ('on', 'remote_apply')
+    OR name = 'default_transaction_read_only' AND setting = 'on');
+\endif
 \else
 \echo state primary
 -- A standby of koi's streams through the slot that has its name.
