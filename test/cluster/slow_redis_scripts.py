@@ -272,6 +272,24 @@ class RoleChangeTest(ScriptsCase):
 
         await_that(listens, "the port is open again")
 
+    def test_a_replica_keeps_its_position_until_the_copy_replaces_its_data(self):
+        self.form(self.b)
+        self.b.run("stop")
+        position = self.b.position()
+        self.a.write(5, "later", 0)
+        self.a.admin("CONFIG", "SET", "repl-diskless-sync-delay", 3600)
+        self.b.run("start")
+        self.b.variables["REDIS_STALL_SECONDS"] = 1
+        for _ in range(2):
+            self.b.follow(self.a, code=1)
+        self.assertEqual(position, self.b.position())
+
+        self.b.follow(self.a, code=1)
+        self.a.admin("CONFIG", "SET", "repl-diskless-sync-delay", 0)
+        await_that(lambda: self.b.info("master_link_status") == "up", "the copy has arrived")
+        self.b.await_rewrite()
+        self.assertIsNone(self.b.position())
+
     def test_promote_applies_the_configured_min_replicas(self):
         included = self.a.config.with_suffix(".included")
         included.write_text("min-slaves-to-write 1\n")
@@ -367,6 +385,27 @@ class HealthTest(ScriptsCase):
         self.a.admin("CONFIG", "SET", "save", "3600 1")
         self.a.admin("BGSAVE")
         self.a.await_status(90, "MISCONF")
+
+    def test_a_replica_that_could_not_serve_is_a_problem(self):
+        self.form(self.b)
+        self.b.admin("CONFIG", "SET", "maxmemory", 1)
+        self.assertRegex(self.b.run("status", 91), "KOI_PROBLEM .*more data than its maxmemory")
+        self.b.admin("CONFIG", "SET", "maxmemory", 0)
+        self.b.admin("CLIENT", "PAUSE", 3_600_000, "WRITE")
+        self.a.write(2, "later", 0)
+        self.b.await_status(91, "KOI_PROBLEM The server does not apply")
+        self.b.admin("CLIENT", "UNPAUSE")
+        self.b.await_healthy(91)
+
+    def test_a_server_that_listens_elsewhere_is_a_problem(self):
+        self.form()
+        with self.a.client("koi") as client:
+            for setting, value in (("port", self.a.port + 1), ("bind", self.c.address)):
+                before = client.call("CONFIG", "GET", setting)[1]
+                client.call("CONFIG", "SET", setting, value)
+                self.assertRegex(self.a.run("status", 90), f"KOI_PROBLEM .* {setting} {value} instead of")
+                client.call("CONFIG", "SET", setting, before)
+                self.assertEqual("", self.a.run("status", 90))
 
     def test_a_silent_link_is_a_problem_on_both_sides(self):
         for replica in (self.a, self.b, self.c):

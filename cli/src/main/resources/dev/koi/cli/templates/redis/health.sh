@@ -2,7 +2,7 @@
 # The action `status`. It runs all the time, so a healthy server is asked over one connection.
 
 readonly SETTINGS='appendonly appendfsync no-appendfsync-on-rewrite replica-read-only replica-priority port
-  replica-ignore-maxmemory replica-ignore-disk-write-errors repl-ping-replica-period'
+  bind replica-ignore-maxmemory replica-ignore-disk-write-errors repl-ping-replica-period'
 
 # It changes nothing, since the key does not exist, but it is refused whenever a client's write would be.
 readonly WRITE_PROBE='SET __koi__:probe 0 XX'
@@ -189,6 +189,38 @@ check_master() {
   done
 }
 
+# Open connections outlast such a change, so replication goes on.
+check_listeners() {
+  local addresses setting wanted
+  read -ra addresses <<<"$REDIS_BIND"
+  for setting in port bind; do
+    if [[ $setting == port ]]; then wanted=$REDIS_PORT; else wanted=${addresses[*]}; fi
+    has_setting "$setting" "$wanted" || has_setting "$setting" 0 ||
+      [[ ! $reply =~ $'\n'$setting$'\n'([^$'\n']*) ]] ||
+      problem "The server has $setting ${BASH_REMATCH[1]} instead of $wanted, so clients cannot connect." \
+        "Run \`koi stop $KOI_NODE\` and \`koi start $KOI_NODE\`."
+  done
+}
+
+# Whether this replica could serve as master.
+check_readiness() {
+  local limit=${info[maxmemory]:-0} applied=${info[slave_repl_offset]:-0} before=''
+  # With equal limits, a replica may use somewhat more than its master.
+  if ((limit > 0 && info[used_memory] - info[mem_not_counted_for_evict] > limit + limit / 4)); then
+    problem "The replica holds more data than its maxmemory, so as master it would refuse or evict." \
+      "Give maxmemory the master's value."
+  fi
+  [[ ! -s koi.since-paused ]] || read -r before <koi.since-paused
+  if ((${info[slave_read_repl_offset]:-0} <= applied)); then
+    ended paused
+  elif [[ $before != "$applied" ]]; then
+    { echo "$applied" >koi.since-paused; } 2>/dev/null
+  elif lasted paused 5; then
+    problem "The server does not apply the master's writes, as after CLIENT PAUSE." \
+      "Send it CLIENT UNPAUSE as the user koi."
+  fi
+}
+
 # Sets `code`. With 93, koi runs `follow`, which also watches the progress of a full synchronisation.
 check_standby() {
   local down=${info[master_link_down_since_seconds]:-0} period=3
@@ -211,7 +243,7 @@ check_standby() {
 }
 
 status() {
-  local after_info=() reply code=91 summary='' room
+  local after_info=('INFO memory') reply code=91 summary='' room
   [[ $state != master ]] || after_info=("$WRITE_PROBE" 'ECHO probe-answered')
   inspect_files
   read_info "CONFIG GET ${SETTINGS//$'\n'/}" || status_without_answer
@@ -233,6 +265,7 @@ status() {
   if has_setting port 0 && lasted closed 2; then
     open_port
   fi
+  check_listeners
   check_disk
   check_persistence
   if [[ ${info[role]} == master ]]; then
@@ -240,6 +273,7 @@ status() {
     check_master
   else
     check_standby
+    check_readiness
   fi
   [[ ${info[loading]} == 0 ]] ||
     problem "The server is loading its data, and clients get the error LOADING." "Wait until it has loaded."

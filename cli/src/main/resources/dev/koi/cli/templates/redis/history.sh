@@ -8,7 +8,7 @@
 #   master    promoted in `term`; the offset is that of the process `run_id`
 #   standby   in sync with the master of `term`; likewise
 #   frozen    takes no data; the files hold `offset` of `term`, also after a restart
-#   syncing   has begun to follow `term`; no position
+#   syncing   has begun to follow `term`; no position, unless koi.before shows that no data has arrived
 #   unknown   a standby that crashed, or a server that was changed by hand; no position
 
 # A refresh replaces the files one by one, so this one must also work with the `service` of earlier releases.
@@ -142,11 +142,36 @@ freeze() {
   [[ $state != master ]] || set -- "$@" "ACL SETUSER koi-replica-$term off"
   read_info "$@" 'CONFIG SET replica-read-only yes' "$DETACH" && [[ ${info[master_port]-} == 0 ]] || return 1
   inspect_files
+  [[ $state != syncing ]] || restore_if_untouched
   has_live_offset || return 0
   record_unsaved
   is_durable || return 0
   save_record frozen "${info[master_repl_offset]}" "$last_size"
   save_state frozen "$term" "${info[master_repl_offset]}" ${record[state]:+koi.aof}
+}
+
+# What changes when a synchronisation gives the server any data. Needs read_info and inspect_files.
+print_data_marks() {
+  echo "${info[run_id]} ${info[master_replid]} ${info[master_repl_offset]} $last_seq $last_size"
+}
+
+# A frozen replica's data stays as it is until a full copy has arrived, and so does its position.
+remember_frozen_state() {
+  [[ $state != syncing ]] || return 0
+  rm -f koi.before
+  inspect_files
+  if [[ $state == frozen && ${info[master_port]-} == 0 && $files == whole ]] && ! has_grown; then
+    { print_data_marks && echo "$term $offset $run_id"; } 2>/dev/null >koi.before || rm -f koi.before
+  fi
+}
+
+restore_if_untouched() {
+  local marks old_term old_offset old_run_id live_run_id=${info[run_id]}
+  [[ -s koi.before ]] && { read -r marks && read -r old_term old_offset old_run_id; } <koi.before || return 0
+  [[ $marks == "$(print_data_marks)" ]] && is_durable || return 0
+  info[run_id]=$old_run_id
+  save_state frozen "$old_term" "$old_offset"
+  info[run_id]=$live_run_id
 }
 
 # set_aside [damaged]: keeps the present files under set-aside/. The server replaces files and never rewrites
