@@ -33,9 +33,10 @@ class RunnersTest(StoreCase):
         def quiet():
             begin, before = time.monotonic(), self.datagrams(idle)
             self.eventually(lambda: time.monotonic() > begin + 4, "four seconds have passed")
-            return (self.datagrams(idle) - before) / (time.monotonic() - begin) <= 20
+            return (self.datagrams(idle) - before) / (time.monotonic() - begin) <= 28
 
-        self.eventually(quiet, "the idle runner sends and receives at most 20 datagrams a second")
+        # 8 are polls, and 12 report that a `status` began or ended. Broadcasts would add 24.
+        self.eventually(quiet, "the idle runner sends and receives at most 28 datagrams a second")
 
         def local_nodes(**how):
             return set((idle.ask("local", **how) or {"local": {"nodes": []}})["local"]["nodes"])

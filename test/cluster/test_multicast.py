@@ -95,7 +95,7 @@ class InterfaceTest(GroupCase):
 
     def test_an_interface_that_comes_goes_and_returns_is_joined_each_time(self):
         self.site.start()
-        self.eventually(lambda: self.site.settled([self.site["a"], self.site["b"]]), "a and b are well")
+        self.eventually(lambda: self.site.settled(self.site.others("c"), pair=True), "a and b are well")
         self.assertFalse(self.joined(0))
         for leave, come in ((None, self.plug), (self.pull, self.plug), (self.disable, self.enable)):
             mark = len(self.site["c"].said())
