@@ -157,6 +157,17 @@ class ServiceDifferencesTest {
   }
 
   @Test
+  void aCopyWithoutTheTemplatesStampDiffers() throws IOException {
+    give("a", "db/.template", stamp("new"), "db/follow", "new");
+    give("b", "db/.template", stamp("new"), "db/follow", "new");
+    give("c", "db/follow", "#!/bin/sh");
+    assertStatus(Verdict.DEGRADED, "c: web: db/.template on c differs from a");
+
+    give("c", "db/follow", "#!/bin/sh", ".node-specific", "db/.template");
+    assertStatus(Verdict.OK);
+  }
+
+  @Test
   void aRunnerThatLacksAServiceDegradesUnlessItCannotBecomeMaster() throws IOException {
     cluster.move("web", "a");
     cluster.node("c").tell(new Event.Found(WEB, List.of(), List.of(), List.of()));

@@ -4,11 +4,14 @@ import static dev.koi.sim.GroupCluster.section;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.node.base.Settings;
 import dev.koi.node.port.Event;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.Loader;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -33,6 +36,27 @@ class VerdictEvidenceTest {
     cluster.settle();
     assertVerdict(cluster, Verdict.DEGRADED, "No standby can take over web (d: not heard)");
     assertVerdict(new GroupCluster(section("web", "runners \"a, b, x\"")), Verdict.OK, "");
+  }
+
+  @Test
+  void aWitnessAmongTheListedRunnersIsNoStandby() {
+    GroupCluster cluster =
+        new GroupCluster(
+            3, true, _ -> section("web", "runners \"a, c\""), VerdictEvidenceTest::withWitnessC);
+    assertVerdict(cluster, Verdict.DEGRADED, "No standby can take over web (c: not a runner)");
+  }
+
+  private static Settings withWitnessC(Settings s) {
+    if (!s.name().text().equals("c")) {
+      return s;
+    }
+    String text = "node { name c elector true } cluster { password \"simulated cluster\" }";
+    var node = requireNonNull(Loader.parse("koi.conf", text).configuration()).node();
+    Configuration c = s.configuration();
+    var changed =
+        new Configuration(node, c.cluster(), c.service(), c.time(), c.fence(), c.groups());
+    return new Settings(
+        changed, s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());
   }
 
   @Test

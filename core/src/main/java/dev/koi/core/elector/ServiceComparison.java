@@ -60,6 +60,9 @@ public final class ServiceComparison {
   /** In place of the hash of a file or key that a node does not have. */
   private static final long ABSENT = Long.MAX_VALUE;
 
+  /** The file in which a template lists what it wrote. A digest has it if it is node-specific. */
+  private static final String STAMP = ".template";
+
   private record Runner(Peer peer, GroupReport report, boolean fresh) {}
 
   private record Copy(Runner runner, ServiceDigest digest) {}
@@ -167,7 +170,12 @@ public final class ServiceComparison {
       byTemplate.computeIfAbsent(copy.digest().template(), _ -> new ArrayList<>()).add(copy);
     }
     byTemplate.values().forEach(same -> compareItems(same, Kind.FILE, ServiceDigest::files));
-    vote(copies, Kind.TEMPLATE, "", digest -> (long) digest.template());
+    List<Copy> stamped = copies.stream().filter(copy -> copy.digest().template() != 0).toList();
+    vote(stamped, Kind.TEMPLATE, "", digest -> (long) digest.template());
+    // The scripts of a copy without the stamp cannot be compared with the others.
+    if (reported.stream().noneMatch(copy -> copy.digest().files().containsKey(STAMP))) {
+      vote(copies, Kind.FILE, STAMP, digest -> digest.template() == 0 ? ABSENT : 0);
+    }
   }
 
   private void compareItems(

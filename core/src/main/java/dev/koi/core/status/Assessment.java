@@ -81,7 +81,7 @@ public record Assessment(Level level, List<Cause> causes) {
     /** The group may run on any runner, there are others, and only its master has it. */
     record OnlyOnMaster(GroupName group, NodeId master) implements Cause {}
 
-    /** The group has no standby, and these of its listed runners are not known at all. */
+    /** The group has no standby, and these of its listed runners are unknown or no runners. */
     record RunnersAbsent(GroupName group, List<NodeName> runners) implements Cause {}
 
     record AllGuardsLate() implements Cause {}
@@ -332,7 +332,9 @@ public record Assessment(Level level, List<Cause> causes) {
     GroupSpec spec = agreed.spec().group(group);
     if (spec != null && !spec.runners().isEmpty()) {
       List<NodeName> absent =
-          spec.runners().stream().filter(name -> facts.heard().called(name).isEmpty()).toList();
+          spec.runners().stream()
+              .filter(name -> facts.heard().called(name).stream().noneMatch(p -> p.card().runner()))
+              .toList();
       return absent.isEmpty() ? null : new Cause.RunnersAbsent(group, absent);
     }
     // A runner of the first release cannot have a named group.

@@ -1,6 +1,7 @@
 package dev.koi.node.real;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
@@ -11,11 +12,13 @@ import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
+import dev.koi.wire.services.ServiceDigester;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +56,11 @@ final class PackageScanner {
       Script found = ServiceFolder.script(script.inspect());
       List<ServiceProblem> problems =
           refresh(new Version(found, Files.getLastModifiedTime(script.path())));
-      List<String> complaints = problems.stream().map(p -> p.text() + "; " + p.advice()).toList();
-      return new Event.Found(group, List.of(service(found)), complaints, problems);
+      List<String> complaints = new ArrayList<>();
+      problems.forEach(problem -> complaints.add(problem.text() + "; " + problem.advice()));
+      ServiceSpec service = service(found);
+      ServiceDigest digest = ServiceDigester.ofPackage(folder, service, complaints);
+      return new Event.Found(group, List.of(service), complaints, problems, List.of(digest));
     } catch (IOException e) {
       // Never "no services": a package without its script is no candidate, and one that runs goes
       // on.

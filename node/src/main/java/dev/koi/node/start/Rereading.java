@@ -164,14 +164,14 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   private Reread readFiles() {
     recovering = isRecoveryRequested();
     Reread read = reader.read();
-    if (!(read instanceof Reread.Fresh fresh)) {
+    if (recovering || !(read instanceof Reread.Fresh fresh)) {
       return read;
     }
     List<Problem> slips = current.stated().review().objectionsTo(fresh.stated().review());
     if (!slips.isEmpty()) {
       return new Reread.Mistakes(slips.stream().map(Problem::toString).toList());
     }
-    return recovering ? read : unlessRefused(fresh);
+    return unlessRefused(fresh);
   }
 
   /** What a successor that starts now would read, or why it could not work with that. It blocks. */

@@ -2,6 +2,7 @@ package dev.koi.node.status;
 
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.English;
 import dev.koi.core.status.Assessment.Cause;
 import dev.koi.wire.api.StatusView.Problem;
@@ -77,13 +78,24 @@ final class FailoverProblems {
               + " on"
               + " one node, write `runners %s` in its section".formatted(name(master)));
     } else if (cause instanceof Cause.RunnersAbsent absent) {
-      add(
-          absent.group(),
-          "No standby can take over %s (%s: not heard)"
-              .formatted(GROUPS, GroupNames.list(absent.runners())),
-          null,
-          "start koinode there, or correct `runners` and run `koi reconfigure`");
+      absent(absent);
     }
+  }
+
+  private void absent(Cause.RunnersAbsent absent) {
+    List<NodeName> witnesses =
+        absent.runners().stream().filter(name -> !cluster.heard().called(name).isEmpty()).toList();
+    boolean unheard = witnesses.isEmpty();
+    add(
+        absent.group(),
+        "No standby can take over %s (%s: %s)"
+            .formatted(
+                GROUPS,
+                GroupNames.list(unheard ? absent.runners() : witnesses),
+                unheard ? "not heard" : "not a runner"),
+        null,
+        (unheard ? "start koinode there" : "set node.runner to true there")
+            + ", or correct `runners` and run `koi reconfigure`");
   }
 
   private void add(GroupName group, String text, @Nullable String node, String next) {

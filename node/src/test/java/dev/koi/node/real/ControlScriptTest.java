@@ -119,6 +119,14 @@ class ControlScriptTest {
         .isEqualTo(Duration.ofSeconds(5));
   }
 
+  @Test
+  void aControlScriptMayBeDeclaredNodeSpecific() throws IOException {
+    write("", "echo) echo");
+    assertThat(((Event.Found) scanner().scan()).digests().getFirst().nodeSpecific()).isFalse();
+    Files.writeString(folder.resolve(".node-specific"), "web\n");
+    assertThat(((Event.Found) scanner().scan()).digests().getFirst().nodeSpecific()).isTrue();
+  }
+
   private PackageScanner scanner() {
     return new PackageScanner(new GroupName("web"), folder, GuardBinary.PATH);
   }

@@ -3,10 +3,12 @@ package dev.koi.node.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.node.port.Reread;
+import dev.koi.wire.backup.RecoveryRequest;
 import dev.koi.wire.keys.KeyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -103,6 +105,7 @@ class ReloadSlipsTest {
           status_interval 5s | status_interval 10 | 11:19 | did you mean 10s?
           status_interval 5s | status_interval 500m | 11:19 | did you mean 500ms?
           status_interval 5s | guard_budget 30m | 11:16 | did you mean 30ms?
+          status_interval 5s | lease_hard 1600s | 11:14 | did you mean 1600ms?
           after 5m | after 5 | 30:12 | did you mean 5s?
           node-c"\\n  failback | nodec"\\n  failback | 29:11 | did you mean node-c?
           failback after 5m | type vip | 30:8 | is not run
@@ -143,6 +146,19 @@ class ReloadSlipsTest {
   }
 
   @Test
+  void anOldSlipDoesNotBlockTheRecoveryOfTheStore() throws IOException {
+    start(FILE.replace("runners", "runers").replace("name a", "name a state_dir HOME"));
+    new RecoveryRequest(RecoveryRequest.Kind.REJOIN, Instant.now()).write(home, null);
+    assertThat(files.readForReload()).isInstanceOf(Reread.Fresh.class);
+  }
+
+  @Test
+  void aMissingRelativeFolderIsNoSlipSinceOnlyTheDaemonKnowsItsStart() throws IOException {
+    start(FILE.replace("HOME/db", "elsewhere/db"));
+    assertThat(files.review().slips()).isEmpty();
+  }
+
+  @Test
   void aTruncatedFileIsRefused() throws IOException {
     start(FILE);
     for (String end : List.of("; The gro", "; The data", "prefer b\n}\n")) {
@@ -176,6 +192,9 @@ class ReloadSlipsTest {
             FILE.replace("HOME/db", "HOME/empty"),
             FILE.replace("HOME/db", "HOME/none").replace("runners \"a, ", "runners \""),
             FILE.replace("30s", "360000").replace("5s", "1800s"),
+            FILE.replace("30s", "100m").replace("5s", "15m"),
+            FILE.replace("status_interval 5s", "lease_soft 30s lease_hard 1m"),
+            FILE.replace("start_timeout 30s", "status_timeout 800"),
             FILE + "group later { }\ngroup db { prefer a }",
             FILE.strip())) {
       write(text);

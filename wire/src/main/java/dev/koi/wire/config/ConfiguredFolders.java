@@ -122,7 +122,9 @@ final class ConfiguredFolders {
         similar(folder)
             .map(other -> "did you mean " + other + "?")
             .orElse("correct the name, or create the folder");
-    problems.warning(at, key + ": " + folder + " does not exist; " + advice, Suspicion.SLIP);
+    // A relative path starts at the daemon's working directory, which `koi config check` lacks.
+    Suspicion suspicion = folder.isAbsolute() ? Suspicion.SLIP : Suspicion.POSSIBLE;
+    problems.warning(at, key + ": " + folder + " does not exist; " + advice, suspicion);
   }
 
   private Optional<Path> similar(Path folder) {

@@ -61,12 +61,15 @@ public final class DurationSlips {
       return "%s is too short for a script; did you mean %ds or %dm?"
           .formatted(text, number, number);
     }
-    String instead = " If not, write " + time.toSeconds() + "s";
+    boolean lease = OF_LEASE.contains(key);
+    String instead = " If not, write " + (lease ? time.toMillis() + "ms" : time.toSeconds() + "s");
+    if (unit.equals("s") && lease && number >= 100) {
+      return "%s is %d seconds; did you mean %dms?".formatted(text, number, number) + instead;
+    }
     if (unit.equals("m") && looksLikeMillis(key, script, number)) {
       return "%s is %d minutes; did you mean %dms?".formatted(text, number, number) + instead;
     }
-    if (unit.equals("h")
-        && (OF_LEASE.contains(key) || (DELAY_FAILOVER.contains(key) && number > 1))) {
+    if (unit.equals("h") && (lease || (DELAY_FAILOVER.contains(key) && number > 1))) {
       return "%s would delay a failover that long; did you mean %ds?".formatted(text, number)
           + instead;
     }
@@ -76,14 +79,15 @@ public final class DurationSlips {
   /** The original koi had milliseconds only, so 500 or 30000 are usual. 3600 is an hour. */
   private static boolean looksLikeSeconds(String key, boolean script, long number) {
     if (script || key.equals("failback") || key.equals("failcount_reset")) {
-      return number < 1000 || (number % 600 == 0 && number % 1000 != 0);
+      return number < (DELAY_FAILOVER.contains(key) ? 500 : 1000)
+          || (number % 600 == 0 && number % 1000 != 0);
     }
     return WAITS.contains(key) ? number < 100 : OF_LEASE.contains(key) && number < 20;
   }
 
   private static boolean looksLikeMillis(String key, boolean script, long number) {
-    return OF_LEASE.contains(key)
-        || (key.equals("status_interval") && number > 10)
-        || (script && number >= 100 && number % 60 != 0);
+    return (OF_LEASE.contains(key) && number >= 5)
+        || (key.equals("status_interval") && number >= 100)
+        || (script && number >= (DELAY_FAILOVER.contains(key) ? 100 : 500) && number % 60 != 0);
   }
 }

@@ -1,6 +1,7 @@
 package dev.koi.wire.services;
 
 import dev.koi.core.message.ServiceDigest;
+import dev.koi.core.runner.ServiceSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -50,6 +51,14 @@ public final class ServiceDigester {
       }
     }
     return digests;
+  }
+
+  /** The digest of a package, whose control script is in that folder. */
+  public static ServiceDigest ofPackage(Path folder, ServiceSpec service, List<String> complaints) {
+    ServiceDigest plain = ServiceDigest.ofScripts(service);
+    boolean nodeSpecific = readNodeSpecific(folder, complaints).contains(service.name().text());
+    return new ServiceDigest(
+        plain.name(), nodeSpecific, 0, plain.settings(), plain.files(), plain.edited());
   }
 
   private static Set<String> readNodeSpecific(Path folder, List<String> complaints) {
