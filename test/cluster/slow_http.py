@@ -16,7 +16,7 @@ import time
 import unittest
 from pathlib import Path
 
-from case import PATIENCE, also_quick
+from case import PATIENCE
 from certificates import self_signed
 from http_case import HttpCase, free_port
 from machines import ROOT
@@ -39,7 +39,6 @@ class AnswersWithName(socketserver.StreamRequestHandler):
 
 
 class ApiTest(HttpCase):
-    @also_quick
     def test_a_token_of_one_node_orders_on_another_until_it_is_revoked(self):
         master, (standby, other) = self.settle()
         token = self.token(master, "operator", "--name", "deploy")

@@ -239,7 +239,7 @@ class FullDiskTest(ScriptsCase):
             os.posix_fallocate(file.fileno(), 0, shutil.disk_usage(replica.folder).free - (megabytes << 20))
 
     def assert_stays_although_full_for_a_minute(self, master):
-        self.leave_free(master, 0)
+        self.leave_free(master, 1)  # with nothing, the checkpoint after a promotion would end the server
         master.status(master)
         master.run("touch", "-c", "-d", "1 minute ago", master.state / "full.since")
         self.assertRegex(master.status(master), "KOI_PROBLEM The disk .* is full")

@@ -4,7 +4,6 @@ import json
 import os
 import signal
 
-from case import also_quick, timing
 from machines import now
 from store_case import FAST, StoreCase
 
@@ -13,7 +12,7 @@ ALONE = True
 
 
 class EventsTest(StoreCase):
-    rest = timing(FAST)
+    rest = FAST
 
     def events(self, machine, *words):
         text = self.obeyed(machine, "events", "-o", "json", *words)
@@ -25,7 +24,6 @@ class EventsTest(StoreCase):
                 if event["what"] == what and all(event[key] == value for key, value in properties.items())]
         return fits[-1] if fits else None
 
-    @also_quick
     def test_a_killed_master_is_a_story_in_order_on_every_node(self):
         master, _ = self.settle_with(master_leads=True)
         begin = now()

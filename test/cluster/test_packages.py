@@ -6,6 +6,8 @@ import shutil
 
 from case import LONG_LEASE, ClusterCase, configuration
 
+SLOW = True
+
 SCRIPTS = pathlib.Path(__file__).with_name("packages")
 TRANSPORT = "10.9.0.1, 10.9.0.2, 10.9.0.3"
 

@@ -107,6 +107,7 @@ class ScriptFilesTest(ClusterCase):
         demote.chmod(0o755)
         self.await_failover()
 
+    @slow
     def test_a_stop_that_fails_after_a_crash_blocks_nobody(self):
         for machine in (self.master, self.standby):
             nginx = machine.folder / "etc/services/nginx"

@@ -167,7 +167,7 @@ class DaemonGoneTest(Armed):
 
     def test_without_a_stop_being_killed_is_enough(self):
         demote = self.order("D", "demote", "exit 1")
-        self.arm(demote, *self.tickets(b"released"), cut=SOON)
+        self.arm(demote, *self.tickets(b"released"))
         self.confirmed()
         self.assertEqual(["demote"], self.names())
 

@@ -14,11 +14,8 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "dist/demo"))
-sys.path.insert(0, str(ROOT / "test/cluster"))
 
 import cluster as demo  # noqa: E402 (found by the lines above)
-from case import LONG_LEASE, SLOW_TIER, also_quick, slow  # noqa: E402
-from machines import LATE_GUARDS  # noqa: E402
 
 SLOW = True
 
@@ -82,7 +79,6 @@ class GuideCommandsTest(unittest.TestCase):
                               text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False,
                               stdin=subprocess.DEVNULL, timeout=120)
 
-    @slow
     def test_the_tutorial_of_lite_raft_works_in_the_words_of_koi(self):
         page = (ROOT / "docs/from-lite-raft.md").read_text(encoding="utf-8")
         script = re.search(r"```sh\n(.*?)```", page, re.DOTALL)[1]
@@ -92,7 +88,6 @@ class GuideCommandsTest(unittest.TestCase):
         said = self.succeeds(script)
         self.assertIn("c votes", said)
 
-    @also_quick
     def test_every_command_of_the_guide_does_what_it_says(self):
         guide = commands("guide.md")
         self.assertGreater(len(guide), 25)
@@ -106,9 +101,6 @@ class GuideCommandsTest(unittest.TestCase):
             command = command.replace(there, here)
         if command.startswith("koi init"):
             return self.succeeds(command, self.other_folder())
-        if command.startswith("bin/koi init") and not SLOW_TIER:
-            self.succeeds(command)
-            return self.lengthen_leases()
         if "--daemonize" in command:
             self.end(self.daemons.pop("./try/c/koi.conf"))  # it is to run in the background now
             self.succeeds('koi -f ./try/c/koi.conf config set node.logfile "$PWD/c.log"')  # not /var/log
@@ -120,7 +112,8 @@ class GuideCommandsTest(unittest.TestCase):
             log = open(self.folder / f"{len(self.daemons)}.log", "wb")
             self.addCleanup(log.close)
             daemon = subprocess.Popen(["/bin/sh", "-c", "exec " + command], cwd=self.folder, stdout=log,
-                                      stderr=log, stdin=subprocess.DEVNULL, env=self.environment)
+                                      stderr=log, stdin=subprocess.DEVNULL, env=self.environment,
+                                      start_new_session=True)  # as from a terminal of its own
             self.daemons[conf] = daemon
             return None
         if command.endswith("events -f"):
@@ -133,12 +126,6 @@ class GuideCommandsTest(unittest.TestCase):
             return self.await_ok(command, folder)
         return self.succeeds(command, folder)
 
-    def lengthen_leases(self):
-        for conf in self.folder.glob("*/*/koi.conf"):
-            text, count = re.subn(r"(?ms)^time \{.*?^\}\n", LONG_LEASE, conf.read_text(encoding="utf-8"))
-            self.assertEqual(1, count)
-            conf.write_text(text, encoding="utf-8")
-
     def await_ok(self, status, folder):
         """Until one answer is OK and shows all who were begun.
 
@@ -150,8 +137,7 @@ class GuideCommandsTest(unittest.TestCase):
             done = self.run_it(status, folder)
             said.append(done.stdout)
             ready = re.findall(r"^\w+ +(?:Master|Slave) ", done.stdout, re.MULTILINE)
-            late = not SLOW_TIER and done.stdout.startswith("DEGRADED") and LATE_GUARDS.search(done.stdout)
-            return (done.returncode == 0 or late) and len(ready) == len(self.daemons)
+            return done.returncode == 0 and len(ready) == len(self.daemons)
 
         try:
             demo.await_that(is_ok, 30 + demo.LATENESS_IS_TOLD, "all are shown, and OK", pause=1.0)

@@ -20,6 +20,7 @@ class GroupSeedsTest {
   }
 
   @Test
+  @Tag("slow")
   void eachGroupGetsOneMasterAndAnOrderDisturbsNoOther() {
     Tally tally = run(3, 3, Duration.ofMinutes(1));
 

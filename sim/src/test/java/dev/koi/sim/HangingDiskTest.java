@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,7 @@ class HangingDiskTest {
   private final Set<SimNode> full = new HashSet<>();
 
   /** The one with the hanging disk is up the longest, so it would be chosen; leader or not. */
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aHealthyStandbyIsMasterThoughTheDiskOfABetterOneHangs(boolean store) {

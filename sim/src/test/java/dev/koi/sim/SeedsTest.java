@@ -48,7 +48,8 @@ class SeedsTest {
   @Test
   void aLeaseThatIsUsedToItsLastInstantEndsBeforeTheNext() throws Exception {
     for (String scenario : List.of("edge", "edge-stored", "instants", "ambushes")) {
-      assertClean("--seeds", "3", "--minutes", "1", "--scenario", scenario);
+      String seeds = String.valueOf(SeedRange.of(0, 3).length);
+      assertClean("--seeds", seeds, "--minutes", "1", "--scenario", scenario);
     }
   }
 

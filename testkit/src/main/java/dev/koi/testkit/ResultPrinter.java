@@ -14,11 +14,11 @@ import org.junit.platform.launcher.TestPlan;
 /** Prints the lines that {@code bin/test} collects: FAILED, SKIPPED, and the totals. */
 final class ResultPrinter implements TestExecutionListener {
 
-  /** Classes that take longer are named, to show where the time of a run goes. */
-  private static final Duration NOTABLE = Duration.ofSeconds(3);
+  /** Tests and classes that take more CPU time are named, to show where the time of a run goes. */
+  private static final Duration NOTABLE = Duration.ofSeconds(1);
 
   private final PrintStream out;
-  private final Map<TestIdentifier, Long> startNanos = new HashMap<>();
+  private final Map<TestIdentifier, Duration> cpuAtStart = new HashMap<>();
   private int passed;
   private int failed;
   private int skipped;
@@ -33,8 +33,8 @@ final class ResultPrinter implements TestExecutionListener {
 
   @Override
   public synchronized void executionStarted(TestIdentifier test) {
-    if (test.getSource().orElse(null) instanceof ClassSource) {
-      startNanos.put(test, System.nanoTime());
+    if (test.getSource().isPresent()) {
+      cpuAtStart.put(test, cpuTime());
     }
   }
 
@@ -57,16 +57,20 @@ final class ResultPrinter implements TestExecutionListener {
         result.getThrowable().ifPresent(cause -> cause.printStackTrace(out));
       }
     }
-    Long start = startNanos.remove(test);
-    Duration took = start == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - start);
+    Duration start = cpuAtStart.remove(test);
+    Duration took = start == null ? Duration.ZERO : cpuTime().minus(start);
     if (took.compareTo(NOTABLE) > 0) {
-      out.println(name(test) + ": " + took.toSeconds() + " s");
+      out.println(name(test) + ": " + took.toMillis() + " ms CPU");
     }
   }
 
   @Override
   public synchronized void testPlanExecutionFinished(TestPlan plan) {
     out.println(passed + " passed, " + failed + " failed, " + skipped + " skipped");
+  }
+
+  private static Duration cpuTime() {
+    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
   private static String name(TestIdentifier test) {

@@ -32,6 +32,7 @@ class StoreWorldTest {
   }
 
   @Test
+  @Tag("slow")
   void theSameSeedIsTheSameWorld() {
     long one = new StoreWorld(4, null, null).run(Duration.ofMinutes(1)).hash();
     long again = new StoreWorld(4, null, null).run(Duration.ofMinutes(1)).hash();
