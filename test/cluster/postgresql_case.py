@@ -1,8 +1,10 @@
 """What the tests of PostgreSQL under real daemons share."""
 
+import contextlib
 import unittest
 
 from case import ClusterCase
+from machines import demo
 from postgresql_site import PostgresqlSite, missing_for_postgresql
 
 
@@ -27,3 +29,10 @@ class PostgresqlCase(ClusterCase):
     def assert_no_row_lost(self):
         self.site.await_writes()
         self.assertEqual([], self.site.lost_rows())
+
+    def assert_is_standby(self, name):
+        def in_recovery():
+            with contextlib.suppress(demo.Failure):  # it may still be starting
+                return self.site.psql(name, "SELECT pg_is_in_recovery()")
+
+        self.assertEqual("t", self.eventually(in_recovery, f"{name} accepts connections"))

@@ -121,7 +121,7 @@ class WitnessTest(PostgresqlCase):
         site.network.heal()
         run_again.start()
         self.eventually(lambda: "--accept-data-loss" in run_again.koi("status").stdout, "koi waits", PATIENCE)
-        self.assertEqual("t", site.psql(first, "SELECT pg_is_in_recovery()"))
+        self.assert_is_standby(first)
 
         site.power_on()
         self.assertEqual(second, site.await_replicating())
@@ -154,7 +154,7 @@ class WipedStandbyTest(PostgresqlCase):
             return "--accept-data-loss" in status and f"{wiped} has no data" in status
 
         self.eventually(waits, "koi waits for the master", PATIENCE)
-        self.assertEqual("t", site.psql(behind, "SELECT pg_is_in_recovery()"))
+        self.assert_is_standby(behind)
         site.network.enable(master, "lan")
         site.power_on()
         self.assertEqual(master, site.await_replicating())

@@ -5,7 +5,7 @@ from machines import now
 from store_case import StoreCase
 
 
-class ReplicationTest(StoreCase):
+class ReplicationCase(StoreCase):
     rest = LONG_LEASE
 
     @classmethod
@@ -61,6 +61,8 @@ class ReplicationTest(StoreCase):
             f"status says {words}",
         )
 
+
+class ReplicationTest(ReplicationCase):
     def test_the_replica_that_was_cut_off_does_not_become_master(self):
         self.settle_on("a")
         self.write(100, "a", "b", "c")
@@ -125,3 +127,35 @@ class ReplicationTest(StoreCase):
         self.site["a"].start()
         self.assertEqual("a", self.promoted(since).node)
         self.assert_all_follow("a", rows)
+
+
+class ForcedClusterTest(ReplicationCase):
+    def test_old_voters_that_have_heard_the_new_master_promote_no_old_data(self):
+        a, b, c = (self.site[name] for name in self.names)
+        self.settle_on("a")
+        self.power_off("a")
+        self.power_off("b")
+        self.eventually(lambda: c.koi("force-new-cluster", "--yes").returncode == 0, "c has lost its quorum")
+        self.eventually(lambda: c.koi("promote", "c", "--accept-data-loss").returncode == 0, "c is master")
+        rows = self.write(40, "c")
+        since = now()
+
+        self.site.start()
+        self.assertIn("run `koi rejoin` here", self.await_problem("a", "belongs to a later store"))
+        self.assertIn("run `koi rejoin` there", self.await_problem("c", "belongs to another store"))
+        self.eventually(lambda: "belongs to another store" in a.said() + b.said(), "c holds up the grant")
+        for name in self.names:
+            self.power_off(name)
+        a.start()
+        b.start()
+        self.await_problem("a", "the replica set is outdated")
+
+        # The administrator gives the forced store up. Its data is still the latest.
+        c.start()
+        self.eventually(c.status, "c answers")
+        self.obeyed(c, "rejoin", "--yes")
+        self.whole("abc")
+        promoted = {line.node for line in self.site.log.lines(since) if line.action == "promote"}
+        self.assertLessEqual(promoted, {"c"})
+        self.eventually(lambda: a.koi("elect", "--accept-data-loss").returncode == 0, "one is elected")
+        self.assert_all_follow("c", rows)

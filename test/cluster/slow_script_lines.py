@@ -60,6 +60,7 @@ class ScriptLinesTest(unittest.TestCase):
         self.eventually(lambda: "replayed 5 GB" in str(self.node.status()), "the 126th start progresses")
         (self.cluster.folder / "go").touch()
         self.shows("DEGRADED", ("db: fsync is off", "turn it on"))
+        self.assertIn("Its services report a problem", self.node.ask("promote", 30, node="a")["message"])
         say.write_text("KOI_NOTICE a copy is set aside\nKOI_ADVICE remove it\n")
         self.shows("OK", ("db: a copy is set aside", "remove it"))
 

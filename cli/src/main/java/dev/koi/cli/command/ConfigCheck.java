@@ -14,6 +14,7 @@ import dev.koi.wire.config.KeyChange;
 import dev.koi.wire.config.KeyRow;
 import dev.koi.wire.config.Loaded;
 import dev.koi.wire.config.Loader;
+import dev.koi.wire.config.PeersFile;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.config.Severity;
 import dev.koi.wire.keys.KeyFile;
@@ -83,7 +84,7 @@ final class ConfigCheck implements Callable<Integer> {
     int code = errors() + slips == 0 ? ExitCode.DONE : ExitCode.FAILED;
     List<String> bounds = new ArrayList<>();
     if (configuration != null && starts) {
-      bounds.addAll(Bounds.describe(configuration, gaps));
+      bounds.addAll(Bounds.describe(withPeers(configuration, files), gaps));
       bounds.addAll(limitations(configuration));
     }
     if (options.format == Options.Format.JSON) {
@@ -221,5 +222,14 @@ final class ConfigCheck implements Callable<Integer> {
   /** Apart from slips. */
   private long errors() {
     return problems.stream().filter(p -> p.severity() == Severity.ERROR && !p.suspicion().isSlip()).count();
+  }
+
+  /** With the electors that have joined since. The loader has reported a damaged peers file. */
+  private static Configuration withPeers(Configuration configuration, List<Path> files) {
+    try {
+      return PeersFile.applied(configuration, files);
+    } catch (IOException _) {
+      return configuration;
+    }
   }
 }

@@ -50,6 +50,13 @@ class ConfigCheckGroupsTest {
     assertThat(check(groups.toString()).out()).contains("the group default, which is one too many");
   }
 
+  @Test
+  void theQuorumIsThatOfTheElectorsThatHaveJoined() throws IOException {
+    Files.writeString(folder.resolve("koi.conf.peers"), "elector a\nelector b\nelector c\n");
+    assertThat(check("cluster { electors a transport 10.0.0.1 }\n").out())
+        .contains("2 of the 3 electors decide");
+  }
+
   private Run check(String groups) throws IOException {
     String head =
         """

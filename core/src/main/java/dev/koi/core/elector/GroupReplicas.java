@@ -11,6 +11,7 @@ import dev.koi.core.message.NodeState;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.recovery.LaterStores;
 import dev.koi.core.replication.Condition;
 import dev.koi.core.replication.HeardReplicas;
 import dev.koi.core.replication.Replica;
@@ -154,12 +155,26 @@ public final class GroupReplicas {
   /** The final positions. Meaningful only while the group has no holder. */
   public Survey survey() {
     if (survey == null) {
-      survey = Survey.of(trusted(), state.epoch(), heard, expected());
+      survey = Survey.of(trusted(), state.epoch(), heard, expected(), isSuperseded());
       if (isUnverified()) {
         survey = UnverifiedSets.restricted(survey, heard, possibleHeirs());
       }
     }
     return survey;
+  }
+
+  /** Whether a node has seen an epoch of a later store (SAFETY D5). With etcd the floor decides. */
+  private boolean isSuperseded() {
+    if (state.replicas() == null || !floor().equals(Epoch.NONE)) {
+      return false;
+    }
+    for (Peer peer : peers) {
+      GroupReport report = peer.group(name);
+      if (report != null && LaterStores.isOfLaterGeneration(report.highest(), state.epoch())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The floor of the restore guard (SAFETY E12). */

@@ -46,9 +46,20 @@ public record Survey(
       Epoch vacancy,
       HeardReplicas heard,
       SortedMap<NodeName, Condition> expected) {
+    return of(agreed, vacancy, heard, expected, false);
+  }
+
+  /** The same; {@code superseded}: a later store is known to have had a master of the group. */
+  public static Survey of(
+      @Nullable ReplicaSet agreed,
+      Epoch vacancy,
+      HeardReplicas heard,
+      SortedMap<NodeName, Condition> expected,
+      boolean superseded) {
     Epoch known = agreed == null ? Epoch.NONE : agreed.epoch();
     boolean outdated =
-        (agreed != null && !agreed.isOf(vacancy))
+        superseded
+            || (agreed != null && !agreed.isOf(vacancy))
             || heard.reports().values().stream()
                 .anyMatch(report -> report.lineage().isAfter(known));
     SortedMap<Replica, Condition> conditions = new TreeMap<>();

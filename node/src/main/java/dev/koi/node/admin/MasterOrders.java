@@ -135,7 +135,9 @@ final class MasterOrders {
   private @Nullable Response moved(GroupName group, NodeId target, Moment now) {
     if (target.equals(promoted(cluster, group))) {
       return Response.done(
-          masterIs(cluster, group, target) + failback(group, cluster.nameOf(target)));
+          masterIs(cluster, group, target)
+              + failback(group, cluster.nameOf(target))
+              + problemsOf(group, target));
     }
     GroupState state = cluster.agreed().group(group);
     NodeId back = state.target();
@@ -154,6 +156,15 @@ final class MasterOrders {
               + " did not become master; koi status says what failed there");
     }
     return blocked(group, now);
+  }
+
+  /** An administrator may choose a node whose services report a problem, and should know of it. */
+  private String problemsOf(GroupName group, NodeId master) {
+    Peer peer = cluster.heard().peer(master);
+    GroupReport report = peer == null ? null : peer.group(group);
+    return report != null && report.isImpaired()
+        ? "\nIts services report a problem; see `koi status`."
+        : "";
   }
 
   /** A move leaves no rule behind, so the group's own settings may undo it. */

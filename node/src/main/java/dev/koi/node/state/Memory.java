@@ -130,7 +130,8 @@ public final class Memory {
     }
   }
 
-  private void saw(GroupName group, Epoch epoch) {
+  /** The epoch must be above the highest that was seen. */
+  public void saw(GroupName group, Epoch epoch) {
     Marks known = marks(group);
     mark(group, new Marks(epoch, known.dead(), known.held()));
   }

@@ -1,7 +1,9 @@
 package dev.koi.node.status;
 
+import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Seat;
+import dev.koi.core.name.Epoch;
 import dev.koi.core.name.MemberId;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
@@ -9,6 +11,7 @@ import dev.koi.core.raft.Members;
 import dev.koi.core.raft.RaftState;
 import dev.koi.core.reason.English;
 import dev.koi.core.reason.FoundingReason;
+import dev.koi.core.recovery.LaterStores;
 import dev.koi.core.time.Moment;
 import dev.koi.node.status.ClusterView.StoreMember;
 import dev.koi.wire.api.StatusView;
@@ -169,12 +172,7 @@ final class StoreProblems {
                 null,
                 "write cluster.electors there as on the others, or 'elector false'"));
       } else if (seat.home() != null && !member.cluster().equals(seat.home())) {
-        problems.add(
-            new Problem(
-                "this elector belongs to another store, " + seat.home(),
-                name,
-                null,
-                "give it the cluster.id of its own, or run `koi rejoin` there: then it joins this one"));
+        problems.add(ofAnotherStore(peer));
       } else if (seat.home() != null && member(peer, member) == null) {
         problems.add(
             new Problem(
@@ -184,6 +182,27 @@ final class StoreProblems {
                 "koi member add " + name + ", or give it 'elector false'"));
       }
     }
+  }
+
+  /** After a restore or a forced cluster, it is the earlier store that must be given up. */
+  private Problem ofAnotherStore(Peer peer) {
+    String name = peer.card().name().text();
+    Epoch own = HighWater.of(cluster.agreed()).epoch();
+    boolean later =
+        LaterStores.isOfLaterGeneration(peer.card().highWater().epoch(), own)
+            && cluster.agreed().groups().values().stream().allMatch(group -> group.holder() == null);
+    return later
+        ? new Problem(
+            "this elector belongs to a later store, " + peer.home(),
+            name,
+            null,
+            "if that one was restored or forced, run `koi rejoin` here and on each other voter of"
+                + " this store")
+        : new Problem(
+            "this elector belongs to another store, " + peer.home(),
+            name,
+            null,
+            "give it the cluster.id of its own, or run `koi rejoin` there: then it joins this one");
   }
 
   /** Whether the node votes in the store of which this node is a member. */

@@ -16,6 +16,7 @@ import dev.koi.core.raft.Members;
 import dev.koi.core.raft.Stored;
 import dev.koi.core.reason.FoundingReason;
 import dev.koi.core.reason.NodeReason;
+import dev.koi.core.recovery.LaterStores;
 import dev.koi.core.time.Moment;
 import dev.koi.core.upgrade.LevelPolicy;
 import dev.koi.node.base.Post;
@@ -358,6 +359,9 @@ public final class StoreSide implements Backend {
     lookForRoom(now);
     if (member != null) {
       member.tend(heard, now);
+      LaterStores.heldElsewhere(
+              member.cluster(), group -> memory.marks(group).highest(), heard, self.patience(), now)
+          .forEach(memory::saw);
     } else if (draft != null && saving == null && beginning == null && failure == null) {
       found(heard, draft, now);
     }
@@ -380,6 +384,9 @@ public final class StoreSide implements Backend {
       others.removeIf(other -> left.equals(other.seat().home()));
     }
     List<NodeName> listed = self.configuration().cluster().electors();
+    if (left != null && listed.size() == 1 && others.isEmpty() && isLeaving(left, others, now)) {
+      return; // a sole elector would found a store before it has heard the one that it shall join
+    }
     known = known.max(HighWater.ofLevel(LevelPolicy.ofFounders(listed, heard.fresh(now, self.patience()))));
     memory.heard(known);
     if (!known.isWithin(memory.highWater())) {
