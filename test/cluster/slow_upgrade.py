@@ -16,7 +16,11 @@ from scripts_log import tenures
 from store_case import StoreCase
 from versions import HANDOVER_LEASE, VersionedMachine, add_machines, release
 
-NGINX = "error_log stderr;\nevents {}\nhttp { access_log off; server { listen 80; } }\n"
+# A machine's /var/lib is empty, so nginx cannot have its temporary folders there.
+TEMPORARY = " ".join(
+    f"{kind}_temp_path /run/nginx-{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+)
+NGINX = f"error_log stderr;\nevents {{}}\nhttp {{ access_log off; {TEMPORARY} server {{ listen 80; }} }}\n"
 
 
 class Writer(threading.Thread):
