@@ -105,6 +105,7 @@ async function failover() {
 
   await ask("kill-others");
   await page.locator("#stale", { hasText: "may be out of date" }).waitFor();
+  await page.locator("td.master-name", { hasText: /^none .* was the last$/ }).waitFor();
   await inspect("stale");
   assert.deepEqual(errors, []);
   await ask("kill-observer");

@@ -75,6 +75,13 @@ class MonitoringTest(HttpCase):
         for file in (SHIPPED / "alerts.yml", SHIPPED / "grafana.json", ROOT / "docs/monitoring.md"):
             self.assertEqual(set(), set(re.findall(r"koi_\w+", file.read_text())) - served, file)
 
+    def test_a_holder_without_a_quorum_is_no_master_in_the_metrics(self):
+        master, standbys = self.settle()
+        for node in standbys:
+            node.kill()
+        for name in ("koi_group_master", "koi_group_has_master"):
+            self.eventually(lambda n=name: self.metric(master, n + '{group="default"}') == 0, f"{name} is 0")
+
     @unittest.skipUnless(shutil.which("promtool"), "promtool is missing")
     def test_promtool_accepts_the_rules_and_the_queries_of_the_dashboard(self):
         panels = json.loads((SHIPPED / "grafana.json").read_text())["panels"]

@@ -68,7 +68,31 @@ class RewindTest(ScriptsCase):
         self.assertIn("rewinding", again)
         self.assertEqual([], a.set_aside())
 
-    def test_rewound_node_keeps_the_wal_that_the_master_lacks(self):
+    def test_crashed_primary_has_a_position_before_its_recovery_begins(self):
+        a = self.a
+        self.form()
+        a.sql("CREATE TABLE large AS SELECT generate_series(1, 200000) AS id")
+        written = a.position("monitor")
+        a.demote("lease-lost", 800)
+        control = (a.data / "global/pg_control").read_bytes()
+        startup = self.hold_crash_recovery(a)
+        self.addCleanup(os.kill, startup, signal.SIGCONT)
+        # As while the server flushes its files: the control file still says "in production".
+        (a.data / "global/pg_control").write_bytes(control)
+        self.assertGreaterEqual(a.position(), written)
+
+    def test_follow_fails_when_replication_makes_no_progress(self):
+        a, b = self.a, self.b
+        self.form(b)
+        b.position()
+        startup = b.child("startup")
+        os.kill(startup, signal.SIGSTOP)
+        self.assertIn("makes no progress", b.follow(a, code=1, STALL_SECONDS=1))
+        os.kill(startup, signal.SIGCONT)
+        self.assertIn("standby, streaming", b.follow(a))
+
+    def fork_long_after_a_redo_point(self):
+        """Leaves a as the diverged primary, and b detached. Returns the segment of that redo point."""
         a, b = self.a, self.b
         self.form(b)
         a.sql("CREATE TABLE dirty AS SELECT generate_series(1, 20000)")
@@ -87,13 +111,29 @@ class RewindTest(ScriptsCase):
         a.sql("INSERT INTO t VALUES (4)")
         b.position()
         self.write_unreplicated(a, 99)
-        redo = a.sql("SELECT redo_wal_file FROM pg_control_checkpoint()")
+        return a.sql("SELECT redo_wal_file FROM pg_control_checkpoint()")
+
+    def fail_over_without(self, redo):
+        a, b = self.a, self.b
         a.demote("lease-lost", 800)
         b.alter_system("wal_keep_size = 0")
         b.promote(2)
         b.sql("CHECKPOINT")
         self.assertFalse((b.data / "pg_wal" / redo).exists())
         a.run("./start")
+
+    def test_node_is_cloned_if_neither_has_the_wal_of_the_last_common_checkpoint(self):
+        a, b = self.a, self.b
+        redo = self.fork_long_after_a_redo_point()
+        a.sql("CHECKPOINT")
+        (a.data / "pg_wal" / redo).unlink(missing_ok=True)
+        self.fail_over_without(redo)
+        self.assertRegex(a.follow(b), "(?s)Neither this node nor .* cloning instead")
+        self.await_rows(a, "1 2 3 4")
+
+    def test_rewound_node_keeps_the_wal_that_the_master_lacks(self):
+        a, b = self.a, self.b
+        self.fail_over_without(self.fork_long_after_a_redo_point())
         self.assertIn("rewinding", a.follow(b))
         a.run("touch", a.state / "incomplete")  # as if that call had ended before the recovery did
         a.follow(b)
@@ -112,10 +152,16 @@ class RestoreTest(ScriptsCase):
         a.run(PROGRAMS / "initdb", "--no-sync")
         a.start_by_hand()
         a.sql("CREATE TABLE t AS SELECT 1 AS id")
-        a.alter_system("recovery_target_time = '2099-01-01'")
-        a.run("./start")
-        a.promote(1)
-        self.assertEqual(("1", "f"), (a.rows(), a.sql("SELECT pg_is_in_recovery()")))
+        targets = {"_time": "2099-01-01", "": "immediate", "_lsn": "0/1", "_name": "good", "_xid": "3"}
+        for epoch, (kind, value) in enumerate(targets.items(), 1):
+            with self.subTest(kind):
+                a.sql("ALTER SYSTEM RESET ALL")
+                a.sql(f"ALTER SYSTEM SET recovery_target{kind} = '{value}'")
+                a.sql(f"UPDATE t SET id = {epoch}")
+                a.demote("lease-lost", 800)
+                a.run("./start")
+                a.promote(epoch)
+                self.assertEqual((str(epoch), "f"), (a.rows(), a.sql("SELECT pg_is_in_recovery()")))
 
     def test_backup_without_wal_becomes_a_standby(self):
         a, b = self.a, self.b
