@@ -15,7 +15,7 @@
            must run on a JDK 25: on 17 PIT finds no test and calls that a success, hence the threshold, in percent. Without the
            properties, which play for seconds with each of the mutants. -->
       <id>mutants</id>
-      <properties><mutants>dev.koi.core.*</mutants><killed>80</killed></properties>
+      <properties><mutants>dev.koi.core.*</mutants><unmutated>dev.koi.core.reason.*</unmutated><killed>80</killed></properties>
       <build>
         <plugins>
           <plugin>
@@ -23,7 +23,7 @@
             <configuration>
               <targetClasses><param>${mutants}</param></targetClasses>
               <targetTests><param>dev.koi.core.*</param></targetTests>
-              <excludedClasses><param>dev.koi.core.reason.*</param></excludedClasses>
+              <excludedClasses>${unmutated}</excludedClasses>
               <excludedTestClasses>
                 <param>dev.koi.core.runner.GroupRunnerPropertyTest</param>
                 <param>dev.koi.core.lease.RivalLeadersTest</param>
