@@ -38,6 +38,27 @@ class SynchronousTest(ScriptsCase):
             self.assertIn("Commits did not wait", a.status(a))
         self.assertEqual("1", a.sql("SELECT count(*) FROM pg_stat_activity WHERE query = 'CHECKPOINT'"))
 
+    def test_lapse_is_recorded_while_the_login_is_refused(self):
+        a, b = self.a, self.b
+        self.form(b)
+        b.position()
+        a.alter_system("synchronous_standby_names = ''")
+        a.sql("INSERT INTO t VALUES (2)")
+        rules = a.data / "pg_hba.conf"
+        before = rules.read_text()
+        rules.write_text("local all all scram-sha-256\n" + before)
+        os.kill(a.postmaster(), signal.SIGHUP)
+
+        def is_refused():
+            with a.spawn(PROGRAMS / "psql", "-Xw", "-h", a.folder, "-c", "") as client:
+                return "no password supplied" in client.communicate(timeout=PATIENCE)[0]
+
+        demo.await_that(is_refused, PATIENCE, "the login is refused", 0.1)
+        self.assertIn("refusing koi's login", a.status(a))
+        rules.write_text(before)
+        os.kill(a.postmaster(), signal.SIGHUP)
+        self.assert_lapse_lasts_until_the_standby_has_all(a, b)
+
     def test_commits_that_waited_for_no_standby_are_reported_until_one_has_them(self):
         a, b = self.a, self.b
         self.form(b)
@@ -137,6 +158,24 @@ class HealthTest(ScriptsCase):
         a.status(a)
         b.run("./start")
         b.follow(a)
+        self.assertIn("\nlocal all all peer\n", rules.read_text())
+
+    def test_access_rule_that_was_commented_out_is_added_again(self):
+        a = self.a
+        self.form()
+        rules = a.data / "pg_hba.conf"
+        rules.write_text(rules.read_text().replace("host replication,postgres", "#host replication,postgres"))
+        a.status(a)
+        self.assertRegex(rules.read_text(), "(?m)^host replication,postgres ")
+
+    def test_access_rules_that_are_being_written_are_left_alone(self):
+        a = self.a
+        self.form()
+        rules = a.data / "pg_hba.conf"
+        with rules.open("w") as output:
+            self.assertIn("pg_hba.conf on db-1 is empty", a.status(a))
+            output.write("local all all peer\n")
+        a.await_no_problem(a)
         self.assertIn("\nlocal all all peer\n", rules.read_text())
 
     def test_server_that_refuses_the_login_stays_master(self):

@@ -118,8 +118,16 @@ EOF
 # Open connections outlast a replaced pg_hba.conf, but after a failover no standby could connect.
 check_access_rules() {
   is_managed && is_configuration_valid hba_file || return 0
-  if grep -qs "$REPLICATION_ROLE .* # koi$" "$configured"; then return 0; fi
-  if (write_access_rules); then
+  if grep -qs "^host replication,postgres $REPLICATION_ROLE .* # koi$" "$configured"; then return 0; fi
+  # A program that is writing the file would lose the rest of its rules if koi replaced it now.
+  checksum=$(cksum "$configured" 2>&1) || :
+  sleep 0.5
+  if [ "$checksum" != "$(cksum "$configured" 2>&1)" ]; then
+    clear_condition configuration
+  elif [ -e "$configured" ] && [ ! -s "$configured" ]; then
+    clear_condition configuration
+    problem "$configured on $KOI_NODE is empty" "write its rules again; koi then adds its own"
+  elif (write_access_rules); then
     echo "Added koi's lines to $configured again" >&2
     reload
   else
