@@ -130,9 +130,14 @@ class ReplicationTest(ReplicationCase):
 
 
 class ForcedClusterTest(ReplicationCase):
+    """Only c has ever been master, so the old voters have stored no epoch of their own."""
+
+    rest = LONG_LEASE + "group default {\n  prefer c\n}\n"
+
     def test_old_voters_that_have_heard_the_new_master_promote_no_old_data(self):
         a, b, c = (self.site[name] for name in self.names)
-        self.settle_on("a")
+        self.settle_on("c")
+        self.assertEqual({"c"}, {line.node for line in self.site.log.lines() if line.action == "promote"})
         self.power_off("a")
         self.power_off("b")
         self.eventually(lambda: c.koi("force-new-cluster", "--yes").returncode == 0, "c has lost its quorum")

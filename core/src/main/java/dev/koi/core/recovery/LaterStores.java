@@ -22,8 +22,8 @@ public final class LaterStores {
   private LaterStores() {}
 
   /**
-   * The replicated groups that a member of another store holds in a later generation, with these
-   * epochs. A group that also has a master in this store is left out: its data goes on here.
+   * The replicated groups that have a master of a later generation while a voter of another store is
+   * heard, with these epochs. That master need not be an elector. A group that also has a master in this store is left out: its data goes on here.
    *
    * @param home this node's store
    * @param seen the highest epoch of a group that this node knows
@@ -40,13 +40,16 @@ public final class LaterStores {
       for (Peer peer : heard.freshReporting(group, now, patience)) {
         GroupReport report = peer.group(group);
         Held held = report == null || report.replica() == null ? null : report.held();
-        if (held != null && isStranger(peer, home)) {
+        if (held == null) {
+          continue;
+        }
+        if (!home.equals(peer.home()) && isOfLaterGeneration(held.epoch(), seen.apply(group))) {
           elsewhere = elsewhere.max(held.epoch());
         } else {
-          heldHere |= held != null;
+          heldHere |= !isStranger(peer, home);
         }
       }
-      if (!heldHere && isOfLaterGeneration(elsewhere, seen.apply(group))) {
+      if (!heldHere && !elsewhere.equals(Epoch.NONE)) {
         later.put(group, elsewhere);
       }
     }

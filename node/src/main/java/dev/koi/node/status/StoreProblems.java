@@ -188,21 +188,16 @@ final class StoreProblems {
   private Problem ofAnotherStore(Peer peer) {
     String name = peer.card().name().text();
     Epoch own = HighWater.of(cluster.agreed()).epoch();
-    boolean later =
-        LaterStores.isOfLaterGeneration(peer.card().highWater().epoch(), own)
-            && cluster.agreed().groups().values().stream().allMatch(group -> group.holder() == null);
-    return later
-        ? new Problem(
-            "this elector belongs to a later store, " + peer.home(),
-            name,
-            null,
-            "if that one was restored or forced, run `koi rejoin` here and on each other voter of"
-                + " this store")
-        : new Problem(
-            "this elector belongs to another store, " + peer.home(),
-            name,
-            null,
-            "give it the cluster.id of its own, or run `koi rejoin` there: then it joins this one");
+    boolean later = LaterStores.isOfLaterGeneration(peer.card().highWater().epoch(), own);
+    String rejoinHere =
+        "if that one was restored or forced, run `koi rejoin` here and on each other voter of this store";
+    String rejoinThere =
+        "give it the cluster.id of its own, or run `koi rejoin` there: then it joins this one";
+    if (later && cluster.agreed().groups().values().stream().allMatch(group -> group.holder() == null)) {
+      return new Problem("this elector belongs to a later store, " + peer.home(), name, null, rejoinHere);
+    }
+    String next = later ? rejoinHere + "; otherwise " + rejoinThere : rejoinThere;
+    return new Problem("this elector belongs to another store, " + peer.home(), name, null, next);
   }
 
   /** Whether the node votes in the store of which this node is a member. */

@@ -1,5 +1,6 @@
 package dev.koi.node.quorum.raft;
 
+import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.founding.Draft;
@@ -9,6 +10,8 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Message.Letter;
 import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.message.Seat;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.MemberId;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
@@ -359,12 +362,18 @@ public final class StoreSide implements Backend {
     lookForRoom(now);
     if (member != null) {
       member.tend(heard, now);
-      LaterStores.heldElsewhere(
-              member.cluster(), group -> memory.marks(group).highest(), heard, self.patience(), now)
+      LaterStores.heldElsewhere(member.cluster(), this::highestKnown, heard, self.patience(), now)
           .forEach(memory::saw);
     } else if (draft != null && saving == null && beginning == null && failure == null) {
       found(heard, draft, now);
     }
+  }
+
+  /** Only a former holder has a mark, and after a restart the log is applied only with a quorum. */
+  private Epoch highestKnown(GroupName group) {
+    Agreed applied = applied();
+    Epoch stored = memory.marks(group).highest().max(memory.data(group).lineage());
+    return applied == null ? stored : stored.max(applied.group(group).epoch());
   }
 
   private void found(Heard heard, Draft mine, Moment now) {

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.koi.core.recovery;
+
+import org.jspecify.annotations.NullMarked;
