@@ -153,7 +153,7 @@ public final class Views {
   }
 
   /** A script's, with what it said, and one of another group. */
-  static FailuresView failures() {
+  public static FailuresView failures() {
     String said = "web failed: start: exit code 7: bind: address already in use (port 8080 is taken by"
         + " process 4711, nginx: master process)";
     return new FailuresView(
@@ -163,7 +163,7 @@ public final class Views {
             new FailuresView.Entry(NOW.minusSeconds(61), "db-3", IDS[2], "reports", "ping failed: status")));
   }
 
-  static LocalView local() {
+  public static LocalView local() {
     return new LocalView(
         1,
         IDS[0],
@@ -238,7 +238,7 @@ public final class Views {
   }
 
   /** A leader, a voter that is a little behind, a learner that was never heard. */
-  static MembersView members() {
+  public static MembersView members() {
     String id = "6f1f64b2-39a7-4a45-8b49-6f5a5a0f9a0";
     return new MembersView(
         1,
