@@ -52,14 +52,23 @@ _koi_value() {
 _koi_argument() {
   case $1 in
     'koi status:0') echo 'nodes' ;;
+    'koi events:0') echo 'nodes' ;;
+    'koi why:0') echo 'groups' ;;
+    'koi failovers:0') echo 'nothing' ;;
+    'koi group show:0') echo 'groups' ;;
+    'koi move:0') echo 'groups' ;;
+    'koi move:1') echo 'nodes' ;;
     'koi promote:0') echo 'nodes' ;;
+    'koi replica forget:0') echo 'groups' ;;
+    'koi replica forget:1') echo 'nodes' ;;
     'koi start:0') echo 'nodes' ;;
     'koi stop:0') echo 'nodes' ;;
     'koi recover:0') echo 'nodes' ;;
-    'koi confirm-dead:0') echo 'nodes' ;;
-    'koi events:0') echo 'nodes' ;;
+    'koi drain:0') echo 'nodes' ;;
+    'koi undrain:0') echo 'nodes' ;;
     'koi maintenance:0') echo 'words on off' ;;
     'koi reconfigure:0') echo 'nodes' ;;
+    'koi confirm-dead:0') echo 'nodes' ;;
     'koi kv get:0') echo 'nothing' ;;
     'koi kv list:0') echo 'nothing' ;;
     'koi kv set:0') echo 'nothing' ;;
@@ -80,16 +89,6 @@ _koi_argument() {
     'koi member remove:0') echo 'nodes' ;;
     'koi member promote:0') echo 'nodes' ;;
     'koi member transfer:0') echo 'nodes' ;;
-    'koi why:0') echo 'groups' ;;
-    'koi failovers:0') echo 'nothing' ;;
-    'koi group show:0') echo 'groups' ;;
-    'koi move:0') echo 'groups' ;;
-    'koi move:1') echo 'nodes' ;;
-    'koi replica forget:0') echo 'groups' ;;
-    'koi replica forget:1') echo 'nodes' ;;
-    'koi drain:0') echo 'nodes' ;;
-    'koi undrain:0') echo 'nodes' ;;
-    'koi exec:0') echo 'nothing' ;;
     'koi package init:0') echo 'nothing' ;;
     'koi package run:0') echo 'nothing' ;;
     'koi package start:0') echo 'nothing' ;;
@@ -97,18 +96,19 @@ _koi_argument() {
     'koi package status:0') echo 'nothing' ;;
     'koi package check:0') echo 'nothing' ;;
     'koi package remove:0') echo 'nothing' ;;
-    'koi config get:0') echo 'keys' ;;
-    'koi config set:0') echo 'keys' ;;
-    'koi config set:1') echo 'nothing' ;;
-    'koi key new:0') echo 'files' ;;
+    'koi exec:0') echo 'nothing' ;;
     'koi backup:0') echo 'files' ;;
     'koi restore:0') echo 'files' ;;
-    'koi token revoke:0') echo 'nothing' ;;
     'koi join:0') echo 'nothing' ;;
     'koi service templates:0') echo 'nothing' ;;
     'koi service add:0') echo 'nothing' ;;
     'koi service add:1') echo 'nothing' ;;
     'koi service refresh:0') echo 'nothing' ;;
+    'koi config get:0') echo 'keys' ;;
+    'koi config set:0') echo 'keys' ;;
+    'koi config set:1') echo 'nothing' ;;
+    'koi key new:0') echo 'files' ;;
+    'koi token revoke:0') echo 'nothing' ;;
   esac
 }
 
@@ -129,20 +129,31 @@ _koi_keys() {
 _koi_options() {
   case $1 in
     'koi') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout -v --version --yes' ;;
-    'koi local') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi status') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi tree') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi local') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi failures') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi events') echo '-c --color -d --debug --file -f --follow --force --group -h --help -H --host --id -n -C --no-color -o --output -p --port --secret --since -t --timeout --yes' ;;
+    'koi why') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi failovers') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi simulate') echo '-c --color -d --debug --drain -f --file --force --group -h --help -H --host --id --kill --maintenance --move -C --no-color --node -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi group') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi group list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi group show') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi move') echo '--accept-data-loss -c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi promote') echo '--accept-data-loss -c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi demote') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi elect') echo '--accept-data-loss -c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi replica') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi replica forget') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi start') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi stop') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi recover') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi confirm-dead') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi failures') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi events') echo '-c --color -d --debug --file -f --follow --force --group -h --help -H --host --id -n -C --no-color -o --output -p --port --secret --since -t --timeout --yes' ;;
+    'koi drain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi undrain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi maintenance') echo '-c --color -d --debug -f --file --for --force --group -h --help -H --host --id -C --no-color --no-wait --node -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi reconfigure') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --secret -t --timeout --yes' ;;
-    'koi noop') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
+    'koi confirm-dead') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi kv') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi kv get') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret --stale -t --timeout --yes' ;;
     'koi kv list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret --stale -t --timeout --yes' ;;
@@ -153,55 +164,32 @@ _koi_options() {
     'koi kv watch') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi kv export') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret --stale -t --timeout --yes' ;;
     'koi kv import') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
+    'koi noop') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi member') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi member list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi member add') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi member remove') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi member promote') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi member transfer') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
-    'koi tree') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi why') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi failovers') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi simulate') echo '-c --color -d --debug --drain -f --file --force --group -h --help -H --host --id --kill --maintenance --move -C --no-color --node -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi group') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
-    'koi group list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi group show') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi move') echo '--accept-data-loss -c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi replica') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
-    'koi replica forget') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi drain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi undrain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi exec') echo '-c --color -d --debug -f --file -h --help --if-master -C --no-color -o --output -q --quiet' ;;
+    'koi package') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi package init') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi package run') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi package start') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi package stop') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi package status') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi package check') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi package remove') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi handover') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --secret -t --timeout --yes' ;;
     'koi handover status') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi upgrade') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi upgrade status') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi upgrade finalize') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi doctor') echo '--bundle -c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
-    'koi package') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
-    'koi package init') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi package run') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi package start') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi package stop') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi package status') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi package check') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi package remove') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi config') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
-    'koi config check') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
-    'koi config list') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
-    'koi config get') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
-    'koi config set') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
-    'koi key') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
-    'koi key new') echo '-c --color -d --debug -f --file -h --help --id -C --no-color -o --output' ;;
-    'koi key rotate') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --without' ;;
+    'koi exec') echo '-c --color -d --debug -f --file -h --help --group --if-master -C --no-color -o --output -q --quiet' ;;
     'koi backup') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi restore') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --overwrite --yes' ;;
     'koi force-new-cluster') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --yes' ;;
     'koi rejoin') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --yes' ;;
-    'koi token') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
-    'koi token create') echo '-c --color -d --debug -f --file --force -h --help -H --host --id --name -C --no-color -o --output -p --port --role --secret -t --timeout --expires --ttl --yes' ;;
-    'koi token list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
-    'koi token revoke') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi init') echo '--address --cluster-id -c --color -d --debug --electors --etcd --etcd-prefix -f --file --folder --force -h --help --keyfile --last-resort --loopback --name -C --no-color --no-elector --no-runner --no-store -o --output --password --port --profile' ;;
     'koi join') echo '--address -c --color -d --debug -f --file --folder --force -h --help --name -C --no-color --no-elector -o --output --port --replace --timeout --no-runner --witness' ;;
     'koi join-token') echo '--address -c --color -d --debug -f --file -h --help -C --no-color -o --output --ttl' ;;
@@ -210,24 +198,36 @@ _koi_options() {
     'koi service add') echo '-c --color -d --debug -f --file --group -h --help --name -C --no-color -o --output --priority --secrets-from' ;;
     'koi service list') echo '-c --color -d --debug -f --file --group -h --help -C --no-color -o --output' ;;
     'koi service refresh') echo '-c --color -d --debug -f --file --group -h --help -C --no-color -o --output' ;;
+    'koi config') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi config check') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi config list') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi config get') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi config set') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi key') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi key new') echo '-c --color -d --debug -f --file -h --help --id -C --no-color -o --output' ;;
+    'koi key rotate') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --without' ;;
+    'koi token') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi token create') echo '-c --color -d --debug -f --file --force -h --help -H --host --id --name -C --no-color -o --output -p --port --role --secret -t --timeout --expires --ttl --yes' ;;
+    'koi token list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
+    'koi token revoke') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi version') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
   esac
 }
 
 _koi_words() {
   case $1 in
-    'koi:0') echo 'local status promote demote elect start stop recover confirm-dead failures events maintenance reconfigure noop kv member tree why failovers simulate group move replica drain undrain exec handover upgrade doctor package config key backup restore force-new-cluster rejoin token init join join-token service version help' ;;
-    'koi kv:0') echo 'get list set unset if cas watch export import' ;;
-    'koi member:0') echo 'list add remove promote transfer' ;;
+    'koi:0') echo 'status tree local failures events why failovers simulate group move promote demote elect replica start stop recover drain undrain maintenance reconfigure confirm-dead kv noop member package handover upgrade doctor exec backup restore force-new-cluster rejoin init join join-token service config key token version help' ;;
     'koi group:0') echo 'list show' ;;
     'koi replica:0') echo 'forget' ;;
+    'koi kv:0') echo 'get list set unset if cas watch export import' ;;
+    'koi member:0') echo 'list add remove promote transfer' ;;
+    'koi package:0') echo 'init run start stop status check remove' ;;
     'koi handover:0') echo 'status' ;;
     'koi upgrade:0') echo 'status finalize' ;;
-    'koi package:0') echo 'init run start stop status check remove' ;;
+    'koi service:0') echo 'templates add list refresh' ;;
     'koi config:0') echo 'check list get set' ;;
     'koi key:0') echo 'new rotate' ;;
     'koi token:0') echo 'create list revoke' ;;
-    'koi service:0') echo 'templates add list refresh' ;;
   esac
 }
 
@@ -244,7 +244,7 @@ _koi() {
       continue
     fi
     case "$place $word" in
-      'koi local' | 'koi status' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi start' | 'koi stop' | 'koi recover' | 'koi confirm-dead' | 'koi failures' | 'koi events' | 'koi maintenance' | 'koi reconfigure' | 'koi noop' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi tree' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi replica' | 'koi replica forget' | 'koi drain' | 'koi undrain' | 'koi exec' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi init' | 'koi join' | 'koi join-token' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service list' | 'koi service refresh' | 'koi version')
+      'koi status' | 'koi tree' | 'koi local' | 'koi failures' | 'koi events' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi replica' | 'koi replica forget' | 'koi start' | 'koi stop' | 'koi recover' | 'koi drain' | 'koi undrain' | 'koi maintenance' | 'koi reconfigure' | 'koi confirm-dead' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi noop' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi exec' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi init' | 'koi join' | 'koi join-token' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service list' | 'koi service refresh' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi version')
         place="$place $word"
         continue
         ;;

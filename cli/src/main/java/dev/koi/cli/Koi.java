@@ -1,12 +1,10 @@
 package dev.koi.cli;
 
-import dev.koi.cli.command.Asking;
+import dev.koi.cli.command.Commands;
 import dev.koi.cli.command.Exec;
-import dev.koi.cli.command.FullLine;
-import dev.koi.cli.command.Input;
 import dev.koi.cli.command.OldConfig;
-import dev.koi.cli.command.QuickLine;
-import dev.koi.cli.command.World;
+import dev.koi.cli.definition.Input;
+import dev.koi.cli.definition.World;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.Program;
 import dev.koi.wire.text.Arguments;
@@ -57,8 +55,7 @@ public final class Koi {
     if (exec != null) {
       return exec.run(world);
     }
-    QuickLine quick = QuickLine.read(arguments);
-    return quick == null ? FullLine.run(arguments, world) : new Asking(world, quick).run();
+    return Commands.run(arguments, world);
   }
 
   private static boolean isVersion(String argument) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class CliPackagesTest {
 
   @Test
-  void onlyCommandsUseClientSetupAndRender() {
+  void eachPackageUsesOnlyThoseBelowIt() {
     layeredArchitecture()
         .consideringOnlyDependenciesInLayers()
         .ensureAllClassesAreContainedInArchitecture()
@@ -19,6 +19,10 @@ class CliPackagesTest {
         .definedBy("dev.koi.cli")
         .layer("command")
         .definedBy("dev.koi.cli.command..")
+        .layer("parse")
+        .definedBy("dev.koi.cli.parse..")
+        .layer("definition")
+        .definedBy("dev.koi.cli.definition..")
         .layer("client")
         .definedBy("dev.koi.cli.client..")
         .layer("setup")
@@ -33,8 +37,12 @@ class CliPackagesTest {
         .mayOnlyBeAccessedByLayers("command")
         .whereLayer("setup")
         .mayOnlyBeAccessedByLayers("command")
-        .whereLayer("render")
+        .whereLayer("parse")
         .mayOnlyBeAccessedByLayers("command")
+        .whereLayer("definition")
+        .mayOnlyBeAccessedByLayers("main", "command", "parse")
+        .whereLayer("render")
+        .mayOnlyBeAccessedByLayers("command", "definition")
         .check(new ClassFileImporter().importPath(House.here().classes("cli")));
   }
 }

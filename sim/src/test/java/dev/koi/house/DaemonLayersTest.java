@@ -23,8 +23,9 @@ class DaemonLayersTest {
 
   private static final Map<String, Integer> LAYERS =
       Map.ofEntries(
-          entry("daemon", 7),
-          entry("admin", 6),
+          entry("daemon", 8),
+          entry("admin", 7),
+          entry("admin.order", 6),
           entry("status", 5),
           entry("controller", 4),
           entry("runner", 4),

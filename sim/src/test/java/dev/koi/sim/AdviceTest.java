@@ -30,6 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A command that a message recommends works in the state that the message describes. */
 class AdviceTest {
 
+  private static final Set<String> HELP_PAGES = Set.of("StatusCommands.java", "KeyValueCommands.java", "MemberCommands.java", "NodeCommands.java", "RootCommand.java");
+
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 
   /** They change nothing, and are recommended for more detail. */
@@ -182,10 +184,7 @@ class AdviceTest {
         files
             .filter(Files::isRegularFile)
             .filter(f -> f.toString().endsWith(".java") || f.toString().contains("/templates/"))
-            .filter(
-                f ->
-                    !Set.of("Manual.java", "ManualOfStore.java")
-                        .contains(f.getFileName().toString()))
+            .filter(f -> !HELP_PAGES.contains(f.getFileName().toString()))
             .forEach(sources::add);
       }
     }

@@ -1,8 +1,8 @@
 package dev.koi.sim;
 
 import dev.koi.cli.Koi;
-import dev.koi.cli.command.Input;
-import dev.koi.cli.command.World;
+import dev.koi.cli.definition.Input;
+import dev.koi.cli.definition.World;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.MalformedRequest;
 import java.io.BufferedReader;

@@ -1,7 +1,10 @@
 package dev.koi.cli.command;
 
-import dev.koi.cli.command.Manual.Page;
-import dev.koi.cli.command.Manual.Purpose;
+import dev.koi.cli.definition.Documented;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Page;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.World;
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;

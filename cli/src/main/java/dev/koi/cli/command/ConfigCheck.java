@@ -1,5 +1,10 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.Documented;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Page;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.setup.Machine;
 import dev.koi.cli.setup.Privileges;
 import dev.koi.core.name.NodeName;
@@ -32,7 +37,7 @@ import picocli.CommandLine.Command;
 
 /** {@code koi config check}: every problem, then what the configuration promises. */
 @Command
-final class ConfigCheck implements Callable<Integer> {
+final class ConfigCheck implements Callable<Integer>, Documented {
 
   private static final String ONLY_GROUPS =
       ": `koi reconfigure` refuses this file, and a node that starts with it leaves out the faulty groups";
@@ -48,6 +53,17 @@ final class ConfigCheck implements Callable<Integer> {
   ConfigCheck(Options options, World world) {
     this.options = options;
     this.world = world;
+  }
+
+  @Override
+  public Page page() {
+    return new Page(Purpose.FILES,
+        "Checks a configuration. Prints all problems with file, line and column, then what it promises about"
+            + " a failover. A key file that cannot be used and a group's class that this machine cannot hold"
+            + " are errors, so run it on the node itself. It also lists the optional privileges that koinode"
+            + " would lack if you started it.",
+        "koi config check",
+        "koi config check -f /etc/koi/koi.conf");
   }
 
   @Override

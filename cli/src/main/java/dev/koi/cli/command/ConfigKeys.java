@@ -1,5 +1,10 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.Documented;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Page;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.render.ConfigText;
 import dev.koi.cli.render.Look;
 import dev.koi.cli.setup.Swap;
@@ -29,7 +34,16 @@ final class ConfigKeys {
 
   /** {@code koi config list}. */
   @Command
-  record ListAll(Options options, World world) implements Callable<Integer> {
+  record ListAll(Options options, World world) implements Callable<Integer>, Documented {
+
+    @Override
+    public Page page() {
+      return new Page(Purpose.FILES,
+          "Prints every key that has an effect, its value, and the file and line that say so. A password is not"
+              + " shown.",
+          "koi config list",
+          "koi config list -o json | jq -r '.keys[] | select(.file) | .name'  # what is written");
+    }
 
     @Override
     public Integer call() {
@@ -59,7 +73,7 @@ final class ConfigKeys {
 
   /** {@code koi config get}. */
   @Command
-  static final class Get implements Callable<Integer> {
+  static final class Get implements Callable<Integer>, Documented {
 
     private final Options options;
     private final World world;
@@ -70,6 +84,13 @@ final class ConfigKeys {
     Get(Options options, World world) {
       this.options = options;
       this.world = world;
+    }
+
+    @Override
+    public Page page() {
+      return new Page(Purpose.FILES,
+          "Prints the value of one key. That is the default if the key is not set.",
+          "koi config get node.port");
     }
 
     @Override
@@ -107,7 +128,7 @@ final class ConfigKeys {
 
   /** {@code koi config set}. */
   @Command
-  static final class Change implements Callable<Integer> {
+  static final class Change implements Callable<Integer>, Documented {
 
     private final Options options;
     private final World world;
@@ -121,6 +142,18 @@ final class ConfigKeys {
     Change(Options options, World world) {
       this.options = options;
       this.world = world;
+    }
+
+    @Override
+    public Page page() {
+      return new Page(Purpose.FILES,
+          "Changes the value of a key in the file. Comments, layout and quotes stay; a missing key or"
+              + " section is added. It is checked before it is written: what would be an error changes nothing."
+              + " Of several"
+              + " files the last that has the key is edited, also one that is included; else the last.",
+          "koi config set time.profile fast",
+          "koi config set cluster.transport '10.0.0.1, 10.0.0.2, 10.0.0.3'",
+          "koi config set group.default.prefer a");
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.World;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;
 import java.io.IOException;

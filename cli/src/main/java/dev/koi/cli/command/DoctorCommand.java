@@ -1,7 +1,11 @@
 package dev.koi.cli.command;
 
-import dev.koi.cli.command.Manual.Page;
-import dev.koi.cli.command.Manual.Purpose;
+import dev.koi.cli.definition.Documented;
+import dev.koi.cli.definition.ExitCodes;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Page;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.render.DoctorText;
 import dev.koi.cli.render.Look;
 import dev.koi.cli.setup.Privileges;
@@ -100,8 +104,7 @@ final class DoctorCommand implements Callable<Integer>, Documented {
   }
 
   private Response ask(Request request) {
-    return new Asking(quiet, new QuickLine(Command.DOCTOR, List.of(), false, options))
-        .answer(request);
+    return new RequestSender(quiet, options).answer(request);
   }
 
   private static Finding unanswered(Response response) {
@@ -172,6 +175,17 @@ final class DoctorCommand implements Callable<Integer>, Documented {
       world.err().println("koi doctor: the support archive was not written: " + Problems.of(e));
       return false;
     }
+  }
+
+  @Override
+  public boolean asksDaemon() {
+    return true;
+  }
+
+  @Override
+  public List<String> exitCodes() {
+    // A node that is not reached is a finding, so there is no code 3.
+    return ExitCodes.join(ExitCodes.LOCAL, List.of("4:there are findings"));
   }
 
   @Override

@@ -1,12 +1,20 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.Invocation;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Output;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.render.EventsText;
 import dev.koi.wire.api.ApiJson;
+import dev.koi.wire.api.Command;
 import dev.koi.wire.api.EventView;
 import dev.koi.wire.api.EventsRequest;
 import dev.koi.wire.api.EventsView;
 import dev.koi.wire.api.ExitCode;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import java.time.ZoneId;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -22,17 +30,19 @@ final class Events {
   private static final int REMEMBERED = 4 * EventsRequest.MOST;
 
   private final World world;
+  private final Invocation line;
   private final Options options;
   private final Asking asking;
   private final EventsText text;
   private final Trying trying;
   private final LinkedHashSet<String> printed = new LinkedHashSet<>();
 
-  Events(World world, Options options, Asking asking, EventsText text) {
+  Events(World world, Invocation line) {
     this.world = world;
-    this.options = options;
-    this.asking = asking;
-    this.text = text;
+    this.line = line;
+    this.options = line.options();
+    this.asking = new Asking(world, line);
+    this.text = new EventsText(new Output(line, world).uncutLook(), ZoneId.systemDefault());
     this.trying = new Trying(world, "events");
   }
 
@@ -72,7 +82,16 @@ final class Events {
   private Response ask(@Nullable String after) {
     int last = options.last == null ? EventsRequest.USUAL : options.last;
     long age = options.since == null ? 0 : options.since.toMillis();
-    return asking.answer(new EventsRequest(last, age, after));
+    EventsRequest events = new EventsRequest(last, age, after);
+    long waits = after == null ? 0 : Request.LONGEST_WATCH.toMillis(); // until there are new ones
+    try {
+      return asking.sender().answer(
+          new Request(
+              Request.VERSION, Command.EVENTS, line.node(), line.group(), null, false, false, waits, null,
+              null, events, null));
+    } catch (IllegalArgumentException e) {
+      return Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage()));
+    }
   }
 
   private void print(List<EventView> events, boolean alone) {

@@ -1,6 +1,8 @@
 package dev.koi.cli.command;
 
 import dev.koi.cli.client.SocketPlace;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.render.Words;
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.api.Command;
@@ -47,7 +49,7 @@ public record Exec(String group, List<String> command, boolean quiet, Options op
         verb = true;
       } else if (verb && (word.equals("-q") || word.equals("--quiet"))) {
         quiet = true;
-      } else if (verb && word.equals("--if-master")) {
+      } else if (verb && (word.equals("--if-master") || word.equals("--group"))) {
         group = arguments[++i];
       } else if (group != null && word.equals("--")) {
         return new Exec(group, List.of(arguments).subList(i + 1, arguments.length), quiet, options);
@@ -99,8 +101,7 @@ public record Exec(String group, List<String> command, boolean quiet, Options op
   }
 
   private Response askDaemon(World world) {
-    Asking asking = new Asking(world, new QuickLine(Command.LOCAL, List.of(), false, options));
-    return asking.answer(Request.ofGroup(Command.LOCAL, group, null));
+    return new RequestSender(world, options).answer(Request.ofGroup(Command.LOCAL, group, null));
   }
 
   private ProcessBuilder process(String node, long epoch) throws IOException {

@@ -1,5 +1,11 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.Documented;
+import dev.koi.cli.definition.ExitCodes;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Page;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -22,7 +28,7 @@ final class ExecCommand implements Callable<Integer>, Documented {
   private final World world;
 
   @Option(
-      names = "--if-master",
+      names = {"--group", "--if-master"},
       required = true,
       paramLabel = "GROUP",
       description = "The group whose lease the command runs under.")
@@ -50,9 +56,14 @@ final class ExecCommand implements Callable<Integer>, Documented {
   }
 
   @Override
-  public Manual.Page page() {
-    return new Manual.Page(
-        Manual.Purpose.MASTER,
+  public List<String> exitCodes() {
+    return ExitCodes.join(ExitCodes.WITH_DAEMON, EXIT_CODES);
+  }
+
+  @Override
+  public Page page() {
+    return new Page(
+        Purpose.MASTER,
         "Runs a command only on a group's master, under its lease. It keeps your user, directory,"
             + " environment, standard input and output, gets KOI_EPOCH, KOI_GROUP and KOI_NODE, and"
             + " its exit code is passed on. Where the group is not promoted, is being demoted or is"

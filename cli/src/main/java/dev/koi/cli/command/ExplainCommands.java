@@ -1,175 +1,142 @@
 package dev.koi.cli.command;
 
-import dev.koi.cli.command.Manual.Page;
-import dev.koi.cli.command.Manual.Purpose;
+import static dev.koi.cli.definition.CommandDefinition.query;
+
+import dev.koi.cli.definition.Argument;
+import dev.koi.cli.definition.CommandCatalog;
+import dev.koi.cli.definition.Invocation;
+import dev.koi.cli.definition.OptionDefinition;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Output;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.Renderer;
+import dev.koi.cli.definition.SharedOptions;
+import dev.koi.cli.render.FailoversText;
+import dev.koi.cli.render.SimulationText;
+import dev.koi.cli.render.WhyText;
+import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExplainRequest;
+import dev.koi.wire.api.FailoversView;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** The commands that explain what happened, what is, and what would happen. */
 final class ExplainCommands {
 
+  private static final OptionDefinition KILL =
+      OptionDefinition.of("--kill", List.of("NODE"), "This node loses its power.");
+  private static final OptionDefinition DRAIN =
+      OptionDefinition.of("--drain", List.of("NODE"), "This node is drained.");
+  private static final OptionDefinition MOVE =
+      OptionDefinition.of("--move", List.of("GROUP", "NODE"), "The group is moved to the node.");
+  private static final OptionDefinition MAINTENANCE =
+      OptionDefinition.of(
+          "--maintenance", List.of(), "Maintenance begins: of the cluster, a group or a node.");
+
   private ExplainCommands() {}
 
-  /** {@code koi failovers}. */
-  @CommandLine.Command(name = "failovers")
-  static final class Failovers extends DaemonCommand {
-
-    @Parameters(
-        arity = "0..1",
-        paramLabel = "N",
-        description = "Explain the latest N, step by step.")
-    private @Nullable String last;
-
-    @Option(names = "--group", paramLabel = "GROUP", description = "Only those of this group.")
-    private @Nullable String group;
-
-    Failovers(Options options, World world) {
-      super(Command.FAILOVERS, options, world);
-    }
-
-    @Override
-    @Nullable String group() {
-      return group;
-    }
-
-    @Override
-    @Nullable ExplainRequest explain() {
-      if (last == null) {
-        return null;
-      }
-      int count = last.matches("[0-9]{1,9}") ? Integer.parseInt(last) : 0;
-      if (count < 1 || count > ExplainRequest.MOST) {
-        throw new IllegalArgumentException(
-            "N is a number from 1 to " + ExplainRequest.MOST + ", not '" + last + "'");
-      }
-      return new ExplainRequest(count, null);
-    }
-
-    @Override
-    public Page page() {
-      return new Page(
-          Purpose.LOOK,
-          "Lists the latest changes of master. With N it shows for each the cause, who ordered it,"
-              + " and every phase and script with its time and last output. The history survives"
-              + " restarts.",
-          "koi failovers",
-          "koi failovers 1  # what happened last");
-    }
+  static List<CommandCatalog.Entry> all() {
+    return List.of(
+        query(Command.WHY)
+            .arguments(Argument.GROUP.optional("A group's name (default: all)."))
+            .renderer(
+                Renderer.of(
+                    Response::why, ApiJson::write, (view, out) -> WhyText.render(view, out.look())))
+            .help(
+                Purpose.LOOK,
+                "Says why a group has its master, or none. It also says why each other node is not"
+                    + " the master, what blocks a promotion, and the command that clears it.",
+                "koi why",
+                "koi why db"),
+        query(Command.FAILOVERS)
+            .arguments(Argument.text("N", "Explain the latest N, step by step.").optional())
+            .group("Only those of this group.")
+            .validator(ExplainCommands::checkCount)
+            .request(ExplainCommands::failoversRequest)
+            .renderer(Renderer.of(Response::failovers, ApiJson::write, ExplainCommands::failovers))
+            .help(
+                Purpose.LOOK,
+                "Lists the latest changes of master. With N it shows for each the cause, who"
+                    + " ordered it, and every phase and script with its time and last output. The"
+                    + " history survives restarts.",
+                "koi failovers",
+                "koi failovers 1  # what happened last"),
+        query(Command.SIMULATE)
+            .options(KILL, DRAIN, MOVE, MAINTENANCE)
+            .group("With --maintenance: of this group.")
+            .options(SharedOptions.NODE.describedAs("With --maintenance: of this node."))
+            .validator(ExplainCommands::checkSimulation)
+            .request(ExplainCommands::simulateRequest)
+            .renderer(
+                Renderer.of(
+                    Response::simulate,
+                    ApiJson::write,
+                    (view, out) -> SimulationText.render(view, out.look())))
+            .help(
+                Purpose.LOOK,
+                "Shows what would move where, and why. The leader runs its decisions on a copy of"
+                    + " the state; nothing is changed. It warns if the quorum would be lost or a"
+                    + " group would get no master.",
+                "koi simulate --kill a",
+                "koi simulate --drain b",
+                "koi simulate --move db c"));
   }
 
-  /** {@code koi why}. */
-  @CommandLine.Command(name = "why")
-  static final class Why extends DaemonCommand {
-
-    @Parameters(
-        arity = "0..1",
-        paramLabel = "GROUP",
-        description = "A group's name (default: all).")
-    private @Nullable String group;
-
-    Why(Options options, World world) {
-      super(Command.WHY, options, world);
+  private static @Nullable String checkCount(Invocation line) {
+    String text = line.first();
+    if (text == null) {
+      return null;
     }
-
-    @Override
-    @Nullable String group() {
-      return group;
-    }
-
-    @Override
-    public Page page() {
-      return new Page(
-          Purpose.LOOK,
-          "Says why a group has its master, or none. It also says why each other node is not the"
-              + " master, what blocks a promotion, and the command that clears it.",
-          "koi why",
-          "koi why db");
-    }
+    int count = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+    return count >= 1 && count <= ExplainRequest.MOST
+        ? null
+        : "N is a number from 1 to " + ExplainRequest.MOST + ", not '" + text + "'";
   }
 
-  /** {@code koi simulate}. */
-  @CommandLine.Command(name = "simulate")
-  static final class Simulate extends DaemonCommand {
+  private static Request failoversRequest(Invocation line) {
+    String count = line.first();
+    ExplainRequest explain =
+        count == null ? null : new ExplainRequest(Integer.parseInt(count), null);
+    return line.request(null, line.group(), null, explain);
+  }
 
-    @Option(names = "--kill", paramLabel = "NODE", description = "This node loses its power.")
-    private @Nullable String kill;
+  private static String failovers(FailoversView view, Output out) {
+    boolean detailed = out.line().first() != null;
+    return FailoversText.render(view, detailed, ZoneId.systemDefault(), out.look());
+  }
 
-    @Option(names = "--drain", paramLabel = "NODE", description = "This node is drained.")
-    private @Nullable String drain;
-
-    @Option(
-        names = "--move",
-        arity = "2",
-        paramLabel = "GROUP NODE",
-        hideParamSyntax = true,
-        description = "The group is moved to the node.")
-    private @Nullable List<String> move;
-
-    @Option(
-        names = "--maintenance",
-        description = "Maintenance begins: of the cluster, a group or a node.")
-    private boolean maintenance;
-
-    @Option(
-        names = "--group",
-        paramLabel = "GROUP",
-        description = "With --maintenance: of this group.")
-    private @Nullable String group;
-
-    @Option(
-        names = "--node",
-        paramLabel = "NODE",
-        description = "With --maintenance: of this node.")
-    private @Nullable String node;
-
-    Simulate(Options options, World world) {
-      super(Command.SIMULATE, options, world);
+  private static @Nullable String checkSimulation(Invocation line) {
+    Options options = line.options();
+    if (Stream.of(KILL, DRAIN, MOVE, MAINTENANCE).filter(options::has).count() != 1
+        || options.values(MOVE).size() > 2) {
+      return "needs one of --kill NODE, --drain NODE, --move GROUP NODE and --maintenance";
     }
+    return !options.has(MAINTENANCE) && (line.group() != null || line.node() != null)
+        ? "takes --group and --node only with --maintenance"
+        : null;
+  }
 
-    @Override
-    @Nullable String group() {
-      return move == null ? group : move.getFirst();
+  private static Request simulateRequest(Invocation line) {
+    Options options = line.options();
+    if (options.has(KILL)) {
+      return simulation(line, ExplainRequest.KILL, options.values(KILL).getLast(), null);
     }
+    if (options.has(DRAIN)) {
+      return simulation(line, ExplainRequest.DRAIN, options.values(DRAIN).getLast(), null);
+    }
+    List<String> move = options.values(MOVE);
+    return move.isEmpty()
+        ? simulation(line, ExplainRequest.MAINTENANCE, line.node(), line.group())
+        : simulation(line, ExplainRequest.MOVE, move.getLast(), move.getFirst());
+  }
 
-    @Override
-    @Nullable String node() {
-      return move != null ? move.getLast() : kill != null ? kill : drain != null ? drain : node;
-    }
-
-    @Override
-    ExplainRequest explain() {
-      long given =
-          Stream.of(kill != null, drain != null, move != null, maintenance).filter(b -> b).count();
-      if (given != 1 || (move != null && move.size() != 2)) {
-        throw new IllegalArgumentException(
-            "needs one of --kill NODE, --drain NODE, --move GROUP NODE and --maintenance");
-      }
-      if (maintenance) {
-        return new ExplainRequest(null, ExplainRequest.MAINTENANCE);
-      }
-      if (group != null || node != null) {
-        throw new IllegalArgumentException("takes --group and --node only with --maintenance");
-      }
-      String other = drain != null ? ExplainRequest.DRAIN : ExplainRequest.MOVE;
-      return new ExplainRequest(null, kill != null ? ExplainRequest.KILL : other);
-    }
-
-    @Override
-    public Page page() {
-      return new Page(
-          Purpose.LOOK,
-          "Shows what would move where, and why. The leader runs its decisions on a copy of the"
-              + " state; nothing is changed. It warns if the quorum would be lost or a group would"
-              + " get no master.",
-          "koi simulate --kill a",
-          "koi simulate --drain b",
-          "koi simulate --move db c");
-    }
+  private static Request simulation(
+      Invocation line, String action, @Nullable String node, @Nullable String group) {
+    return line.request(node, group, null, new ExplainRequest(null, action));
   }
 }

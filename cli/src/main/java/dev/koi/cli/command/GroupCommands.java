@@ -1,161 +1,101 @@
 package dev.koi.cli.command;
 
-import dev.koi.cli.command.Manual.Page;
-import dev.koi.cli.command.Manual.Purpose;
+import static dev.koi.cli.definition.CommandDefinition.order;
+import static dev.koi.cli.definition.CommandDefinition.query;
+
+import dev.koi.cli.definition.Argument;
+import dev.koi.cli.definition.CommandCatalog;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.Renderer;
+import dev.koi.cli.render.GroupsText;
+import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
-import picocli.CommandLine.Parameters;
+import dev.koi.wire.api.Response;
+import java.util.List;
 
 /** The commands that show groups and place their masters. */
 final class GroupCommands {
 
+  private static final String ONE_GROUP = "The group to act on (default: the group 'default').";
+
   private GroupCommands() {}
 
-  /** {@code koi group} and the commands below it. */
-  static CommandLine groups(Options options, World world) {
-    Page page =
-        new Page(
+  static List<CommandCatalog.Entry> all() {
+    return List.of(
+        CommandCatalog.parent(
+            "group",
             Purpose.LOOK,
             "Shows groups. A group is a set of services with one master, its own lease and "
                 + "its own epoch.",
-            "koi group list");
-    return new CommandLine(new Verbs.DocumentedParent(page))
-        .addSubcommand(new ListAll(options, world))
-        .addSubcommand(new Show(options, world));
-  }
-
-  /** {@code koi group list}. */
-  @CommandLine.Command(name = "list")
-  static final class ListAll extends DaemonCommand {
-
-    ListAll(Options options, World world) {
-      super(Command.GROUP_LIST, options, world);
-    }
-
-    @Override
-    public Page page() {
-      return new Page(
-          Purpose.LOOK,
-          "Lists every group with its master. STANDBYS counts the other nodes that could "
-              + "take it over. -o wide adds the epoch and the settings.",
-          "koi group list",
-          "koi group list -o json | jq -r '.groups[].status.name'");
-    }
-  }
-
-  /** {@code koi group show}. */
-  @CommandLine.Command(name = "show")
-  static final class Show extends DaemonCommand {
-
-    @Parameters(index = "0", paramLabel = "GROUP", description = GROUP)
-    private @Nullable String group;
-
-    Show(Options options, World world) {
-      super(Command.GROUP_SHOW, options, world);
-    }
-
-    @Override
-    @Nullable String group() {
-      return group;
-    }
-
-    @Override
-    public Page page() {
-      return new Page(
-          Purpose.LOOK,
-          "Shows one group in full. Its master, its replicated settings, each node that has"
-              + " it and why that node can or cannot take it, and its problems.",
-          "koi group show db");
-    }
-  }
-
-  /** {@code koi move}. */
-  @CommandLine.Command(name = "move")
-  static final class Move extends DaemonCommand {
-
-    @Parameters(index = "0", paramLabel = "GROUP", description = GROUP)
-    private @Nullable String group;
-
-    @Parameters(index = "1", paramLabel = "NODE", description = NODE)
-    private @Nullable String node;
-
-    Move(Options options, World world) {
-      super(Command.MOVE, options, world);
-    }
-
-    @Override
-    @Nullable String group() {
-      return group;
-    }
-
-    @Override
-    @Nullable String node() {
-      return node;
-    }
-
-    @Override
-    public Page page() {
-      return new Page(
-          Purpose.MASTER,
-          "Moves a group's master to a node, once. The old master is demoted first; waits "
-              + "until the new one is promoted. It leaves no rule behind: the next failover or "
-              + "failback places the group as usual.",
-          "koi move db b",
-          "koi move db b --reason 'b has the faster disk'");
-    }
-  }
-
-  /** {@code koi drain}. */
-  @CommandLine.Command(name = "drain")
-  static final class Drain extends DaemonCommand {
-
-    @Parameters(index = "0", paramLabel = "NODE", description = NODE)
-    private @Nullable String node;
-
-    Drain(Options options, World world) {
-      super(Command.DRAIN, options, world);
-    }
-
-    @Override
-    @Nullable String node() {
-      return node;
-    }
-
-    @Override
-    public Page page() {
-      return new Page(
-          Purpose.NODE,
-          "Moves all groups off a node. Its services keep running as standbys, and it is "
-              + "given no group until 'koi undrain', also after a restart. A group that no other "
-              + "node can take stays there.",
-          "koi drain b --reason 'kernel update'");
-    }
-  }
-
-  /** {@code koi undrain}. */
-  @CommandLine.Command(name = "undrain")
-  static final class Undrain extends DaemonCommand {
-
-    @Parameters(index = "0", paramLabel = "NODE", description = NODE)
-    private @Nullable String node;
-
-    Undrain(Options options, World world) {
-      super(Command.UNDRAIN, options, world);
-    }
-
-    @Override
-    @Nullable String node() {
-      return node;
-    }
-
-    @Override
-    public Page page() {
-      return new Page(
-          Purpose.NODE,
-          "Lets a drained node take groups again. Nothing moves back, except groups with "
-              + "'failback after'.",
-          "koi undrain b");
-    }
+            "koi group list"),
+        query(Command.GROUP_LIST)
+            .renderer(
+                Renderer.of(
+                    Response::groups,
+                    ApiJson::write,
+                    (view, out) -> GroupsText.list(view, out.look())))
+            .help(
+                Purpose.LOOK,
+                "Lists every group with its master. STANDBYS counts the other nodes that could "
+                    + "take it over. -o wide adds the epoch and the settings.",
+                "koi group list",
+                "koi group list -o json | jq -r '.groups[].status.name'"),
+        query(Command.GROUP_SHOW)
+            .arguments(Argument.GROUP)
+            .renderer(
+                Renderer.of(
+                    Response::groups,
+                    ApiJson::write,
+                    (view, out) -> GroupsText.show(view, out.look())))
+            .help(
+                Purpose.LOOK,
+                "Shows one group in full. Its master, its replicated settings, each node that has"
+                    + " it and why that node can or cannot take it, and its problems.",
+                "koi group show db"),
+        order(Command.MOVE)
+            .arguments(Argument.GROUP, Argument.NODE)
+            .help(
+                Purpose.MASTER,
+                "Moves a group's master to a node, once. The old master is demoted first; waits"
+                    + " until the new one is promoted. It leaves no rule behind: the next failover"
+                    + " or failback places the group as usual.",
+                "koi move db b",
+                "koi move db b --reason 'b has the faster disk'"),
+        order(Command.PROMOTE)
+            .arguments(Argument.NODE)
+            .group(ONE_GROUP)
+            .help(
+                Purpose.MASTER,
+                "Makes this node the master. The old master is demoted first, the new one promoted"
+                    + " once that is confirmed; ends manual mode; waits until it is done.",
+                "koi promote b --reason 'kernel update on a'",
+                "koi promote b --group db",
+                "koi promote b --timeout 2m  # give up waiting after 2 minutes; the move"
+                    + " continues"),
+        order(Command.DEMOTE)
+            .group(ONE_GROUP)
+            .help(
+                Purpose.MASTER,
+                "Demotes the master. No master is elected (manual mode) until 'koi elect' or 'koi"
+                    + " promote'.",
+                "koi demote --reason 'restore from backup'"),
+        order(Command.ELECT)
+            .group(ONE_GROUP)
+            .help(Purpose.MASTER, "Leaves manual mode: a master is elected.", "koi elect"),
+        CommandCatalog.parent(
+            "replica",
+            Purpose.MASTER,
+            "Changes the replica set of a group. These are the nodes whose positions count in a"
+                + " failover.",
+            "koi replica forget db c"),
+        order(Command.REPLICA_FORGET)
+            .arguments(Argument.GROUP, Argument.NODE)
+            .help(
+                Purpose.MASTER,
+                "Removes a lost node from a group's replica set. Failovers then no longer wait for"
+                    + " it. The group needs a master, and the node's service must be down for good."
+                    + " A service with a sync script rarely needs this: koi removes its lost"
+                    + " standbys by itself.",
+                "koi replica forget db c"));
   }
 }

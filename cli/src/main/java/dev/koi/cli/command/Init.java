@@ -1,5 +1,10 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.Documented;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Page;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.setup.ConfigPlace;
 import dev.koi.cli.setup.NewCluster;
 import dev.koi.cli.setup.NodeList;
@@ -26,7 +31,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code koi init}: writes koi.conf for one node, or for a whole cluster on loopback. */
 @Command
-final class Init implements Callable<Integer> {
+final class Init implements Callable<Integer>, Documented {
 
   private static final int MOST_ON_LOOPBACK = 9;
 
@@ -121,6 +126,20 @@ final class Init implements Callable<Integer> {
   Init(Options options, World world) {
     this.options = options;
     this.world = world;
+  }
+
+  @Override
+  public Page page() {
+    return new Page(Purpose.FILES,
+        "Writes a koi.conf and a key. Without --address it creates a cluster of this node, and prints tokens"
+            + " for 'koi join' on the others. With --loopback it writes a whole cluster on this machine. Of"
+            + " the nodes that it knows by name all keep the store (cluster.electors), unless --electors"
+            + " names fewer.",
+        "koi init  # the first node",
+        "koi init --name a --address a=10.0.0.1,b=10.0.0.2,c=10.0.0.3",
+        "koi init --address db-1,db-2,db-3  # nodes that are called like their hosts",
+        "koi init --name w --no-runner --address a=10.0.0.1,b=10.0.0.2,w=10.0.0.3  # w only votes",
+        "koi init --loopback 3 --folder ./demo  # to try koi out");
   }
 
   @Override

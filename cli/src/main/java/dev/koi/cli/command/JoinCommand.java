@@ -1,8 +1,13 @@
 package dev.koi.cli.command;
 
 import dev.koi.cli.client.JoinClient;
-import dev.koi.cli.command.Manual.Page;
-import dev.koi.cli.command.Manual.Purpose;
+import dev.koi.cli.definition.Documented;
+import dev.koi.cli.definition.ExitCodes;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Page;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.SharedOptions;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.setup.ConfigPlace;
 import dev.koi.cli.setup.JoinFiles;
 import dev.koi.cli.setup.NewCluster;
@@ -105,6 +110,11 @@ final class JoinCommand implements Callable<Integer>, Documented {
   }
 
   @Override
+  public List<String> exitCodes() {
+    return ExitCodes.WITH_DAEMON;
+  }
+
+  @Override
   public Page page() {
     return new Page(
         Purpose.FILES,
@@ -118,9 +128,12 @@ final class JoinCommand implements Callable<Integer>, Documented {
 
   @Override
   public Integer call() {
-    String complaint = timeout == null ? null : options.value("--timeout", timeout);
-    if (complaint != null) {
-      throw usage(complaint);
+    try {
+      if (timeout != null) {
+        options.read(SharedOptions.TIMEOUT, List.of(timeout));
+      }
+    } catch (IllegalArgumentException e) {
+      throw usage(String.valueOf(e.getMessage()));
     }
     if (options.files.size() > 1) {
       throw usage("writes one file: -f once");

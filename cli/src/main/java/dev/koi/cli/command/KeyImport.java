@@ -1,11 +1,12 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.Invocation;
+import dev.koi.cli.definition.World;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.KvRequest;
 import dev.koi.wire.api.KvTexts;
 import dev.koi.wire.api.KvView;
 import dev.koi.wire.api.Refusal;
-import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,15 +26,15 @@ import java.util.UUID;
 final class KeyImport {
 
   private final World world;
-  private final QuickLine line;
+  private final Invocation line;
   private final Asking asking;
   private final String name;
 
-  KeyImport(World world, QuickLine line, Asking asking) {
+  KeyImport(World world, Invocation line, Asking asking) {
     this.world = world;
     this.line = line;
     this.asking = asking;
-    String file = line.node();
+    String file = line.first();
     this.name = file == null || file.equals("-") ? "standard input" : file;
   }
 
@@ -55,7 +56,7 @@ final class KeyImport {
   }
 
   private ExportFile read() throws IOException {
-    String file = line.node();
+    String file = line.first();
     if (file == null || file.equals("-")) {
       return ExportFile.read(world.in().stream(), name);
     }
@@ -73,7 +74,7 @@ final class KeyImport {
     long revision = 0;
     int written = 0;
     for (int i = 0; i < parts.size(); i++) {
-      Response response = asking.answer(request(parts.get(i), client, i + 1));
+      Response response = send(parts.get(i), client, i + 1);
       KvView view = response.kv();
       if (parts.size() == 1) {
         return response;
@@ -94,12 +95,12 @@ final class KeyImport {
   }
 
   /** A value that is too long for an import can only be alone in its part: it is set, as it once was. */
-  private Request request(SortedMap<String, String> part, UUID client, long number) {
+  private Response send(SortedMap<String, String> part, UUID client, long number) {
     String key = part.firstKey();
     String value = part.getOrDefault(key, "");
     return KvTexts.jsonBytes(key, value) > KvTexts.MOST_BYTES
-        ? asking.about(Command.KV_SET, KvRequest.set(key, value).by(client, number))
-        : asking.about(KvRequest.importing(part).by(client, number));
+        ? asking.sender().answer(Command.KV_SET, KvRequest.set(key, value).by(client, number))
+        : asking.sender().answer(Command.KV_IMPORT, KvRequest.importing(part).by(client, number));
   }
 
   /** Each as long as can happen as a whole. */

@@ -1,5 +1,10 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.Documented;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Page;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.setup.NewCluster;
 import dev.koi.wire.keys.KeyFile;
 import java.io.IOException;
@@ -17,7 +22,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code koi key new}. */
 @Command
-final class KeyNew implements Callable<Integer> {
+final class KeyNew implements Callable<Integer>, Documented {
 
   private final Options options;
   private final World world;
@@ -36,6 +41,14 @@ final class KeyNew implements Callable<Integer> {
   KeyNew(Options options, World world) {
     this.options = options;
     this.world = world;
+  }
+
+  @Override
+  public Page page() {
+    return new Page(Purpose.FILES,
+        "Makes a key for cluster.keyfile. The file is readable by its owner only (0600); without one the key"
+            + " is printed. All nodes need the same.",
+        "koi key new /etc/koi/koi.key");
   }
 
   @Override

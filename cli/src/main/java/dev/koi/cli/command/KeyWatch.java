@@ -1,6 +1,9 @@
 package dev.koi.cli.command;
 
 import dev.koi.cli.client.Pages;
+import dev.koi.cli.definition.Invocation;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.render.StoreText;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.ExitCode;
@@ -23,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 final class KeyWatch {
 
   private final World world;
-  private final QuickLine line;
+  private final Invocation line;
   private final Asking asking;
   private SortedMap<String, KvView.Item> before = new TreeMap<>();
   private long seen;
   private final Trying trying;
 
-  KeyWatch(World world, QuickLine line, Asking asking) {
+  KeyWatch(World world, Invocation line, Asking asking) {
     this.world = world;
     this.line = line;
     this.asking = asking;
@@ -63,7 +66,7 @@ final class KeyWatch {
   }
 
   private @Nullable Response look() {
-    Pages pages = asking.pages(KvRequest.of(Keys.key(line)).since(seen));
+    Pages pages = asking.sender().pages(line.command(), KvRequest.of(Keys.key(line)).since(seen));
     SortedMap<String, KvView.Item> now = new TreeMap<>();
     Long revision = null;
     while (pages.next()) {

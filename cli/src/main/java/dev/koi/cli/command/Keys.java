@@ -1,6 +1,9 @@
 package dev.koi.cli.command;
 
 import dev.koi.cli.client.Pages;
+import dev.koi.cli.definition.Invocation;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.render.StoreText;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.ExitCode;
@@ -8,7 +11,6 @@ import dev.koi.wire.api.KvPair;
 import dev.koi.wire.api.KvRequest;
 import dev.koi.wire.api.KvView;
 import dev.koi.wire.api.Refusal;
-import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.text.Arguments;
 import java.io.IOException;
@@ -24,11 +26,11 @@ final class Keys {
   private static final String FROM_INPUT = "-";
 
   private final World world;
-  private final QuickLine line;
+  private final Invocation line;
   private final Options options;
   private final Asking asking;
 
-  Keys(World world, QuickLine line, Asking asking) {
+  Keys(World world, Invocation line, Asking asking) {
     this.world = world;
     this.line = line;
     this.options = line.options();
@@ -39,13 +41,13 @@ final class Keys {
   int run() {
     try {
       return switch (line.command()) {
-        case KV_GET -> value(asking.answer(request(reading())));
+        case KV_GET -> value(answer(reading()));
         case KV_LIST -> names();
         case KV_EXPORT -> export();
         case KV_WATCH -> new KeyWatch(world, line, asking).run(Watch::pause);
         case KV_IMPORT -> asking.print(new KeyImport(world, line, asking).run());
         case KV_SET, KV_UNSET, KV_IF, KV_CAS, NOOP ->
-            asking.print(asking.answer(request(writing().by(UUID.randomUUID(), 1))));
+            asking.print(answer(writing().by(UUID.randomUUID(), 1)));
         default -> throw new IllegalStateException(line.command().word() + " is not about keys");
       };
     } catch (IllegalArgumentException e) {
@@ -55,8 +57,8 @@ final class Keys {
     }
   }
 
-  private Request request(KvRequest kv) {
-    return asking.about(kv);
+  private Response answer(KvRequest kv) {
+    return asking.sender().answer(line.command(), kv);
   }
 
   private KvRequest writing() throws IOException {
@@ -71,7 +73,7 @@ final class Keys {
       case KV_CAS ->
           KvRequest.swap(
               words.get(0),
-              QuickLine.revision(words.get(1)),
+              Long.parseLong(words.get(1)),
               options.unset ? null : text(words.get(2)));
       default -> KvRequest.of(null);
     };
@@ -83,8 +85,8 @@ final class Keys {
   }
 
   /** The key that a reading command names, null if it names none. */
-  static @Nullable String key(QuickLine line) {
-    String word = line.node();
+  static @Nullable String key(Invocation line) {
+    String word = line.first();
     return word == null ? null : Arguments.text(word);
   }
 
@@ -108,7 +110,7 @@ final class Keys {
   }
 
   private int names() {
-    Pages pages = asking.pages(reading());
+    Pages pages = asking.sender().pages(line.command(), reading());
     List<String> names = new ArrayList<>();
     while (pages.next()) {
       names.addAll(pages.view().names() == null ? List.of() : pages.view().names());
@@ -129,7 +131,7 @@ final class Keys {
   }
 
   private int export() {
-    Pages pages = asking.pages(reading());
+    Pages pages = asking.sender().pages(line.command(), reading());
     while (pages.next()) {
       for (KvView.Item item : Pages.items(pages.view())) {
         print(ApiJson.write(new KvPair(item.key(), String.valueOf(item.value()))));

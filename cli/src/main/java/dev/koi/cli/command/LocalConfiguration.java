@@ -1,5 +1,6 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.Options;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.Loaded;
 import dev.koi.wire.config.Loader;

@@ -1,5 +1,6 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.World;
 import dev.koi.cli.setup.ConfigPlace;
 import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.seal.KeyRing;

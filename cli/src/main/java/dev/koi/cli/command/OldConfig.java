@@ -1,5 +1,6 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.World;
 import dev.koi.cli.setup.Swap;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.config.KeyBook;

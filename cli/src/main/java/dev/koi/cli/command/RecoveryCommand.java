@@ -1,7 +1,10 @@
 package dev.koi.cli.command;
 
-import dev.koi.cli.command.Manual.Page;
-import dev.koi.cli.command.Manual.Purpose;
+import dev.koi.cli.definition.Documented;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Page;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.World;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.MembersView;
@@ -261,7 +264,7 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
     public Page page() {
       return new Page(
           Purpose.STORE,
-          "Makes this node the only voter after the quorum is lost for good. It begins a new store"
+          "Makes this node the only voter. Use it when the quorum is lost for good. It begins a new store"
               + " from this node's copy, which may lack the latest writes. The lost machines must"
               + " be off: if they are only cut off, there will be two clusters and two masters.",
           "koi force-new-cluster");
@@ -306,7 +309,7 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
     public Page page() {
       return new Page(
           Purpose.STORE,
-          "Sets this node's store aside and gets a new copy from the cluster. Run it on the other"
+          "Sets this node's store aside and copies the cluster's. Run it on the other"
               + " voters after 'koi restore' or 'koi force-new-cluster', or on one whose store is"
               + " damaged. The node gets its vote back by itself.",
           "koi rejoin");

@@ -1,7 +1,11 @@
 package dev.koi.cli.command;
 
-import dev.koi.cli.command.Manual.Page;
-import dev.koi.cli.command.Manual.Purpose;
+import dev.koi.cli.definition.CommandParent;
+import dev.koi.cli.definition.Documented;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Page;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.render.Look;
 import dev.koi.cli.render.ServicesText;
 import dev.koi.cli.render.Words;
@@ -53,11 +57,11 @@ final class ServiceCommands {
     Page page =
         new Page(
             Purpose.FILES,
-            "Adds ready-made services, such as a virtual IP or a database. These commands work on"
+            "Adds ready-made services, such as an IP or a database. These commands work on"
                 + " this node's files, whether koinode runs or not.",
             "koi service templates",
             "koi service add vip 192.0.2.10/24");
-    return new CommandLine(new Verbs.DocumentedParent(page))
+    return new CommandLine(new CommandParent(page))
         .addSubcommand(new ShowTemplates(options, world))
         .addSubcommand(new Add(options, world))
         .addSubcommand(new ListServices(options, world))
@@ -409,7 +413,7 @@ final class ServiceCommands {
     public Page page() {
       return new Page(
           Purpose.FILES,
-          "Installs this release's scripts for the services that templates wrote. An upgrade runs"
+          "Installs this release's scripts for template services. An upgrade runs"
               + " it. Services keep running, and their service.conf and passwords stay. A service"
               + " with an edited script is refreshed only if you name it; the edited script is then"
               + " kept as a .bak file.",

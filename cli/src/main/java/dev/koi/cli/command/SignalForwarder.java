@@ -1,5 +1,6 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.World;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

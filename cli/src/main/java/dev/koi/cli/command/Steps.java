@@ -1,5 +1,7 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.World;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
@@ -8,7 +10,6 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +51,7 @@ final class Steps {
     quiet.files.addAll(options.files);
     PrintStream nowhere =
         new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-    return new Asking(
-            world.into(nowhere), new QuickLine(request.command(), List.of(), false, quiet))
-        .answer(request);
+    return new RequestSender(world.into(nowhere), quiet).answer(request);
   }
 
   /** The message of an answer that is no refusal. */

@@ -1,7 +1,11 @@
 package dev.koi.cli.command;
 
-import dev.koi.cli.command.Manual.Page;
-import dev.koi.cli.command.Manual.Purpose;
+import dev.koi.cli.definition.CommandParent;
+import dev.koi.cli.definition.Documented;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Page;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.render.TokensText;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.ApiToken;
@@ -40,7 +44,7 @@ final class TokenCommands {
             Purpose.FILES,
             "Manages the tokens of the HTTP API and the dashboard.",
             "koi token create --role operator");
-    return new CommandLine(new Verbs.DocumentedParent(page))
+    return new CommandLine(new CommandParent(page))
         .addSubcommand(new Create(options, world))
         .addSubcommand(new ListAll(options, world))
         .addSubcommand(new Revoke(options, world));
@@ -77,6 +81,11 @@ final class TokenCommands {
 
     boolean wantsJson() {
       return options.format == Options.Format.JSON;
+    }
+
+    @Override
+    public boolean asksDaemon() {
+      return true;
     }
   }
 

@@ -1,6 +1,8 @@
 package dev.koi.cli.command;
 
 import dev.koi.cli.client.Pages;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.setup.TokenFile;
 import dev.koi.wire.api.ApiToken;
 import dev.koi.wire.api.Command;
@@ -35,12 +37,12 @@ final class TokenRegistry {
     }
   }
 
-  private final Asking asking;
+  private final RequestSender sender;
   private final @Nullable Path file;
 
   TokenRegistry(Options options, World world) {
     options.force = true; // allows the writes below koi/tokens
-    this.asking = new Asking(world, new QuickLine(Command.KV_EXPORT, List.of(), false, options));
+    this.sender = new RequestSender(world, options);
     List<Path> files = options.files.isEmpty() ? Loader.defaultFiles() : options.files;
     Configuration local = options.host == null ? Loader.load(files).configuration() : null;
     this.file =
@@ -57,7 +59,7 @@ final class TokenRegistry {
       return TokenJson.readFile(file);
     }
     List<ApiToken> tokens = new ArrayList<>();
-    Pages pages = asking.pages(KvRequest.of(ApiToken.FOLDER));
+    Pages pages = sender.pages(Command.KV_EXPORT, KvRequest.of(ApiToken.FOLDER));
     while (pages.next()) {
       for (KvView.Item item : Pages.items(pages.view())) {
         tokens.add(TokenJson.read(String.valueOf(item.value()), item.key()));
@@ -90,7 +92,7 @@ final class TokenRegistry {
   }
 
   private boolean write(Command command, KvRequest kv, Refusal expected) throws Refused {
-    Response response = asking.answer(asking.about(command, kv.by(UUID.randomUUID(), 1)));
+    Response response = sender.answer(command, kv.by(UUID.randomUUID(), 1));
     if (response.refusal() == Refusal.NOT_WRITABLE) {
       throw new Refused(
           Response.refused(

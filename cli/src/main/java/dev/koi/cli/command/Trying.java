@@ -1,5 +1,6 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.World;
 import dev.koi.cli.render.Words;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;

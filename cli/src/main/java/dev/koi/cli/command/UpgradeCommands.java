@@ -1,67 +1,65 @@
 package dev.koi.cli.command;
 
-import dev.koi.cli.command.Manual.Page;
-import dev.koi.cli.command.Manual.Purpose;
-import dev.koi.wire.api.Command;
-import picocli.CommandLine;
+import static dev.koi.cli.definition.CommandDefinition.order;
+import static dev.koi.cli.definition.CommandDefinition.query;
 
-/** The commands that finish a rolling upgrade. */
+import dev.koi.cli.definition.CommandCatalog;
+import dev.koi.cli.definition.CommandDefinition;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.Renderer;
+import dev.koi.cli.definition.SharedOptions;
+import dev.koi.cli.render.UpgradeText;
+import dev.koi.wire.api.ApiJson;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.Response;
+import java.util.List;
+
+/** The commands of a rolling upgrade. */
 final class UpgradeCommands {
 
   private UpgradeCommands() {}
 
-  /** {@code koi upgrade} and the commands below it. */
-  static CommandLine upgrade(Options options, World world) {
-    Page page =
-        new Page(
+  static List<CommandCatalog.Entry> all() {
+    return List.of(
+        CommandDefinition.of(Command.HANDOVER)
+            .options(SharedOptions.NO_WAIT)
+            .action((line, world) -> new Handover(line, world).run())
+            .help(
+                Purpose.NODE,
+                "Replaces this node's daemon with the installed koinode. Masters and"
+                    + " services keep running. It waits for the result, and then runs 'koi service"
+                    + " refresh'. When it is refused, the running daemon goes on.",
+                "koi handover"),
+        query(Command.HANDOVER_STATUS)
+            .help(
+                Purpose.NODE,
+                "Shows whether the masters stayed when the running daemon took over.",
+                "koi handover status"),
+        CommandCatalog.parent(
+            "upgrade",
             Purpose.NODE,
             "Finishes a rolling upgrade. A cluster keeps its old formats, and can be "
                 + "downgraded, until 'koi upgrade finalize'.",
-            "koi upgrade status");
-    return new CommandLine(new Verbs.DocumentedParent(page))
-        .addSubcommand(new Status(options, world))
-        .addSubcommand(new Finalize(options, world));
-  }
-
-  /** {@code koi upgrade status}. */
-  @CommandLine.Command(name = "status")
-  static final class Status extends DaemonCommand {
-
-    Status(Options options, World world) {
-      super(Command.UPGRADE_STATUS, options, world);
-    }
-
-    @Override
-    public Page page() {
-      return new Page(
-          Purpose.NODE,
-          "Shows the active feature level and what each node supports. It also says what "
-              + "prevents 'koi upgrade finalize'.",
-          "koi upgrade status");
-    }
-  }
-
-  /** {@code koi upgrade finalize}. */
-  @CommandLine.Command(name = "finalize")
-  static final class Finalize extends DaemonCommand {
-
-    Finalize(Options options, World world) {
-      super(Command.UPGRADE_FINALIZE, options, world);
-    }
-
-    @Override
-    String confirmation() {
-      return "raise the feature level? No node can be downgraded afterwards.";
-    }
-
-    @Override
-    public Page page() {
-      return new Page(
-          Purpose.NODE,
-          "Raises the feature level, which enables groups and packages. It is refused while"
-              + " a node does not support the level. It cannot be undone: older versions of koi "
-              + "cannot join afterwards. On a terminal it asks first.",
-          "koi upgrade finalize");
-    }
+            "koi upgrade status"),
+        query(Command.UPGRADE_STATUS)
+            .renderer(
+                Renderer.of(
+                    Response::upgrade,
+                    ApiJson::write,
+                    (view, out) -> UpgradeText.render(view, out.look())))
+            .help(
+                Purpose.NODE,
+                "Shows the active feature level and what each node supports. It also says what "
+                    + "prevents 'koi upgrade finalize'.",
+                "koi upgrade status"),
+        order(Command.UPGRADE_FINALIZE)
+            .confirmOnTerminal(
+                _ -> "raise the feature level? No node can be downgraded afterwards.")
+            .help(
+                Purpose.NODE,
+                "Raises the feature level, which enables groups and packages. It is refused while a"
+                    + " node does not support the level. It cannot be undone: older versions of koi"
+                    + " cannot join afterwards. On a terminal it asks first.",
+                "koi upgrade finalize"));
   }
 }

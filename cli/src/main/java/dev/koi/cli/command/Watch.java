@@ -1,5 +1,8 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.Invocation;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.World;
 import dev.koi.cli.render.Calm;
 import dev.koi.cli.render.Screen;
 import dev.koi.cli.render.TerminalSize;
@@ -26,18 +29,18 @@ final class Watch {
   private static final TerminalSize USUAL = new TerminalSize(24, 80);
 
   private final World world;
-  private final QuickLine line;
+  private final Invocation line;
   private final Supplier<Optional<TerminalSize>> size;
   private String last = "";
 
-  Watch(World world, QuickLine line, Supplier<Optional<TerminalSize>> size) {
+  Watch(World world, Invocation line, Supplier<Optional<TerminalSize>> size) {
     this.world = world;
     this.line = line;
     this.size = size;
   }
 
   /** Until Ctrl-C, which ends the program with 130. */
-  static int forEver(World world, QuickLine line) {
+  static int forEver(World world, Invocation line) {
     return new Watch(world, line, TerminalSize::now).run(Watch::pause);
   }
 

@@ -2,9 +2,12 @@ package dev.koi.cli.command;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import dev.koi.cli.definition.Documented;
+import dev.koi.cli.parse.FastParser;
 import dev.koi.wire.api.Command;
-import java.util.Map;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -18,7 +21,7 @@ class ArgumentsTest {
     wrong("there is no command 'chekc'; did you mean check?", "config", "chekc");
     wrong("needs a word behind it: check or list or get or set", "config");
     wrong("there is no option --no-wiat; did you mean --no-wait?", "elect", "--no-wiat");
-    wrong("needs NAME|UUID, such as: koi promote b", "promote");
+    wrong("needs NODE, such as: koi promote b", "promote");
     wrong("takes no further argument 'c'", "promote", "b", "c");
     wrong("takes no further argument 'now'", "demote", "now");
     wrong("node must be a name or a UUID", "promote", "a b");
@@ -53,8 +56,10 @@ class ArgumentsTest {
     wrong("koi reconfigure: there is no option --reason", "reconfigure", "--reason", "x");
     wrong("koi kv set: there is no option --no-wait", "kv", "set", "a", "b", "--no-wait");
     wrong("koi member add: takes no --no-wait", "--no-wait", "member", "add", "d");
-    assertThat(QuickLine.read(new String[] {"reconfigure", "--no-wait"})).isNotNull();
-    assertThat(QuickLine.read(new String[] {"maintenance", "on", "--no-wait", "--reason", "x"})).isNotNull();
+    assertThat(FastParser.parse(Commands.catalog(), "reconfigure", "--no-wait"))
+        .isNotNull();
+    assertThat(FastParser.parse(Commands.catalog(), "maintenance", "on", "--no-wait", "--reason", "x"))
+        .isNotNull();
   }
 
   @Test
@@ -90,7 +95,7 @@ class ArgumentsTest {
   @Test
   void everyCommandOfTheTableHasAVerb() {
     for (Command command : Stream.of(Command.values()).filter(c -> !c.isStep()).toList()) {
-      CommandLine line = commandLine();
+      CommandLine line = CommandTree.commandLine();
       for (String word : command.word().split(" ", -1)) {
         assertThat(line.getSubcommands()).containsKey(word);
         line = requireNonNull(line.getSubcommands().get(word));
@@ -100,11 +105,42 @@ class ArgumentsTest {
 
   @Test
   void everyHelpHasAnExampleAndEndsWithTheExitCodes() {
-    everyHelp(commandLine(), "koi");
+    everyHelp(CommandTree.commandLine(), "koi");
     Run help = Run.koi("help", "promote");
     assertThat(help.code()).isZero();
     assertThat(help.out()).contains("koi promote b --timeout 2m").contains("3   no daemon reachable");
     assertThat(Run.koi("promote", "-h").out()).isEqualTo(help.out());
+  }
+
+  @Test
+  void theListOfCommandsHasOneShortLineForEach() {
+    List<String> lines = Run.koi("--help").out().lines().toList();
+    assertThat(lines).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));
+    for (CommandTree command : CommandTree.koi().words()) {
+      assertThat(lines)
+          .filteredOn(line -> line.startsWith("  " + command.name() + " "))
+          .singleElement(STRING)
+          .endsWith(command.summary());
+    }
+  }
+
+  @Test
+  void theOwnOptionsOfACommandComeFirst() {
+    assertThat(Run.koi("maintenance", "--help").out())
+        .containsSubsequence("Options:", "--for", "--group", "--node", "General options:", "--color");
+    assertThat(Run.koi("service", "add", "--help").out())
+        .containsSubsequence("Options:", "--group", "General options:", "--color");
+  }
+
+  @Test
+  void everyCommandThatTakesAGroupAcceptsItAsAnOption() {
+    assertThat(CommandTree.koi().all())
+        .filteredOn(command -> command.positionals().contains("GROUP")
+            || command.options().stream().anyMatch(option -> "GROUP".equals(option.label())))
+        .hasSizeGreaterThan(20)
+        .allMatch(command -> command.options().stream().anyMatch(o -> o.names().contains("--group")));
+    wrong("names two groups: db, and --group web", "move", "db", "b", "--group", "web");
+    wrong("needs NODE, such as: koi move db b", "move", "--group", "db");
   }
 
   @Test
@@ -119,7 +155,7 @@ class ArgumentsTest {
       {"kv", "set", "a", "b", "--stale"}, {"status", "--unset"}, {"kv", "-eq", "if", "a"}, {"member", "add"},
     };
     for (String[] arguments : others) {
-      assertThat(QuickLine.read(arguments)).as(String.join(" ", arguments)).isNull();
+      assertThat(FastParser.parse(Commands.catalog(), arguments)).as(String.join(" ", arguments)).isNull();
     }
   }
 
@@ -129,14 +165,10 @@ class ArgumentsTest {
     }
     String help = line.getUsageMessage();
     assertThat(help).as(path).contains("Example").contains("  " + path);
-    String last = Manual.exitCodes(path).getLast();
+    String last = line.<Documented>getCommand().exitCodes().getLast();
     assertThat(help.strip()).as(path).endsWith(last.substring(last.indexOf(':') + 1));
     assertThat(help.lines()).as(path).allSatisfy(l -> assertThat(l).hasSizeLessThanOrEqualTo(90));
     line.getSubcommands().forEach((name, child) -> everyHelp(child, path + " " + name));
-  }
-
-  private static CommandLine commandLine() {
-    return FullLine.commandLine(new World(System.out, System.err, Map.of(), false, Input.none()));
   }
 
   private static void wrong(String sentence, String... arguments) {

@@ -1,5 +1,11 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.definition.CommandParent;
+import dev.koi.cli.definition.Documented;
+import dev.koi.cli.definition.Input;
+import dev.koi.cli.definition.Page;
+import dev.koi.cli.definition.World;
+import dev.koi.cli.parse.HelpText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +22,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * @param path such as {@code koi config set}
  * @param arguments such as {@code [NODE]}
  * @param words what may follow it
+ * @param runs false if it only stands before other commands
  */
 public record CommandTree(
     String path,
@@ -26,7 +33,8 @@ public record CommandTree(
     List<Option> options,
     List<String> positionals,
     List<String> exitCodes,
-    List<CommandTree> words) {
+    List<CommandTree> words,
+    boolean runs) {
 
   /** What to type, and what for. */
   public record Example(String command, String why) {}
@@ -45,8 +53,12 @@ public record CommandTree(
 
   /** All of koi. */
   public static CommandTree koi() {
-    CommandLine line = FullLine.commandLine(new World(System.out, System.err, Map.of(), false, Input.none()));
-    return of(line.getCommandSpec(), "koi");
+    return of(commandLine().getCommandSpec(), "koi");
+  }
+
+  static CommandLine commandLine() {
+    World world = new World(System.out, System.err, Map.of(), false, Input.none());
+    return Commands.model(Commands.catalog(), world).commandLine();
   }
 
   public String name() {
@@ -66,10 +78,8 @@ public record CommandTree(
   }
 
   private static CommandTree of(CommandSpec spec, String path) {
-    Manual.Page page = Manual.page(spec);
-    if (page == null) {
-      throw new IllegalStateException(path + " has no page in Manual");
-    }
+    Documented command = (Documented) spec.userObject();
+    Page page = command.page();
     List<CommandTree> words = new ArrayList<>();
     spec.subcommands().forEach((name, child) -> {
       if (!name.equals("help")) { // the library's own: what it shows is all here
@@ -81,11 +91,12 @@ public record CommandTree(
         page.purpose().heading(),
         page.about(),
         HelpText.arguments(spec).strip(),
-        page.shown().stream().map(e -> new Example(e.command(), e.why())).toList(),
+        page.examples().stream().map(e -> new Example(e.command(), e.why())).toList(),
         options(spec),
         spec.positionalParameters().stream().map(PositionalParamSpec::paramLabel).toList(),
-        Manual.exitCodes(path),
-        words);
+        command.exitCodes(),
+        words,
+        spec.parent() != null && !(command instanceof CommandParent));
   }
 
   /** In an order of their own: the parser's is that of Java's reflection, which promises none. */

@@ -3,6 +3,10 @@ package dev.koi.cli.command;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.cli.definition.Input;
+import dev.koi.cli.definition.Invocation;
+import dev.koi.cli.definition.World;
+import dev.koi.cli.parse.FastParser;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;
@@ -82,7 +86,7 @@ class KeyWatchTest {
   private List<String> watch(String format, BooleanSupplier pause, String... answers) throws Exception {
     Path conf = Files.writeString(folder.resolve("koi.conf"), "node { run_dir " + folder + " }\n");
     String[] arguments = {"kv", "watch", "-o", format, "-f", conf.toString()};
-    QuickLine line = requireNonNull(QuickLine.read(arguments));
+    Invocation line = requireNonNull(FastParser.parse(Commands.catalog(), arguments));
     World world = new World(stream(out), stream(err), Map.of(), false, Input.none());
     Queue<String> left = new ArrayDeque<>(List.of(answers));
     Queue<String> asked = new ArrayDeque<>();

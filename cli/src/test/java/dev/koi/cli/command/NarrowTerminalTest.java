@@ -3,6 +3,8 @@ package dev.koi.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.cli.Koi;
+import dev.koi.cli.definition.Input;
+import dev.koi.cli.definition.World;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -1,6 +1,8 @@
 package dev.koi.cli.command;
 
 import dev.koi.cli.Koi;
+import dev.koi.cli.definition.Input;
+import dev.koi.cli.definition.World;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -2,6 +2,10 @@ package dev.koi.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.cli.definition.Input;
+import dev.koi.cli.definition.Invocation;
+import dev.koi.cli.definition.World;
+import dev.koi.cli.parse.FastParser;
 import dev.koi.cli.render.TerminalSize;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -82,8 +86,8 @@ class WatchTest {
             Map.of("NO_COLOR", "1"),
             terminal,
             Input.none());
-    QuickLine line =
-        Objects.requireNonNull(QuickLine.read(new String[] {verb, "-w", "-f", file.toString()}));
+    Invocation line =
+        Objects.requireNonNull(FastParser.parse(Commands.catalog(), new String[] {verb, "-w", "-f", file.toString()}));
     try (Answers daemon = new Answers(folder, answers)) {
       return new Watch(world, line, () -> Optional.of(new TerminalSize(24, 80))).run(daemon);
     }

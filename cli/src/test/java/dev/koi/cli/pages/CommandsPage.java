@@ -94,7 +94,7 @@ final class CommandsPage {
   }
 
   private static Stream<CommandTree> commands(CommandTree koi) {
-    return koi.all().stream().filter(command -> command.words().isEmpty());
+    return koi.all().stream().filter(CommandTree::runs);
   }
 
   /** By its long name at least: of events -f is another option. */

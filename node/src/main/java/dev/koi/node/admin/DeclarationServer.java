@@ -12,7 +12,8 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
-import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.controller.ClusterState;
+import dev.koi.node.controller.Controller;
 import dev.koi.node.events.Diary;
 import dev.koi.node.status.ClusterView;
 import dev.koi.wire.config.Configuration;
@@ -50,15 +51,18 @@ public final class DeclarationServer {
   private record Answered(Message.Declared answer, Moment at) {}
 
   private final ClusterView cluster;
-  private final ElectionSide election;
+  private final ClusterState state;
+  private final Controller controller;
   private final Post post;
   private final Diary diary;
   private final Map<Key, Answered> answered = new HashMap<>();
   private @Nullable Work work;
 
-  public DeclarationServer(ClusterView cluster, ElectionSide election, Post post, Diary diary) {
+  public DeclarationServer(
+      ClusterView cluster, ClusterState state, Controller controller, Post post, Diary diary) {
     this.cluster = cluster;
-    this.election = election;
+    this.state = state;
+    this.controller = controller;
     this.post = post;
     this.diary = diary;
   }
@@ -86,11 +90,11 @@ public final class DeclarationServer {
     if (isBlocked(plan)) {
       return;
     }
-    work = new Work(key, plan, election.term(), now.plus(COMMIT_PATIENCE));
+    work = new Work(key, plan, state.term(), now.plus(COMMIT_PATIENCE));
     if (!plan.changes().isEmpty()) {
       plan.notes().forEach(note -> diary.info(note + ", as " + name + " asks"));
     }
-    plan.changes().forEach(change -> election.commit(change, now));
+    plan.changes().forEach(change -> controller.propose(change, now));
     step(now);
   }
 
@@ -110,7 +114,7 @@ public final class DeclarationServer {
       post.to(current.key().from(), answer, now);
       work = null;
     } else if (!cluster.leads()
-        || election.term() != current.term()
+        || state.term() != current.term()
         || !now.isBefore(current.deadline())) {
       work = null; // the node asks again, and is answered by what is agreed then
     }
@@ -121,8 +125,7 @@ public final class DeclarationServer {
   }
 
   private boolean isBlocked(DeclarationPlan plan) {
-    return plan.changes().stream()
-        .anyMatch(change -> election.agreement().pending().blocks(change.group()));
+    return plan.changes().stream().anyMatch(change -> state.pending().blocks(change.group()));
   }
 
   private KnownNodes knownNodes() {

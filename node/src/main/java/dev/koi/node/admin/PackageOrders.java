@@ -12,7 +12,8 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
-import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.controller.ClusterState;
+import dev.koi.node.controller.Controller;
 import dev.koi.node.events.Diary;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.PackageList;
@@ -59,13 +60,16 @@ public final class PackageOrders implements RequestHandler {
   }
 
   private final ClusterView cluster;
-  private final ElectionSide election;
+  private final ClusterState state;
+  private final Controller controller;
   private final Diary diary;
   private final List<Pending> pending = new ArrayList<>();
 
-  public PackageOrders(ClusterView cluster, ElectionSide election, Diary diary) {
+  public PackageOrders(
+      ClusterView cluster, ClusterState state, Controller controller, Diary diary) {
     this.cluster = cluster;
-    this.election = election;
+    this.state = state;
+    this.controller = controller;
     this.diary = diary;
   }
 
@@ -152,7 +156,7 @@ public final class PackageOrders implements RequestHandler {
           Refusal.NO_LEADER,
           "The leader changed meanwhile; `koi package status` shows how far it is.");
     }
-    if (election.agreement().pending().blocks(order.group)) {
+    if (state.pending().blocks(order.group)) {
       return null;
     }
     if (order.change == null) {
@@ -194,7 +198,7 @@ public final class PackageOrders implements RequestHandler {
                   Objects.requireNonNull(agreed.spec().group(order.group)).asRemoved());
         };
     order.change = change;
-    election.commit(change, now);
+    controller.propose(change, now);
     String where = change instanceof Change.GroupWished ? " on " + cluster.nameOf(order.node) : "";
     String words = order.request.command().word() + " " + order.group + where;
     diary.note(

@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,9 +49,6 @@ public final class RequestRouter {
 
   private static final String NO_STORE =
       "this cluster has no store: list its electors in cluster.electors";
-
-  /** How a line begins whose exit code is {@code FAILED} or {@code USAGE}. */
-  private static final Pattern REFUSED = Pattern.compile("\\{\"version\":1,\"code\":[12],");
 
   private final Self self;
   private final Post post;
@@ -329,7 +325,7 @@ public final class RequestRouter {
    */
   private static @Nullable Response refusalIn(String line) {
     try {
-      return REFUSED.matcher(line).lookingAt() ? ApiJson.response(line) : null;
+      return ApiJson.isRefusal(line) ? ApiJson.response(line) : null;
     } catch (MalformedResponse _) {
       return null; // of another version, which the client may know
     }
@@ -470,30 +466,13 @@ public final class RequestRouter {
    * and be lost or come to life when the network heals.
    */
   private boolean isMine(Request request, Moment now) {
-    return switch (request.command()) {
-      case LOCAL -> true;
-      case KV_GET,
-          KV_LIST,
-          KV_SET,
-          KV_UNSET,
-          KV_IF,
-          KV_CAS,
-          KV_WATCH,
-          KV_EXPORT,
-          KV_IMPORT,
-          NOOP,
-          MEMBER_LIST,
-          MEMBER_ADD,
-          MEMBER_REMOVE,
-          MEMBER_PROMOTE,
-          MEMBER_TRANSFER ->
-          store.isMine(request);
-      case RECONFIGURE, PACKAGE_INIT, KEY_UPDATE, DOCTOR ->
-          request.node() == null || self.id().equals(named(request));
-      case HANDOVER, HANDOVER_STATUS -> request.node() == null || self.id().equals(named(request));
-      case EVENTS, FAILOVERS -> self.isElector(); // everyone tells it
-      default ->
+    return switch (request.command().answeredBy()) {
+      case ASKED_NODE -> true;
+      case NODE -> request.node() == null || self.id().equals(named(request));
+      case ELECTOR -> self.isElector();
+      case LEADER ->
           request.command().changesTheCluster() ? cluster.isQuorateLeader(now) : cluster.leads();
+      case STORE -> store.isMine(request);
     };
   }
 

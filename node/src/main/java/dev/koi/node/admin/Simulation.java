@@ -19,6 +19,8 @@ import dev.koi.core.reason.ElectorReason.Preference;
 import dev.koi.core.reason.English;
 import dev.koi.core.replication.Risk;
 import dev.koi.core.status.Groups;
+import dev.koi.node.admin.order.Plan;
+import dev.koi.node.admin.order.Plans;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.GroupNames;
 import dev.koi.node.status.ReplicaProblems;

@@ -9,7 +9,8 @@ import dev.koi.core.upgrade.UpgradeCheck;
 import dev.koi.core.upgrade.UpgradeCheck.Blocker;
 import dev.koi.core.upgrade.UpgradeCheck.Role;
 import dev.koi.node.base.Self;
-import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.controller.ClusterState;
+import dev.koi.node.controller.Controller;
 import dev.koi.node.events.Diary;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Links;
@@ -34,7 +35,8 @@ import java.util.Set;
 public final class UpgradeHandler implements RequestHandler {
 
   private final Self self;
-  private final ElectionSide election;
+  private final ClusterState state;
+  private final Controller controller;
   private final Backend store;
   private final Links links;
   private final Diary diary;
@@ -43,9 +45,16 @@ public final class UpgradeHandler implements RequestHandler {
   /** A finalize whose entry was proposed in this term and is not committed yet. */
   private record Waiter(long term, Moment deadline, Reply reply) {}
 
-  public UpgradeHandler(Self self, ElectionSide election, Backend store, Links links, Diary diary) {
+  public UpgradeHandler(
+      Self self,
+      ClusterState state,
+      Controller controller,
+      Backend store,
+      Links links,
+      Diary diary) {
     this.self = self;
-    this.election = election;
+    this.state = state;
+    this.controller = controller;
     this.store = store;
     this.links = links;
     this.diary = diary;
@@ -74,9 +83,9 @@ public final class UpgradeHandler implements RequestHandler {
       String why =
           "The cluster stays at feature level " + level() + ". " + String.join(" ", blockers);
       reply.with(Response.refused(Refusal.NOT_ELIGIBLE, why));
-    } else if (election.commitOnce(new Change.LevelRaised(target()), now)) {
+    } else if (controller.proposeUnlessPending(new Change.LevelRaised(target()), now)) {
       diary.note(new NodeReason.Ordered(request.command().word(), request.by(), request.reason()));
-      waiters.add(new Waiter(election.term(), deadline, reply));
+      waiters.add(new Waiter(state.term(), deadline, reply));
       step(now);
     } else {
       reply.again();
@@ -86,7 +95,7 @@ public final class UpgradeHandler implements RequestHandler {
   @Override
   public void step(Moment now) {
     for (Waiter waiter : List.copyOf(waiters)) {
-      boolean leads = election.leadership() != null && election.term() == waiter.term();
+      boolean leads = state.leads() && state.term() == waiter.term();
       if (!isFinalized() && leads && now.isBefore(waiter.deadline())) {
         continue;
       }
@@ -126,7 +135,7 @@ public final class UpgradeHandler implements RequestHandler {
   }
 
   private int level() {
-    return election.agreed().level();
+    return state.agreed().level();
   }
 
   private int target() {
@@ -139,17 +148,17 @@ public final class UpgradeHandler implements RequestHandler {
 
   private UpgradeCheck check(Moment now) {
     KeyValueStore replica = store.replica();
-    Heard heard = election.heard();
+    Heard heard = state.heard();
     if (replica instanceof Member member) {
       return UpgradeCheck.withStore(
-          member.raft().members(), election.agreed(), heard, self.patience(), now);
+          member.raft().members(), state.agreed(), heard, self.patience(), now);
     }
     if (replica != null) {
       return UpgradeCheck.withElectors(
-          replica.voters(), election.agreed(), heard, self.patience(), now);
+          replica.voters(), state.agreed(), heard, self.patience(), now);
     }
     return UpgradeCheck.withoutStore(
-        silentAddresses(heard, now), election.agreed(), heard, self.patience(), now);
+        silentAddresses(heard, now), state.agreed(), heard, self.patience(), now);
   }
 
   /** Configured addresses without a known node: it never started, or it has said farewell. */

@@ -1,7 +1,10 @@
 package dev.koi.node.admin;
 
+import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.time.Moment;
+import dev.koi.node.admin.order.Plans;
+import dev.koi.node.base.Self;
 import dev.koi.node.quorum.StoreTrouble;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.EtcdProblems;
@@ -12,7 +15,10 @@ import dev.koi.wire.api.Command.AnsweredBy;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import dev.koi.wire.config.Configuration;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** How long a question waits for whom it was passed on to, and what is said when nobody answered. */
@@ -25,9 +31,11 @@ final class Waits {
   private static final Duration STORE_PATIENCE = Duration.ofSeconds(5);
 
   private final ClusterView cluster;
+  private final Plans plans;
 
   Waits(ClusterView cluster) {
     this.cluster = cluster;
+    this.plans = new Plans(cluster);
   }
 
   Duration patience(Request request) {
@@ -45,7 +53,38 @@ final class Waits {
     }
     return request.timeoutMillis() > 0
         ? Duration.ofMillis(request.timeoutMillis())
-        : Orders.budget(cluster, request);
+        : budget(request);
+  }
+
+  /** How long an order's answer waits unless it is told otherwise: the scripts' budget and 10 s. */
+  private Duration budget(Request request) {
+    Self self = cluster.self();
+    Command command = request.command();
+    Configuration.Service service = self.configuration().service();
+    Duration scripts =
+        switch (command) {
+          case PACKAGE_STOP, PACKAGE_REMOVE -> service.demoteTimeout().plus(service.stopTimeout());
+          case PACKAGE_RUN -> service.stopTimeout().plus(service.startTimeout());
+          // A reload that restarts the services demotes and stops them first.
+          case RECONFIGURE -> service.demoteTimeout().plus(service.stopTimeout()).plus(self.electorWait());
+          default ->
+              plans.commands().contains(command)
+                  ? plans.typeOf(command).scriptBudget(command, service)
+                  : Duration.ZERO;
+        };
+    Duration packages = scripts.isZero() ? scripts : packageBudget(request.group());
+    return scripts.plus(packages).plus(Duration.ofSeconds(10));
+  }
+
+  /** A control script has time-outs of its own, which its lease covers: once to stop, once to start. */
+  private Duration packageBudget(@Nullable String group) {
+    return cluster.agreed().spec().groups().entrySet().stream()
+        .filter(entry -> group == null || entry.getKey().text().equals(group))
+        .map(Map.Entry::getValue)
+        .filter(spec -> spec.type() == GroupSpec.Type.PACKAGE && !spec.removed())
+        .map(spec -> spec.timing().electorWait().multipliedBy(2))
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
   }
 
   private Response withoutEtcd(Request request, @Nullable StoreTrouble trouble) {

@@ -2,37 +2,41 @@ package dev.koi.node.controller;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
-import dev.koi.core.agreed.Freed;
-import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
-import dev.koi.core.elector.Backing;
 import dev.koi.core.elector.Decision;
 import dev.koi.core.elector.Elector;
-import dev.koi.core.elector.ElectorSettings;
 import dev.koi.core.elector.GroupScheduler;
 import dev.koi.core.elector.Impasse;
 import dev.koi.core.elector.Leadership;
+import dev.koi.core.elector.LeaseServer.Confirmation;
+import dev.koi.core.elector.LeaseServer.Output;
+import dev.koi.core.elector.LeaseView;
 import dev.koi.core.elector.MaintenanceTimers;
 import dev.koi.core.elector.Remembrance;
 import dev.koi.core.elector.Situation;
-import dev.koi.core.heard.Heard;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.Incarnation;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.core.upgrade.LevelPolicy;
+import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
-import dev.koi.node.base.Settings;
 import dev.koi.node.events.Diary;
-import dev.koi.node.port.Clock;
 import dev.koi.node.quorum.Agreement;
+import dev.koi.node.quorum.MetadataLog;
 import dev.koi.node.state.Memory;
+import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns this node's copy of the agreed state. A follower takes it from the leader. A leader
- * evaluates the groups, proposes what follows, and applies what is committed. The proposals of one
- * turn go into one write of the log.
+ * Changes this node's leadership and its copy of the agreed state. A follower takes the state from
+ * the leader. A leader evaluates the groups, proposes what follows, and applies what is committed.
+ * The proposals of one event go into one write of the log. Start at {@link #step}.
  */
 public final class Controller {
 
@@ -40,70 +44,170 @@ public final class Controller {
   private static final int MAX_ITERATIONS = 16;
 
   private final Self self;
-  private final Clock clock;
   private final Diary diary;
   private final Memory memory;
+  private final ClusterState state;
   private final Agreement agreement;
-  private final Leases leases;
+  private final MetadataLog store;
+  private final LeaseService leases;
+  private final HeartbeatExchange heartbeats;
+  private final PendingNotices notices;
 
-  private Agreed agreed;
-  private @Nullable Leadership leadership;
-  private long term;
   private Impasse impasse = Impasse.NONE;
   private GroupScheduler scheduler = new GroupScheduler();
   private MaintenanceTimers maintenanceTimers = new MaintenanceTimers();
 
-  /** Kept while its sources are the same: the scheduler takes a new object for a change. */
-  private ElectorSettings electorSettings;
-
-  private Settings settingsSource;
-
   public Controller(
-      Self self, Clock clock, Diary diary, Memory memory, Agreement agreement, Leases leases) {
+      Self self,
+      Post post,
+      Diary diary,
+      Memory memory,
+      ClusterState state,
+      Agreement agreement,
+      MetadataLog store,
+      LeaseService leases,
+      HeartbeatExchange heartbeats) {
     this.self = self;
-    this.clock = clock;
     this.diary = diary;
     this.memory = memory;
+    this.state = state;
     this.agreement = agreement;
+    this.store = store;
     this.leases = leases;
-    this.agreed = Agreed.remembered(memory.isMaintained());
-    this.settingsSource = self.settings();
-    this.electorSettings = self.elector(agreement.backing());
+    this.heartbeats = heartbeats;
+    this.notices = new PendingNotices(post, self.heartbeat());
   }
 
-  Agreed agreed() {
-    return agreed;
+  /**
+   * Does all that follows from what was heard and from the time. Each part needs the one before:
+   *
+   * <ol>
+   *   <li>This node's own report is entered, because it counts like that of any peer.
+   *   <li>The backend says who leads, and the leadership begins or ends with that.
+   *   <li>Committed changes and kept releases are applied, so that no decision sees an old holder.
+   *   <li>The leader decides, or a follower copies its state.
+   *   <li>Deferred RENEWs are tried again, since their grant may have been agreed just now.
+   *   <li>The heartbeat leaves last, and so carries all of this.
+   * </ol>
+   */
+  public void step(Message.Report own, Moment now) {
+    heartbeats.updateSelf(own, now);
+    store.step(state.heard(), now);
+    agreement.step(state.heard(), now);
+    updateLeadership(now);
+    applyCommitted(now);
+    for (Message.OfEpoch notice : notices.step(state, now)) {
+      epochEnded(notice.holder().node(), notice, now);
+    }
+    Peer leader = state.followed();
+    if (state.leads()) {
+      decide(now);
+    } else if (leader != null && state.hearsLeader(now)) {
+      Agreed leaders = heartbeats.stateOf(leader, now);
+      if (heartbeats.isCurrentWith(leader)) {
+        copy(leaders);
+      }
+    }
+    if (leases.step(() -> leaseView(now), now)) {
+      LeaseView view = leaseView(now);
+      apply(leases.retry(view), view);
+    }
+    heartbeats.step(state.hearsLeader(now) ? leader : null, own, pulse -> sending(pulse, now), now);
   }
 
-  @Nullable Leadership leadership() {
-    return leadership;
+  /** When {@link #step} is due without an event. */
+  public Moment nextWake(Moment now) {
+    Moment next = heartbeats.nextWake(now);
+    if (heartbeats.polls()) {
+      return next;
+    }
+    Moment retry = leases.nextRetry();
+    next = retry == null ? next : next.min(retry);
+    Moment deadline = state.leads() ? scheduler.nextDeadline(now) : null;
+    return deadline == null ? next : next.min(deadline);
   }
 
-  /** Of this node's leadership: another number with each. */
-  long term() {
-    return term;
+  /** Proposes a change as the leader. Under Bully it is agreed at once. */
+  public void propose(Change change, Moment now) {
+    if (!state.leads()) {
+      throw new IllegalStateException("only a leader proposes: " + change);
+    }
+    leases.proposed(change);
+    agreement.propose(change);
+    applyCommitted(now);
   }
 
-  /** What this node has heard to be agreed, on its disk. */
-  HighWater highWater() {
-    return memory.highWater();
+  /**
+   * The same, unless a change of its group is pending: for what is asked again until it is done.
+   *
+   * @return whether it was proposed
+   */
+  public boolean proposeUnlessPending(Change change, Moment now) {
+    boolean free = !agreement.pending().blocks(change);
+    if (free) {
+      propose(change, now);
+    }
+    return free;
   }
 
-  /** A RENEW of the holder arrived, or a quorum confirmed it. */
-  void note(Leadership next) {
-    leadership = next;
+  /** Handles a batch of RENEWs. */
+  public void renew(NodeId from, List<Message.Renew> batch, Moment now) {
+    LeaseView view = leaseView(now);
+    apply(leases.renew(view, from, batch), view);
   }
 
-  /** A heartbeat of this number leaves now. Its echo counts for the longest lease of any group. */
-  void pulsed(long pulse, Moment now) {
-    if (leadership != null) {
-      leadership = leadership.pulsed(pulse, now, scheduler.longestWait(self.electorWait()));
+  /** Answers the RENEWs that a quorum has confirmed since the last call. */
+  public void answerConfirmed(Moment now) {
+    List<Confirmation> rounds = leases.completedRounds();
+    if (!rounds.isEmpty()) {
+      LeaseView view = leaseView(now);
+      apply(leases.confirmed(view, rounds), view);
     }
   }
 
-  /** When time alone may next change a decision; null if it cannot, or this node does not lead. */
-  @Nullable Moment nextDeadline(Moment now) {
-    return leadership == null ? null : scheduler.nextDeadline(now);
+  /** Handles an elector's answer in a quorum round. */
+  public void confirmationReceived(NodeId from, Message.ConfirmReply reply, Moment now) {
+    leases.confirmationReceived(leaseView(now), from, reply, agreement.needed());
+    answerConfirmed(now);
+  }
+
+  /** Learns from a report which epochs its node has given up. */
+  public void reported(NodeId from, Message.Report report, Moment now) {
+    leases.reported(() -> leaseView(now), from, report);
+  }
+
+  /** Handles a RELEASED or UNCONFIRMED, from the holder or from an elector that forwards it. */
+  public void epochEnded(NodeId from, Message.OfEpoch notice, Moment now) {
+    LeaseView view = leaseView(now);
+    apply(leases.ended(view, from, notice), view);
+  }
+
+  /** Handles what a daemon sealed in advance, and its guard sent. */
+  public void ticket(NodeId from, Message.InAdvance ticket, Moment now) {
+    switch (ticket) {
+      case Message.OfEpoch notice -> {
+        notices.add(notice, state.leader(), now);
+        epochEnded(from, notice, now);
+      }
+      case Message.Gone gone -> died(gone.holder(), now);
+    }
+  }
+
+  /** Another node stops. */
+  public void farewell(NodeId from, Message.Farewell farewell, Moment now) {
+    agreement.farewell(from, farewell.successor(), now);
+    updateLeadership(now);
+    heartbeats.left(from);
+  }
+
+  /** See {@link Agreement#mayLeave}. */
+  public boolean mayLeave(Moment now) {
+    return agreement.mayLeave(now);
+  }
+
+  /** This node stops. */
+  public void leave(Moment now) {
+    heartbeats.leave(pulse -> sending(pulse, now), now);
   }
 
   /** See {@link GroupScheduler#missedByLastDecision}. */
@@ -111,131 +215,122 @@ public final class Controller {
     return scheduler.missedByLastDecision();
   }
 
-  /** This leader wants it; under Bully it is agreed with that. */
-  void commit(Change change, Moment now) {
-    if (leadership == null) {
-      throw new IllegalStateException("only a leader commits: " + change);
-    }
-    switch (change) { // E4, E7: first the silence, then the entry
-      case Change.Lapsed c -> leases.close(c.group(), c.epoch());
-      case Change.Fencing c -> leases.close(c.group(), c.epoch());
-      case Change.OfGroup _,
-          Change.Maintained _,
-          Change.Spared _,
-          Change.Wished _,
-          Change.OfSpec _ -> {}
-    }
-    agreement.propose(change);
-    follow(now);
-  }
-
   /**
-   * The same, unless a change of its group is undecided: for what is asked again anyway until it is
-   * done.
-   *
-   * @return whether it was
+   * Like a farewell without a successor, but the node stays known, so that status shows it as not
+   * heard. This frees none of its groups.
    */
-  boolean commitOnce(Change change, Moment now) {
-    boolean settled = !agreement.pending().blocks(change);
-    if (settled) {
-      commit(change, now);
+  private void died(Incarnation run, Moment now) {
+    if (heartbeats.died(run, now)) {
+      diary.note(new NodeReason.DaemonGone(run.node()));
+      agreement.gone(run.node(), state.heard(), now);
+      updateLeadership(now);
+      heartbeats.sendAtOnce(); // the others shall know at once whom this node hears and follows
     }
-    return settled;
   }
 
-  /** What is agreed by now. */
-  void follow(Moment now) {
+  /** Begins or ends the leadership, as the backend has it. */
+  private void updateLeadership(Moment now) {
+    boolean continues = state.leads() && state.term() == agreement.term();
+    if (agreement.leads() && !continues) {
+      leases.reset();
+      agreement.committed(); // these are in the state that this leader begins with
+      Agreement.Takeover begin = agreement.takeOver(state.agreed(), state.heard(), now);
+      state.setTerm(agreement.term());
+      state.setAgreed(begin.agreed());
+      memory.heard(HighWater.of(begin.agreed()));
+      scheduler = new GroupScheduler();
+      maintenanceTimers = new MaintenanceTimers();
+      state.setLeadership(Leadership.begin(begin.agreed(), self.began(), begin.confirmed(), now));
+    } else if (!agreement.leads() && state.leads()) {
+      state.setLeadership(null);
+      leases.reset();
+    }
+  }
+
+  /** A heartbeat of this number leaves now. Its echo counts for the longest lease of any group. */
+  private void sending(long pulse, Moment now) {
+    if (state.leads()) {
+      state.setLeadership(
+          leadership().pulsed(pulse, now, scheduler.longestWait(self.electorWait())));
+    }
+  }
+
+  private void applyCommitted(Moment now) {
     for (Change change : agreement.committed()) {
-      Leadership current = leadership;
-      if (current != null) {
-        agreed = agreed.replay(change);
-        // One write with what a holder writes down that is this node.
+      if (state.leads()) {
+        Agreed agreed = state.agreed().replay(change);
+        state.setAgreed(agreed);
+        // If this node is the holder, one write stores this and its own record of the epoch.
         if (change instanceof Change.OfGroup c) {
           memory.heard(HighWater.of(agreed.group(c.group())));
         } else if (change instanceof Change.LevelRaised) {
           memory.heard(HighWater.of(agreed));
         }
-        leadership = current.replay(change, now);
-        forget(change);
+        state.setLeadership(leadership().replay(change, now));
+        leases.committed(change);
       }
     }
   }
 
-  /** A round of the holder before means nothing any more. */
-  private void forget(Change change) {
-    switch (change) {
-      case Change.Granted c -> leases.drop(c.group());
-      case Change.Adopted c -> leases.drop(c.group());
-      case Change.Released c -> {
-        leases.drop(c.group());
-        leases.freed(c.group(), c.epoch(), c.incarnation());
-      }
-      case Change.Lapsed c -> leases.drop(c.group());
-      case Change.Fencing c -> leases.drop(c.group());
-      case Change.Unconfirmed _, Change.Recalled _, Change.Steered _, Change.Armed _ -> {}
-      case Change.LostOwnersCleared _, Change.ReplicasChanged _ -> {}
-      case Change.Maintained _, Change.Spared _, Change.Wished _, Change.OfSpec _ -> {}
-    }
-  }
-
-  /** Begins to lead, or ceases, as the agreement has it. */
-  void takeOver(Heard heard, Moment now) {
-    boolean goesOn = leadership != null && term == agreement.term();
-    if (agreement.leads() && !goesOn) {
-      leases.dropAll();
-      agreement.committed(); // it is in what this leader begins with
-      Agreement.Takeover begin = agreement.takeOver(agreed, heard, now);
-      term = agreement.term();
-      agreed = begin.agreed();
-      memory.heard(HighWater.of(agreed));
-      scheduler = new GroupScheduler();
-      maintenanceTimers = new MaintenanceTimers();
-      leadership = Leadership.begin(agreed, self.began(), begin.confirmed(), now);
-    } else if (!agreement.leads() && leadership != null) {
-      leadership = null;
-      leases.dropAll();
-    }
-  }
-
-  /** Follows the leader, whose copy this is; null if it says none. */
-  void copy(@Nullable Agreed leaders) {
-    boolean knows = leaders != null && leaders.revision() > 0;
-    Agreed next = agreement.copy(agreed, knows ? leaders : null);
-    if (next.spec().hasManyGroups() && agreed.spec().hasManyGroups()) {
+  /** Follows the leader, whose copy this is; null if it sent none. */
+  private void copy(@Nullable Agreed leaders) {
+    Agreed before = state.agreed();
+    Agreed next =
+        agreement.copy(before, leaders != null && leaders.revision() > 0 ? leaders : null);
+    if (next.spec().hasManyGroups() && before.spec().hasManyGroups()) {
       next.changedSince(
-          agreed,
+          before,
           name -> {
-            learn(name, next.group(name));
+            leases.copied(name, next.group(name));
             memory.heard(HighWater.of(next.group(name)));
           });
       memory.heard(HighWater.ofLevel(next.level()));
-    } else if (next.revision() != agreed.revision() || next.spec().hasManyGroups()) {
-      next.groups().forEach(this::learn);
+    } else if (next.revision() != before.revision() || next.spec().hasManyGroups()) {
+      next.groups().forEach(leases::copied);
       memory.heard(HighWater.of(next));
     }
-    agreed = next;
+    state.setAgreed(next);
   }
 
-  private void learn(GroupName name, GroupState state) {
-    for (Freed freed : state.freed()) {
-      leases.freed(name, freed.epoch(), freed.holder());
+  /** Evaluates the groups until nothing more follows. */
+  private void decide(Moment now) {
+    for (int i = 0; i < MAX_ITERATIONS; i++) {
+      Leadership current = Elector.counted(state.situation(leadership(), now));
+      state.setLeadership(current);
+      Situation at = state.situation(current, now);
+      if (state.agreed().revision() == 0) {
+        Boolean maintained = Remembrance.ofMaintenance(at);
+        if (maintained == null || !proposeUnlessPending(new Change.Maintained(maintained), now)) {
+          return;
+        }
+        continue;
+      }
+      Change raise = LevelPolicy.automatic(at);
+      if ((raise != null && proposeUnlessPending(raise, now)) || endTimedMaintenance(at)) {
+        continue;
+      }
+      Decision decision = scheduler.decide(at, agreement.pending());
+      state.setLeadership(current.decided(decision));
+      decision.reasons().forEach(diary::note);
+      if (decision.changes().isEmpty()) {
+        leaveImpasse(at);
+        return;
+      }
+      decision.changes().forEach(change -> propose(change, now));
     }
+    throw new IllegalStateException("the elector's rules disagree about " + state.agreed());
   }
 
-  /** What a decision looks at. */
-  Situation situation(Heard heard, boolean everyone, Leadership current, Moment now) {
-    return new Situation(
-        electorSettings(), agreed, heard, current, everyone, now, clock.wall().toEpochMilli());
-  }
-
-  @SuppressWarnings("ReferenceEquality") // settings are exchanged whole
-  private ElectorSettings electorSettings() {
-    Backing backing = agreement.backing();
-    if (self.settings() != settingsSource || !backing.equals(electorSettings.backing())) {
-      settingsSource = self.settings();
-      electorSettings = self.elector(backing);
+  /** Whether it proposed to end a maintenance whose time is over. */
+  private boolean endTimedMaintenance(Situation at) {
+    boolean proposed = false;
+    for (MaintenanceTimers.Expiry expiry : maintenanceTimers.expired(at)) {
+      if (proposeUnlessPending(expiry.change(), at.now())) {
+        diary.note(expiry.reason());
+        proposed = true;
+      }
     }
-    return electorSettings;
+    return proposed;
   }
 
   private void leaveImpasse(Situation at) {
@@ -249,48 +344,39 @@ public final class Controller {
     }
   }
 
-  /** Everything that follows for the groups. */
-  void decide(BiFunction<Leadership, Moment, Situation> situation, Moment now) {
-    for (int i = 0; i < MAX_ITERATIONS; i++) {
-      Leadership current = leadership;
-      if (current == null) {
-        return;
-      }
-      current = Elector.counted(situation.apply(current, now));
-      leadership = current;
-      Situation at = situation.apply(current, now);
-      if (agreed.revision() == 0) {
-        Boolean maintained = Remembrance.ofMaintenance(at);
-        if (maintained == null || !commitOnce(new Change.Maintained(maintained), now)) {
-          return;
-        }
-        continue;
-      }
-      Change raise = LevelPolicy.automatic(at);
-      if ((raise != null && commitOnce(raise, now)) || endTimedMaintenance(at)) {
-        continue;
-      }
-      Decision decision = scheduler.decide(at, agreement.pending());
-      leadership = current.decided(decision);
-      decision.reasons().forEach(diary::note);
-      if (decision.changes().isEmpty()) {
-        leaveImpasse(at);
-        return;
-      }
-      decision.changes().forEach(change -> commit(change, now));
-    }
-    throw new IllegalStateException("the elector's rules disagree about " + agreed);
+  private LeaseView leaseView(Moment now) {
+    return new LeaseView(
+        self.isElector(),
+        state.leader(),
+        state.leads() && (leases.hasLog() || state.isQuorateLeader(now)),
+        state.agreed(),
+        state.heard(),
+        state.situation(now),
+        memory.failure() == null ? memory.highWater() : null,
+        now);
   }
 
-  /** Whether it proposed to end a maintenance whose time is over. */
-  private boolean endTimedMaintenance(Situation at) {
-    boolean proposed = false;
-    for (MaintenanceTimers.Expiry expiry : maintenanceTimers.expired(at)) {
-      if (commitOnce(expiry.change(), at.now())) {
-        diary.note(expiry.reason());
-        proposed = true;
+  /** Carries out the lease service's outputs in their order. */
+  private void apply(List<Output> outputs, LeaseView view) {
+    Moment now = view.now();
+    for (Output output : outputs) {
+      switch (output) {
+        case Output.Renewed renewed ->
+            state.setLeadership(leadership().renewed(renewed.group(), now));
+        case Output.Answered answered ->
+            state.setLeadership(
+                leadership().confirmed(answered.group(), answered.contested(), now));
+        case Output.Propose proposal -> {
+          if (proposeUnlessPending(proposal.change(), now) && proposal.reason() != null) {
+            diary.note(proposal.reason());
+          }
+        }
+        case Output.Send _, Output.Confirm _, Output.Freed _ -> leases.perform(output, view);
       }
     }
-    return proposed;
+  }
+
+  private Leadership leadership() {
+    return Objects.requireNonNull(state.leadership(), "this node does not lead");
   }
 }

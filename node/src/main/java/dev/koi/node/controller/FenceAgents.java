@@ -4,7 +4,7 @@ import dev.koi.core.agreed.Change;
 import dev.koi.core.elector.Fencing;
 import dev.koi.core.elector.Fencing.Failure;
 import dev.koi.core.elector.Fencing.Output;
-import dev.koi.core.elector.Leadership;
+import dev.koi.core.elector.Situation;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.runner.Ending;
@@ -31,35 +31,42 @@ public final class FenceAgents {
   private final Self self;
   private final Scripts scripts;
   private final Diary diary;
-  private final ElectionSide election;
+  private final ClusterState state;
+  private final Agreement agreement;
+  private final Controller controller;
   private final Fencing fencing = new Fencing(FIRST_ID);
 
-  public FenceAgents(Self self, Scripts scripts, Diary diary, ElectionSide election) {
+  public FenceAgents(
+      Self self,
+      Scripts scripts,
+      Diary diary,
+      ClusterState state,
+      Agreement agreement,
+      Controller controller) {
     this.self = self;
     this.scripts = scripts;
     this.diary = diary;
-    this.election = election;
+    this.state = state;
+    this.agreement = agreement;
+    this.controller = controller;
   }
 
   /** Acts on the agreed state and the time. */
   public void step(Moment now) {
     Configuration.Fence fence = self.configuration().fence();
     Duration timeout = fence == null ? null : fence.timeout();
-    Leadership term = election.leadership();
-    if (term == null) {
+    Situation at = state.situation(now);
+    if (at == null) {
       perform(fencing.follow(timeout, now), now);
       return;
     }
-    Agreement agreement = election.agreement();
     Fencing.Means means =
         new Fencing.Means(
             timeout,
             node -> fence != null && fence.covers(node),
             agreement.needed(),
             agreement::mayLead);
-    perform(
-        fencing.lead(election.situation(term, now), election.term(), agreement.pending(), means),
-        now);
+    perform(fencing.lead(at, state.term(), agreement.pending(), means), now);
   }
 
   /** A script ended; returns whether it was an agent. */
@@ -89,13 +96,13 @@ public final class FenceAgents {
                 new ElectorReason.Released(
                     r.group(), r.epoch(), r.incarnation().node(), r.proof()));
           }
-          election.commit(change, now);
+          controller.propose(change, now);
         }
         case Output.HandOver(var to) -> {
           diary.info(
               to.card().name()
                   + " takes over as leader: its fence agent may succeed where this one does not");
-          election.agreement().letLead(to);
+          agreement.letLead(to);
         }
         case Output.Retry(GroupName group, Failure why) -> {
           String what =

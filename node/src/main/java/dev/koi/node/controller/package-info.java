@@ -1,4 +1,7 @@
-/** On the leader: grants, renewals and fencing. The decisions are in {@code core}. */
+/**
+ * Leadership, grants, renewals and fencing. Start at {@link dev.koi.node.controller.Controller}.
+ * The decisions are in {@code core}.
+ */
 @NullMarked
 package dev.koi.node.controller;
 

@@ -4,7 +4,7 @@ import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.RequestRouter;
 import dev.koi.node.base.Self;
-import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.controller.Controller;
 import dev.koi.node.events.Diary;
 import dev.koi.node.runner.GroupSupervisor;
 import dev.koi.node.state.Memory;
@@ -20,17 +20,17 @@ final class Departure {
   private final Self self;
   private final Diary diary;
   private final Memory memory;
-  private final ElectionSide election;
+  private final Controller controller;
   private final GroupSupervisor runner;
   private @Nullable Moment by;
   private boolean left;
   private boolean ended;
 
-  Departure(Self self, Diary diary, Memory memory, ElectionSide election, GroupSupervisor runner) {
+  Departure(Self self, Diary diary, Memory memory, Controller controller, GroupSupervisor runner) {
     this.self = self;
     this.diary = diary;
     this.memory = memory;
-    this.election = election;
+    this.controller = controller;
     this.runner = runner;
   }
 
@@ -60,10 +60,10 @@ final class Departure {
       return;
     }
     boolean late = !now.isBefore(by);
-    if (!left && (late || (runner.isDone() && election.mayLeave(now)))) {
+    if (!left && (late || (runner.isDone() && controller.mayLeave(now)))) {
       left = true;
       counter.leave();
-      election.leave(now);
+      controller.leave(now);
       memory.markClean(runner.isStoppedCleanly());
       memory.flush(now);
     }

@@ -10,9 +10,11 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
-import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.controller.ClusterState;
+import dev.koi.node.controller.HeartbeatExchange;
 import dev.koi.node.guarding.Watchmen;
 import dev.koi.node.port.Ports;
+import dev.koi.node.quorum.Agreement;
 import dev.koi.node.quorum.Backend;
 import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.quorum.raft.Member;
@@ -38,7 +40,9 @@ final class HandoverSource implements HandoverHandler.Node {
   private final Self self;
   private final Ports ports;
   private final Memory memory;
-  private final ElectionSide election;
+  private final ClusterState state;
+  private final HeartbeatExchange heartbeats;
+  private final Agreement agreement;
   private final Backend store;
   private final GroupSupervisor runner;
   private final Watchmen watchmen;
@@ -56,7 +60,9 @@ final class HandoverSource implements HandoverHandler.Node {
       Self self,
       Ports ports,
       Memory memory,
-      ElectionSide election,
+      ClusterState state,
+      HeartbeatExchange heartbeats,
+      Agreement agreement,
       Backend store,
       GroupSupervisor runner,
       Watchmen watchmen,
@@ -65,7 +71,9 @@ final class HandoverSource implements HandoverHandler.Node {
     this.self = self;
     this.ports = ports;
     this.memory = memory;
-    this.election = election;
+    this.state = state;
+    this.heartbeats = heartbeats;
+    this.agreement = agreement;
     this.store = store;
     this.runner = runner;
     this.watchmen = watchmen;
@@ -101,10 +109,10 @@ final class HandoverSource implements HandoverHandler.Node {
 
   /** The leases of all nodes must be answered while this one is away, or it is their only voter. */
   private @Nullable HandoverObstacle ofCluster(Moment now) {
-    if (!election.knowsState(now) || !election.followsQuorum(now)) {
+    if (!heartbeats.hasCurrentState(now) || !state.followsQuorum(now)) {
       return HandoverObstacle.busy("no leader with a quorum is heard");
     }
-    for (Map.Entry<GroupName, GroupState> entry : election.agreed().groups().entrySet()) {
+    for (Map.Entry<GroupName, GroupState> entry : state.agreed().groups().entrySet()) {
       Holder holder = entry.getValue().holder();
       if (holder == null || !(holder.node().equals(self.id()) || isOnlyVoter())) {
         continue;
@@ -120,11 +128,11 @@ final class HandoverSource implements HandoverHandler.Node {
         return HandoverObstacle.busy(entry.getKey() + " is changing its master");
       }
     }
-    if (!self.configuration().cluster().hasStore() && election.agreement().leads()) {
+    if (!self.configuration().cluster().hasStore() && agreement.leads()) {
       return HandoverObstacle.lasting(
           "this node leads, and without cluster.electors the lead cannot be passed on", RESTART);
     }
-    int needed = election.agreement().needed();
+    int needed = agreement.needed();
     int others = otherVoters(now).size();
     return !self.isElector() || isOnlyVoter() || others >= needed
         ? null
@@ -143,7 +151,7 @@ final class HandoverSource implements HandoverHandler.Node {
   }
 
   private List<Peer> otherVoters(Moment now) {
-    return election.heard().freshElectors(now, self.patience()).stream()
+    return state.heard().freshElectors(now, self.patience()).stream()
         .filter(peer -> !peer.id().equals(self.id()) && canConfirm(peer, now))
         .toList();
   }
@@ -157,13 +165,13 @@ final class HandoverSource implements HandoverHandler.Node {
 
   @Override
   public boolean hasYieldedLead(Moment now) {
-    if (!election.agreement().leads() || isOnlyVoter()) {
+    if (!agreement.leads() || isOnlyVoter()) {
       return true;
     }
     List<Peer> voters = otherVoters(now);
     if (!voters.isEmpty() && (asked == null || now.since(asked).compareTo(NEXT_CANDIDATE) > 0)) {
       asked = now;
-      election.agreement().letLead(voters.get(transfers++ % voters.size()));
+      agreement.letLead(voters.get(transfers++ % voters.size()));
     }
     return false;
   }
@@ -185,7 +193,7 @@ final class HandoverSource implements HandoverHandler.Node {
         now,
         self.uptime(now),
         counters.get(),
-        election.agreed(),
+        state.agreed(),
         groups,
         List.copyOf(sessions.values()));
   }

@@ -8,7 +8,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
-import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.controller.ClusterState;
 import dev.koi.node.runner.GroupSupervisor;
 import java.util.Map;
 
@@ -30,10 +30,10 @@ public record Inspection(
     answered = Map.copyOf(answered);
   }
 
-  static Inspection of(Self self, ElectionSide election, GroupSupervisor runner, Moment now) {
-    Agreed agreed = election.agreed();
+  static Inspection of(Self self, ClusterState state, GroupSupervisor runner, Moment now) {
+    Agreed agreed = state.agreed();
     return new Inspection(
-        self.card(HighWater.of(agreed), now), election.claim(now), agreed, runner.answered(),
+        self.card(HighWater.of(agreed), now), state.claim(now), agreed, runner.answered(),
         runner.evaluations());
   }
 }

@@ -1,7 +1,6 @@
 package dev.koi.node.daemon;
 
 import dev.koi.core.agreed.Agreed;
-import dev.koi.core.elector.Leadership;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.message.Claim;
@@ -10,7 +9,7 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.FoundingReason;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
-import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.controller.ClusterState;
 import dev.koi.node.controller.FenceAgents;
 import dev.koi.node.links.Duplicate;
 import dev.koi.node.links.Links;
@@ -24,53 +23,52 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the {@link ClusterView} from the components that own the state. */
 record LiveClusterView(
-    Self self, ElectionSide election, FenceAgents fences, Backend store, Links links)
+    Self self, ClusterState state, FenceAgents fences, Backend store, Links links)
     implements ClusterView {
 
   @Override
   public Heard heard() {
-    return election.heard();
+    return state.heard();
   }
 
   @Override
   public Agreed agreed() {
-    return election.agreed();
+    return state.agreed();
   }
 
   @Override
   public @Nullable NodeId leader() {
-    return election.leader();
+    return state.leader();
   }
 
   @Override
   public boolean leads() {
-    return election.leadership() != null;
+    return state.leads();
   }
 
   @Override
   public @Nullable Situation situation(Moment now) {
-    Leadership term = election.leadership();
-    return term == null ? null : election.situation(term, now);
+    return state.situation(now);
   }
 
   @Override
   public Claim claim(Moment now) {
-    return election.claim(now);
+    return state.claim(now);
   }
 
   @Override
   public boolean hearsLeader(Moment now) {
-    return election.hearsLeader(now);
+    return state.hearsLeader(now);
   }
 
   @Override
   public boolean isGone(NodeId node) {
-    return election.isGone(node);
+    return state.isGone(node);
   }
 
   @Override
   public int quorumSize() {
-    return usesEtcd() ? 1 : election.agreement().needed();
+    return usesEtcd() ? 1 : state.quorumSize();
   }
 
   @Override

@@ -7,7 +7,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.RequestHandler;
 import dev.koi.node.base.Self;
-import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.controller.ClusterState;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Handovers;
 import dev.koi.node.runner.GroupSupervisor;
@@ -30,16 +30,16 @@ final class TakeoverResult implements RequestHandler {
 
   private final Self self;
   private final Handovers port;
-  private final ElectionSide election;
+  private final ClusterState cluster;
   private final GroupSupervisor runner;
   private final Diary diary;
   private @Nullable Response result;
 
   TakeoverResult(
-      Self self, Handovers port, ElectionSide election, GroupSupervisor runner, Diary diary) {
+      Self self, Handovers port, ClusterState cluster, GroupSupervisor runner, Diary diary) {
     this.self = self;
     this.port = port;
-    this.election = election;
+    this.cluster = cluster;
     this.runner = runner;
     this.diary = diary;
   }
@@ -102,7 +102,7 @@ final class TakeoverResult implements RequestHandler {
           "The new koinode runs, but this node is no longer master of "
               + String.join(", ", lost)
               + ".");
-    } else if (!kept.isEmpty() || election.followsQuorum(now)) {
+    } else if (!kept.isEmpty() || cluster.followsQuorum(now)) {
       String masters =
           kept.isEmpty() ? "is master of no group" : "stays master of " + String.join(", ", kept);
       String text =

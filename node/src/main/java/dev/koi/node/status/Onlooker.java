@@ -11,7 +11,8 @@ import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.time.Moment;
 import dev.koi.core.time.SweepTimer;
 import dev.koi.node.base.Self;
-import dev.koi.node.controller.ElectionSide;
+import dev.koi.node.controller.ClusterState;
+import dev.koi.node.controller.HeartbeatExchange;
 import dev.koi.node.events.Diary;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,7 +27,8 @@ public final class Onlooker {
   private final Self self;
   private final Diary diary;
   private final Function<GroupName, @Nullable GiveUp> givingUp;
-  private final ElectionSide election;
+  private final ClusterState state;
+  private final HeartbeatExchange heartbeats;
   private final Map<GroupName, Course> courses = new HashMap<>();
   private List<GroupReport> followed = List.of();
 
@@ -37,11 +39,16 @@ public final class Onlooker {
   private Attendance attendance = Attendance.FULL;
 
   public Onlooker(
-      Self self, Diary diary, Function<GroupName, @Nullable GiveUp> givingUp, ElectionSide election) {
+      Self self,
+      Diary diary,
+      Function<GroupName, @Nullable GiveUp> givingUp,
+      ClusterState state,
+      HeartbeatExchange heartbeats) {
     this.self = self;
     this.diary = diary;
     this.givingUp = givingUp;
-    this.election = election;
+    this.state = state;
+    this.heartbeats = heartbeats;
   }
 
   /** Looks around, after an event in which this node said this of itself. */
@@ -50,7 +57,7 @@ public final class Onlooker {
     if (own.groups() != followed || demoting) {
       follow(own.groups(), now);
     }
-    if (election.beats(now) && rollCalls.tryStart(election.heard().peers().size(), now)) {
+    if (heartbeats.wasSentAt(now) && rollCalls.tryStart(state.heard().peers().size(), now)) {
       callTheRoll(now);
     }
   }
@@ -83,17 +90,17 @@ public final class Onlooker {
   }
 
   private void callTheRoll(Moment now) {
-    boolean leads = election.leadership() != null;
-    if (!leads && !election.hearsLeader(now)) {
+    boolean leads = state.leads();
+    if (!leads && !state.hearsLeader(now)) {
       return; // whoever leads next tells what happens meanwhile
     }
     // Others think of it as told when the leader has had the time to: it may be lost with the same rack. Told
     // twice is shown once.
     Duration patience = leads ? self.patience() : self.patience().multipliedBy(2);
-    Attendance.Call call = attendance.call(election.heard(), patience, now);
+    Attendance.Call call = attendance.call(state.heard(), patience, now);
     attendance = call.next();
     for (NodeReason reason : call.reasons()) {
-      boolean told = reason instanceof NodeReason.Silent s && election.isGone(s.node());
+      boolean told = reason instanceof NodeReason.Silent s && state.isGone(s.node());
       if (leads && !told) {
         diary.note(reason);
       }

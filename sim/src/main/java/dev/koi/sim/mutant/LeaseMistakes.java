@@ -143,15 +143,14 @@ final class LeaseMistakes {
           new Mutant(
               "receipt-by-an-older-clock",
               INSTANTS,
-              NODE + "daemon/Daemon.java",
+              NODE + "daemon/Dispatcher.java",
               List.of(
-                  new Edit("private boolean begun;", "private boolean begun; private @Nullable Moment read;"),
+                  new Edit("boolean heardOthers;", "boolean heardOthers; private @Nullable Moment read;"),
+                  new Edit("boolean due = true;", "boolean due = true; read = now;"),
                   new Edit(
-                      "concern(event, now) : concern(inbound, now);",
-                      "concern(event, now) : concern(inbound, now); read = now;"),
-                  new Edit(
-                      "mail.delivered(delivery, now)",
-                      "mail.delivered(delivery, read == null ? now : read)"))),
+                      "node.post.send(inbound.replies());",
+                      "node.post.send(inbound.replies()); Moment old = read == null ? now : read; read = now;"),
+                  new Edit("&& delivered(delivery, now)", "&& delivered(delivery, old)"))),
           of(
               "successor-counts-from-now",
               HANDOVERS,

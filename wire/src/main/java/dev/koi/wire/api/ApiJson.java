@@ -81,6 +81,12 @@ public final class ApiJson {
     }
   }
 
+  /** Whether an answer of this version has the exit code 1 or 2. It reads only the line's start. */
+  public static boolean isRefusal(String line) {
+    String start = "{\"version\":1,\"code\":";
+    return line.startsWith(start + "1,") || line.startsWith(start + "2,");
+  }
+
   /**
    * The response on this line.
    *

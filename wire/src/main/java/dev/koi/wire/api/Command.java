@@ -1,160 +1,163 @@
 package dev.koi.wire.api;
 
+import static dev.koi.wire.api.Access.ORDER;
+import static dev.koi.wire.api.Access.READ;
+import static dev.koi.wire.api.Command.AnsweredBy.ASKED_NODE;
+import static dev.koi.wire.api.Command.AnsweredBy.ELECTOR;
+import static dev.koi.wire.api.Command.AnsweredBy.LEADER;
+import static dev.koi.wire.api.Command.AnsweredBy.NODE;
+import static dev.koi.wire.api.Command.AnsweredBy.STORE;
+import static dev.koi.wire.api.Command.Needs.A_GROUP;
+import static dev.koi.wire.api.Command.Needs.A_NODE;
+import static dev.koi.wire.api.Command.Needs.GROUP_AND_NODE;
+import static dev.koi.wire.api.Command.Needs.NOTHING;
+
 import org.jspecify.annotations.Nullable;
 
-/** All that may be asked of a daemon: the one table, with who answers and who may ask. */
+/**
+ * The requests that a daemon answers. Each has its name, the node that answers, who may ask, the
+ * feature level whose daemons know it, what it must name, and a summary for the OpenAPI file.
+ */
 public enum Command {
-  LOCAL("local", "", "what this daemon is and does", AnsweredBy.ANY_NODE, Access.READ),
-  STATUS("status", "[NODE]", "the cluster as this node sees it", AnsweredBy.ANY_NODE, Access.READ),
+  LOCAL("local", ASKED_NODE, READ, 1, NOTHING, "what this daemon is and does"),
+  STATUS("status", LEADER, READ, 1, NOTHING, "the cluster as this node sees it"),
   PROMOTE(
       "promote",
-      "NAME|UUID",
-      "make this node the master; the old master is demoted first; ends manual mode",
-      AnsweredBy.LEADER,
-      Access.ORDER),
+      LEADER,
+      ORDER,
+      1,
+      A_NODE,
+      "make this node the master; the old master is demoted first; ends manual mode"),
   DEMOTE(
       "demote",
-      "",
-      "demote the master and elect nobody (manual mode) until elect or promote",
-      AnsweredBy.LEADER,
-      Access.ORDER),
-  ELECT("elect", "", "leave manual mode: a master is elected", AnsweredBy.LEADER, Access.ORDER),
-  START(
-      "start",
-      "[NODE]",
-      "start the services that were stopped by order",
-      AnsweredBy.LEADER,
-      Access.ORDER),
-  STOP(
-      "stop",
-      "[NODE]",
-      "demote and stop the services; they stay so until start",
-      AnsweredBy.LEADER,
-      Access.ORDER),
+      LEADER,
+      ORDER,
+      1,
+      NOTHING,
+      "demote the master and elect nobody (manual mode) until elect or promote"),
+  ELECT("elect", LEADER, ORDER, 1, NOTHING, "leave manual mode: a master is elected"),
+  START("start", LEADER, ORDER, 1, NOTHING, "start the services that were stopped by order"),
+  STOP("stop", LEADER, ORDER, 1, NOTHING, "demote and stop the services; they stay so until start"),
   RECOVER(
       "recover",
-      "[NODE]",
-      "forget failures and try again at once; without a node: every failed one",
-      AnsweredBy.LEADER,
-      Access.ORDER),
+      LEADER,
+      ORDER,
+      1,
+      NOTHING,
+      "forget failures and try again at once; without a node: every failed one"),
   CONFIRM_DEAD(
       "confirm-dead",
-      "NAME|UUID",
-      "a person says that this node is down for good: what it held is free",
-      AnsweredBy.LEADER,
-      Access.ORDER),
-  FAILURES("failures", "", "the last failures of services", AnsweredBy.ANY_NODE, Access.READ),
-  EVENTS("events", "[NODE]", "what happened in the cluster, and why", AnsweredBy.ANY_NODE, Access.READ),
+      LEADER,
+      ORDER,
+      1,
+      A_NODE,
+      "a person says that this node is down for good: what it held is free"),
+  FAILURES("failures", LEADER, READ, 1, NOTHING, "the last failures of services"),
+  EVENTS("events", ELECTOR, READ, 1, NOTHING, "what happened in the cluster, and why"),
   MAINTENANCE(
       "maintenance",
-      "on|off",
-      "on: no script runs anywhere and nobody is elected, until off",
-      AnsweredBy.LEADER,
-      Access.ORDER),
+      LEADER,
+      ORDER,
+      1,
+      NOTHING,
+      "on: no script runs anywhere and nobody is elected, until off"),
   RECONFIGURE(
       "reconfigure",
-      "[NODE]",
-      "read a node's configuration again, this node's unless it is named",
-      AnsweredBy.NODE,
-      Access.ORDER),
-  KV_GET("kv get", "KEY", "the value of a key", AnsweredBy.LEADER, Access.READ),
-  KV_LIST("kv list", "[KEY]", "what is directly below a folder", AnsweredBy.LEADER, Access.READ),
-  KV_SET("kv set", "KEY VALUE", "give a key a value", AnsweredBy.LEADER, Access.ORDER),
-  KV_UNSET(
-      "kv unset",
-      "KEY",
-      "remove a key, and the folders that only it kept",
-      AnsweredBy.LEADER,
-      Access.ORDER),
-  KV_IF(
-      "kv if",
-      "KEY OP VALUE set NEW",
-      "give a key a value if the one that it has compares so",
-      AnsweredBy.LEADER,
-      Access.ORDER),
+      NODE,
+      ORDER,
+      1,
+      NOTHING,
+      "read a node's configuration again, this node's unless it is named"),
+  KV_GET("kv get", STORE, READ, 1, NOTHING, "the value of a key"),
+  KV_LIST("kv list", STORE, READ, 1, NOTHING, "what is directly below a folder"),
+  KV_SET("kv set", STORE, ORDER, 1, NOTHING, "give a key a value"),
+  KV_UNSET("kv unset", STORE, ORDER, 1, NOTHING, "remove a key, and the folders that only it kept"),
+  KV_IF("kv if", STORE, ORDER, 1, NOTHING, "give a key a value if the one that it has compares so"),
   KV_CAS(
       "kv cas",
-      "KEY REVISION [NEW]",
-      "give a key a value, or remove it, if nobody wrote it since",
-      AnsweredBy.LEADER,
-      Access.ORDER),
-  KV_WATCH(
-      "kv watch",
-      "[KEY]",
-      "what changes at and below a key",
-      AnsweredBy.LEADER,
-      Access.READ),
-  KV_EXPORT("kv export", "[KEY]", "all keys and values at and below a key", AnsweredBy.LEADER, Access.READ),
-  KV_IMPORT("kv import", "[FILE]", "set many keys as a whole", AnsweredBy.LEADER, Access.ORDER),
-  NOOP("noop", "", "commit an empty entry", AnsweredBy.LEADER, Access.ORDER),
-  MEMBER_LIST("member list", "", "the members that keep the store", AnsweredBy.LEADER, Access.READ),
-  MEMBER_ADD("member add", "NAME|UUID", "make a node a member", AnsweredBy.LEADER, Access.ORDER),
-  MEMBER_REMOVE(
-      "member remove", "NAME|UUID", "make a node a member no more", AnsweredBy.LEADER, Access.ORDER),
-  MEMBER_PROMOTE(
-      "member promote", "NAME|UUID", "make a learner a voter", AnsweredBy.LEADER, Access.ORDER),
-  MEMBER_TRANSFER(
-      "member transfer", "[NODE]", "another member leads", AnsweredBy.LEADER, Access.ORDER),
-  GROUP_LIST("group list", "", "the groups and their masters", AnsweredBy.ANY_NODE, Access.READ),
-  GROUP_SHOW(
-      "group show", "GROUP", "a group's settings, master and candidates", AnsweredBy.ANY_NODE, Access.READ),
-  WHY("why", "[GROUP]", "why a group has its master, or none", AnsweredBy.ANY_NODE, Access.READ),
-  FAILOVERS("failovers", "[N]", "the latest changes of master", AnsweredBy.ANY_NODE, Access.READ),
-  SIMULATE("simulate", "", "what a failure or an order would move", AnsweredBy.LEADER, Access.READ),
-  MOVE("move", "GROUP NODE", "move a group's master to a node, once", AnsweredBy.LEADER, Access.ORDER),
-  DRAIN("drain", "NODE", "move all groups off a node and give it none", AnsweredBy.LEADER, Access.ORDER),
-  UNDRAIN("undrain", "NODE", "let a drained node take groups again", AnsweredBy.LEADER, Access.ORDER),
+      STORE,
+      ORDER,
+      1,
+      NOTHING,
+      "give a key a value, or remove it, if nobody wrote it since"),
+  KV_WATCH("kv watch", STORE, READ, 1, NOTHING, "what changes at and below a key"),
+  KV_EXPORT("kv export", STORE, READ, 1, NOTHING, "all keys and values at and below a key"),
+  KV_IMPORT("kv import", STORE, ORDER, 1, NOTHING, "set many keys as a whole"),
+  NOOP("noop", STORE, ORDER, 1, NOTHING, "commit an empty entry"),
+  MEMBER_LIST("member list", STORE, READ, 1, NOTHING, "the members that keep the store"),
+  MEMBER_ADD("member add", STORE, ORDER, 1, A_NODE, "make a node a member"),
+  MEMBER_REMOVE("member remove", STORE, ORDER, 1, A_NODE, "make a node a member no more"),
+  MEMBER_PROMOTE("member promote", STORE, ORDER, 1, A_NODE, "make a learner a voter"),
+  MEMBER_TRANSFER("member transfer", STORE, ORDER, 1, NOTHING, "another member leads"),
+  GROUP_LIST("group list", LEADER, READ, 2, NOTHING, "the groups and their masters"),
+  GROUP_SHOW("group show", LEADER, READ, 2, A_GROUP, "a group's settings, master and candidates"),
+  WHY("why", LEADER, READ, 2, NOTHING, "why a group has its master, or none"),
+  FAILOVERS("failovers", ELECTOR, READ, 2, NOTHING, "the latest changes of master"),
+  SIMULATE("simulate", LEADER, READ, 2, NOTHING, "what a failure or an order would move"),
+  MOVE("move", LEADER, ORDER, 2, GROUP_AND_NODE, "move a group's master to a node, once"),
+  DRAIN("drain", LEADER, ORDER, 2, A_NODE, "move all groups off a node and give it none"),
+  UNDRAIN("undrain", LEADER, ORDER, 2, A_NODE, "let a drained node take groups again"),
   REPLICA_FORGET(
       "replica forget",
-      "GROUP NODE",
-      "remove a lost node from a group's replica set",
-      AnsweredBy.LEADER,
-      Access.ORDER),
+      LEADER,
+      ORDER,
+      2,
+      GROUP_AND_NODE,
+      "remove a lost node from a group's replica set"),
   UPGRADE_STATUS(
-      "upgrade status",
-      "",
-      "the feature level of the cluster and its nodes",
-      AnsweredBy.ANY_NODE,
-      Access.READ),
-  DOCTOR("doctor", "", "what a node knows of its paths, disk and settings", AnsweredBy.NODE, Access.READ),
+      "upgrade status", LEADER, READ, 2, NOTHING, "the feature level of the cluster and its nodes"),
+  DOCTOR("doctor", NODE, READ, 2, NOTHING, "what a node knows of its paths, disk and settings"),
   UPGRADE_FINALIZE(
-      "upgrade finalize", "", "enable the new formats; cannot be undone", AnsweredBy.LEADER, Access.ORDER),
-  KEY_PLAN("key plan", "", "the nodes of a key rotation", AnsweredBy.LEADER, Access.ORDER),
-  KEY_UPDATE("key update", "", "one step of a key rotation on one node", AnsweredBy.NODE, Access.ORDER),
-  BACKUP_READ("backup read", "", "a piece of a backup", AnsweredBy.LEADER, Access.READ),
-  HANDOVER(
-      "handover", "", "replace this daemon and keep its masters", AnsweredBy.NODE, Access.ORDER),
-  HANDOVER_STATUS(
-      "handover status", "", "how this daemon's takeover went", AnsweredBy.NODE, Access.READ),
-  PACKAGE_INIT("package init", "NAME", "declare a package as a group", AnsweredBy.NODE, Access.ORDER),
-  PACKAGE_RUN(
-      "package run", "NAME", "make this node a candidate for a package", AnsweredBy.LEADER, Access.ORDER),
-  PACKAGE_STOP("package stop", "NAME", "halt a package on this node", AnsweredBy.LEADER, Access.ORDER),
-  PACKAGE_STATUS("package status", "[NAME]", "owner and state of packages", AnsweredBy.LEADER, Access.READ),
+      "upgrade finalize", LEADER, ORDER, 2, NOTHING, "enable the new formats; cannot be undone"),
+  KEY_PLAN("key plan", LEADER, ORDER, 2, NOTHING, "the nodes of a key rotation"),
+  KEY_UPDATE("key update", NODE, ORDER, 2, NOTHING, "one step of a key rotation on one node"),
+  BACKUP_READ("backup read", LEADER, READ, 2, NOTHING, "a piece of a backup"),
+  HANDOVER("handover", NODE, ORDER, 2, NOTHING, "replace this daemon and keep its masters"),
+  HANDOVER_STATUS("handover status", NODE, READ, 2, NOTHING, "how this daemon's takeover went"),
+  PACKAGE_INIT("package init", NODE, ORDER, 2, A_GROUP, "declare a package as a group"),
+  PACKAGE_RUN("package run", LEADER, ORDER, 2, A_GROUP, "make this node a candidate for a package"),
+  PACKAGE_STOP("package stop", LEADER, ORDER, 2, A_GROUP, "halt a package on this node"),
+  PACKAGE_STATUS("package status", LEADER, READ, 2, NOTHING, "owner and state of packages"),
   PACKAGE_CHECK(
-      "package check", "[NAME]", "compare the control scripts of all nodes", AnsweredBy.LEADER, Access.READ),
-  PACKAGE_REMOVE("package remove", "NAME", "halt a package and remove it", AnsweredBy.LEADER, Access.ORDER);
+      "package check", LEADER, READ, 2, NOTHING, "compare the control scripts of all nodes"),
+  PACKAGE_REMOVE("package remove", LEADER, ORDER, 2, A_GROUP, "halt a package and remove it");
 
-  /** Which node can answer; any other passes the question on. */
+  /** Which node answers; any other forwards the request. */
   public enum AnsweredBy {
-    ANY_NODE,
-    LEADER,
+    ASKED_NODE,
     /** The one that is named; if none is, the one that was asked. */
     NODE,
+    /** Any elector, since all nodes send their events to each. */
+    ELECTOR,
+    /** For an order, only while it has a quorum. */
+    LEADER,
+    /** The store's leader; for a stale read, any member. */
+    STORE,
+  }
+
+  /** What a request must name. */
+  enum Needs {
+    NOTHING,
+    A_NODE,
+    A_GROUP,
+    GROUP_AND_NODE,
   }
 
   private final String word;
-  private final String arguments;
-  private final String summary;
   private final AnsweredBy answeredBy;
   private final Access access;
+  private final int level;
+  private final Needs needs;
+  private final String summary;
 
-  Command(String word, String arguments, String summary, AnsweredBy answeredBy, Access access) {
+  Command(
+      String word, AnsweredBy answeredBy, Access access, int level, Needs needs, String summary) {
     this.word = word;
-    this.arguments = arguments;
-    this.summary = summary;
     this.answeredBy = answeredBy;
     this.access = access;
+    this.level = level;
+    this.needs = needs;
+    this.summary = summary;
   }
 
   /** The command of this name, null if there is none. */
@@ -170,11 +173,6 @@ public enum Command {
   /** Its name in JSON and on the command line. */
   public String word() {
     return word;
-  }
-
-  /** What follows the name on the command line, as help shows it; empty if nothing. */
-  public String arguments() {
-    return arguments;
   }
 
   /** What it does, in a few words. */
@@ -196,33 +194,17 @@ public enum Command {
 
   /** Whether it must name a node. */
   boolean needsNode() {
-    return switch (this) {
-      case PROMOTE, CONFIRM_DEAD, MEMBER_ADD, MEMBER_REMOVE, MEMBER_PROMOTE, MOVE, DRAIN, UNDRAIN -> true;
-      case REPLICA_FORGET -> true;
-      default -> false;
-    };
+    return needs == A_NODE || needs == GROUP_AND_NODE;
   }
 
   /** Whether it must name a group; a package is the group of its name. */
   public boolean needsGroup() {
-    return switch (this) {
-      case GROUP_SHOW, MOVE, REPLICA_FORGET, PACKAGE_INIT, PACKAGE_RUN, PACKAGE_STOP, PACKAGE_REMOVE -> true;
-      default -> false;
-    };
+    return needs == A_GROUP || needs == GROUP_AND_NODE;
   }
 
   /** Whether daemons of feature level 1 know it. */
   public boolean existsAtLevel1() {
-    return switch (this) {
-      case HANDOVER, HANDOVER_STATUS -> false;
-      case DOCTOR -> false;
-      case REPLICA_FORGET, KEY_PLAN, KEY_UPDATE, BACKUP_READ -> false;
-      case WHY, FAILOVERS, SIMULATE -> false;
-      case GROUP_LIST, GROUP_SHOW, MOVE, DRAIN, UNDRAIN, UPGRADE_STATUS, UPGRADE_FINALIZE, PACKAGE_INIT,
-          PACKAGE_RUN, PACKAGE_STOP, PACKAGE_STATUS, PACKAGE_CHECK, PACKAGE_REMOVE ->
-          false;
-      default -> true;
-    };
+    return level == 1;
   }
 
   /** Whether it leads to a new master, and so takes {@code --accept-data-loss}. */
@@ -231,8 +213,9 @@ public enum Command {
   }
 
   /**
-   * Whether it is a step of a longer command and has no verb of its own. It takes {@link Request#argument},
-   * and the message of its answer is data. A step may carry a key: offer it only to those who have one.
+   * Whether it is a step of a longer command and has no verb of its own. It takes {@link
+   * Request#argument}, and the message of its answer is data. A step may carry a key: offer it only
+   * to those who have one.
    */
   public boolean isStep() {
     return this == KEY_PLAN || this == KEY_UPDATE || this == BACKUP_READ;

@@ -1,0 +1,40 @@
+package dev.koi.cli.command;
+
+import dev.koi.cli.definition.CommandCatalog;
+import dev.koi.cli.definition.Invocation;
+import dev.koi.cli.definition.World;
+import dev.koi.cli.parse.FastParser;
+import dev.koi.cli.parse.PicocliModel;
+import java.util.List;
+
+/** The topics of all commands, and the two parsers that read them. */
+public final class Commands {
+
+  private Commands() {}
+
+  /** Runs a command line and returns its exit code. */
+  public static int run(String[] arguments, World world) {
+    CommandCatalog catalog = catalog();
+    Invocation line = FastParser.parse(catalog, arguments);
+    return line == null ? model(catalog, world).run(arguments) : new Asking(world, line).run();
+  }
+
+  static CommandCatalog catalog() {
+    return new CommandCatalog(
+        List.of(
+            StatusCommands::all,
+            ExplainCommands::all,
+            GroupCommands::all,
+            NodeCommands::all,
+            KeyValueCommands::all,
+            MemberCommands::all,
+            PackageCommands::all,
+            UpgradeCommands::all,
+            LocalCommands::all));
+  }
+
+  static PicocliModel model(CommandCatalog catalog, World world) {
+    return new PicocliModel(
+        catalog, () -> new RootCommand(world), world, line -> new Asking(world, line).run());
+  }
+}

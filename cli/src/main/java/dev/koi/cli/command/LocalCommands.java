@@ -1,0 +1,45 @@
+package dev.koi.cli.command;
+
+import dev.koi.cli.definition.CommandCatalog;
+import dev.koi.cli.definition.CommandCatalog.Annotated;
+import dev.koi.cli.definition.Purpose;
+import java.util.List;
+import picocli.CommandLine;
+
+/** The commands that do work on this machine. Each is an annotated picocli class. */
+final class LocalCommands {
+
+  private LocalCommands() {}
+
+  static List<CommandCatalog.Entry> all() {
+    return List.of(
+        new Annotated("doctor", DoctorCommand::new),
+        new Annotated(
+            "exec",
+            (options, world) ->
+                new CommandLine(new ExecCommand(options, world)).setStopAtPositional(true)),
+        new Annotated("backup", BackupCommand::new),
+        new Annotated("restore", RecoveryCommand.Restore::new),
+        new Annotated("force-new-cluster", RecoveryCommand.ForceNewCluster::new),
+        new Annotated("rejoin", RecoveryCommand.Rejoin::new),
+        new Annotated("init", Init::new),
+        new Annotated("join", JoinCommand::new),
+        new Annotated("join-token", JoinTokenCommand::new),
+        new Annotated("service", ServiceCommands::services),
+        CommandCatalog.parent(
+            "config", Purpose.FILES, "Reads, checks and edits configurations.", "koi config check"),
+        new Annotated("config check", ConfigCheck::new),
+        new Annotated("config list", ConfigKeys.ListAll::new),
+        new Annotated("config get", ConfigKeys.Get::new),
+        new Annotated("config set", ConfigKeys.Change::new),
+        CommandCatalog.parent(
+            "key",
+            Purpose.FILES,
+            "Makes and rotates the cluster key.",
+            "koi key new /etc/koi/koi.key"),
+        new Annotated("key new", KeyNew::new),
+        new Annotated("key rotate", KeyRotate::new),
+        new Annotated("token", TokenCommands::tokens),
+        new Annotated("version", VersionCommand::new));
+  }
+}

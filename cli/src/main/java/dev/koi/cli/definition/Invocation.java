@@ -1,0 +1,124 @@
+package dev.koi.cli.definition;
+
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.ExplainRequest;
+import dev.koi.wire.api.Request;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A valid command line, as either parser has read it.
+ *
+ * @param words the arguments behind the command's name
+ */
+public record Invocation(CommandDefinition definition, List<String> words, Options options) {
+
+  /**
+   * Checks words and options against the definition.
+   *
+   * @throws IllegalArgumentException if they do not fit; the message is for the user
+   */
+  public static Invocation of(CommandDefinition definition, List<String> typed, Options options) {
+    for (String name : options.given()) {
+      if (!SharedOptions.isGeneral(name) && definition.option(name) == null) {
+        throw new IllegalArgumentException("takes no " + name);
+      }
+    }
+    List<Argument> arguments = definition.arguments();
+    List<String> words = withGroupOption(definition, typed, options.group);
+    if (words.size() > arguments.size()) {
+      throw new IllegalArgumentException(
+          "takes no further argument '" + words.get(arguments.size()) + "'");
+    }
+    if (words.size() < arguments.size() && arguments.get(words.size()).required()) {
+      throw new IllegalArgumentException(
+          missing(arguments.get(words.size()).label(), definition.page()));
+    }
+    Invocation line = new Invocation(definition, List.copyOf(words), options);
+    String problem = definition.validator().apply(line);
+    if (problem != null) {
+      throw new IllegalArgumentException(problem);
+    }
+    return line;
+  }
+
+  /** The message for an argument that is missing. */
+  public static String missing(String label, Page page) {
+    return "needs " + label + ", such as: " + page.examples().getFirst().command();
+  }
+
+  private static List<String> withGroupOption(
+      CommandDefinition definition, List<String> typed, @Nullable String group) {
+    int index = definition.indexOf(Argument.Kind.GROUP);
+    if (group == null || index < 0 || typed.size() < index) {
+      return typed;
+    }
+    if (typed.size() < definition.arguments().size()) {
+      List<String> words = new ArrayList<>(typed);
+      words.add(index, group);
+      return words;
+    }
+    if (!typed.get(index).equals(group)) {
+      throw new IllegalArgumentException(
+          "names two groups: " + typed.get(index) + ", and --group " + group);
+    }
+    return typed;
+  }
+
+  public Command command() {
+    return definition.command();
+  }
+
+  /** The first argument; null if there is none. */
+  public @Nullable String first() {
+    return words.isEmpty() ? null : words.getFirst();
+  }
+
+  /** The node that an argument or {@code --node} names. */
+  public @Nullable String node() {
+    return word(Argument.Kind.NODE, options.node);
+  }
+
+  /** The group that an argument or {@code --group} names. */
+  public @Nullable String group() {
+    return word(Argument.Kind.GROUP, options.group);
+  }
+
+  private @Nullable String word(Argument.Kind kind, @Nullable String otherwise) {
+    int index = definition.indexOf(kind);
+    return index >= 0 && index < words.size() ? words.get(index) : otherwise;
+  }
+
+  /** The request with this line's node, group and options. */
+  public Request request() {
+    return request(node(), group(), null, null);
+  }
+
+  /** The request with this line's options and these fields. */
+  public Request request(
+      @Nullable String node,
+      @Nullable String group,
+      @Nullable Boolean on,
+      @Nullable ExplainRequest explain) {
+    return new Request(
+        Request.VERSION,
+        command(),
+        node,
+        group,
+        options.reason,
+        options.force,
+        options.noWait,
+        options.timeout == null ? 0 : options.timeout.toMillis(),
+        on,
+        /* kv= */ null,
+        /* events= */ null,
+        /* by= */ null,
+        options.duration == null ? 0 : options.duration.toMillis(),
+        /* summary= */ false,
+        /* page= */ null,
+        options.acceptDataLoss,
+        /* argument= */ null,
+        explain);
+  }
+}

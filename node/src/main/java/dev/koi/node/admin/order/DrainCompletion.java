@@ -1,0 +1,138 @@
+package dev.koi.node.admin.order;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.elector.Candidates;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.reason.English;
+import dev.koi.core.status.Groups;
+import dev.koi.core.time.Moment;
+import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.GroupNames;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Response;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Tells when a drain is done: each of the node's groups is promoted elsewhere, or cannot be. */
+final class DrainCompletion implements Plan.Completion {
+
+  /** A standby may be unfit for a moment; for so long that is not reported as an obstacle. */
+  private static final Duration GRACE = Duration.ofSeconds(1);
+
+  private final ClusterView cluster;
+  private final NodeId node;
+
+  /** The groups that the node has held since the order. */
+  private final SortedSet<GroupName> held = new TreeSet<>();
+
+  private @Nullable Moment stuckSince;
+
+  DrainCompletion(ClusterView cluster, NodeId node) {
+    this.cluster = cluster;
+    this.node = node;
+    noteHeld();
+  }
+
+  private void noteHeld() {
+    cluster
+        .agreed()
+        .groups()
+        .forEach(
+            (name, state) -> {
+              if (state.isHeldBy(node)) {
+                held.add(name);
+              }
+            });
+  }
+
+  @Override
+  public @Nullable Response check(Moment now) {
+    Situation at = cluster.situation(now);
+    if (at == null) {
+      return null;
+    }
+    noteHeld();
+    SortedMap<NodeName, List<GroupName>> moved = new TreeMap<>();
+    SortedMap<String, List<GroupName>> stuck = new TreeMap<>();
+    for (GroupName group : held) {
+      NodeId master = MasterOrders.promoted(cluster, group);
+      if (master != null && !master.equals(node)) {
+        moved.computeIfAbsent(cluster.nameOf(master), _ -> new ArrayList<>()).add(group);
+      } else if (at.agreed().group(group).holder() != null
+          || Groups.needsMaster(at.agreed(), group)) {
+        String obstacle = obstacle(at, group, node);
+        if (obstacle == null) {
+          stuckSince = null;
+          return null;
+        }
+        stuck.computeIfAbsent(obstacle, _ -> new ArrayList<>()).add(group);
+      }
+    }
+    Moment since = stuckSince == null ? now : stuckSince;
+    stuckSince = since;
+    return !stuck.isEmpty() && now.since(since).compareTo(GRACE) < 0
+        ? null
+        : answer(cluster.nameOf(node), moved, stuck);
+  }
+
+  /** Why the group gets no master on another node; null if it is on its way. */
+  private static @Nullable String obstacle(Situation at, GroupName group, NodeId node) {
+    Agreed agreed = at.agreed();
+    GroupState state = agreed.group(group);
+    boolean here = state.isHeldBy(node);
+    if (agreed.maintenance(group)) {
+      return "the group is in maintenance";
+    }
+    if (here && state.unconfirmed()) {
+      return "its demotion is not confirmed";
+    }
+    if (state.holder() != null && (!here || state.recall() != null)) {
+      return null;
+    }
+    Candidates candidates = new Candidates(at);
+    SortedSet<String> unfit = new TreeSet<>();
+    for (Peer peer : at.heard().peers().values()) {
+      if (!peer.id().equals(node) && Groups.concerns(agreed, group, peer)) {
+        Fitness fitness = candidates.fitness(peer, group);
+        if (Candidates.mayServe(fitness)) {
+          return null;
+        }
+        unfit.add(peer.card().name() + ": " + English.of(fitness));
+      }
+    }
+    return (unfit.isEmpty()
+            ? "no other node has the group"
+            : "no standby is ready (" + GroupNames.list(unfit) + ")")
+        + (here ? "" : ", so it has no master now");
+  }
+
+  private static Response answer(
+      NodeName node,
+      SortedMap<NodeName, List<GroupName>> moved,
+      SortedMap<String, List<GroupName>> stuck) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        stuck.isEmpty()
+            ? "%1$s is drained and takes no group until `koi undrain %1$s`".formatted(node)
+            : node
+                + " takes no new group, but some of its groups cannot move yet; they move when they"
+                + " can");
+    stuck.forEach(
+        (why, groups) -> lines.add("cannot move " + GroupNames.list(groups) + ": " + why));
+    moved.forEach((to, groups) -> lines.add("moved to " + to + ": " + GroupNames.list(groups)));
+    String text = String.join("\n", lines);
+    return stuck.isEmpty() ? Response.done(text) : Response.refused(Refusal.FAILED, text);
+  }
+}

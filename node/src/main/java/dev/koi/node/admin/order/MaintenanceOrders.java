@@ -1,0 +1,166 @@
+package dev.koi.node.admin.order;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.ClusterSpec;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.status.Groups;
+import dev.koi.core.time.Moment;
+import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.GroupNames;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.config.Durations;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** {@code koi maintenance on|off}, of the cluster, one group or one node. */
+final class MaintenanceOrders implements OrderType {
+
+  private final ClusterView cluster;
+
+  MaintenanceOrders(ClusterView cluster) {
+    this.cluster = cluster;
+  }
+
+  @Override
+  public Set<Command> commands() {
+    return Set.of(Command.MAINTENANCE);
+  }
+
+  @Override
+  public boolean replaces(Plan.Accepted later, Plan.Accepted earlier) {
+    return Objects.equals(later.group(), earlier.group()) && later.nodes().equals(earlier.nodes());
+  }
+
+  @Override
+  public boolean isAllowedInMaintenance() {
+    return true;
+  }
+
+  @Override
+  public String describe(Request request) {
+    Duration duration = Duration.ofMillis(request.forMillis());
+    return request.command().word()
+        + (Boolean.TRUE.equals(request.on()) ? " on" : " off")
+        + (request.group() == null ? "" : " --group " + request.group())
+        + (request.node() == null ? "" : " --node " + request.node())
+        + (duration.isZero() ? "" : " --for " + Durations.text(duration));
+  }
+
+  @Override
+  public Plan plan(Request request, @Nullable GroupName group, Situation at) {
+    boolean on = Boolean.TRUE.equals(request.on());
+    long until =
+        request.forMillis() == 0 ? ClusterSpec.NO_END : at.wallMillis() + request.forMillis();
+    if (group != null) {
+      String text =
+          on ? begun("group", group, until) : "maintenance of group " + group + " is over";
+      return new Plan.Accepted(
+          group,
+          Set.of(),
+          List.of(new Change.GroupMaintained(group, on, until)),
+          now -> completion(on, group, null, text, now));
+    }
+    if (request.node() == null) {
+      String text =
+          on ? "maintenance: no script runs until koi maintenance off" : "maintenance is over";
+      return new Plan.Accepted(
+          null,
+          Set.of(),
+          List.of(new Change.Maintained(on)),
+          now -> completion(on, null, null, text, now));
+    }
+    NodeId node = Plans.named(cluster, request, at.agreed().spec().nodeMaintenance().keySet());
+    if (node == null) {
+      return Plans.unknown(request);
+    }
+    Peer peer = at.heard().peer(node);
+    if (on && peer != null && !peer.card().runner()) {
+      return Plans.noServices(peer);
+    }
+    String text =
+        on
+            ? begun("node", cluster.nameOf(node), until)
+            : "maintenance of node " + cluster.nameOf(node) + " is over";
+    return new Plan.Accepted(
+        null,
+        Set.of(node),
+        List.of(new Change.NodeMaintained(node, on, until)),
+        now -> completion(on, null, node, text, now));
+  }
+
+  private static String begun(String kind, Object name, long until) {
+    String end =
+        until == ClusterSpec.NO_END
+            ? "`koi maintenance off --" + kind + " " + name + "`"
+            : Instant.ofEpochMilli(until).truncatedTo(ChronoUnit.SECONDS).toString();
+    return "maintenance of "
+        + kind
+        + " "
+        + name
+        + ": no script runs and nothing fails over until "
+        + end;
+  }
+
+  /**
+   * Done when every runner that is heard has taken it up, for each group that the order is about.
+   */
+  private @Nullable Response completion(
+      boolean on, @Nullable GroupName group, @Nullable NodeId node, String text, Moment now) {
+    Agreed agreed = cluster.agreed();
+    List<String> silent = new ArrayList<>();
+    for (Peer peer : cluster.heard().peers().values()) {
+      if (!peer.card().runner()) {
+        continue;
+      }
+      List<GroupReport> reports =
+          Groups.reports(peer).stream()
+              .filter(r -> group == null || r.group().equals(group))
+              .filter(
+                  r ->
+                      node == null
+                          || node.equals(peer.id())
+                          || agreed.group(r.group()).isHeldBy(node))
+              .toList();
+      if (peer.isFresh(now, cluster.self().patience())) {
+        if (reports.stream()
+            .anyMatch(r -> r.resting() != agreed.maintenance(r.group(), peer.id()))) {
+          return null;
+        }
+      } else if (!reports.isEmpty()
+          || (group == null && (node == null || node.equals(peer.id())))) {
+        silent.add(peer.card().name().text());
+      }
+    }
+    String unheard = silent.isEmpty() ? "" : "; not heard: " + String.join(", ", silent);
+    return Response.done(text + unheard + (on ? "" : remaining(agreed)));
+  }
+
+  private String remaining(Agreed agreed) {
+    List<String> left = new ArrayList<>();
+    if (agreed.maintenance()) {
+      left.add("the whole cluster");
+    }
+    agreed.spec().groupMaintenance().keySet().stream()
+        .filter(agreed.spec()::isDeclared)
+        .forEach(group -> left.add("group " + group));
+    agreed
+        .spec()
+        .nodeMaintenance()
+        .keySet()
+        .forEach(node -> left.add("node " + cluster.nameOf(node)));
+    return left.isEmpty() ? "" : "\nstill in maintenance: " + GroupNames.list(left);
+  }
+}

@@ -1,0 +1,297 @@
+package dev.koi.node.daemon;
+
+import dev.koi.core.agreed.DurableState;
+import dev.koi.core.event.What;
+import dev.koi.core.handover.HandoverState;
+import dev.koi.core.lease.PromiseBook;
+import dev.koi.core.message.Happening;
+import dev.koi.core.name.Incarnation;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.time.Moment;
+import dev.koi.node.admin.AnswerPager;
+import dev.koi.node.admin.BackupHandler;
+import dev.koi.node.admin.DeclarationServer;
+import dev.koi.node.admin.DoctorHandler;
+import dev.koi.node.admin.EventsHandler;
+import dev.koi.node.admin.ExplainHandler;
+import dev.koi.node.admin.FromAfar;
+import dev.koi.node.admin.GroupDeclarer;
+import dev.koi.node.admin.JoinService;
+import dev.koi.node.admin.KeyPlanHandler;
+import dev.koi.node.admin.KeyUpdateHandler;
+import dev.koi.node.admin.LocalHandler;
+import dev.koi.node.admin.OrderHandler;
+import dev.koi.node.admin.PackageInitHandler;
+import dev.koi.node.admin.PackageOrders;
+import dev.koi.node.admin.PackageStatusHandler;
+import dev.koi.node.admin.RequestRouter;
+import dev.koi.node.admin.StatusHandler;
+import dev.koi.node.admin.UpgradeHandler;
+import dev.koi.node.base.Post;
+import dev.koi.node.base.Self;
+import dev.koi.node.base.Settings;
+import dev.koi.node.controller.ClusterState;
+import dev.koi.node.controller.Controller;
+import dev.koi.node.controller.FenceAgents;
+import dev.koi.node.controller.HeartbeatExchange;
+import dev.koi.node.controller.LeaseService;
+import dev.koi.node.events.Chronicle;
+import dev.koi.node.events.Diary;
+import dev.koi.node.events.FailoverRecorder;
+import dev.koi.node.events.HistorySync;
+import dev.koi.node.events.Telling;
+import dev.koi.node.guarding.LastWords;
+import dev.koi.node.guarding.Sealed;
+import dev.koi.node.guarding.Watchmen;
+import dev.koi.node.links.LinkSettings;
+import dev.koi.node.links.Links;
+import dev.koi.node.membership.IdentityTracker;
+import dev.koi.node.membership.Neighbourhood;
+import dev.koi.node.membership.PeerTracker;
+import dev.koi.node.port.Examiner;
+import dev.koi.node.port.Handovers;
+import dev.koi.node.port.Measurements;
+import dev.koi.node.port.Ports;
+import dev.koi.node.quorum.Agreement;
+import dev.koi.node.quorum.Backend;
+import dev.koi.node.quorum.Confirmer;
+import dev.koi.node.quorum.ReadIndexConfirmer;
+import dev.koi.node.quorum.StoreAgreement;
+import dev.koi.node.quorum.bully.BullyAgreement;
+import dev.koi.node.quorum.bully.PromisedLeases;
+import dev.koi.node.quorum.etcd.EtcdBackend;
+import dev.koi.node.quorum.raft.StoreSide;
+import dev.koi.node.runner.GroupSupervisor;
+import dev.koi.node.runner.Reporting;
+import dev.koi.node.state.EarlierRun;
+import dev.koi.node.state.Memory;
+import dev.koi.node.state.Takeover;
+import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.EventList;
+import dev.koi.node.status.FailureList;
+import dev.koi.node.status.HealthMonitor;
+import dev.koi.node.status.LocalFaults;
+import dev.koi.node.status.Onlooker;
+import dev.koi.node.status.PackageList;
+import dev.koi.node.status.StatusBuilder;
+import dev.koi.wire.config.EtcdConfig;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the components of a daemon and connects them, from the lowest layer up. */
+final class DaemonAssembly {
+
+  final Ports ports;
+  final Self self;
+  final Links links;
+  final Post post;
+  final Chronicle chronicle;
+  final Diary diary;
+  final HistorySync history;
+  final Telling telling;
+  final Memory memory;
+  final Backend store;
+
+  final IdentityTracker identities;
+  final ClusterState state;
+  final LeaseService leases;
+  final HeartbeatExchange heartbeats;
+  final Controller controller;
+  final FenceAgents fences;
+
+  final Watchmen watchmen;
+  final GroupSupervisor runner;
+  final Reporting reporting;
+  final Neighbourhood neighbourhood;
+  final HealthMonitor health;
+  final Onlooker onlooker;
+
+  final FromAfar fromAfar;
+  final RequestRouter router;
+  final GroupDeclarer declarer;
+  final DeclarationServer declarations;
+  final JoinService joins;
+  final KeyUpdateHandler keys;
+  final BackupHandler backups;
+
+  final Startup startup;
+  final Reloading reloading;
+  final ConfigurationUpdates configuration;
+  final HandoverHandler handover;
+  final Departure departure;
+
+  /**
+   * Begins with what an earlier run left on disk.
+   *
+   * @param examiner null: the daemon does not answer {@code koi doctor}
+   * @throws IOException if the state cannot be read, or is damaged
+   */
+  DaemonAssembly(Settings settings, Ports ports, @Nullable Examiner examiner) throws IOException {
+    this.ports = ports;
+    Moment now = ports.clock().now();
+    DurableState loaded = EarlierRun.load(settings, ports);
+    self = self(settings, ports, loaded, now);
+    int clusterId = settings.configuration().cluster().id();
+    LinkSettings linkSettings =
+        new LinkSettings(clusterId, self.id(), settings.transport().addresses());
+    links = new Links(linkSettings, settings.keys(), ports.entropy());
+    post = new Post(self.id(), links, ports.datagrams());
+
+    chronicle = new Chronicle(self.teller(), ports.clock());
+    HandoverState.Counters counted = self.counted();
+    if (counted != null) {
+      chronicle.resume(counted.event(), counted.knownEvents());
+    }
+    diary = new Diary(ports.journal(), this::nameOf, this::record);
+    FailoverRecorder failovers = new FailoverRecorder(ports.disk().history(), diary::warn);
+    if (self.isElector()) {
+      chronicle.observe(failovers::add);
+    }
+    history = new HistorySync(self, post, failovers);
+    telling = new Telling(self, post, chronicle);
+
+    Duration renew = settings.configuration().time().lease().renew();
+    memory = new Memory(ports.disk(), self.incarnation(), renew, loaded);
+    EtcdConfig etcd = settings.configuration().cluster().etcd();
+    store =
+        etcd != null && self.isElector()
+            ? new EtcdBackend(self, ports, etcd, diary, memory)
+            : new StoreSide(self, ports, post, diary, memory);
+    Agreement agreement;
+    Confirmer confirmer;
+    if (settings.configuration().cluster().hasStore()) {
+      agreement = new StoreAgreement(self, diary, store);
+      confirmer = new ReadIndexConfirmer(store);
+    } else {
+      Duration mute = EarlierRun.mute(loaded, self.electorWait());
+      agreement = new BullyAgreement(self, diary, memory);
+      confirmer =
+          new PromisedLeases(self, post, memory, PromiseBook.open(now, mute, loaded.pledges()));
+    }
+
+    PeerTracker peers = new PeerTracker(self, links);
+    identities = peers.identities();
+    state = new ClusterState(self, ports.clock(), links, memory, agreement, peers);
+    leases = new LeaseService(post, confirmer);
+    heartbeats =
+        new HeartbeatExchange(self, post, links, state, peers, agreement, confirmer, store);
+    controller =
+        new Controller(self, post, diary, memory, state, agreement, store, leases, heartbeats);
+    fences = new FenceAgents(self, ports.scripts(), diary, state, agreement, controller);
+
+    Sealed tickets =
+        new Sealed(new LastWords(self.id(), links.tickets(), state::heard), self.incarnation());
+    watchmen = new Watchmen(self, ports.guards(), diary, tickets);
+    runner =
+        new GroupSupervisor(
+            self, ports, post, memory, diary, watchmen, state::nameOf, this::memberNames, loaded);
+    reporting = new Reporting(self, post, watchmen);
+    neighbourhood = new Neighbourhood(settings.transport().hosts(), ports.names(), links, diary);
+    startup = new Startup(self, diary, memory, runner);
+    departure = new Departure(self, diary, memory, controller, runner);
+
+    ClusterView cluster = new LiveClusterView(self, state, fences, store, links);
+    LocalFaults faults =
+        new LiveLocalFaults(
+            memory, store, runner::folderFailures, this::slips, neighbourhood, post, watchmen);
+    health = new HealthMonitor(cluster, faults, store, diary, reporting::health);
+    onlooker = new Onlooker(self, diary, runner::givingUp, state, heartbeats);
+
+    AnswerPager pager = new AnswerPager(ports.entropy());
+    fromAfar = new FromAfar(links, post, diary, ports.replies(), ports.clock()::now, pager);
+    declarer =
+        new GroupDeclarer(
+            cluster, post, ports.folders(), ports.entropy(), diary, loaded.groups().keySet());
+    declarations = new DeclarationServer(cluster, state, controller, post, diary);
+    joins = new JoinService(cluster, store::replica, ports, diary);
+    reloading = new Reloading(self, ports.files(), diary, declarer, store::lost);
+    configuration = new ConfigurationUpdates(ports.files(), links, runner, reloading, departure);
+    keys = new KeyUpdateHandler(self, ports, links, diary, reloading::hasReadingUnderWay);
+    backups = new BackupHandler(self, store::replica, ports);
+    HandoverSource source =
+        new HandoverSource(
+            self,
+            ports,
+            memory,
+            state,
+            heartbeats,
+            agreement,
+            store,
+            runner,
+            watchmen,
+            this::counters,
+            () -> departure.hasBegun() || reloading.isBusy());
+    handover = new HandoverHandler(source, ports.handovers(), diary);
+
+    router =
+        new RequestRouter(cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store);
+    StatusBuilder status = new StatusBuilder(cluster, ports.clock(), health);
+    router.register(new StatusHandler(status, new FailureList(cluster)));
+    router.register(new LocalHandler(cluster, status, runner::leaseView, post, ports.entropy()));
+    router.register(new ExplainHandler(cluster, ports.clock(), failovers));
+    router.register(new EventsHandler(new EventList(cluster, chronicle)));
+    router.register(new OrderHandler(cluster, state, controller, diary));
+    router.register(new PackageInitHandler(declarer));
+    router.register(new PackageOrders(cluster, state, controller, diary));
+    router.register(new PackageStatusHandler(new PackageList(cluster)));
+    router.register(new UpgradeHandler(self, state, controller, store, links, diary));
+    router.register(keys);
+    router.register(new KeyPlanHandler(cluster, store::replica, links));
+    router.register(backups);
+    router.register(handover);
+    router.register(new TakeoverResult(self, ports.handovers(), state, runner, diary));
+    if (examiner != null) {
+      router.register(new DoctorHandler(cluster, faults, links, post, ports.clock(), examiner));
+    }
+  }
+
+  private static Self self(Settings settings, Ports ports, DurableState loaded, Moment now)
+      throws IOException {
+    long drawn = ports.entropy().draw();
+    Handovers.Predecessor predecessor = ports.handovers().predecessor();
+    if (predecessor != null) {
+      Takeover.verify(predecessor.state(), loaded, settings.boot());
+      return new Self(settings, predecessor.state(), now, drawn);
+    }
+    Incarnation me = new Incarnation(new NodeId(loaded.nodeId()), settings.boot(), drawn);
+    return new Self(settings, me, now, EarlierRun.lives(loaded, settings.boot(), ports.guards()));
+  }
+
+  // Lower layers call these later, for components that do not exist yet when they are created.
+
+  private NodeName nameOf(NodeId node) {
+    return state.nameOf(node);
+  }
+
+  private void record(Happening happening) {
+    chronicle.add(diary.scripts().attachedTo(happening, ports.clock()));
+    if (happening.what().equals(What.LEADER.word()) && happening.subject().node() == null) {
+      ports.measurements().record(new Measurements.Election());
+    }
+  }
+
+  private SortedSet<NodeName> memberNames() {
+    return store.replica() == null ? new TreeSet<>() : store.replica().nodeNames();
+  }
+
+  private List<String> slips() {
+    List<String> slips = new ArrayList<>(declarer.withheld());
+    ports.files().review().slips().forEach(slip -> slips.add(slip.toString()));
+    return slips;
+  }
+
+  private HandoverState.Counters counters() {
+    return new HandoverState.Counters(
+        heartbeats.sequence(),
+        reporting.sequence(),
+        reporting.transfers(),
+        chronicle.numbered(),
+        chronicle.count(chronicle.all().size()));
+  }
+}
