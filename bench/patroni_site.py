@@ -12,10 +12,10 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from cluster import Failure, await_that, kill_marked
-from network import Network
-from pgclient import Connection, Writer, network_namespace
-from postgresql_site import PATIENCE, end_killed_server
+from harness.cluster import Failure, await_that, kill_marked
+from harness.network import Network
+from harness.pgclient import Connection, Writer, network_namespace
+from harness.postgresql_site import PATIENCE, end_killed_server
 
 ADDRESSES = {"a": "10.9.0.1", "b": "10.9.0.2", "c": "10.9.0.3"}
 TIMERS = {"ttl": 20, "loop_wait": 1, "retry_timeout": 3}

@@ -4,10 +4,10 @@ import random
 import time
 from collections.abc import Callable
 
-from cluster import await_that
-from patroni_site import PatroniSite
-from pgclient import Writer
-from postgresql_site import PATIENCE, PostgresqlSite
+from bench.patroni_site import PatroniSite
+from harness.cluster import await_that
+from harness.pgclient import Writer
+from harness.postgresql_site import PATIENCE, PostgresqlSite
 
 
 class KoiSite:

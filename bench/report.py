@@ -7,7 +7,7 @@ import statistics
 import subprocess
 from pathlib import Path
 
-from cluster import ROOT
+from harness.cluster import ROOT
 
 
 def machine():

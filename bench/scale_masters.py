@@ -3,6 +3,8 @@
 import math
 from dataclasses import dataclass
 
+from harness.overlaps import overlapping
+
 
 @dataclass
 class Term:
@@ -13,6 +15,12 @@ class Term:
     begin: float
     end: float = math.inf
     demoted: bool = False
+
+    epoch = None  # the records have none
+
+    @property
+    def until(self) -> float:
+        return self.end
 
 
 class Masters:
@@ -43,12 +51,4 @@ class Masters:
 
     def overlaps(self) -> list[tuple[Term, Term]]:
         """Pairs of terms of one group of which the second began before the first had ended."""
-        found = []
-        latest: dict[str, Term] = {}
-        for term in sorted(self.terms, key=lambda each: each.begin):
-            earlier = latest.get(term.group)
-            if earlier is not None and term.begin < earlier.end:
-                found.append((earlier, term))
-            if earlier is None or term.end > earlier.end:
-                latest[term.group] = term
-        return found
+        return overlapping(self.terms)

@@ -11,9 +11,9 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
-from cluster import ROOT, Cluster, Failure, Node, ScriptsLog
-from scale_masters import Masters
-from stamped import NAMES, STORE, write_service
+from bench.scale_masters import Masters
+from bench.stamped import NAMES, STORE, write_service
+from harness.cluster import ROOT, Cluster, Failure, Node, ScriptsLog
 
 RUNNERS_PER_GROUP = 5
 FLEET_SECONDS = 300

@@ -9,7 +9,7 @@ import time
 from collections import Counter
 from pathlib import Path
 
-from cluster import Failure
+from harness.cluster import Failure
 
 INSIDE = "KOI_BENCH_NAMESPACE"
 ETH_P_IP, SOL_PACKET, PACKET_STATISTICS = 0x0800, 263, 6

@@ -4,7 +4,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from cluster import Cluster, ScriptsLog, await_that
+from harness.cluster import Cluster, ScriptsLog, await_that
 
 HERE = Path(__file__).resolve().parent
 NAMES = ["a", "b", "c"]

@@ -3,7 +3,7 @@
 import signal
 import time
 
-from faults import kind
+from chaos.faults import kind
 
 
 def hit(stage, draw, roles, number):

@@ -4,8 +4,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from faults import kind
-from stage import LAN
+from chaos.faults import kind
+from chaos.stage import LAN
 
 RELAY = Path(__file__).resolve().parent / "relay.py"
 

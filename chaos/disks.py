@@ -3,7 +3,7 @@
 import os
 import sys
 
-from faults import kind
+from chaos.faults import kind
 
 
 def fill(stage, name):

@@ -3,9 +3,9 @@
 from collections.abc import Callable
 from typing import Any
 
-from faults import ETCD, Draw, kind
-from group_faults import Repairs
-from stage import LAN, Stage
+from chaos.faults import ETCD, Draw, kind
+from chaos.group_faults import Repairs
+from chaos.stage import LAN, Stage
 
 Victims = Callable[[Any, Draw], list[Any]]
 

@@ -3,9 +3,9 @@
 import time
 from collections.abc import Callable
 
-from faults import GROUPS, LEVEL_1, Draw, Kind, kind
-from orders import obeyed, unsettled
-from stage import Broken, Stage
+from chaos.faults import GROUPS, LEVEL_1, Draw, Kind, kind
+from chaos.orders import obeyed, unsettled
+from chaos.stage import Broken, Stage
 
 Repairs = list[Callable[[], object]]
 

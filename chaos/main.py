@@ -9,25 +9,25 @@ import sys
 import time
 import unittest
 
-import stage as scene  # first: it makes the modules of test/cluster known
-import table
-from case import lacking
-from etcd_members import missing_programs
-from faults import ETCD, GROUPS, KINDS, LEVEL_1, plan
-from layout import MAX_GROUPS
-from oracle import Oracle
-from versions import release
+from chaos import stage as scene
+from chaos import table
+from harness.case import lacking
+from harness.etcd_members import missing_programs
+from chaos.faults import ETCD, GROUPS, KINDS, LEVEL_1, plan
+from chaos.layout import MAX_GROUPS
+from chaos.oracle import Oracle
+from harness.versions import release
 
-import blows  # noqa: F401 (registers kinds of faults, as the next ones do)
-import cables  # noqa: F401
-import disks  # noqa: F401
-import etcd_faults  # noqa: F401
-import orders  # noqa: F401
-import group_faults as groups
-import soak
-import soak_rounds
-import usage
-from workload import Reader, Writer
+from chaos import blows  # noqa: F401 (registers kinds of faults, as the next ones do)
+from chaos import cables  # noqa: F401
+from chaos import disks  # noqa: F401
+from chaos import etcd_faults  # noqa: F401
+from chaos import orders  # noqa: F401
+from chaos import group_faults as groups
+from chaos import soak
+from chaos import soak_rounds
+from chaos import usage
+from chaos.workload import Reader, Writer
 
 FINE, VIOLATED, USAGE, CANNOT = 0, 1, 2, 3
 # A restarted JVM, a learner that becomes a voter, on a machine that does much else.

@@ -8,6 +8,8 @@ long as a process that `promote` began wrote that it is alive.
 import math
 from typing import NamedTuple
 
+from harness.overlaps import out_of_order, overlapping
+
 # The process writes every 10 ms: when it is silent for longer than this, nobody serves.
 SILENCE = 0.1
 
@@ -95,14 +97,12 @@ class Oracle:
 
     def overlaps(self):
         """Those that were not told before."""
-        found, ordered = [], sorted(self.tenures.values(), key=lambda each: each.begin)
-        for index, second in enumerate(ordered):
-            for first in ordered[:index]:
-                key = (first.group, first.node, first.epoch, second.node, second.epoch)
-                if (first.group == second.group and first.node != second.node
-                        and first.until > second.begin and key not in self.told):
-                    self.told.add(key)
-                    found.append(self._overlap(first, second))
+        found = []
+        for first, second in overlapping(self.tenures.values()):
+            key = (first.group, first.node, first.epoch, second.node, second.epoch)
+            if key not in self.told:
+                self.told.add(key)
+                found.append(self._overlap(first, second))
         return found
 
     @staticmethod
@@ -113,17 +113,13 @@ class Oracle:
 
     def disorder(self):
         """What was not told before of promotions whose epoch is not above all before, in words."""
-        found, highest = [], {}
-        for tenure in sorted(self.tenures.values(), key=lambda each: each.begin):
-            before = highest.get(tenure.group)
-            if tenure.epoch is None or before is not None and tenure.epoch <= before.epoch:
-                key = (tenure.group, tenure.node, tenure.epoch)
-                if key not in self.told:
-                    self.told.add(key)
-                    found.append(f"{tenure.node} was promoted in {tenure.group} with epoch {tenure.epoch}"
-                                 + (f" after {before.node} with {before.epoch}" if before else ""))
-            else:
-                highest[tenure.group] = tenure
+        found = []
+        for before, tenure in out_of_order(self.tenures.values()):
+            key = (tenure.group, tenure.node, tenure.epoch)
+            if key not in self.told:
+                self.told.add(key)
+                found.append(f"{tenure.node} was promoted in {tenure.group} with epoch {tenure.epoch}"
+                             + (f" after {before.node} with {before.epoch}" if before else ""))
         found += [f"{line.node} serves {line.group} under epoch {line.epoch}, with which it was not promoted"
                   for line in self.strays[:3]]
         self.strays.clear()

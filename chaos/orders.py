@@ -3,8 +3,8 @@
 import shutil
 import time
 
-from faults import KINDS, Draw, kind
-from stage import Broken
+from chaos.faults import KINDS, Draw, kind
+from chaos.stage import Broken
 
 OFF_SECONDS = 20
 

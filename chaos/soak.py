@@ -4,11 +4,10 @@ import time
 from collections import Counter
 from pathlib import Path
 
-import resources
-import usage
-from soak_rounds import RESTARTED_NODE
-from stage import Broken, Stage
-from workload import HTTP_PORT
+from chaos import resources, usage
+from chaos.soak_rounds import RESTARTED_NODE
+from chaos.stage import Broken, Stage
+from chaos.workload import HTTP_PORT
 
 SETTINGS = f'api {{\n  listen "127.0.0.1:{HTTP_PORT}"\n}}\n'
 HEAP_SAMPLES = 12

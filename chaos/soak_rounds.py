@@ -8,10 +8,10 @@ import random
 import shutil
 import signal
 
-from faults import ETCD, KINDS, Draw, Kind, aim, lasting
-from group_faults import Repairs, another_node, named_group, wait_until
-from layout import Section, folder_of
-from stage import Stage
+from chaos.faults import ETCD, KINDS, Draw, Kind, aim, lasting
+from chaos.group_faults import Repairs, another_node, named_group, wait_until
+from chaos.layout import Section, folder_of
+from chaos.stage import Stage
 
 ELECTORS = 3
 NODES = 5

@@ -7,22 +7,20 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 import time
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "test/cluster"))
+from chaos import cgroups
+from harness.case import configuration
+from harness.etcd_site import EtcdSite
+from chaos.layout import DEFAULT, Layout, folder_of
+from harness.machines import AT_REST, ROOT, Site, but_for_a_witness, demo, only_late
+from chaos.oracle import Log
+from chaos.pulse import Pulse
+from harness.versions import VersionedMachine
 
-import cgroups
-from case import configuration  # noqa: E402 (found by the line above)
-from etcd_site import EtcdSite  # noqa: E402
-from layout import DEFAULT, Layout, folder_of  # noqa: E402
-from machines import AT_REST, ROOT, Site, but_for_a_witness, demo, only_late  # noqa: E402
-from oracle import Log  # noqa: E402
-from pulse import Pulse  # noqa: E402
-from versions import VersionedMachine  # noqa: E402
+HERE = Path(__file__).resolve().parent
 
 LAN = "lan"
 STATE_SIZE = "8m"

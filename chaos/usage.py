@@ -4,8 +4,8 @@ import dataclasses
 from collections import Counter, defaultdict
 from dataclasses import dataclass
 
-from flatness import RULE, Sample, Trend, trend
-from resources import KIB, Resource
+from chaos.flatness import RULE, Sample, Trend, trend
+from chaos.resources import KIB, Resource
 
 
 @dataclass(frozen=True)

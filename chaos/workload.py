@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Callable
 from typing import Any
 
-from stage import Stage
+from chaos.stage import Stage
 
 KEYS = 200
 WRITE_PAUSE_SECONDS = 0.1

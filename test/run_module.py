@@ -13,7 +13,7 @@ import time
 import unittest
 from pathlib import Path
 
-import tiers
+from harness import tiers
 
 
 def record(test_id, outcome, reason=""):
@@ -90,7 +90,6 @@ def interrupted(number, _frame):
 def main():
     signal.signal(signal.SIGTERM, interrupted)
     file = Path(sys.argv[1])
-    sys.path.insert(0, str(file.parent))
     suite = unittest.defaultTestLoader.loadTestsFromModule(importlib.import_module(file.stem))
     in_slow_module = tiers.is_slow_module(file)
     tests = [test for test in flatten(suite) if tiers.is_selected(test, in_slow_module, tiers.SLOW_TIER)]

@@ -1,9 +1,8 @@
-#!/usr/bin/env python3
 """Runs the Python test modules, several at a time: most of them wait most of the time.
 
 Each module runs in a process of its own, whose output is printed in one piece when it ends. Then follow the
 times of all modules, a line for each skipped and each failed test, and "N passed, N failed, N skipped".
-Exit 1 if a test failed or none was found. tiers.py says which tests are quick and which are slow.
+Exit 1 if a test failed or none was found. harness/tiers.py says which tests are quick and which are slow.
 """
 
 import argparse
@@ -19,10 +18,10 @@ import time
 from collections import Counter
 from pathlib import Path
 
-import parts
-import tiers
+from harness import parts, tiers
 
-RUN_MODULE = Path(__file__).resolve().with_name("run_module.py")
+ROOT = Path(__file__).resolve().parents[1]
+RUN_MODULE = ROOT / "test/run_module.py"
 
 # Modules at once. Those of the slow tier have short leases, which lapse on a busy machine.
 QUICK_JOBS, SLOW_JOBS = 8, 2
@@ -43,11 +42,12 @@ class ModuleRun:
         self.begin = time.monotonic()
         self.deadline, self.terminated = self.begin + timeout, False
         self.wall = self.cpu = 0.0
+        path = os.pathsep.join(map(str, (file.parent, ROOT, ROOT / "clients/python")))
         with open(self.output, "wb") as output:
             # A session of its own: the kernel shares the processors out by sessions first.
             self.process = subprocess.Popen(
                 [sys.executable, RUN_MODULE, file, self.results], cwd=file.parent, stdin=subprocess.DEVNULL,
-                stdout=output, stderr=subprocess.STDOUT, env={**os.environ, **environment},
+                stdout=output, stderr=subprocess.STDOUT, env={**os.environ, **environment, "PYTHONPATH": path},
                 start_new_session=True)
 
     def terminate(self):

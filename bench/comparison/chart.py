@@ -2,9 +2,9 @@
 
 from html import escape
 
-from comparison.metrics import SECTIONS, Metric
-from comparison.options import PRODUCTS
-from comparison.results import Results, Series
+from bench.comparison.metrics import SECTIONS, Metric
+from bench.comparison.options import PRODUCTS
+from bench.comparison.results import Results, Series
 
 MARGIN, COLUMNS, PANEL_WIDTH, PANEL_GAP = 20, 2, 400, 20
 NAME_WIDTH, BAR_WIDTH, ROW_HEIGHT, BAR_HEIGHT = 84, 215, 20, 14

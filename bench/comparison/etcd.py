@@ -4,11 +4,10 @@ import http.client
 import json
 from typing import Any
 
-from pgclient import network_namespace
-
-from comparison.hosts import Host
-from comparison.product import StoreProduct
-from comparison.versions import version
+from bench.comparison.hosts import Host
+from bench.comparison.product import StoreProduct
+from bench.comparison.versions import version
+from harness.pgclient import network_namespace
 
 CLIENT_PORT = 2379
 

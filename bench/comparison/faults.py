@@ -6,14 +6,13 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Literal
 
-from cluster import Failure
-
-from comparison import intervals
-from comparison.hosts import Host, kill
-from comparison.keepalived import Keepalived
-from comparison.observer import Observer, Recording
-from comparison.priority import real_time
-from comparison.product import VipProduct
+from bench.comparison import intervals
+from bench.comparison.hosts import Host, kill
+from bench.comparison.keepalived import Keepalived
+from bench.comparison.observer import Observer, Recording
+from bench.comparison.priority import real_time
+from bench.comparison.product import VipProduct
+from harness.cluster import Failure
 
 # A restarted koi elector confirms nothing for one lease wait. The random part spreads the fault over the
 # period of heartbeats and adverts.

@@ -9,8 +9,8 @@ import tempfile
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
-from cluster import Failure, await_that
-from network import Network, run
+from harness.cluster import Failure, await_that
+from harness.network import Network, run
 
 NAMES = ("a", "b", "c")
 INTERFACE = "lan"

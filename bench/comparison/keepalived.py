@@ -2,9 +2,9 @@
 
 from pathlib import Path
 
-from comparison.hosts import INTERFACE, VIP, Host
-from comparison.product import VipProduct
-from comparison.versions import version
+from bench.comparison.hosts import INTERFACE, VIP, Host
+from bench.comparison.product import VipProduct
+from bench.comparison.versions import version
 
 # A backup waits three adverts and (256 - priority) / 256 of a fourth. High priorities shorten the wait, and
 # the distance between them keeps two backups from taking over together.

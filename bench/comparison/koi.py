@@ -6,12 +6,11 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from case import configuration
-from cluster import ROOT, Failure
-from machines import AT_REST, only_late
-
-from comparison.hosts import NAMES, PATIENCE, VIP, Host
-from comparison.product import StoreProduct, VipProduct
+from bench.comparison.hosts import NAMES, PATIENCE, VIP, Host
+from bench.comparison.product import StoreProduct, VipProduct
+from harness.case import configuration
+from harness.cluster import ROOT, Failure
+from harness.machines import AT_REST, only_late
 
 SOCKET = "/run/koi/koi.sock"
 

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from comparison.results import Results, Series
+from bench.comparison.results import Results, Series
 
 
 @dataclass(frozen=True)

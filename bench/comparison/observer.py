@@ -1,17 +1,15 @@
 """Runs probe.py beside a cluster and reads its recording."""
 
 import json
-import os
 import subprocess
 import sys
 from collections.abc import Callable
 from typing import NamedTuple
 
-from cluster import Failure, await_that
-from network import run
-
-from comparison.hosts import PATIENCE, Lan
-from comparison.intervals import Interval
+from bench.comparison.hosts import PATIENCE, Lan
+from bench.comparison.intervals import Interval
+from harness.cluster import Failure, await_that
+from harness.network import run
 
 
 class Recording(NamedTuple):
@@ -25,8 +23,7 @@ class Observer:
         hosts = {name: host.namespace for name, host in lan.hosts.items()}
         arguments = json.dumps({"client": lan.client, "hosts": hosts, "pings": pings})
         self._process = subprocess.Popen(
-            [sys.executable, "-m", "comparison.probe", arguments],
-            env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)},
+            [sys.executable, "-m", "bench.comparison.probe", arguments],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             start_new_session=True,

@@ -3,8 +3,8 @@
 import sys
 from dataclasses import dataclass
 
-from comparison.results import Part
-from comparison.versions import reason_to_skip
+from bench.comparison.results import Part
+from bench.comparison.versions import reason_to_skip
 
 PRODUCTS = ("koi", "keepalived", "Pacemaker", "etcd", "Patroni")
 

@@ -3,11 +3,10 @@
 import shutil
 from xml.etree import ElementTree
 
-from cluster import Failure
-
-from comparison.hosts import INTERFACE, VIP, Host
-from comparison.product import VipProduct
-from comparison.versions import version
+from bench.comparison.hosts import INTERFACE, VIP, Host
+from bench.comparison.product import VipProduct
+from bench.comparison.versions import version
+from harness.cluster import Failure
 
 # Not knet: with a token of 200 ms it takes healthy links for lost. Without the coefficient, a third node
 # would add 650 ms to the token.

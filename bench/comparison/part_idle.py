@@ -6,17 +6,16 @@ from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass
 
-from cluster import Failure
-
-from comparison import usage
-from comparison.etcd import Etcd
-from comparison.hosts import NAMES, processes_in
-from comparison.koi import Koi
-from comparison.options import Options, record_failure, say
-from comparison.part_postgresql import started_sites
-from comparison.part_vip import vip_products
-from comparison.product import Product
-from comparison.results import Part
+from bench.comparison import usage
+from bench.comparison.etcd import Etcd
+from bench.comparison.hosts import NAMES, processes_in
+from bench.comparison.koi import Koi
+from bench.comparison.options import Options, record_failure, say
+from bench.comparison.part_postgresql import started_sites
+from bench.comparison.part_vip import vip_products
+from bench.comparison.product import Product
+from bench.comparison.results import Part
+from harness.cluster import Failure
 
 RUNNER = "d"
 

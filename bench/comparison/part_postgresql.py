@@ -3,14 +3,13 @@
 from collections.abc import Iterator
 from contextlib import ExitStack
 
-from cluster import Failure
-from patroni_site import TIMERS, PatroniSite
-from pgclient import DatabaseError, server_programs
-from postgresql_outage import KoiSite, outage
-
-from comparison.options import Options, record_failure, say
-from comparison.results import Part
-from comparison.versions import reason_to_skip, version
+from bench.comparison.options import Options, record_failure, say
+from bench.comparison.results import Part
+from bench.comparison.versions import reason_to_skip, version
+from bench.patroni_site import TIMERS, PatroniSite
+from bench.postgresql_outage import KoiSite, outage
+from harness.cluster import Failure
+from harness.pgclient import DatabaseError, server_programs
 
 Site = KoiSite | PatroniSite
 PROFILE = "normal"

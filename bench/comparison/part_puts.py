@@ -4,13 +4,12 @@ import subprocess
 from contextlib import ExitStack
 from pathlib import Path
 
-from cluster import ROOT, Failure
-
-from comparison.etcd import Etcd
-from comparison.koi import Koi
-from comparison.options import Options, record_failure, say
-from comparison.product import StoreProduct
-from comparison.results import Part
+from bench.comparison.etcd import Etcd
+from bench.comparison.koi import Koi
+from bench.comparison.options import Options, record_failure, say
+from bench.comparison.product import StoreProduct
+from bench.comparison.results import Part
+from harness.cluster import ROOT, Failure
 
 CLIENTS, VALUE_BYTES, KEYS = 32, 256, 1000
 WARM_UP_SECONDS = 1

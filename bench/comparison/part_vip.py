@@ -3,18 +3,17 @@
 import time
 from contextlib import ExitStack
 
-from cluster import Failure
-
-from comparison import intervals
-from comparison.faults import FAULTS, OVERLAP_PATIENCE, Fault, inject
-from comparison.hosts import Lan
-from comparison.keepalived import Keepalived
-from comparison.koi import Koi
-from comparison.observer import Observer
-from comparison.options import Options, record_failure, say
-from comparison.pacemaker import Pacemaker
-from comparison.product import VipProduct
-from comparison.results import Part
+from bench.comparison import intervals
+from bench.comparison.faults import FAULTS, OVERLAP_PATIENCE, Fault, inject
+from bench.comparison.hosts import Lan
+from bench.comparison.keepalived import Keepalived
+from bench.comparison.koi import Koi
+from bench.comparison.observer import Observer
+from bench.comparison.options import Options, record_failure, say
+from bench.comparison.pacemaker import Pacemaker
+from bench.comparison.product import VipProduct
+from bench.comparison.results import Part
+from harness.cluster import Failure
 
 
 def vip_products(options: Options, part: Part) -> list[VipProduct]:

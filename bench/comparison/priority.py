@@ -4,7 +4,7 @@ import contextlib
 import os
 from collections.abc import Iterator
 
-from comparison.options import say
+from bench.comparison.options import say
 
 PRIORITY = 90  # above koi and keepalived
 

@@ -13,11 +13,10 @@ import struct
 import sys
 import time
 
-from pgclient import network_namespace
-
-from comparison.hosts import INTERFACE, VIP
-from comparison.intervals import SHORTEST_GAP, Interval
-from comparison.priority import real_time
+from bench.comparison.hosts import INTERFACE, VIP
+from bench.comparison.intervals import SHORTEST_GAP, Interval
+from bench.comparison.priority import real_time
+from harness.pgclient import network_namespace
 
 PING_INTERVAL = 0.001
 ECHO_REQUEST = bytes([8, 0, 0xF7, 0xFF, 0, 0, 0, 0])

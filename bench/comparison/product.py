@@ -5,9 +5,8 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Self, TypeVar
 
-from cluster import Failure, await_that
-
-from comparison.hosts import NAMES, PATIENCE, Host, Lan
+from bench.comparison.hosts import NAMES, PATIENCE, Host, Lan
+from harness.cluster import Failure, await_that
 
 T = TypeVar("T")
 

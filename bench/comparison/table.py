@@ -3,10 +3,10 @@
 import textwrap
 from collections.abc import Sequence
 
-from comparison.metrics import SECTIONS, Metric
-from comparison.options import PRODUCTS
-from comparison.results import Results, Series
-from comparison.targets import verdicts
+from bench.comparison.metrics import SECTIONS, Metric
+from bench.comparison.options import PRODUCTS
+from bench.comparison.results import Results, Series
+from bench.comparison.targets import verdicts
 
 LEGEND = (
     "Medians, with the range and the number of runs; for two masters the longest time. CPU is of one core. "

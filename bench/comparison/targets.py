@@ -3,8 +3,8 @@
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from comparison.metrics import FALSE_FAILOVERS, SILENT_OVERLAP
-from comparison.results import Results, Series
+from bench.comparison.metrics import FALSE_FAILOVERS, SILENT_OVERLAP
+from bench.comparison.results import Results, Series
 
 BUSY_SECONDS = 600
 NOT_MEASURED = "not measured"

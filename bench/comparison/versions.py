@@ -4,9 +4,8 @@ import re
 import subprocess
 from pathlib import Path
 
-from pgclient import server_programs
-
-from comparison.hosts import ENVIRONMENT, missing_programs
+from bench.comparison.hosts import ENVIRONMENT, missing_programs
+from harness.pgclient import server_programs
 
 IPADDR2 = Path("/usr/lib/ocf/resource.d/heartbeat/IPaddr2")
 PROGRAMS = {

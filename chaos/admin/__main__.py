@@ -13,8 +13,8 @@ import time
 import traceback
 from pathlib import Path
 
-import debian
-from container import cgroup_mount
+from harness import debian
+from harness.container import cgroup_mount
 
 from . import faults, operations, postgresql_actions, redis_actions
 from .checks import Violation

@@ -7,9 +7,9 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from container import Container
-from debian import run
-from network import Network
+from harness.container import Container
+from harness.debian import run
+from harness.network import Network
 
 NAMES = "abc"
 LAN = "lan"

@@ -5,7 +5,7 @@ import shlex
 from collections.abc import Callable, Iterator
 from functools import partial
 
-from pgclient import Connection
+from harness.pgclient import Connection
 
 from .checks import Contents, archive_holes
 from .database import READ_TIMEOUT_SECONDS, WRITE_TIMEOUT_SECONDS, Database

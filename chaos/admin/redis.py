@@ -4,7 +4,7 @@ import contextlib
 import hashlib
 from collections.abc import Callable, Iterator
 
-from pgclient import DatabaseError
+from harness.pgclient import DatabaseError
 
 from .checks import Contents
 from .database import READ_TIMEOUT_SECONDS, WRITE_TIMEOUT_SECONDS, Database

@@ -4,7 +4,7 @@ import contextlib
 import os
 from collections.abc import Iterator
 
-from pgclient import DatabaseError
+from harness.pgclient import DatabaseError
 
 from .deck import Action
 from .machines import Machine

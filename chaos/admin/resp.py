@@ -2,7 +2,7 @@
 
 import socket
 
-from pgclient import DatabaseError, network_namespace
+from harness.pgclient import DatabaseError, network_namespace
 
 PORT = 6379
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 
-from pgclient import DatabaseError
+from harness.pgclient import DatabaseError
 
 from . import advice, checks
 from .checks import DETECTION_SECONDS, Span, Violation

@@ -3,7 +3,7 @@
 import threading
 import time
 
-from pgclient import DatabaseError
+from harness.pgclient import DatabaseError
 
 from .checks import Write
 from .database import Database

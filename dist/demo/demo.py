@@ -14,9 +14,9 @@ from datetime import datetime, timedelta
 from pathlib import Path
 
 import postgres_demo
-from cluster import LATENESS_IS_TOLD, ROOT, Cluster, Failure, ScriptsLog
-from cluster import await_that, free_ports, is_ours, remove
-from etcd_members import EtcdCluster, missing_programs, on_loopback
+from harness.cluster import LATENESS_IS_TOLD, ROOT, Cluster, Failure, ScriptsLog
+from harness.cluster import await_that, free_ports, is_ours, remove
+from harness.etcd_members import EtcdCluster, missing_programs, on_loopback
 
 ASK_EVERY = 0.010
 POLL = 0.05

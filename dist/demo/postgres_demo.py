@@ -10,8 +10,8 @@ import sys
 import time
 from pathlib import Path
 
-from cluster import LATENESS_IS_TOLD, Cluster, Failure, Node, await_that, free_ports
-from pgclient import Connection, DatabaseError, Writer, server_programs
+from harness.cluster import LATENESS_IS_TOLD, Cluster, Failure, Node, await_that, free_ports
+from harness.pgclient import Connection, DatabaseError, Writer, server_programs
 
 ADDRESSES = {"a": "127.0.0.11", "b": "127.0.0.12", "c": "127.0.0.13"}
 PATIENCE = 90 + LATENESS_IS_TOLD

@@ -10,8 +10,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from case import LONG_LEASE, PATIENCE, PAUSE
-from machines import ROOT, demo
+from harness.case import LONG_LEASE, PATIENCE, PAUSE
+from harness.machines import ROOT, demo
 
 
 def free_port(kind=socket.SOCK_STREAM):

@@ -7,10 +7,10 @@ import socket
 import subprocess
 import threading
 
-from case import PATIENCE
-from machines import ROOT
+from harness.case import PATIENCE
+from harness.machines import ROOT
+from harness.versions import VersionedMachine, add_machines
 from store_case import StoreCase
-from versions import VersionedMachine, add_machines
 
 FIXTURES = ROOT / "test/fixtures/level1"
 

@@ -4,10 +4,10 @@ import shutil
 import subprocess
 
 import level1
-from case import PATIENCE
-from machines import HERE, ROOT, Machine, only_late
+from harness.case import PATIENCE
+from harness.machines import ROOT, Machine, only_late
+from harness.versions import add_machines
 from template_case import TemplateCase
-from versions import add_machines
 
 FIXTURES = ROOT / "test/fixtures/level2"
 
@@ -24,11 +24,11 @@ class FixtureCase(level1.FixtureCase):
         add_machines(cls.site, cls.machine, cls.members)
         for machine in cls.site.machines.values():
             etc = machine.folder / "etc"
-            shutil.copytree(HERE / "services/2-rows", etc / "groups/db/2-rows", symlinks=True)
+            shutil.copytree(ROOT / "test/cluster/services/2-rows", etc / "groups/db/2-rows", symlinks=True)
             (etc / "groups/db/2-rows/service.conf").write_text("replicated true\n")
             (etc / "groups/web/vip").mkdir(parents=True)
             (etc / "groups/web/vip/service.conf").write_text("type vip\naddress 10.9.0.100/24\n")
-            shutil.copytree(HERE / "packages", etc / "packages")
+            shutil.copytree(ROOT / "test/cluster/packages", etc / "packages")
             (etc / "packages/template").rename(etc / "packages/pkg")
             (machine.folder / "data").mkdir()
             (machine.folder / "data/rows").write_text("7\n")

@@ -3,7 +3,7 @@
 import re
 import signal
 
-from case import LONG_LEASE
+from harness.case import LONG_LEASE
 from store_case import StoreCase
 
 CONF = ("-f", "/etc/koi/koi.conf")

@@ -3,9 +3,9 @@
 import contextlib
 import unittest
 
-from case import ClusterCase
-from machines import demo
-from postgresql_site import PostgresqlSite, missing_for_postgresql
+from harness.case import ClusterCase
+from harness.machines import demo
+from harness.postgresql_site import PostgresqlSite, missing_for_postgresql
 
 
 class PostgresqlCase(ClusterCase):

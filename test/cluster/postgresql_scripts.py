@@ -10,8 +10,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from machines import ROOT, demo
-from pgclient import server_programs
+from harness.machines import ROOT, demo
+from harness.pgclient import server_programs
 
 TEMPLATE = ROOT / "cli/src/main/resources/dev/koi/cli/templates/postgresql"
 PASSWORD = "5ecre7" * 10

@@ -13,8 +13,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from case import PATIENCE
-from machines import ROOT, demo
+from harness.case import PATIENCE
+from harness.machines import ROOT, demo
 from redis_client import Client
 
 KIND = os.environ.get("KOI_TEST_TEMPLATE", "redis")

@@ -8,8 +8,8 @@ import threading
 import unittest
 import uuid
 
-import etcd_site
-from case import LONG_LEASE, configuration
+from harness import etcd_site
+from harness.case import LONG_LEASE, configuration
 from store_case import StoreCase
 
 PACKAGES = pathlib.Path(__file__).with_name("packages")

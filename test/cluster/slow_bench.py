@@ -3,8 +3,8 @@
 import subprocess
 import unittest
 
-from case import lacking
-from machines import ROOT
+from harness.case import lacking
+from harness.machines import ROOT
 
 # Its daemons must keep their leases: see test/side_by_side.py.
 ALONE = True

@@ -6,8 +6,8 @@ import subprocess
 import threading
 import unittest
 
+from harness.machines import ROOT
 from http_case import HttpCase
-from machines import ROOT
 
 SCREENSHOTS = ROOT / "build/screenshots"
 

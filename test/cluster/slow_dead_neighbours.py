@@ -2,8 +2,8 @@
 
 import re
 
-from machines import now
-from network import run
+from harness.machines import now
+from harness.network import run
 from store_case import StoreCase
 from test_bulk import noise
 

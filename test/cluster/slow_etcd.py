@@ -11,11 +11,11 @@ import unittest
 import zipfile
 from pathlib import Path
 
-import etcd_site
-from case import PATIENCE, ClusterCase, configuration
 from certificates import self_signed
-from etcd_site import Authority, EtcdSite
-from machines import demo, now
+from harness import etcd_site
+from harness.case import PATIENCE, ClusterCase, configuration
+from harness.etcd_site import Authority, EtcdSite
+from harness.machines import demo, now
 
 # Outlasts an election inside etcd, and ends sooner than profile relaxed.
 SHORT_LEASE = """\

@@ -10,8 +10,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from case import PATIENCE
-from machines import ROOT, demo
+from harness.case import PATIENCE
+from harness.machines import ROOT, demo
 
 # One file for all actions. Start and promote each leave a process behind.
 SERVICE = """#!/bin/sh

@@ -10,20 +10,16 @@ import socket
 import socketserver
 import ssl
 import subprocess
-import sys
 import threading
 import time
 import unittest
 from pathlib import Path
 
-from case import PATIENCE
-from certificates import self_signed
-from http_case import HttpCase, free_port
-from machines import ROOT
-
-sys.path.insert(0, str(ROOT / "clients/python"))
-
 import koi
+from certificates import self_signed
+from harness.case import PATIENCE
+from harness.machines import ROOT
+from http_case import HttpCase, free_port
 
 
 def needs(*programs):

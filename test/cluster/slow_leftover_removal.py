@@ -2,7 +2,7 @@
 
 import os
 
-from case import LONG_LEASE, ClusterCase
+from harness.case import LONG_LEASE, ClusterCase
 
 SYSTEMCTL = '#!/bin/sh\nsleep 1\necho "$KOI_DEMO_NODE $*" >>"$KOI_DEMO/stopped"\n'
 

@@ -10,10 +10,10 @@ import threading
 import unittest
 from pathlib import Path
 
-from case import LONG_LEASE
 from certificates import self_signed
+from harness.case import LONG_LEASE
+from harness.machines import ROOT
 from http_case import HttpCase
-from machines import ROOT
 
 SHIPPED = ROOT / "dist/monitoring"
 # Only a failed or a replicated service has these, or trouble with etcd.

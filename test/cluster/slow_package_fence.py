@@ -1,6 +1,6 @@
 """A control script's `fence` is called only after an owner was lost, and until a successor has started."""
 
-from case import LONG_LEASE, ClusterCase, configuration
+from harness.case import LONG_LEASE, ClusterCase, configuration
 
 SCRIPT = """\
 #!/bin/sh

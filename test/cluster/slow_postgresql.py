@@ -8,10 +8,10 @@ import subprocess
 import sys
 import time
 
-from machines import demo
-from pgclient import server_programs
+from harness.machines import demo
+from harness.pgclient import server_programs
+from harness.postgresql_site import APPLICATION, PATIENCE
 from postgresql_case import PostgresqlCase
-from postgresql_site import APPLICATION, PATIENCE
 
 ALONE = True
 

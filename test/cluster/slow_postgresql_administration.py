@@ -4,9 +4,9 @@ import os
 import signal
 from pathlib import Path
 
-from case import LONG_LEASE
+from harness.case import LONG_LEASE
+from harness.postgresql_site import PATIENCE
 from postgresql_case import PostgresqlCase
-from postgresql_site import PATIENCE
 
 SPACE = "/var/lib/postgresql/a=space"
 

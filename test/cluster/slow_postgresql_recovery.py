@@ -6,7 +6,7 @@ import shutil
 import signal
 import time
 
-from machines import demo
+from harness.machines import demo
 from postgresql_scripts import PATIENCE, PROGRAMS, ScriptsCase
 
 IN_CRASH_RECOVERY = 4

@@ -4,8 +4,8 @@ import os
 import signal
 from contextlib import ExitStack
 
-from machines import demo
-from pgclient import Connection, DatabaseError
+from harness.machines import demo
+from harness.pgclient import Connection, DatabaseError
 from postgresql_scripts import INSERT_POSITION, PASSWORD, PROGRAMS, ScriptsCase, sync_variables
 
 

@@ -5,7 +5,7 @@ import shutil
 import signal
 import subprocess
 
-from machines import ROOT, demo
+from harness.machines import ROOT, demo
 from postgresql_scripts import PATIENCE, PROGRAMS, TEMPLATE, ScriptsCase, sync_variables
 
 LAST_RELEASE = "2a4f82ef"

@@ -11,8 +11,8 @@ import subprocess
 import sys
 import time
 
-from machines import now
-from scripts_log import overlaps
+from harness.machines import now
+from harness.scripts_log import overlaps
 from store_case import StoreCase
 
 # They measure time: see test/side_by_side.py.

@@ -2,8 +2,8 @@
 
 import unittest
 
+from harness.machines import now
 from lifecycle_case import LifecycleCase
-from machines import now
 
 BACKUP = "/etc/koi/state.backup"
 

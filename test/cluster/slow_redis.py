@@ -12,8 +12,8 @@ import sys
 import threading
 import time
 
-from case import LONG_LEASE, PATIENCE
-from machines import demo
+from harness.case import LONG_LEASE, PATIENCE
+from harness.machines import demo
 from redis_client import Client, Refused
 from template_case import ADDRESSES, VIP, TemplateCase
 

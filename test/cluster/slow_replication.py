@@ -1,7 +1,7 @@
 """Data-aware failover with real daemons, and a shell service whose position is a number in a file."""
 
-from case import LONG_LEASE
-from machines import now
+from harness.case import LONG_LEASE
+from harness.machines import now
 from store_case import StoreCase
 
 

@@ -7,8 +7,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from case import lacking
-from machines import ROOT
+from harness.case import lacking
+from harness.machines import ROOT
 
 # Its daemons must keep their leases: see test/side_by_side.py.
 ALONE = True

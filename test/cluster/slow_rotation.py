@@ -3,8 +3,8 @@
 import signal
 import unittest
 
+from harness.machines import now
 from lifecycle_case import CONF, LifecycleCase
-from machines import now
 
 
 class Rotation(LifecycleCase):

@@ -3,8 +3,8 @@
 import re
 import time
 
-from case import LONG_LEASE
-from machines import now
+from harness.case import LONG_LEASE
+from harness.machines import now
 from store_case import StoreCase
 
 ELECTOR = "runner false\n  elector true"

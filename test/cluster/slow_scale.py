@@ -2,18 +2,14 @@
 
 import json
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 from xml.etree import ElementTree
 
-from case import lacking
-from machines import ROOT
-
-sys.path.append(str(ROOT / "bench"))
-
-from scale_masters import Masters  # noqa: E402
+from bench.scale_masters import Masters
+from harness.case import lacking
+from harness.machines import ROOT
 
 # Its daemons must keep their leases: see test/side_by_side.py.
 ALONE = True

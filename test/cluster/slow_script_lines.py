@@ -4,8 +4,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from case import LONG_LEASE, PATIENCE, PAUSE
-from machines import demo
+from harness.case import LONG_LEASE, PATIENCE, PAUSE
+from harness.machines import demo
 
 # `status` prints the file "say" and more lines than koi keeps; `start` counts its failures.
 SERVICE = """\

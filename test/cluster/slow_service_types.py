@@ -8,8 +8,8 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from case import LONG_LEASE, ClusterCase
-from machines import now
+from harness.case import LONG_LEASE, ClusterCase
+from harness.machines import now
 
 AGENTS = Path("/usr/lib/ocf/resource.d/heartbeat")
 

@@ -1,11 +1,11 @@
 """A slip in koi.conf or service.conf takes no service down: real daemons on loopback."""
 
+import os
 import signal
 import subprocess
-import os
 
 import slow_handover
-from machines import demo
+from harness.machines import demo
 
 TIMES = "profile relaxed\nheartbeat_interval 500ms\nelection_timeout 4s"
 

@@ -5,8 +5,8 @@ import os
 import shutil
 import subprocess
 
-from case import ClusterCase, configuration
-from machines import demo
+from harness.case import ClusterCase, configuration
+from harness.machines import demo
 from store_case import FAST, StoreCase
 
 # It measures time, or needs all of the machine: see test/side_by_side.py.

@@ -8,7 +8,7 @@ import test_cut
 import test_maintenance
 import test_orders
 import test_stop
-from case import LONG_LEASE
+from harness.case import LONG_LEASE
 
 ELECTORS = 'electors "a, b, c"'
 

@@ -6,7 +6,7 @@ import time
 import unittest
 
 import strace
-from machines import now
+from harness.machines import now
 from store_case import StoreCase
 
 # It measures time, or needs all of the machine: see test/side_by_side.py.

@@ -2,7 +2,7 @@
 
 import shutil
 
-from case import configuration
+from harness.case import configuration
 from store_case import FAST, StoreCase
 
 # It measures time, or needs all of the machine: see test/side_by_side.py.

@@ -1,7 +1,7 @@
 """A cluster whose electors voted without a store gets one, node by node."""
 
-from case import ClusterCase, configuration
-from machines import now
+from harness.case import ClusterCase, configuration
+from harness.machines import now
 from store_case import FAST
 
 # It measures time, or needs all of the machine: see test/side_by_side.py.

@@ -7,13 +7,11 @@ import sys
 import unittest
 from pathlib import Path
 
-from case import LONG_LEASE, PATIENCE
-from machines import ROOT, demo
-from network import run
+from chaos import cgroups
+from harness.case import LONG_LEASE, PATIENCE
+from harness.machines import demo
+from harness.network import run
 from template_case import ADDRESSES, VIP, TemplateCase
-
-sys.path.append(str(ROOT / "chaos"))
-import cgroups  # noqa: E402 (found by the line above)
 
 # A file name that would create the file "injected" if a shell ever read it as code.
 HOSTILE = 'it\'s "$(touch injected)" `touch injected`; touch injected #{x} %s \\ *'

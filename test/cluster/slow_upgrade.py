@@ -9,12 +9,12 @@ import signal
 import threading
 import unittest
 
-from case import LONG_LEASE, PATIENCE, ClusterCase, configuration
-from machines import ROOT, demo, now, only_late
-from network import run
-from scripts_log import tenures
+from harness.case import LONG_LEASE, PATIENCE, ClusterCase, configuration
+from harness.machines import ROOT, demo, now, only_late
+from harness.network import run
+from harness.scripts_log import tenures
+from harness.versions import HANDOVER_LEASE, VersionedMachine, add_machines, release
 from store_case import StoreCase
-from versions import HANDOVER_LEASE, VersionedMachine, add_machines, release
 
 # A machine's /var/lib is empty, so nginx cannot have its temporary folders there.
 TEMPORARY = " ".join(

@@ -2,8 +2,8 @@
 
 import unittest
 
-from case import LONG_LEASE, ClusterCase
-from vip_site import PREFIXES, V4, V6, add_vips, holders, ip, mac
+from harness.case import LONG_LEASE, ClusterCase
+from harness.vip_site import PREFIXES, V4, V6, add_vips, holders, ip, mac
 
 
 class VipTest(ClusterCase):

@@ -2,7 +2,7 @@
 
 import json
 
-from case import SLOW_TIER, ClusterCase
+from harness.case import SLOW_TIER, ClusterCase
 
 FAST = "time {\n  profile fast\n}\n"
 

@@ -9,9 +9,9 @@ import socket
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from case import PATIENCE, ClusterCase, configuration
-from machines import demo
-from network import run
+from harness.case import PATIENCE, ClusterCase, configuration
+from harness.machines import demo
+from harness.network import run
 
 VIP = "10.9.0.100"
 ADDRESSES = {"a": "10.9.0.1", "b": "10.9.0.2", "c": "10.9.0.3"}

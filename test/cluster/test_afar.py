@@ -6,8 +6,8 @@ import socket
 import subprocess
 import sys
 
-from case import ClusterCase, configuration
-from machines import PASSWORD, now
+from harness.case import ClusterCase, configuration
+from harness.machines import PASSWORD, now
 
 SLOW = True
 

@@ -6,9 +6,9 @@ import os
 import signal
 import time
 
-from case import ClusterCase, also_quick, timing
-from machines import now
-from scripts_log import epochs_that_do_not_grow, overlaps
+from harness.case import ClusterCase, also_quick, timing
+from harness.machines import now
+from harness.scripts_log import epochs_that_do_not_grow, overlaps
 
 SLOW = True
 

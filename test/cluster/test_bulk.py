@@ -4,9 +4,9 @@ import base64
 import random
 import re
 
-from case import LONG_LEASE, configuration, slow
-from machines import now
-from network import run
+from harness.case import LONG_LEASE, configuration, slow
+from harness.machines import now
+from harness.network import run
 from store_case import StoreCase
 
 

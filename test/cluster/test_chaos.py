@@ -13,16 +13,14 @@ import sys
 import unittest
 from pathlib import Path
 
-from case import lacking
-from etcd_site import lacking as etcd_lacking
-from machines import ROOT, demo
-from network import Network
-from versions import release
+from harness.case import lacking
+from harness.etcd_site import lacking as etcd_lacking
+from harness.machines import ROOT, demo
+from harness.network import Network
+from harness.versions import release
 
-sys.path.insert(0, str(ROOT / "chaos"))
-
-import table  # noqa: E402 (found by the line above)
-from oracle import Oracle, parse  # noqa: E402
+from chaos import table
+from chaos.oracle import Oracle, parse
 
 # It measures time, and needs all of the machine: see test/side_by_side.py.
 ALONE = True

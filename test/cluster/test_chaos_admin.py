@@ -1,16 +1,12 @@
 """The pure parts of bin/chaos --admin: each rule finds its violation, and lets a correct history pass."""
 
 import re
-import sys
 import unittest
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "chaos"))
-
-from admin import ROOT, advice, checks
-from admin.checks import Contents, Sample, Span, Write
-from admin.deck import MAX_ATTEMPTS, UPGRADE, Deck
-from admin.reverts import REVERTS
+from chaos.admin import ROOT, advice, checks
+from chaos.admin.checks import Contents, Sample, Span, Write
+from chaos.admin.deck import MAX_ATTEMPTS, UPGRADE, Deck
+from chaos.admin.reverts import REVERTS
 
 MEGABYTE = 2**20
 TEMPLATES = "cli/src/main/resources/dev/koi/cli/templates"

@@ -3,7 +3,7 @@
 import math
 import unittest
 
-from scripts_log import epochs_that_do_not_grow, overlaps, parse, tenures
+from harness.scripts_log import epochs_that_do_not_grow, overlaps, parse, tenures
 
 
 def log(*lines):

@@ -10,12 +10,10 @@ import sys
 import time
 import unittest
 
-from case import ClusterCase
-from machines import ROOT, now
+from harness.case import ClusterCase
+from harness.machines import now
 
-sys.path.insert(0, str(ROOT / "chaos"))
-
-import cgroups  # noqa: E402 (found by the line above)
+from chaos import cgroups
 
 SLOW = True
 

@@ -1,7 +1,7 @@
 """The master is cut off from both others, quorum 2 of 3."""
 
-from case import ClusterCase, also_quick, timing
-from machines import now
+from harness.case import ClusterCase, also_quick, timing
+from harness.machines import now
 
 # It measures time: see test/side_by_side.py.
 ALONE = True

@@ -8,8 +8,8 @@ import subprocess
 import time
 from pathlib import Path
 
-from case import PATIENCE, ClusterCase, also_quick, configuration, timing
-from machines import ROOT, demo
+from harness.case import PATIENCE, ClusterCase, also_quick, configuration, timing
+from harness.machines import ROOT, demo
 
 SLOW = True
 

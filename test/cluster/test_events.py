@@ -4,7 +4,7 @@ import json
 import os
 import signal
 
-from machines import now
+from harness.machines import now
 from store_case import FAST, StoreCase
 
 # Others beside it make a lease lapse that is to hold: see test/side_by_side.py.

@@ -3,15 +3,11 @@
 import os
 import signal
 import subprocess
-import sys
 import unittest
 
-from case import LONG_LEASE, PATIENCE, ClusterCase, slow
-from machines import ROOT
-
-sys.path.insert(0, str(ROOT / "chaos"))
-
-import cgroups
+from chaos import cgroups
+from harness.case import LONG_LEASE, PATIENCE, ClusterCase, slow
+from harness.machines import ROOT
 
 EXEC = ("exec", "--if-master", "default", "--")
 NOBODY = 65534

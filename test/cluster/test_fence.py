@@ -1,6 +1,6 @@
 """A group of class fence: nobody is promoted before the agent has turned the old master's machine off."""
 
-from machines import now
+from harness.machines import now
 from store_case import StoreCase
 
 # Others beside it make a lease lapse that is to hold: see test/side_by_side.py.

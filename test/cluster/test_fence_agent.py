@@ -3,8 +3,8 @@
 import os
 import unittest
 
-from case import LONG_LEASE, slow
-from machines import now
+from harness.case import LONG_LEASE, slow
+from harness.machines import now
 from store_case import StoreCase
 
 AGENT = "/usr/sbin/fence_dummy"

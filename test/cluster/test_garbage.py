@@ -2,8 +2,8 @@
 
 import subprocess
 
-from case import ClusterCase
-from machines import now
+from harness.case import ClusterCase
+from harness.machines import now
 from test_cut import MARGIN
 
 # It measures time: see test/side_by_side.py.

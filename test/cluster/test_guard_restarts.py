@@ -2,8 +2,8 @@
 
 import struct
 
-from case import LONG_LEASE, ClusterCase
-from machines import now
+from harness.case import LONG_LEASE, ClusterCase
+from harness.machines import now
 
 LEFT = 4096 + 256 + 112  # of cell 1 in RUN_DIR/cells (guard/README.md)
 DAEMON, BEAT, FED = 8, 72, 136

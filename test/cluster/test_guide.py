@@ -1,7 +1,7 @@
 """The guide's two-node configuration, unchanged, where the guide puts it."""
 
-from case import ClusterCase
-from machines import now
+from harness.case import ClusterCase
+from harness.machines import now
 
 SLOW = True
 

@@ -2,8 +2,8 @@
 
 import json
 
-from case import ClusterCase
-from machines import now
+from harness.case import ClusterCase
+from harness.machines import now
 
 SLOW = True
 

@@ -8,8 +8,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from case import LONG_LEASE, PATIENCE, PAUSE
-from machines import ROOT, demo
+from harness.case import LONG_LEASE, PATIENCE, PAUSE
+from harness.machines import ROOT, demo
 
 # Fails to start until the file "mended" exists, and then waits for the file "go".
 SERVICE = """\

@@ -11,8 +11,8 @@ import time
 import unittest
 from pathlib import Path
 
-from case import LONG_LEASE, PATIENCE, PAUSE, slow
-from machines import ROOT
+from harness.case import LONG_LEASE, PATIENCE, PAUSE, slow
+from harness.machines import ROOT
 
 MISSING = "xx_XX.UTF-8"
 STORE_BYTES = 16 << 20

@@ -3,8 +3,8 @@
 import subprocess
 import unittest
 
-from case import ClusterCase, also_quick, timing
-from machines import now
+from harness.case import ClusterCase, also_quick, timing
+from harness.machines import now
 
 # Others beside it make a lease lapse that is to hold: see test/side_by_side.py.
 ALONE = True

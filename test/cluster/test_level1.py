@@ -4,11 +4,11 @@ import json
 import unittest
 
 import level1
-from case import slow
+from harness.case import slow
+from harness.machines import only_late
+from harness.scripts_log import tenures
 from json_shape import differences
 from level1 import FIXTURES, read_lines
-from machines import only_late
-from scripts_log import tenures
 
 
 def ignore_late_guards(answer):

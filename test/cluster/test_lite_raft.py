@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 import unittest
 
-from case import lacking
+from harness.case import lacking
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = ROOT / "docs/from-lite-raft.md"

@@ -1,7 +1,7 @@
 """Nodes that are killed, and nodes that return."""
 
-from case import ClusterCase, timing
-from machines import now
+from harness.case import ClusterCase, timing
+from harness.machines import now
 
 # It measures time: see test/side_by_side.py.
 ALONE = True

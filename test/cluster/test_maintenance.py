@@ -1,7 +1,7 @@
 """Maintenance: no script runs anywhere, whatever happens to daemons, and leaving it promotes nobody twice."""
 
-from case import ClusterCase, timing
-from machines import now
+from harness.case import ClusterCase, timing
+from harness.machines import now
 
 # Others beside it make a lease lapse that is to hold: see test/side_by_side.py.
 ALONE = True

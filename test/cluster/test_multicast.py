@@ -3,9 +3,9 @@
 import subprocess
 
 import test_refusals
-from case import ClusterCase, configuration
-from machines import now
-from scripts_log import epochs_that_do_not_grow, overlaps
+from harness.case import ClusterCase, configuration
+from harness.machines import now
+from harness.scripts_log import epochs_that_do_not_grow, overlaps
 
 SLOW = True
 

@@ -2,8 +2,8 @@
 
 import json
 
-from case import STEADY, ClusterCase
-from machines import now
+from harness.case import STEADY, ClusterCase
+from harness.machines import now
 
 SLOW = True
 

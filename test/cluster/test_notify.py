@@ -9,8 +9,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from case import LONG_LEASE, PATIENCE, configuration
-from machines import ROOT, demo
+from harness.case import LONG_LEASE, PATIENCE, configuration
+from harness.machines import ROOT, demo
 
 
 class NotifyTest(unittest.TestCase):

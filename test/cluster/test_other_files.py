@@ -1,7 +1,7 @@
 """Nodes whose configurations differ: other times, other services. Legal, and as safe."""
 
-from case import ClusterCase, configuration
-from machines import now
+from harness.case import ClusterCase, configuration
+from harness.machines import now
 from test_cut import MARGIN
 
 # It measures time: see test/side_by_side.py.

@@ -4,7 +4,7 @@ import json
 import pathlib
 import shutil
 
-from case import LONG_LEASE, ClusterCase, configuration
+from harness.case import LONG_LEASE, ClusterCase, configuration
 
 SLOW = True
 

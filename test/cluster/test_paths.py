@@ -1,7 +1,7 @@
 """Other networks than one of IPv4."""
 
-from case import ClusterCase, configuration
-from machines import now
+from harness.case import ClusterCase, configuration
+from harness.machines import now
 
 SLOW = True
 

@@ -1,6 +1,6 @@
 """PostgreSQL behind a virtual IP, set up as docs/templates/postgresql.md says, survives a lost master."""
 
-from case import LONG_LEASE
+from harness.case import LONG_LEASE
 from postgresql_case import PostgresqlCase
 
 

@@ -7,7 +7,7 @@ import sys
 import time
 import unittest
 
-from machines import now
+from harness.machines import now
 from test_daemon import FAST, alone
 from test_scripts import ScriptsCase
 

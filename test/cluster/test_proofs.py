@@ -3,7 +3,7 @@
 import signal
 import uuid
 
-from machines import now
+from harness.machines import now
 from store_case import StoreCase
 
 # Others beside it make a lease lapse that is to hold: see test/side_by_side.py.

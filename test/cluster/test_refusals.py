@@ -1,8 +1,7 @@
 """Who does not belong, and who is one too many."""
 
-
-from case import ClusterCase, configuration
-from machines import now
+from harness.case import ClusterCase, configuration
+from harness.machines import now
 
 SLOW = True
 

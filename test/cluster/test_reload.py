@@ -4,9 +4,9 @@ import os
 import signal
 import socket
 
-from case import STEADY, ClusterCase, also_quick, configuration
-from machines import demo, now
-from scripts_log import overlaps
+from harness.case import STEADY, ClusterCase, also_quick, configuration
+from harness.machines import demo, now
+from harness.scripts_log import overlaps
 from test_daemon import FAST, AloneCase, alone
 
 SLOW = True

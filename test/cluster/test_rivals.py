@@ -1,20 +1,16 @@
 """The arithmetic of bench/rivals, and what its report makes of failed runs."""
 
 import math
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 from unittest import mock
 from xml.etree import ElementTree
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path += [str(ROOT / "bench"), str(ROOT / "dist/demo")]
-
-from comparison import chart, hosts, intervals, table, targets, usage  # noqa: E402
-from comparison.intervals import Interval  # noqa: E402
-from comparison.options import Options  # noqa: E402
-from comparison.results import Part, Results, Series  # noqa: E402
+from bench.comparison import chart, hosts, intervals, table, targets, usage
+from bench.comparison.intervals import Interval
+from bench.comparison.options import Options
+from bench.comparison.results import Part, Results, Series
 
 
 class IntervalsTest(unittest.TestCase):

@@ -1,7 +1,7 @@
 """Nodes that only run services, nodes that only elect, and both."""
 
-from case import ClusterCase
-from machines import now
+from harness.case import ClusterCase
+from harness.machines import now
 
 SLOW = True
 

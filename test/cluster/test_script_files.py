@@ -2,7 +2,7 @@
 
 import shutil
 
-from case import LONG_LEASE, ClusterCase, configuration, slow
+from harness.case import LONG_LEASE, ClusterCase, configuration, slow
 
 TIMES = LONG_LEASE.replace("time {\n", "time {\n  auto_recover_time 500ms\n")
 

@@ -6,7 +6,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from machines import demo, now
+from harness.machines import demo, now
 from test_daemon import FAST, AloneCase, alone
 
 # It needs all of the machine: see test/side_by_side.py.

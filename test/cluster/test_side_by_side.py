@@ -1,16 +1,15 @@
 """The test runner: no failure, crash or hang of a module may look like a pass."""
 
 import subprocess
-import sys
 import tempfile
 import textwrap
 import unittest
 from pathlib import Path
 
-import parts
+from harness import parts
 
-RUNNER = Path(__file__).resolve().parents[1] / "side_by_side.py"
-IMPORTS = "import os, signal, unittest\nfrom tiers import also_quick, slow\n"
+RUNNER = Path(__file__).resolve().parents[1] / "run"
+IMPORTS = "import os, signal, unittest\nfrom harness.tiers import also_quick, slow\n"
 
 
 class RunnerTest(unittest.TestCase):
@@ -23,7 +22,7 @@ class RunnerTest(unittest.TestCase):
 
     def summary(self, *options):
         """The exit code, and the lines that follow the times."""
-        command = [sys.executable, RUNNER, *options, self.folder]
+        command = [RUNNER, *options, self.folder]
         done = subprocess.run(command, text=True, stdout=subprocess.PIPE, check=False)
         return done.returncode, done.stdout.partition("\nall modules: ")[2].splitlines()[1:]
 

@@ -2,22 +2,16 @@
 
 import os
 import random
-import sys
 import tempfile
 import unittest
 from collections import Counter
 from pathlib import Path
 from types import SimpleNamespace
 
-from machines import ROOT
-
-sys.path.insert(0, str(ROOT / "chaos"))
-
-import resources
-import usage
-from flatness import trend
-from oracle import Oracle, parse
-from workload import Writer
+from chaos import resources, usage
+from chaos.flatness import trend
+from chaos.oracle import Oracle, parse
+from chaos.workload import Writer
 
 HOUR = 3600
 

@@ -1,7 +1,7 @@
 """Nodes that are asked to end."""
 
-from case import ClusterCase
-from machines import now
+from harness.case import ClusterCase
+from harness.machines import now
 
 SLOW = True
 

@@ -2,7 +2,7 @@
 
 import shutil
 
-from machines import now
+from harness.machines import now
 from store_case import StoreCase
 
 # It measures time: see test/side_by_side.py.

@@ -1,7 +1,7 @@
 """What the elector promises, with a store: the same cases as without, where Raft elects the leader."""
 
 import test_loss
-from machines import now
+from harness.machines import now
 
 # It measures time: see test/side_by_side.py.
 ALONE = True

@@ -3,7 +3,7 @@
 import itertools
 import threading
 
-from case import SLOW_TIER, timing, slow
+from harness.case import SLOW_TIER, timing, slow
 from store_case import FAST, StoreCase
 
 SLOW = True

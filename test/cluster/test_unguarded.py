@@ -1,6 +1,6 @@
 """Nodes that have less than they could: no koi-guard, or no privileges. They serve, and status says it."""
 
-from case import ClusterCase
+from harness.case import ClusterCase
 
 SLOW = True
 

@@ -12,7 +12,7 @@ import time
 import unittest
 from pathlib import Path
 
-import native
+from harness import native
 from board import (CONFIRMED, MILLI, Board, Frames, boot, command, datagram, epoch_body, frame, words)
 
 PATIENCE = 60.0  # bounded, not awaited: how long something may take on a machine that does much else

@@ -3,7 +3,7 @@
 import os
 import signal
 
-import native
+from harness import native
 from board import CONFIRMED, MILLI, UNCONFIRMED, boot, epoch_body, frame
 from case import EPOCH, HARD, SOON, GuardCase, lives
 

@@ -6,7 +6,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-import native
+from harness import native
 
 # Preloaded into the guard: every statx fails.
 FAILING_STATX = "#include <errno.h>\nint statx(void) { errno = EIO; return -1; }\n"

@@ -8,7 +8,7 @@ import shutil
 import subprocess
 import unittest
 
-import native
+from harness import native
 from case import EPOCH, FAR, SOON, GuardCase
 from board import UNCONFIRMED, epoch_body, frame
 

@@ -10,7 +10,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-import native
+from harness import native
 
 PRELUDE = """
 mount -t tmpfs -o mode=755 scratch "$SCRATCH" && mount --make-shared "$SCRATCH" && cd "$SCRATCH" || exit

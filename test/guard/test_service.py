@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-import native
+from harness import native
 
 PATIENCE = 60
 

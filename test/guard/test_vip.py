@@ -7,13 +7,9 @@ import subprocess
 import sys
 import time
 import unittest
-from pathlib import Path
 
-import native
-
-sys.path.append(str(Path(__file__).resolve().parents[1] / "cluster"))
-
-from network import Network  # noqa: E402
+from harness import native
+from harness.network import Network
 
 V4, V6 = "10.9.0.100", "fd00::100"
 NOBODY = ["setpriv", "--reuid", "65534", "--clear-groups"]

@@ -4,17 +4,14 @@ import os
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
-import debian
-from container import cgroup_mount
-from debian import ROOT, require
-
-sys.path.append(str(ROOT / "chaos"))
-from admin.reverts import REVERTS
+from chaos.admin.reverts import REVERTS
+from harness import debian
+from harness.container import cgroup_mount
+from harness.debian import ROOT, require
 
 
 class AdminChaosTest(unittest.TestCase):

@@ -9,13 +9,11 @@ import threading
 import unittest
 from pathlib import Path
 
-import debian
-from container import Container, cgroup_mount
-from debian import ROOT, eventually, require
-
-sys.path.append(str(ROOT / "test/cluster"))
-from network import Network
-from versions import HANDOVER_LEASE
+from harness import debian
+from harness.container import Container, cgroup_mount
+from harness.debian import eventually, require
+from harness.network import Network
+from harness.versions import HANDOVER_LEASE
 
 VIP = "192.0.2.10"
 INSTALL_NEW = "apt-get install -y ./new/koi_*.deb"

@@ -11,13 +11,11 @@ import tempfile
 import unittest
 from pathlib import Path
 
-import debian
-from container import Container, cgroup_mount
-from debian import ROOT, eventually, require, run
-
-sys.path.append(str(ROOT / "test/cluster"))
-from etcd_site import EtcdSite
-from network import Network
+from harness import debian
+from harness.container import Container, cgroup_mount
+from harness.debian import ROOT, eventually, require, run
+from harness.etcd_site import EtcdSite
+from harness.network import Network
 
 ALONE = True
 

@@ -4,16 +4,13 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
-from container import Container, cgroup_mount
-from debian import ROOT, eventually, minimal_root, require, run
-
-sys.path.append(str(ROOT / "test/guard"))
-import native  # noqa: E402 (found by the line above)
+from harness import native
+from harness.container import Container, cgroup_mount
+from harness.debian import eventually, minimal_root, require, run
 
 # Only SIGKILL ends it, and systemd never sends that.
 STUBBORN = "ExecStart=/bin/sh -c 'trap \"\" TERM; exec sleep 7001'\nTimeoutStopSec=infinity\n"

@@ -5,7 +5,7 @@ import socket
 import subprocess
 import time
 
-from debian import eventually
+from harness.debian import eventually
 
 SHELL_UNIT = """\
 [Service]

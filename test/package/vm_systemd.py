@@ -8,8 +8,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-import debian
-from debian import require, run
+from harness import debian
+from harness.debian import require, run
 from vm import SHELL_UNIT, VirtualMachine
 
 SLOW = True

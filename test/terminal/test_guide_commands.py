@@ -8,14 +8,12 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "dist/demo"))
+from harness import cluster as demo
 
-import cluster as demo  # noqa: E402 (found by the lines above)
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 SLOW = True
 

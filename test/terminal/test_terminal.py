@@ -11,17 +11,15 @@ import signal
 import socket
 import struct
 import subprocess
-import sys
 import tempfile
 import termios
 import threading
 import time
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "test"))
+from harness.tiers import slow
 
-from tiers import slow  # noqa: E402 (found by the line above)
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 KOI = ROOT / "bin" / "koi"
 PATIENCE = 90.0

@@ -3,7 +3,7 @@
 from fnmatch import fnmatch
 from pathlib import Path
 
-import tiers
+from harness import tiers
 
 # The first part with a matching pattern has the module.
 PATTERNS = {

@@ -7,25 +7,20 @@ import os
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import time
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
-sys.path.insert(0, str(ROOT / "dist/demo"))
-sys.path.append(str(ROOT / "test"))
-sys.path.append(str(ROOT / "test/guard"))  # behind our own folder, whose case.py is another one
+from harness import cluster as demo
+from harness import native
+from harness.network import Network
+from harness.scripts_log import ScriptsLog
+from harness.tiers import SLOW_TIER
 
-import cluster as demo  # noqa: E402 (found by the lines above)
-import native  # noqa: E402
-from network import Network  # noqa: E402
-from scripts_log import ScriptsLog  # noqa: E402
-from tiers import SLOW_TIER  # noqa: E402
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parent
 
 PASSWORD = "correct horse battery"
-
 
 KOINODE = ROOT / "bin/koinode"
 
@@ -68,7 +63,7 @@ class Machine(demo.Node):
         """A service of these tests, or one with only this status script."""
         folder = self.folder / "etc/services" / name
         if script is None:
-            shutil.copytree(HERE / "services" / name, folder, symlinks=True)
+            shutil.copytree(ROOT / "test/cluster/services" / name, folder, symlinks=True)
         else:
             folder.mkdir()
             (folder / "status").write_text(script, encoding="ascii")

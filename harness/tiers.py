@@ -3,8 +3,8 @@
 A module is slow if it is named slow_*.py, or has the line `SLOW = True` or `ALONE = True`. All others are
 quick. Two decorators, for a class or a single test, make exceptions.
 
-`python3 -m unittest MODULE` runs all tests of a module with the quick tier's leases and patience. For the
-short leases and the assertions on latency, run `python3 test/side_by_side.py --slow FILE`.
+`python3 -m unittest MODULE`, with the repository on PYTHONPATH, runs all tests of a module with the quick
+tier's leases and patience. For the short leases and the assertions on latency, run `test/run --slow FILE`.
 """
 
 import os

@@ -7,7 +7,7 @@ import subprocess
 import uuid
 from pathlib import Path
 
-from debian import ENVIRONMENT, eventually, run
+from harness.debian import ENVIRONMENT, eventually, run
 
 BOOT = Path(__file__).with_name("boot-container")
 

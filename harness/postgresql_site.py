@@ -9,10 +9,10 @@ import subprocess
 import time
 from pathlib import Path
 
-from case import lacking
-from machines import Site, demo
-from network import run
-from pgclient import Connection, DatabaseError, Writer, server_programs
+from harness.case import lacking
+from harness.machines import Site, demo
+from harness.network import run
+from harness.pgclient import Connection, DatabaseError, Writer, server_programs
 
 VIP = "10.9.0.100"
 APPLICATION = f"host={VIP} user=app password=app-secret dbname=app"

@@ -7,7 +7,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from machines import ROOT, Machine
+from harness.machines import ROOT, Machine
 
 # By feature level: the commit, and the variable that may name a built checkout of it.
 RELEASES = {1: ("54327c5", "KOI_RELEASE"), 2: ("2a4f82ef", "KOI_RELEASE_2")}

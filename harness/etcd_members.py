@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from cluster import Failure, await_that, free_ports
+from harness.cluster import Failure, await_that, free_ports
 
 PATIENCE = 90
 

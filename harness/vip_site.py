@@ -5,7 +5,7 @@ They are on the switch "front", which the cluster does not use: a fault there do
 
 import json
 
-from network import run
+from harness.network import run
 
 V4, V6 = "10.8.0.100", "fd08::100"
 PREFIXES = {V4: 24, V6: 64}

@@ -16,10 +16,10 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from machines import demo
+from harness.machines import demo
 
 # isort: split
-from etcd_members import EtcdCluster, Member, missing_programs, on_loopback
+from harness.etcd_members import EtcdCluster, Member, missing_programs, on_loopback
 
 PREFIX = "/koi/"
 USER, PASSWORD = "koi", "etcd-test-password"

@@ -9,6 +9,8 @@ import math
 import time
 from typing import NamedTuple
 
+from harness.overlaps import out_of_order, overlapping
+
 
 class Line(NamedTuple):
     epoch: int | None
@@ -23,6 +25,12 @@ class Tenure(NamedTuple):
     epoch: int | None
     begin: float
     end: float
+
+    group = "default"  # a log is of one group
+
+    @property
+    def until(self):
+        return self.end
 
 
 class Overlap(NamedTuple):
@@ -64,19 +72,12 @@ def tenures(lines):
 
 def overlaps(lines):
     """Every pair of tenures of two nodes that share an instant."""
-    found, all_tenures = [], tenures(lines)
-    for index, second in enumerate(all_tenures):
-        for first in all_tenures[:index]:
-            if first.node != second.node and first.end > second.begin:
-                found.append(Overlap(first, second))
-    return found
+    return [Overlap(*pair) for pair in overlapping(tenures(lines))]
 
 
 def epochs_that_do_not_grow(lines):
     """Pairs of promotions of which the later one has not the higher epoch."""
-    begun = [tenure for tenure in tenures(lines)]
-    return [(one, next_one) for one, next_one in zip(begun, begun[1:])
-            if one.epoch is None or next_one.epoch is None or next_one.epoch <= one.epoch]
+    return out_of_order(tenures(lines))
 
 
 class ScriptsLog:

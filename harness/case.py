@@ -7,9 +7,9 @@ import signal
 import sys
 import unittest
 
-from machines import PASSWORD, Site, demo, now, only_late
-from scripts_log import epochs_that_do_not_grow, overlaps, tenures
-from tiers import SLOW_TIER, also_quick, slow  # noqa: F401 (for the modules; machines.py finds it)
+from harness.machines import PASSWORD, Site, demo, now, only_late
+from harness.scripts_log import epochs_that_do_not_grow, overlaps, tenures
+from harness.tiers import SLOW_TIER, also_quick, slow  # noqa: F401 (for the modules)
 
 # Bounded, not awaited: how long something that has to happen may take on a machine that does much else.
 PATIENCE = 40.0 if SLOW_TIER else 90.0
