@@ -134,7 +134,7 @@ class GuideCommandsTest(unittest.TestCase):
         def is_ok():
             done = self.run_it(status, folder)
             said.append(done.stdout)
-            ready = re.findall(r"^\w+ +(?:Master|Slave) ", done.stdout, re.MULTILINE)
+            ready = re.findall(r"^\w+ +(?:Master|Standby) ", done.stdout, re.MULTILINE)
             return done.returncode == 0 and len(ready) == len(self.daemons)
 
         try:

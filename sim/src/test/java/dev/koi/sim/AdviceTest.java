@@ -30,7 +30,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A command that a message recommends works in the state that the message describes. */
 class AdviceTest {
 
-  private static final Set<String> HELP_PAGES = Set.of("StatusCommands.java", "KeyValueCommands.java", "MemberCommands.java", "NodeCommands.java", "RootCommand.java");
+  private static final Set<String> HELP_PAGES =
+      Set.of(
+          "StatusCommands.java",
+          "KeyValueCommands.java",
+          "MemberCommands.java",
+          "NodeCommands.java",
+          "RootCommand.java");
 
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 

@@ -61,6 +61,10 @@ class GroupOrdersTest {
           cluster.ask(Request.ofGroup(command, "wbe", "b")), Refusal.UNKNOWN_GROUP, "No group wbe");
     }
     assertRefused(
+        cluster.ask(Request.ofGroup(Command.MOVE, "b", "web")),
+        Refusal.UNKNOWN_GROUP,
+        "b is a node");
+    assertRefused(
         cluster.ask(Request.ofGroup(Command.MOVE, "web", "x")), Refusal.UNKNOWN_NODE, "no node x");
     assertRefused(
         cluster.ask(Request.about(Command.DRAIN, "x")), Refusal.UNKNOWN_NODE, "no node x");

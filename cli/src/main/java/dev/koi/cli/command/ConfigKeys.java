@@ -39,7 +39,7 @@ final class ConfigKeys {
     @Override
     public Page page() {
       return new Page(Purpose.FILES,
-          "Prints every key that has an effect, its value, and the file and line that say so. A password is not"
+          "Prints every key that has an effect. Each comes with its value, file and line. A password is not"
               + " shown.",
           "koi config list",
           "koi config list -o json | jq -r '.keys[] | select(.file) | .name'  # what is written");

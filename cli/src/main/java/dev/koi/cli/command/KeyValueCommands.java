@@ -151,7 +151,8 @@ final class KeyValueCommands {
         kv(Command.NOOP)
             .help(
                 Purpose.STORE,
-                "Checks that the store accepts writes. It commits an empty entry, and succeeds once a majority has that on disk.",
+                "Checks that the store accepts writes. It commits an empty entry, and succeeds once"
+                    + " a majority has that on disk.",
                 "koi noop"));
   }
 

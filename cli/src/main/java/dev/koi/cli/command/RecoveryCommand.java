@@ -264,9 +264,10 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
     public Page page() {
       return new Page(
           Purpose.STORE,
-          "Makes this node the only voter. Use it when the quorum is lost for good. It begins a new store"
-              + " from this node's copy, which may lack the latest writes. The lost machines must"
-              + " be off: if they are only cut off, there will be two clusters and two masters.",
+          "Makes this node the only voter. Use it when the quorum is lost for good. It begins a new"
+              + " store from this node's copy, which may lack the latest writes. The lost machines"
+              + " must be off: if they are only cut off, there will be two clusters and two"
+              + " masters.",
           "koi force-new-cluster");
     }
 

@@ -111,7 +111,7 @@ public final class GroupsText {
       table.row(
           List.of(
               Cell.of(node.name()),
-              Cell.of(node.state().word(), StatusText.ink(node.state())),
+              Cell.of(StateNames.of(node.state()), StatusText.ink(node.state())),
               Cell.of(Long.toString(node.failures())),
               Cell.of(node.eligible() ? "yes" : "no"),
               Cell.of(node.reason())));
@@ -130,7 +130,8 @@ public final class GroupsText {
             List.of(
                 Cell.of(node.name()),
                 Cell.of(service.name()),
-                Cell.of(tense + service.state().word(), service.failed() ? Ink.BAD : Ink.PLAIN),
+                Cell.of(
+                    tense + StateNames.of(service.state()), service.failed() ? Ink.BAD : Ink.PLAIN),
                 Cell.of(StatusText.orDash(service.action())),
                 Cell.of(message == null ? "" : message)));
       }

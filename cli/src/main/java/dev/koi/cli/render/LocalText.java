@@ -19,7 +19,7 @@ public final class LocalText {
     String leader = view.leader();
     text.line("name", Words.oneLine(view.name()));
     text.line("uuid", Words.oneLine(view.uuid()));
-    text.line("state", view.state().word());
+    text.line("state", StateNames.of(view.state()));
     text.line("cluster", Integer.toString(view.cluster()));
     text.line("leader", leader == null ? "none heard" : Words.oneLine(leader));
     text.line("quorum", quorum(view));

@@ -43,7 +43,8 @@ public final class ProgressText {
       }
     }
     if (lines.isEmpty()) {
-      List<String> states = nodes.stream().map(n -> n.name() + " is " + n.state().word()).toList();
+      List<String> states =
+          nodes.stream().map(n -> n.name() + " is " + StateNames.of(n.state())).toList();
       lines.add("no script is running; " + String.join(", ", states));
     }
     if (view.groups().size() > StatusText.MANY_GROUPS && lines.size() > MAX_LINES) {

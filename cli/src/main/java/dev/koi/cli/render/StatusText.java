@@ -59,9 +59,9 @@ public final class StatusText {
   private void verdict() {
     Verdict verdict = view.verdict();
     StringBuilder line = new StringBuilder(verdict.word());
-    line.append(": cluster ").append(view.cluster()).append(" seen by ");
-    line.append(Words.oneLine(view.observer())).append(", ");
+    line.append(": cluster ").append(view.cluster());
     String leader = view.leader();
+    line.append(view.observer().equals(leader) ? ", " : " seen by " + Words.oneLine(view.observer()) + ", ");
     line.append(leader == null ? "no leader" : "leader " + Words.oneLine(leader));
     if (look.wide() && view.term() > 0) {
       line.append(" (term ").append(view.term()).append(')');
@@ -159,7 +159,7 @@ public final class StatusText {
       List<Cell> row = new ArrayList<>();
       Long up = node.uptimeSeconds();
       row.add(Cell.of(node.name()));
-      row.add(Cell.of(node.state().word() + marks(node, look), ink(node.state())));
+      row.add(Cell.of(StateNames.of(node.state()) + marks(node, look), ink(node.state())));
       row.add(Cell.of(heard(node)));
       row.add(Cell.of(up == null ? "-" : Ages.ofSeconds(up)));
       if (look.wide()) {
@@ -178,7 +178,7 @@ public final class StatusText {
     }
     if (many) {
       Map<String, Integer> counts = new TreeMap<>();
-      view.nodes().forEach(node -> counts.merge(node.state().word(), 1, Integer::sum));
+      view.nodes().forEach(node -> counts.merge(StateNames.of(node.state()), 1, Integer::sum));
       String line = view.nodes().size() + " nodes: " + counted(counts) + " (-o wide shows all)";
       out.append('\n').append(folded(line, 2)).append('\n');
       shortened(table);
@@ -260,7 +260,7 @@ public final class StatusText {
               List.of(
                   Cell.of(node.name()),
                   Cell.of(TreeText.name(service)),
-                  Cell.of(tense(node) + service.state().word(), ink(node, service)),
+                  Cell.of(tense(node) + StateNames.of(service.state()), ink(node, service)),
                   Cell.of(orDash(service.action())),
                   Cell.of(message == null ? "" : message)));
         }
@@ -329,7 +329,8 @@ public final class StatusText {
 
   private String heard(StatusView.Node node) {
     if (node.name().equals(view.observer())) {
-      return "here";
+      // The leader answers for whichever node was asked; any other observer was asked itself.
+      return node.name().equals(view.leader()) ? "leader" : "here";
     }
     Long millis = node.heardMillis();
     return millis == null ? "never" : Ages.text(millis) + " ago";
@@ -348,7 +349,7 @@ public final class StatusText {
     }
     Map<String, Integer> counts = new TreeMap<>();
     for (StatusView.Service service : node.services()) {
-      counts.merge(service.failed() ? "Failed" : service.state().word(), 1, Integer::sum);
+      counts.merge(service.failed() ? "Failed" : StateNames.of(service.state()), 1, Integer::sum);
     }
     return tense(node) + counted(counts);
   }

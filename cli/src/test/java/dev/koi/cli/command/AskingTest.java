@@ -57,7 +57,7 @@ class AskingTest {
   void statusPrintsTheVerdictFirst() throws Exception {
     try (FakeDaemon daemon = new FakeDaemon(folder, List.of(STATUS))) {
       Run run = Run.koi("status", "-f", conf);
-      assertThat(run.out()).startsWith("OK: cluster 13 seen by a, leader a, 2 of 2 electors\n");
+      assertThat(run.out()).startsWith("OK: cluster 13, leader a, 2 of 2 electors\n");
       assertThat(run.code()).isZero();
       assertThat(run.err()).isEmpty();
       assertThat(ApiJson.request(daemon.question())).isEqualTo(Request.of(Command.STATUS).summarized());
@@ -103,7 +103,7 @@ class AskingTest {
   void statusOfOneNodeShowsThatNode() throws Exception {
     try (FakeDaemon _ = new FakeDaemon(folder, List.of(STATUS))) {
       Run run = Run.koi("status", "b", "-f", conf);
-      assertThat(run.out()).contains("\nb     Master").doesNotContain("\na     Slave");
+      assertThat(run.out()).contains("\nb     Master").doesNotContain("\na     Standby");
       assertThat(Run.koi("status", "0B", "-f", conf).out()).isEqualTo(run.out());
     }
   }

@@ -67,7 +67,7 @@ class RecordedCommandsTest {
           kv set k --5, kv set -- k --5, kv set k @file, kv if k -lt 5 set 6, kv if k ~ v set w,
           kv if k = v to w, kv cas k 7 --unset, kv cas k 7, kv cas k x v, kv import, kv import none.json --yes,
           kv watch a b, promote -- b, status -t soon, status -o xml, status -o, stauts, handover --no-wait,
-          drain b -w, kv get k -w, events -w, status --follow, status -p 1
+          why --group db, move --group db b, move db b --group db, restart, drain b -w, kv get k -w, events -w, status --follow, status -p 1
           """);
 
   /** They all end by themselves, so -w and --follow are not among them. */
@@ -113,7 +113,11 @@ class RecordedCommandsTest {
     }
     OTHER_LINES.forEach(line -> text.append(entry(line, "", false)));
     for (String line :
-        List.of("member remove d", "confirm-dead b --reason gone", "package remove web", "upgrade finalize")) {
+        List.of(
+            "member remove d",
+            "confirm-dead b --reason gone",
+            "package remove web",
+            "upgrade finalize")) {
       text.append(entry(line, " (on a terminal)", true));
     }
     check("commands.txt", text.toString());
@@ -130,7 +134,8 @@ class RecordedCommandsTest {
           String line = command.replace('|', ' ').strip();
           String effect = difference(run(line, false), run(form.replace("*", line), false));
           commandsByEffect
-              .computeIfAbsent(effect.replace("koi " + name(command), "koi *"), _ -> new ArrayList<>())
+              .computeIfAbsent(
+                  effect.replace("koi " + name(command), "koi *"), _ -> new ArrayList<>())
               .add(name(command));
         }
         text.append("$ koi ").append(form).append('\n');
@@ -204,7 +209,8 @@ class RecordedCommandsTest {
                 new WhyView(
                     1, List.of(new WhyView.Group("db", "a", "a is master", List.of(), List.of()))));
         case FAILOVERS -> Response.failovers(new FailoversView(1, List.of()));
-        case SIMULATE -> Response.simulate(new SimulationView(1, "Nothing moves.", List.of(), List.of()));
+        case SIMULATE ->
+            Response.simulate(new SimulationView(1, "Nothing moves.", List.of(), List.of()));
         case GROUP_LIST, GROUP_SHOW -> Response.groups(GroupViews.groups());
         case PACKAGE_STATUS -> Response.packages(GroupViews.packages(), 0);
         case PACKAGE_CHECK -> Response.packages(GroupViews.packages(), 1);

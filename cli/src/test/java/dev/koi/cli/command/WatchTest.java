@@ -50,9 +50,9 @@ class WatchTest {
     assertThat(run("status", false, WELL, LATER, WORSE, WORSE, WELL)).isZero();
     assertThat(text().lines().filter(line -> line.contains(": cluster 13")))
         .containsExactly(
-            "OK: cluster 13 seen by a, leader a, 1 of 1 electors",
-            "DEGRADED: cluster 13 seen by a, leader a, 1 of 1 electors",
-            "OK: cluster 13 seen by a, leader a, 1 of 1 electors");
+            "OK: cluster 13, leader a, 1 of 1 electors",
+            "DEGRADED: cluster 13, leader a, 1 of 1 electors",
+            "OK: cluster 13, leader a, 1 of 1 electors");
     assertThat(text()).matches("(?s)\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ\nOK: .*");
   }
 

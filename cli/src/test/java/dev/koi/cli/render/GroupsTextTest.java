@@ -69,7 +69,7 @@ class GroupsTextTest {
             2);
 
     assertThat(StatusText.render(many, PLAIN))
-        .contains("103 nodes: 1 Disconnected, 2 Master, 100 Slave", "runner70", "(drained)")
+        .contains("103 nodes: 1 Disconnected, 2 Master, 100 Standby", "runner70", "(drained)")
         .doesNotContain("runner69");
     assertThat(StatusText.render(many, WIDE)).contains("runner69");
   }

@@ -186,9 +186,10 @@ public final class English {
       case ElectorReason.Adopted a ->
           "epoch " + a.epoch() + " adopted: " + name(a.from()) + " holds it from the previous leader";
       case ElectorReason.Released r ->
-          "epoch " + r.epoch()
-              + (r.proof() instanceof Proof.Demoted ? " released by " : " is free, no wait for ")
-              + name(r.by()) + ": " + of(r.proof());
+          r.proof() instanceof Proof.Demoted
+              ? "epoch " + r.epoch() + " released by " + name(r.by()) + ": " + of(r.proof())
+              : "the group can move from " + name(r.by()) + " now: " + of(r.proof())
+                  + " (epoch " + r.epoch() + ")";
       case ElectorReason.Unconfirmed u ->
           "failover is blocked, epoch " + u.epoch() + " cannot expire: " + name(u.by())
               + " may still be promoted, its demotion is not confirmed";

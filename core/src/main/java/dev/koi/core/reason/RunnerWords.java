@@ -35,7 +35,7 @@ public final class RunnerWords {
       case RunnerReason.MasterWithoutLease r ->
           r.service() + " reports master (status 90), but was not promoted: demoting it now";
       case RunnerReason.SlaveThoughPromoted r ->
-          r.service() + " reports slave (status 91), but was promoted";
+          r.service() + " reports standby (status 91), but was promoted";
       case RunnerReason.StoppedByItself r -> r.service() + " reports stopped (status 92)";
       case RunnerReason.NotPromotable r ->
           r.service() + " is running, but cannot be promoted now (status 93)";
@@ -58,7 +58,7 @@ public final class RunnerWords {
       case RunnerReason.CleansUp r ->
           r.service() + " is demoted and stopped first: the previous run did not end cleanly";
       case RunnerReason.RecoversLater r ->
-          "the group failed, and tries again in " + say(r.after())
+          "the group failed; retry in " + say(r.after())
               + " (attempt " + r.attempt() + (r.isLimited() ? " of " + r.attempts() : "") + ")";
       case RunnerReason.FailedForGood r when r.attempts() == 0 ->
           "the group failed, and is not started here again until `koi recover`";

@@ -58,7 +58,9 @@ final class TokenVerifier {
     if (!bearer.matches()) {
       return CompletableFuture.completedFuture(
           unauthorized(
-              "This needs a token in the header `Authorization: Bearer TOKEN`. "
+              (header == null
+                      ? "This needs a token in the header `Authorization: Bearer TOKEN`. "
+                      : "This token is not valid. ")
                   + "Create one with `koi token create --role "
                   + needed.word()
                   + "`."));

@@ -6,6 +6,7 @@ import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
+import dev.koi.node.log.Words;
 import dev.koi.node.port.Event;
 import dev.koi.wire.services.Defect;
 import dev.koi.wire.services.FolderScan;
@@ -79,8 +80,9 @@ public final class ServiceFolder {
       List<ServiceDigest> digests = ServiceDigester.of(folder, scan, complaints);
       return new Event.Found(group, services, complaints, problems, digests);
     } catch (IOException e) {
-      String why = "the services folder " + folder + " cannot be read: " + e;
-      return new Event.Unread(group, why, Files.notExists(folder, LinkOption.NOFOLLOW_LINKS));
+      boolean missing = Files.notExists(folder, LinkOption.NOFOLLOW_LINKS);
+      String cause = missing ? " does not exist" : " cannot be read: " + Words.of(e);
+      return new Event.Unread(group, "the services folder " + folder + cause, missing);
     }
   }
 

@@ -28,6 +28,12 @@ public final class GroupNames {
     if (Groups.inUse(cluster.agreed(), cluster.heard()).contains(name)) {
       return null;
     }
+    if (cluster.heard().named(group).isPresent()) {
+      return Response.refused(
+          Refusal.UNKNOWN_GROUP,
+          "%1$s is a node, not a group. To make it a master, run `koi move GROUP %1$s`."
+              .formatted(group));
+    }
     String next =
         cluster.agreed().level() < FeatureLevel.GROUPS
             ? "named groups need feature level 2; run `koi upgrade finalize`"

@@ -17,6 +17,7 @@ import dev.koi.wire.api.StatusView.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 
 /** What is not well with the services of a node, by its own report. */
 final class ServiceProblems {
@@ -132,12 +133,21 @@ final class ServiceProblems {
         : Duration.ZERO;
   }
 
+  /** A script's failure is named as in the log: {@code web/status failed: exit code 1}. */
+  private static String failure(ServiceReport service) {
+    String message = service.message();
+    if (message == null) {
+      return service.name() + " failed";
+    }
+    boolean ofScript = Stream.of(Action.values()).anyMatch(a -> message.startsWith(a.word() + " failed: "));
+    return service.name() + (ofScript ? "/" : " failed: ") + message;
+  }
+
   private static void service(List<Problem> problems, String node, GroupReport group, ServiceReport service) {
     if (service.failed()) {
-      String message = service.message() == null ? "" : ": " + service.message();
       problems.add(
           ProblemList.problem(
-              GroupNames.prefix(group.group()) + service.name() + " failed" + message,
+              GroupNames.prefix(group.group()) + failure(service),
               node,
               "fix the cause; koi retries by itself unless service.auto_recover limits that, or at once with"
                   + " 'koi recover " + node + GroupNames.option(group.group()) + "'"));

@@ -107,6 +107,12 @@ class HttpAccessTest {
   }
 
   @Test
+  void aMistypedTokenIsCalledInvalid() throws IOException {
+    assertThat(server.call("GET /v1/local", "", "Authorization: Bearer koi_admin_0").body())
+        .contains("This token is not valid");
+  }
+
+  @Test
   void anExpiredOrRevokedTokenIsRefused() throws IOException {
     String expired = server.token("old", TokenRole.ADMIN, Instant.ofEpochSecond(1));
     assertThat(server.call("GET /v1/local", "", expired).body()).contains("expired at 1970");

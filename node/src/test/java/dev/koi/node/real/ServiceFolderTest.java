@@ -126,7 +126,7 @@ class ServiceFolderTest {
   void whatCannotBeReadIsNoEmptyFolder() throws IOException {
     for (Path none : List.of(services.resolve("none"), Files.createFile(services.resolve("file")))) {
       Event.Unread look = (Event.Unread) new ServiceFolder(GroupName.DEFAULT, none, services).scan();
-      assertThat(look.why()).contains(none.toString());
+      assertThat(look.why()).contains(none.toString()).doesNotContain("Exception");
     }
   }
 

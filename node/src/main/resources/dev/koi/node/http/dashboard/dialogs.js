@@ -140,7 +140,8 @@ export function openNode(node, status) {
   if (!hasToken()) return askForToken(() => openNode(node, status));
   const { name } = node;
   const held = status.groups.filter((group) => group.master === name).map((group) => group.name);
-  const facts = [node.state, nodeNotes(node, status), node.address, node.version && `koi ${node.version}`];
+  const state = node.state === "Slave" ? "Standby" : node.state;
+  const facts = [state, nodeNotes(node, status), node.address, node.version && `koi ${node.version}`];
   show(
     `Node ${name}`,
     element("p", { class: "muted" }, facts.filter(Boolean).join(" · ")),
