@@ -73,8 +73,20 @@ final class Names {
   /** The JDK's look-up has no time-out; a thread of its own can be left alone with it. */
   private FutureTask<InetAddress[]> begin(String host) {
     FutureTask<InetAddress[]> task = new FutureTask<>(() -> resolver.lookUp(host));
-    Thread.ofPlatform().daemon().name("koi-name").start(task);
+    if (isLiteral(host)) {
+      task.run(); // asks no name server, so it cannot be late
+    } else {
+      Thread.ofPlatform().daemon().name("koi-name").start(task);
+    }
     return task;
+  }
+
+  private static boolean isLiteral(String host) {
+    try {
+      return InetAddress.ofLiteral(host) != null;
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
   }
 
   private List<InetAddress> result(String host, FutureTask<InetAddress[]> task, long end) {
