@@ -187,7 +187,8 @@ class ClusterCase(unittest.TestCase):
         epoch = tenures(self.site.log.lines())[-2].epoch
         for command in ("failures", "events"):
             texts = self.obeyed(machine, command, "-o", "json").split('"')
-            self.assertIn(words, "\n".join(text for text in texts if f"epoch {epoch} " in text), command)
+            about = [text for text in texts if re.search(rf"epoch {epoch}\b", text)]
+            self.assertIn(words, "\n".join(about), command)
 
     def promises(self, machine):
         """What `koi config check` prints, in seconds."""

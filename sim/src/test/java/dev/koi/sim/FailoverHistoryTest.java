@@ -60,6 +60,15 @@ class FailoverHistoryTest {
   }
 
   @Test
+  void theHistoryShowsNoEpochInTheTextOfARelease() {
+    cluster.settle();
+    cluster.move("web", "c");
+    cluster.node("c").killDaemon();
+    cluster.settle();
+    assertThat(failovers("a").getFirst().toString()).contains("its guards demoted it").doesNotContain("(epoch ");
+  }
+
+  @Test
   void theOutageAfterAPowerCutOfAllIsAMinimum() {
     cluster.settle();
     List.of("a", "b", "c").forEach(node -> cluster.node(node).crash());

@@ -16,6 +16,7 @@ import dev.koi.wire.api.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,18 @@ class GroupOrdersTest {
   void aMoveSaysWhenFailbackWillUndoIt() {
     GroupCluster cluster = new GroupCluster(section("web", "prefer b", "failback \"after 1m\""));
     assertThat(cluster.move("web", "c")).contains("prefers b", "it will move back");
+  }
+
+  @Test
+  void aStartReplacesAnUnfinishedStopAndARecoverDoesNot() {
+    GroupCluster cluster = new GroupCluster(section("web"));
+    long stop = cluster.send("a", Request.about(Command.STOP, "b"));
+    cluster.send("a", Request.about(Command.RECOVER, "b"));
+    assertThat(cluster.await(stop).refusal()).isNull();
+
+    long start = cluster.send("a", Request.about(Command.START, "b"));
+    long again = cluster.send("a", Request.about(Command.STOP, "b"));
+    assertThat(Stream.of(start, again).map(sent -> cluster.await(sent).refusal())).contains(Refusal.SUPERSEDED);
   }
 
   @Test

@@ -25,6 +25,7 @@ public final class FastParser {
 
   private CommandCatalog.@Nullable Entry command;
   private int nameLength;
+  private boolean ambiguous;
 
   private FastParser(CommandCatalog catalog) {
     this.catalog = catalog;
@@ -54,20 +55,37 @@ public final class FastParser {
         if (option == null || i + option.labels().size() >= arguments.size()) {
           return null;
         }
-        options.read(option, arguments.subList(i + 1, i + 1 + option.labels().size()));
+        List<String> values = arguments.subList(i + 1, i + 1 + option.labels().size());
+        ambiguous |= isAmbiguous(option, values);
+        options.read(option, values);
         i += option.labels().size();
       }
     }
     return command instanceof CommandDefinition definition
+            && (!ambiguous || definition.command().existsAtLevel1())
         ? Invocation.of(definition, words.subList(nameLength, words.size()), options)
         : null;
+  }
+
+  /**
+   * Whether picocli reads this differently: it expands {@code @FILE}, takes no option for a value, and
+   * lets a later -f replace an earlier one. Each release's commands keep the reading that they had: those
+   * of the first take such values as they are.
+   */
+  private boolean isAmbiguous(OptionDefinition option, List<String> values) {
+    for (String value : values) {
+      if (value.startsWith("@") || value.startsWith("-")) {
+        return true;
+      }
+    }
+    return option.name().equals("--file") && options.has(option);
   }
 
   /** Returns false if the word is no command, or is a file of arguments, which picocli expands. */
   private boolean addWord(String word) {
     words.add(word);
     if (command == null) {
-      command = word.contains(" ") ? null : catalog.find(word);
+      command = catalog.find(word);
       nameLength = 1;
       return command != null;
     }

@@ -66,9 +66,8 @@ public final class PicocliModel {
     if (words.contains("help")) {
       return withAllCommands.getAsInt();
     }
-    // The model of all commands takes longer to build than most commands to run, so only the named
-    // ones
-    // are built at first. The help and the errors of `koi` itself need all.
+    // The model of all commands takes longer to build than most commands to run, so at first only
+    // the named ones are built. The help and the errors of `koi` itself need all.
     CommandLine named = commandLine(words::contains, words);
     CommandLine.IExecutionStrategy execution = named.getExecutionStrategy();
     return named
@@ -204,6 +203,9 @@ public final class PicocliModel {
 
   /** Passes each occurrence of an option to its definition, in the order of the line. */
   private static void readOptions(CommandLine line, Options options) {
+    if (line.getParseResult().hasMatchedOption("--file")) {
+      options.files.clear(); // those behind a command's name replace those before it
+    }
     IdentityHashMap<OptionSpec, Integer> occurrences = new IdentityHashMap<>();
     for (OptionSpec spec : line.getParseResult().matchedOptions()) {
       // A flag may be written --flag=false.

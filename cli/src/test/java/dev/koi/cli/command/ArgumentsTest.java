@@ -7,9 +7,13 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import dev.koi.cli.definition.Documented;
 import dev.koi.cli.parse.FastParser;
 import dev.koi.wire.api.Command;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class ArgumentsTest {
@@ -141,6 +145,18 @@ class ArgumentsTest {
         .allMatch(command -> command.options().stream().anyMatch(o -> o.names().contains("--group")));
     wrong("names two groups: db, and --group web", "move", "db", "b", "--group", "web");
     wrong("needs NODE, such as: koi move db b", "move", "--group", "db");
+  }
+
+  @Test
+  void theCommandsOfTheSecondReleaseReadTheirOptionsAsThen(@TempDir Path folder) throws IOException {
+    Path reason = Files.writeString(folder.resolve("reason"), "x".repeat(1001));
+    wrong("reason must have at most 1000 characters", "drain", "b", "--reason", "@" + reason);
+    wrong("Expected parameter for option '--reason'", "drain", "b", "--reason", "--no-wait");
+    Path later = Files.writeString(folder.resolve("koi.conf"), "node {\n  port 4711\n}\n");
+    String none = folder.resolve("none.conf").toString();
+    assertThat(Run.koi("-f", none, "config", "get", "node.port", "-f", later.toString()).out())
+        .isEqualTo("4711\n");
+    assertThat(FastParser.parse(Commands.catalog(), "-f", none, "why", "-f", none)).isNull();
   }
 
   @Test

@@ -73,7 +73,8 @@ record RecentEvents(List<Told> all) {
     String prefix = told.happening().subject().group() + ": ";
     text = text.startsWith(prefix) ? text.substring(prefix.length()) : text;
     String epoch = "epoch " + epochOf(told);
-    text = text.replace(epoch + " is free", "the lease is free");
+    text = text.replace(" (" + epoch + ")", "");
+    text = text.replace(epoch + " is free", "the lease is free"); // as earlier releases word it
     return text.startsWith(epoch + " ")
         ? text.substring(epoch.length() + 1)
         : text.replace(", " + epoch, "");

@@ -43,7 +43,12 @@ public final class OrderHandler implements RequestHandler {
    * @param until when the answer is given up; the order itself goes on
    */
   private record Order(
-      OrderType type, Plan.Accepted plan, Moment until, Consumer<Response> answer) {}
+      Command command, OrderType type, Plan.Accepted plan, Moment until, Consumer<Response> answer) {
+
+    boolean replaces(Order earlier) {
+      return type.equals(earlier.type) && type.canConflict(command) && type.canConflict(earlier.command) && type.replaces(plan, earlier.plan);
+    }
+  }
 
   public OrderHandler(ClusterView cluster, ClusterState state, Controller controller, Diary diary) {
     this.state = state;
@@ -70,7 +75,7 @@ public final class OrderHandler implements RequestHandler {
       case Plan.Refused refused -> answer.accept(refused.response());
       case Plan.Accepted plan -> {
         OrderType type = plans.typeOf(request.command());
-        Order order = new Order(type, plan, until, answer);
+        Order order = new Order(request.command(), type, plan, until, answer);
         supersede(order);
         for (Change change : plan.changes()) {
           if (change instanceof Change.Released r) { // before: then it is still known by its name
@@ -133,7 +138,7 @@ public final class OrderHandler implements RequestHandler {
 
   private void supersede(Order later) {
     for (Order order : List.copyOf(pending)) {
-      if (order.type().equals(later.type()) && order.type().replaces(later.plan(), order.plan())) {
+      if (later.replaces(order)) {
         pending.remove(order);
         order
             .answer()

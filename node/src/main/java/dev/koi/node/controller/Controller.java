@@ -84,7 +84,7 @@ public final class Controller {
    * <ol>
    *   <li>This node's own report is entered, because it counts like that of any peer.
    *   <li>The backend says who leads, and the leadership begins or ends with that.
-   *   <li>Committed changes and kept releases are applied, so that no decision sees an old holder.
+   *   <li>Committed changes are applied and kept releases proposed, so that decisions see both.
    *   <li>The leader decides, or a follower copies its state.
    *   <li>Deferred RENEWs are tried again, since their grant may have been agreed just now.
    *   <li>The heartbeat leaves last, and so carries all of this.

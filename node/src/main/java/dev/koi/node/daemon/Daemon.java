@@ -97,8 +97,8 @@ public final class Daemon implements Handler {
     boolean due =
         inbound == null ? dispatcher.event(event, now) : dispatcher.datagram(inbound, now);
     // Asked only now, because a client that was just answered may have sent its next request.
-    // Requests
-    // that wait together share one proposal, one write to each disk and one message to each member.
+    // Requests that wait together share one proposal, one write to each disk and one message to
+    // each member.
     flushPending = more.getAsBoolean();
     due |= flushPending ? dispatcher.ownMessages(now) : flush(now);
     node.neighbourhood.step(now);
@@ -130,8 +130,8 @@ public final class Daemon implements Handler {
    *
    * <p>In the loop, each call gives the next its input: the store commits, groups are declared, the
    * controller sees this node's report and grants, fence agents follow the grants, and the runner
-   * acts on the resulting state. The calls after the loop publish the result, so that no report,
-   * event or answer shows an intermediate state.
+   * acts on the resulting state. The calls after the loop publish the result, so that no report shows
+   * an intermediate state, and orders are answered from the final one.
    */
   private void decide(Moment now) {
     long changes;

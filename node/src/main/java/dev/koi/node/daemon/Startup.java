@@ -55,7 +55,7 @@ final class Startup {
     failed = !complete;
   }
 
-  /** What the earlier run held must be demoted before its lease ends, with or without a disk. */
+  /** What the earlier run held must be demoted before the electors' wait ends, disk or no disk. */
   void completeIfOverdue(Moment now) {
     if (!complete && self.isHeir() && !memory.isPrompt(now)) {
       saved(now);

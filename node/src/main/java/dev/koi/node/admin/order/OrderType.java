@@ -31,6 +31,11 @@ public interface OrderType {
     return false;
   }
 
+  /** False for an order that neither replaces another nor is replaced. */
+  default boolean canConflict(Command command) {
+    return true;
+  }
+
   /** Whether its orders are taken while the cluster or their group is in maintenance. */
   default boolean isAllowedInMaintenance() {
     return false;

@@ -51,6 +51,11 @@ final class ServiceOrders implements OrderType {
   }
 
   @Override
+  public boolean canConflict(Command command) {
+    return command != Command.RECOVER;
+  }
+
+  @Override
   public boolean replaces(Plan.Accepted later, Plan.Accepted earlier) {
     return !Collections.disjoint(later.nodes(), earlier.nodes())
         && (later.group() == null || later.group().equals(earlier.group()));
