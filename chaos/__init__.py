@@ -1,1 +1,1 @@
-"""Real daemons under faults that are drawn from a seed; see docs/chaos.md."""
+"""Real daemons under faults that are drawn from a seed; see docs/internals/chaos.md."""

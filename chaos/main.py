@@ -244,7 +244,7 @@ class Run:
 
     def is_excused(self, overlap):
         """No process lived, and either the machine gave scripts no processor for longer than K allows, or
-        neither demote nor stop ever ends in a node that is cut off: docs/chaos.md says what that means."""
+        neither demote nor stop ever ends in a node that is cut off: see docs/internals/chaos.md."""
         begin = overlap.begin - EXCUSE_SECONDS
         waited = self.stage.pulse.within(begin, overlap.begin)
         hangs = overlap.first in self.stage.unpromised

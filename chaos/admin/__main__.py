@@ -1,5 +1,5 @@
 """The package on three machines with systemd, a database and a client that writes, under a seeded mix of
-faults and of what administrators do. docs/chaos.md says what is checked."""
+faults and of what administrators do. docs/internals/chaos.md says what is checked."""
 
 import argparse
 import contextlib

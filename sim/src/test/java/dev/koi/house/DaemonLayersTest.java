@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The layers of docs/architecture.md. A package uses only lower ones, which also excludes cycles.
+ * The layers of docs/internals/architecture.md. A package uses only lower ones, which also excludes
+ * cycles.
  */
 @Tag("cold")
 class DaemonLayersTest {

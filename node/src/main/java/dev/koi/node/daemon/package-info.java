@@ -1,7 +1,7 @@
 /**
  * The daemon's inside: one thread, one event at a time, no waiting. Start at {@link
  * dev.koi.node.daemon.Daemon}. It wires the layers and routes events between them;
- * docs/architecture.md describes those. Everything that decides is in core.
+ * docs/internals/architecture.md describes those. Everything that decides is in core.
  */
 @NullMarked
 package dev.koi.node.daemon;

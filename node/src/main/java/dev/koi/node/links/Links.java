@@ -76,7 +76,7 @@ public final class Links {
 
   /**
    * To every address of the configuration but our own, and to every other that a peer was heard
-   * from; to a multicast group while that is the only way to someone ({@code docs/wire.md}).
+   * from; to a multicast group while that is the only way to someone ({@code docs/internals/wire.md}).
    *
    * @throws IllegalArgumentException if the message is longer than 64 KiB
    */

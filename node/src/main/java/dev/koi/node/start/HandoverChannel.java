@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The socket between a daemon and its successor, and the file with the state. The lines are part of
- * the format that later releases must speak (docs/wire.md): {@code offer PID} with the launcher's
- * pid, answered by {@code ready} or {@code refused CAUSE}; then {@code commit}. A connection that
- * ends before cancels it.
+ * the format that later releases must speak (docs/internals/wire.md): {@code offer PID} with the
+ * launcher's pid, answered by {@code ready} or {@code refused CAUSE}; then {@code commit}. A
+ * connection that ends before cancels it.
  */
 final class HandoverChannel implements AutoCloseable {
 

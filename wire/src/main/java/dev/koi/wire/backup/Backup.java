@@ -15,7 +15,8 @@ import java.util.Arrays;
 import java.util.UUID;
 
 /**
- * The whole replicated state at one entry of the log; docs/wire.md has the layout of its file.
+ * The whole replicated state at one entry of the log; docs/internals/wire.md has the layout of its
+ * file.
  *
  * @param store the uuid of the store that it was taken from
  * @param state as {@link SnapshotCodec} writes it, so it has whatever a snapshot has

@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The datagrams between {@code koi join} and a node; docs/wire.md has the layout. The token's
- * secret authenticates both sides. A grant is also encrypted under an ephemeral X25519 secret, so
- * that a spent token and a recording of the exchange do not reveal the cluster key.
+ * The datagrams between {@code koi join} and a node; docs/internals/wire.md has the layout. The
+ * token's secret authenticates both sides. A grant is also encrypted under an ephemeral X25519
+ * secret, so that a spent token and a recording of the exchange do not reveal the cluster key.
  */
 public final class JoinExchange {
 
