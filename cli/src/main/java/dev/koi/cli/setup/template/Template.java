@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A template's manifest, {@code template.conf}. docs/templates.md describes the format.
+ * A template's manifest, {@code template.conf}. docs/internals/templates.md describes the format.
  *
  * @param settings keys that are copied into service.conf
  * @param otherParameters the section of service.conf for undeclared parameters; null: refuse them
