@@ -61,11 +61,15 @@ class FailoverHistoryTest {
 
   @Test
   void theHistoryShowsNoEpochInTheTextOfARelease() {
-    cluster.settle();
-    cluster.move("web", "c");
-    cluster.node("c").killDaemon();
-    cluster.settle();
-    assertThat(failovers("a").getFirst().toString()).contains("its guards demoted it").doesNotContain("(epoch ");
+    var services = List.of(Distance.service("s", null, Distance.ALL));
+    GroupCluster guarded = new GroupCluster(new Site(3, services, true, true), _ -> {});
+    guarded.settle();
+    guarded.move("default", "c");
+    guarded.node("c").killDaemon();
+    guarded.settle();
+    assertThat(guarded.ask(Request.of(Command.FAILOVERS)).toString())
+        .contains("its guards demoted it")
+        .doesNotContain("(epoch ");
   }
 
   @Test

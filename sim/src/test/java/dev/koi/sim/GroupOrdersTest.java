@@ -62,7 +62,8 @@ class GroupOrdersTest {
 
     long start = cluster.send("a", Request.about(Command.START, "b"));
     long again = cluster.send("a", Request.about(Command.STOP, "b"));
-    assertThat(Stream.of(start, again).map(sent -> cluster.await(sent).refusal())).contains(Refusal.SUPERSEDED);
+    assertThat(Stream.of(start, again).map(sent -> cluster.await(sent).refusal()))
+        .contains(Refusal.SUPERSEDED);
   }
 
   @Test

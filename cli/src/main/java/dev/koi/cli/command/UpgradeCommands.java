@@ -22,7 +22,9 @@ final class UpgradeCommands {
   static List<CommandCatalog.Entry> all() {
     return List.of(
         CommandDefinition.of(Command.HANDOVER)
-            .options(SharedOptions.NO_WAIT, SharedOptions.REASON.describedAs("Accepted, but not logged."))
+            .options(
+                SharedOptions.NO_WAIT,
+                SharedOptions.REASON.describedAs("Accepted, but not logged."))
             .action((line, world) -> new Handover(line, world).run())
             .help(
                 Purpose.NODE,

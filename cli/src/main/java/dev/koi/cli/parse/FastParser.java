@@ -68,9 +68,9 @@ public final class FastParser {
   }
 
   /**
-   * Whether picocli reads this differently: it expands {@code @FILE}, takes no option for a value, and
-   * lets a later -f replace an earlier one. Each release's commands keep the reading that they had: those
-   * of the first take such values as they are.
+   * Whether picocli reads this differently: it expands {@code @FILE}, takes no option for a value,
+   * and lets a later -f replace an earlier one. Each release's commands keep the reading that they
+   * had: those of the first take such values as they are.
    */
   private boolean isAmbiguous(OptionDefinition option, List<String> values) {
     for (String value : values) {

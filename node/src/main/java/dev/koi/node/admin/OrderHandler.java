@@ -43,10 +43,17 @@ public final class OrderHandler implements RequestHandler {
    * @param until when the answer is given up; the order itself goes on
    */
   private record Order(
-      Command command, OrderType type, Plan.Accepted plan, Moment until, Consumer<Response> answer) {
+      Command command,
+      OrderType type,
+      Plan.Accepted plan,
+      Moment until,
+      Consumer<Response> answer) {
 
     boolean replaces(Order earlier) {
-      return type.equals(earlier.type) && type.canConflict(command) && type.canConflict(earlier.command) && type.replaces(plan, earlier.plan);
+      return type.equals(earlier.type)
+          && type.canConflict(command)
+          && type.canConflict(earlier.command)
+          && type.replaces(plan, earlier.plan);
     }
   }
 

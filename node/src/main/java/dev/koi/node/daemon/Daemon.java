@@ -130,8 +130,8 @@ public final class Daemon implements Handler {
    *
    * <p>In the loop, each call gives the next its input: the store commits, groups are declared, the
    * controller sees this node's report and grants, fence agents follow the grants, and the runner
-   * acts on the resulting state. The calls after the loop publish the result, so that no report shows
-   * an intermediate state, and orders are answered from the final one.
+   * acts on the resulting state. The calls after the loop publish the result, so that no report
+   * shows an intermediate state, and orders are answered from the final one.
    */
   private void decide(Moment now) {
     long changes;
