@@ -59,7 +59,7 @@ final class Instants implements Play {
 
   private long other(SimNode master, SimNode leader, Timing lease, Chance own) {
     if (lease.equals(Edge.USUAL)) {
-      return leaderAsleep(master, leader, own);
+      return leaderAsleep(master, own);
     }
     return switch (own.between(0, 2)) {
       case 0 -> lateAnswers(master, own);
@@ -82,16 +82,11 @@ final class Instants implements Play {
   }
 
   /**
-   * A RENEW leaves when the leader's heartbeat comes. If that takes nearly until the next one, the last RENEW
+   * A RENEW arrives just before the leader's next heartbeat, long after the answers to the last one. So it
    * wakes a leader that has not read its clock for longer than the W of a short lease has to spare.
    */
-  private long leaderAsleep(SimNode master, SimNode leader, Chance own) {
-    long way = own.millis(35, 39);
+  private long leaderAsleep(SimNode master, Chance own) {
     long at = own.millis(600, 900);
-    stage.strike(
-        0,
-        master.name() + " hears its leader late: " + Timeline.show(way),
-        () -> network.slow(leader.index(), master.index(), way));
     stage.strike(at, "nobody hears " + master.name(), () -> stage.cut(stage.outOf(master.index())));
     return at;
   }
