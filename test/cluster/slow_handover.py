@@ -13,6 +13,16 @@ from pathlib import Path
 from harness.case import PATIENCE
 from harness.machines import ROOT, demo
 
+# A successor without real-time priority may need seconds on a busy machine, and the lease must outlast that.
+TIMES = """profile normal
+heartbeat_interval 250ms
+election_timeout 1500ms
+renew_interval 500ms
+lease_soft 4s
+lease_hard 6s
+guard_budget 4s
+status_interval 300ms"""
+
 # One file for all actions. Start and promote each leave a process behind.
 SERVICE = """#!/bin/sh
 here=$KOI_DEMO/$KOI_NODE
@@ -49,9 +59,7 @@ class HandoverCase(unittest.TestCase):
     def setUp(self):
         empty = self.enterContext(tempfile.TemporaryDirectory())
         rule = f'electors "{", ".join(self.names)}"'
-        self.cluster = demo.Cluster(
-            self.names, empty, rule=rule, times="profile normal\nstatus_interval 300ms"
-        )
+        self.cluster = demo.Cluster(self.names, empty, rule=rule, times=TIMES)
         self.addCleanup(self.cluster.remove)
         self.folder = self.cluster.folder
         self.cluster.environment.update(self.environment)

@@ -18,9 +18,8 @@ class StoppedStore(level2.FixtureCase):
         self.restore("store-stopped")
         self.await_store()
         self.assertEqual(facts["items"], self.items(self.site["a"]))
-        texts = " ".join(self.problems(self.site["a"]))
-        self.assertIn("Drained", texts)
-        self.assertIn("web is in maintenance", texts)
+        for words in ("Drained", "web is in maintenance"):
+            self.eventually(lambda w=words: w in " ".join(self.problems(self.site["a"])), words)
         self.take_back_orders()
         status = self.site["a"].status()
         self.assertEqual(facts["nodes"], {node["name"]: node["id"] for node in status["nodes"]})
