@@ -3,6 +3,7 @@ package dev.koi.sim;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Wish;
 import dev.koi.core.name.GroupName;
@@ -13,6 +14,7 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.config.GroupConfig;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -168,7 +170,7 @@ final class GroupOperator {
       if ((upgrade || raised) && installation.runningLevel() < FeatureLevel.SUPPORTED) {
         repairs.add(new Repair(node.name() + " is not upgraded", () -> upgrade(node)));
       } else if (!wanted.equals(installation.loaded()) || !wanted.equals(installation.file())) {
-        repairs.add(new Repair(node.name() + " has an old koi.conf", () -> reload(node)));
+        repairs.add(new Repair(node.name() + " has an old koi.conf", () -> reload(node, wanted)));
       }
       addOrdersAbout(node, agreed, repairs);
     }
@@ -187,18 +189,32 @@ final class GroupOperator {
       }
     }
     for (GroupName group : agreed.spec().groupMaintenance().keySet()) {
-      Request off = Request.maintenance(false, group.text(), null, Duration.ZERO);
-      repairs.add(order(group + " is in maintenance", off));
+      // That of a removed group has no effect until the group is declared again.
+      if (agreed.spec().isDeclared(group) || agreed.group(group).holder() != null) {
+        Request off = Request.maintenance(false, group.text(), null, Duration.ZERO);
+        repairs.add(order(group + " is in maintenance", off));
+      }
     }
     for (GroupName group : raised ? GroupLayout.NAMES : List.<GroupName>of()) {
       GroupConfig section = wantedSections.get(group);
       if (!Objects.equals(section == null ? null : section.spec(), agreed.spec().group(group))) {
+        // As the refusal advises: default's section comes back for one reload.
+        boolean staleDefault =
+            repairs.isEmpty() && section != null && isHeldByDefault(section, agreed);
+        GroupLayout layout = staleDefault ? wanted.withAddressIn(GroupName.DEFAULT) : wanted;
         repairs.add(
             new Repair(
-                group + " is not declared as the files say", () -> reload(chance.pick(nodes))));
+                group + " is not declared as the files say",
+                () -> reload(chance.pick(nodes), layout)));
       }
     }
     return repairs;
+  }
+
+  private static boolean isHeldByDefault(GroupConfig section, Agreed agreed) {
+    GroupSpec settings = agreed.spec().group(GroupName.DEFAULT);
+    return settings != null
+        && !Collections.disjoint(settings.resources(), section.spec().resources());
   }
 
   private void addOrdersAbout(SimNode node, Agreed agreed, List<Repair> repairs) {
@@ -243,8 +259,8 @@ final class GroupOperator {
     node.tell(new Event.Stop("simulated SIGTERM"));
   }
 
-  private void reload(SimNode node) {
-    node.installation().write(wanted);
+  private void reload(SimNode node, GroupLayout layout) {
+    node.installation().write(layout);
     ask(node, Request.of(Command.RECONFIGURE));
   }
 

@@ -203,8 +203,16 @@ public final class DeclarationPlanner {
     for (String resource : spec.resources()) {
       for (Map.Entry<GroupName, GroupSpec> other : result.entrySet()) {
         if (other.getValue().resources().contains(resource)) {
+          // Only a reload that drops default's section removes its settings; a restart does not.
+          boolean stale =
+              other.getKey().equals(GroupName.DEFAULT)
+                  && !request.groups().containsKey(GroupName.DEFAULT);
           return "Group %s cannot have %s, which belongs to group %s."
-              .formatted(name, resource, other.getKey());
+                  .formatted(name, resource, other.getKey())
+              + (stale
+                  ? " If no file says so any more, add a section `group default` to this one, run"
+                        + " `koi reconfigure`, and remove it with the next reload."
+                  : "");
         }
       }
     }

@@ -81,6 +81,17 @@ class DeclarationPlannerTest {
   }
 
   @Test
+  void aResourceOfDefaultThatNoFileHasIsFreedAsAdvised() {
+    GroupSpec address = spec(GroupSpec.Type.SCRIPT, Origin.FILE, List.of(), "10.0.0.9");
+    send(Purpose.AUTOMATIC, Map.of("default", address));
+    nodes.put(B, new KnownNodes.Node(true, true, Set.of(GroupName.DEFAULT)));
+    assertThat(send(Purpose.RECONFIGURE, Map.of("db", address)).errors().getFirst())
+        .contains("add a section `group default`");
+    assertThat(send(Purpose.RECONFIGURE, Map.of("db", address, "default", PLAIN)).errors())
+        .isEmpty();
+  }
+
+  @Test
   void aResourceBelongsToOneGroupButMayMoveInOneReload() {
     GroupSpec address = spec(GroupSpec.Type.SCRIPT, Origin.FILE, List.of(), "10.0.0.9");
     send(Purpose.AUTOMATIC, Map.of("web", address));

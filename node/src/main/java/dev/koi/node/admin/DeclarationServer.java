@@ -7,6 +7,7 @@ import dev.koi.core.declare.KnownNodes;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message;
+import dev.koi.core.message.NodeState;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
@@ -141,7 +142,11 @@ public final class DeclarationServer {
       Set<GroupName> groups =
           report == null
               ? Set.of()
-              : report.groups().stream().map(GroupReport::group).collect(Collectors.toSet());
+              : report.groups().stream()
+                  // A node without the group reports it as an elector, for the epoch that it knows.
+                  .filter(group -> group.state() != NodeState.ELECTOR)
+                  .map(GroupReport::group)
+                  .collect(Collectors.toSet());
       nodes.put(
           peer.card().name(), new KnownNodes.Node(peer.card().runner(), report != null, groups));
     }
