@@ -254,5 +254,5 @@ class OneNodeTest(HandoverCase):
         self.assertEqual(1, done.returncode, done.stdout)
         self.assertIn("expired before the new daemon was ready", done.stdout)
         self.eventually(
-            lambda: self.masters(node)["default"][1] > epochs["default"][1], "a new epoch is granted"
+            lambda: (self.masters(node)["default"][1] or 0) > epochs["default"][1], "a new epoch is granted"
         )
