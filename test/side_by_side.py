@@ -47,8 +47,8 @@ class ModuleRun:
             # A session of its own: the kernel shares the processors out by sessions first.
             self.process = subprocess.Popen(
                 [sys.executable, RUN_MODULE, file, self.results], cwd=file.parent, stdin=subprocess.DEVNULL,
-                stdout=output, stderr=subprocess.STDOUT, env={**os.environ, **environment, "PYTHONPATH": path},
-                start_new_session=True)
+                stdout=output, stderr=subprocess.STDOUT, start_new_session=True,
+                env={**os.environ, **environment, "PYTHONPATH": path})
 
     def terminate(self):
         if not self.terminated:

@@ -37,7 +37,7 @@ class FenceTest {
     assertThat(after.epoch().isAfter(before.epoch())).isTrue();
     assertThat(after.fencing()).isFalse();
     assertThat(after.holder()).isNotNull();
-    assertThat(far.said).anyMatch(line -> line.endsWith("it was fenced"));
+    assertThat(far.said).anyMatch(line -> line.contains(" now: it was fenced"));
   }
 
   @Test

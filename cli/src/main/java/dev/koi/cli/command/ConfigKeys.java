@@ -148,7 +148,8 @@ final class ConfigKeys {
     public Page page() {
       return new Page(Purpose.FILES,
           "Changes the value of a key in the file. Comments, layout and quotes stay; a missing key or"
-              + " section is added. It is checked before it is written: what would be an error changes nothing."
+              + " section is added. It is checked before it is written: what would be an error"
+              + " changes nothing."
               + " Of several"
               + " files the last that has the key is edited, also one that is included; else the last.",
           "koi config set time.profile fast",

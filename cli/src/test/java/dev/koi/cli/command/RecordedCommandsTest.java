@@ -54,20 +54,22 @@ class RecordedCommandsTest {
   private static final List<String> OTHER_LINES =
       list(
           """
-          status b, status zz, status a/b, tree b, events b, events -f a/koi.conf, events -n 0, events -n 5,
-          events --since 10m, why db, why a/b, failovers 2, failovers 0, failovers x, failovers --group db,
-          simulate, simulate --drain b, simulate --move db c, simulate --move db, simulate --maintenance,
-          simulate --maintenance --group db, simulate --maintenance --node b, simulate --kill a --drain b,
-          simulate --kill a --node b, simulate --move a b --move c d, simulate --kill a --kill b, group,
-          group lst, move db, move db a/b, start b, stop b, recover b, reconfigure b, confirm-dead b,
-          confirm-dead b --reason gone, maintenance off, maintenance maybe, maintenance on --node b --for 2h,
-          maintenance on --group db --node b, maintenance off --group db --for 2h, maintenance on --for 2y,
-          package, package status web, package check web, replica, upgrade, member, member remove d,
-          member transfer b, kv, kv list k, kv export k, kv get k --stale, kv get a//b, kv set k -, kv set k -5,
-          kv set k --5, kv set -- k --5, kv set k @file, kv if k -lt 5 set 6, kv if k ~ v set w,
-          kv if k = v to w, kv cas k 7 --unset, kv cas k 7, kv cas k x v, kv import, kv import none.json --yes,
-          kv watch a b, promote -- b, status -t soon, status -o xml, status -o, stauts, handover --no-wait,
-          why --group db, move --group db b, move db b --group db, restart, drain b -w, kv get k -w, events -w, status --follow, status -p 1
+          status b, status zz, status a/b, tree b, events b, events -f a/koi.conf, events -n 0,
+          events -n 5, events --since 10m, why db, why a/b, failovers 2, failovers 0, failovers x,
+          failovers --group db, simulate, simulate --drain b, simulate --move db c, simulate --move db,
+          simulate --maintenance, simulate --maintenance --group db, simulate --maintenance --node b,
+          simulate --kill a --drain b, simulate --kill a --node b, simulate --move a b --move c d,
+          simulate --kill a --kill b, group, group lst, move db, move db a/b, start b, stop b, recover b,
+          reconfigure b, confirm-dead b, confirm-dead b --reason gone, maintenance off, maintenance maybe,
+          maintenance on --node b --for 2h, maintenance on --group db --node b,
+          maintenance off --group db --for 2h, maintenance on --for 2y, package, package status web,
+          package check web, replica, upgrade, member, member remove d, member transfer b, kv, kv list k,
+          kv export k, kv get k --stale, kv get a//b, kv set k -, kv set k -5, kv set k --5,
+          kv set -- k --5, kv set k @file, kv if k -lt 5 set 6, kv if k ~ v set w, kv if k = v to w,
+          kv cas k 7 --unset, kv cas k 7, kv cas k x v, kv import, kv import none.json --yes, kv watch a b,
+          promote -- b, status -t soon, status -o xml, status -o, stauts, handover --no-wait,
+          why --group db, move --group db b, move db b --group db, restart, drain b -w, kv get k -w,
+          events -w, status --follow, status -p 1
           """);
 
   /** They all end by themselves, so -w and --follow are not among them. */

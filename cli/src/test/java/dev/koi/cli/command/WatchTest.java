@@ -87,7 +87,7 @@ class WatchTest {
             terminal,
             Input.none());
     Invocation line =
-        Objects.requireNonNull(FastParser.parse(Commands.catalog(), new String[] {verb, "-w", "-f", file.toString()}));
+        Objects.requireNonNull(FastParser.parse(Commands.catalog(), verb, "-w", "-f", file.toString()));
     try (Answers daemon = new Answers(folder, answers)) {
       return new Watch(world, line, () -> Optional.of(new TerminalSize(24, 80))).run(daemon);
     }

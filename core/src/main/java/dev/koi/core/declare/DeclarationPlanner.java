@@ -211,7 +211,7 @@ public final class DeclarationPlanner {
                   .formatted(name, resource, other.getKey())
               + (stale
                   ? " If no file says so any more, add a section `group default` to this one, run"
-                        + " `koi reconfigure`, and remove it with the next reload."
+                      + " `koi reconfigure`, and remove it with the next reload."
                   : "");
         }
       }

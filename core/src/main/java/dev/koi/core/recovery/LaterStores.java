@@ -22,8 +22,9 @@ public final class LaterStores {
   private LaterStores() {}
 
   /**
-   * The replicated groups that have a master of a later generation while a voter of another store is
-   * heard, with these epochs. That master need not be an elector. A group that also has a master in this store is left out: its data goes on here.
+   * The replicated groups that have a master of a later generation while a voter of another store
+   * is heard, with these epochs. That master need not be an elector. A group that also has a master
+   * in this store is left out: its data goes on here.
    *
    * @param home this node's store
    * @param seen the highest epoch of a group that this node knows

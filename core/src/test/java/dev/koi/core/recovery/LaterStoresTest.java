@@ -74,21 +74,59 @@ class LaterStoresTest {
     Held held = new Held(epoch, Profile.FAST.lease(), Held.Phase.PROMOTED);
     ReplicaReport replica =
         new ReplicaReport(
-            new ReplicationPolicy(1, true, true), ReplicaReport.State.MASTER, epoch, null, false, null, null);
+            new ReplicationPolicy(1, true, true),
+            ReplicaReport.State.MASTER,
+            epoch,
+            null,
+            false,
+            null,
+            null);
     GroupReport group =
         new GroupReport(
-            Cast.DB, NodeState.MASTER, epoch, Epoch.NONE, held, true, false, false, false, null,
-            List.of(), List.of(), List.of(), GroupDigests.NONE, replica, List.of());
+            Cast.DB,
+            NodeState.MASTER,
+            epoch,
+            Epoch.NONE,
+            held,
+            true,
+            false,
+            false,
+            false,
+            null,
+            List.of(),
+            List.of(),
+            List.of(),
+            GroupDigests.NONE,
+            replica,
+            List.of());
     return heard.report(Cast.node(node), new Report(1, List.of(group), Safeguards.NONE), NOW);
   }
 
   private static Heartbeat heartbeat(String node, UUID store) {
     Card card =
         new Card(
-            Cast.run(node), new NodeName(node), store != null, true, 0, "1", Duration.ofHours(1), null,
+            Cast.run(node),
+            new NodeName(node),
+            store != null,
+            true,
+            0,
+            "1",
+            Duration.ofHours(1),
+            null,
             HighWater.NONE);
-    Seat seat = store == null ? null : new Seat(UUID.nameUUIDFromBytes(new byte[] {(byte) node.charAt(0)}), store, true, 0);
+    Seat seat =
+        store == null
+            ? null
+            : new Seat(UUID.nameUUIDFromBytes(new byte[] {(byte) node.charAt(0)}), store, true, 0);
     return new Heartbeat(
-        card, new Claim.Following(Cast.node("c")), null, List.of(), Duration.ZERO, List.of(), 1, 0, seat);
+        card,
+        new Claim.Following(Cast.node("c")),
+        null,
+        List.of(),
+        Duration.ZERO,
+        List.of(),
+        1,
+        0,
+        seat);
   }
 }

@@ -149,7 +149,8 @@ final class LeaseMistakes {
                   new Edit("boolean due = true;", "boolean due = true; read = now;"),
                   new Edit(
                       "node.post.send(inbound.replies());",
-                      "node.post.send(inbound.replies()); Moment old = read == null ? now : read; read = now;"),
+                      "node.post.send(inbound.replies()); Moment old = read == null ? now : read;"
+                          + " read = now;"),
                   new Edit("&& delivered(delivery, now)", "&& delivered(delivery, old)"))),
           of(
               "successor-counts-from-now",
