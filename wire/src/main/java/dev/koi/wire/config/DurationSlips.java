@@ -66,6 +66,10 @@ public final class DurationSlips {
     if (unit.equals("s") && lease && number >= 100) {
       return "%s is %d seconds; did you mean %dms?".formatted(text, number, number) + instead;
     }
+    if (unit.equals("s") && key.equals("status_interval") && number > 600 && number % 60 != 0) {
+      return "%s is %d minutes; did you mean %dms? If not, write %dms"
+          .formatted(text, time.toMinutes(), number, time.toMillis());
+    }
     if (unit.equals("m") && looksLikeMillis(key, script, number)) {
       return "%s is %d minutes; did you mean %dms?".formatted(text, number, number) + instead;
     }

@@ -4,6 +4,7 @@ import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.config.ConfiguredFolders.Content;
 import dev.koi.wire.info.Position;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -193,8 +194,21 @@ public final class Review {
             "the folder of group %s would be %s, which does not exist; it was %s"
                 .formatted(name, next.folderOf(name), folderOf(name));
         errors.add(error(next.placeOf(name), text));
+      } else if (before == Content.SOMETHING && isAbove(next.folderOf(name), folderOf(name))) {
+        String text =
+            ("the folder of group %s would be %s, which is only the start of its present path %s;"
+                    + " if that is intended, restart koinode")
+                .formatted(name, next.folderOf(name), folderOf(name));
+        errors.add(error(next.placeOf(name), text));
       }
     }
+  }
+
+  /** A space or a comment sign cuts a path short, and what is left of it exists. */
+  private static boolean isAbove(String folder, String other) {
+    Path upper = Path.of(folder).normalize();
+    Path lower = Path.of(other).normalize();
+    return lower.startsWith(upper) && !lower.equals(upper);
   }
 
   private String folderOf(GroupName name) {
