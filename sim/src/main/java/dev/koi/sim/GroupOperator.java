@@ -14,7 +14,6 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.config.GroupConfig;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -198,23 +197,31 @@ final class GroupOperator {
     for (GroupName group : raised ? GroupLayout.NAMES : List.<GroupName>of()) {
       GroupConfig section = wantedSections.get(group);
       if (!Objects.equals(section == null ? null : section.spec(), agreed.spec().group(group))) {
-        // As the refusal advises: default's section comes back for one reload.
-        boolean staleDefault =
-            repairs.isEmpty() && section != null && isHeldByDefault(section, agreed);
-        GroupLayout layout = staleDefault ? wanted.withAddressIn(GroupName.DEFAULT) : wanted;
         repairs.add(
             new Repair(
                 group + " is not declared as the files say",
-                () -> reload(chance.pick(nodes), layout)));
+                () -> reload(chance.pick(nodes), wanted)));
       }
+    }
+    if (!repairs.isEmpty() && hasStaleDefault(agreed)) {
+      // As the refusal advises: default's section comes back for one reload.
+      GroupLayout withSection = wanted.withAddressIn(GroupName.DEFAULT);
+      repairs.add(
+          new Repair(
+              "default has settings of no file", () -> reload(chance.pick(nodes), withSection)));
     }
     return repairs;
   }
 
-  private static boolean isHeldByDefault(GroupConfig section, Agreed agreed) {
+  /** Whether default keeps the address by a section that no daemon has loaded any more. */
+  private boolean hasStaleDefault(Agreed agreed) {
     GroupSpec settings = agreed.spec().group(GroupName.DEFAULT);
     return settings != null
-        && !Collections.disjoint(settings.resources(), section.spec().resources());
+        && !settings.resources().isEmpty()
+        && !wanted.addressOwner().equals(GroupName.DEFAULT)
+        && nodes.stream()
+            .map(node -> node.installation().loaded())
+            .noneMatch(layout -> layout != null && layout.addressOwner().equals(GroupName.DEFAULT));
   }
 
   private void addOrdersAbout(SimNode node, Agreed agreed, List<Repair> repairs) {
