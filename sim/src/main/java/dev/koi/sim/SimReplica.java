@@ -200,7 +200,7 @@ final class SimReplica {
         upstream = master;
       }
       case "promote" -> {
-        if (promoteFails) {
+        if (promoteFails || !service.isStarted()) {
           return exit(1);
         }
         applySync(variables);
