@@ -71,6 +71,7 @@ class RewindTest(ScriptsCase):
     def test_crashed_primary_has_a_position_before_its_recovery_begins(self):
         a = self.a
         self.form()
+        a.sql("CHECKPOINT")  # before the first one after a promotion, a crash leads to archive recovery
         a.sql("CREATE TABLE large AS SELECT generate_series(1, 200000) AS id")
         written = a.position("monitor")
         a.demote("lease-lost", 800)
