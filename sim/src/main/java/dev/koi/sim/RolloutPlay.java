@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class RolloutPlay implements Play {
 
   /** {@link Seasons#MASTER_WITHIN}, a roll-out, and one pause before a move is tried again. */
-  private static final long SETTLES_WITHIN = Duration.ofSeconds(240).toNanos();
+  private static final long SETTLES_WITHIN = Duration.ofMinutes(4).toNanos();
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final long LOOK = 500 * Stage.MILLI;

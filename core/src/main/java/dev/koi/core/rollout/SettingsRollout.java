@@ -50,7 +50,7 @@ final class SettingsRollout {
       return false;
     }
     RolloutTurn.Node next =
-        Collections.min(pending, Comparator.comparing(node -> held(node).size()));
+        Collections.min(pending, Comparator.comparingInt(node -> held(node).size()));
     if (next.plan().settings() == NodePlan.Reload.RESTART) {
       beginRestart(next);
     } else {

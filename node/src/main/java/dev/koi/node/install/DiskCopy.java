@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -127,7 +128,7 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
           } catch (IOException e) {
             result = new Failed(Words.of(e));
           } catch (UncheckedIOException e) {
-            result = new Failed(Words.of(e.getCause()));
+            result = new Failed(Words.of(Objects.requireNonNull(e.getCause())));
           } catch (IllegalArgumentException e) {
             result = new Failed("the definition cannot be used: " + e.getMessage());
           } catch (RuntimeException e) { // the caller waits for an answer to each ticket

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,7 +143,8 @@ public final class DefinitionEdits {
               ? Entries.with(entry, entry.children().stream().filter(e -> !isIt(e)).toList())
               : entry);
     }
-    entries.add(Entries.section(DefinitionTree.GROUP, group, Stream.ofNullable(service).toList()));
+    List<Entry> added = service == null ? List.of() : List.of(service);
+    entries.add(Entries.section(DefinitionTree.GROUP, group, added));
     return Definition.of(entries);
   }
 }

@@ -103,7 +103,7 @@ final class Secrets {
 
   private static boolean isSecret(Entry entry, Context context) {
     String value = Entries.text(entry);
-    return !value.isEmpty()
+    return (!value.isEmpty()
             && switch (context) {
               case SETTINGS, PUBLIC_FILE -> false;
               case FENCE -> PASSWORD_INSIDE.matcher(value).find();
@@ -113,7 +113,7 @@ final class Secrets {
                       || SECRET_NAME.matcher(entry.key()).find()
                       || PASSWORD_INSIDE.matcher(value).find();
               case SECRET_FILE -> !entry.key().equals(FileEntries.EXECUTABLE);
-            }
+            })
         // What is secret by its value must still be found when it is a reference.
         || (context != Context.PUBLIC_FILE && isReference(entry));
   }

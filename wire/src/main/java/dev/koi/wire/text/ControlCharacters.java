@@ -27,7 +27,8 @@ public final class ControlCharacters {
   /** With each control character but tab and newline written as JSON would escape it. */
   public static String escaped(String text) {
     StringBuilder out = new StringBuilder(text.length());
-    for (char c : text.toCharArray()) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
       if (c != '\n' && isControl(c)) {
         out.append("\\u").append("%04x".formatted((int) c));
       } else {
