@@ -9,6 +9,7 @@ from harness import tiers
 PATTERNS = {
     "admin": ["*/slow_*admin*"],
     "upgrade": ["*/slow_*upgrade*", "*/slow_*handover*", "*/slow_level2*"],
+    "replicas": ["*/slow_replica_*"],
     "postgresql": ["*/slow_postgresql*"],
     "redis": ["*/slow_redis*", "*/slow_replication*"],
     "definition": ["*/slow_definition*"],

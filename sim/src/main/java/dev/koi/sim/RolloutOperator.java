@@ -3,6 +3,7 @@ package dev.koi.sim;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
@@ -39,7 +40,7 @@ final class RolloutOperator {
           .formatted(
               request.intent(),
               request.id(),
-              request.restart() == null ? definition : request.restart(),
+              request.operation() == null ? definition : request.operation(),
               request.options().inPlace() ? " in place" : "");
     }
   }
@@ -96,13 +97,9 @@ final class RolloutOperator {
       return commit(log, definition(previous), previous.origin(), null, own);
     }
     if (kind <= 2) {
-      Rollout.Restart restart =
-          new Rollout.Restart(
-              new ServiceName(scene.shape().services().getFirst().name()),
-              own.pick(List.copyOf(current.groups().keySet())),
-              null,
-              own.once(0.3));
-      return commit(log, current, -1, restart, own);
+      GroupName group = own.pick(List.copyOf(current.groups().keySet()));
+      Operation operation = Operation.of(own.once(0.3) ? Operation.Verb.RELOAD : Operation.Verb.RESTART, new ServiceName(scene.shape().services().getFirst().name()), group, null);
+      return commit(log, current, -1, operation, own);
     }
     List<Flaw> flaws =
         List.of(
@@ -146,9 +143,9 @@ final class RolloutOperator {
       DefinitionLog log,
       SimDefinition definition,
       long origin,
-      Rollout.@Nullable Restart restart,
+      @Nullable Operation operation,
       Chance own) {
-    Bundle bundle = restart == null ? definition.bundle() : Bundle.EMPTY;
+    Bundle bundle = operation == null ? definition.bundle() : Bundle.EMPTY;
     long settle = own.once(0.3) ? RolloutOptions.DEFAULT.settleMillis() : 500;
     ChangeRequest request =
         new ChangeRequest(
@@ -161,7 +158,7 @@ final class RolloutOperator {
             0,
             null,
             "simulated",
-            restart,
+            operation,
             new RolloutOptions(own.once(0.2), false, settle, READY_MILLIS),
             ChangeRequest.ANY);
     return new Change(request, definition);
@@ -177,7 +174,7 @@ final class RolloutOperator {
         answer -> {
           if (answer.state() == ChangeAnswer.State.STARTED
               && request.intent() == ChangeRequest.Intent.COMMIT
-              && request.restart() == null
+              && request.operation() == null
               && !committed
                   .computeIfAbsent(answer.revision(), _ -> request.bundle())
                   .equals(request.bundle())) {

@@ -4,7 +4,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
-import dev.koi.core.rollout.Rollout;
+import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.rollout.Target;
 import dev.koi.node.port.DefinitionCopy;
@@ -141,11 +141,11 @@ final class SimCopy {
   }
 
   private DefinitionCopy.Result planned(Target target, SimDefinition wanted, boolean check) {
-    Rollout.Restart restart = target.restart();
-    if (restart != null) {
+    Operation operation = target.operation();
+    if (operation != null) {
       ServiceChange change =
-          ofFirstService(restart.reload() ? ServiceChange.Kind.RELOAD : ServiceChange.Kind.RESTART);
-      GroupChange one = new GroupChange(Objects.requireNonNull(restart.group()), List.of(change));
+          ofFirstService(Objects.requireNonNull(operation.step()));
+      GroupChange one = new GroupChange(Objects.requireNonNull(operation.group()), List.of(change));
       NodePlan plan = NodePlan.of(0, node.isRunner() ? List.of(one) : List.of());
       return new DefinitionCopy.Planned(plan, List.of(), null);
     }
@@ -170,7 +170,7 @@ final class SimCopy {
 
   private DefinitionCopy.Result write(
       Target target, SimDefinition wanted, boolean settings, List<GroupChange> groups) {
-    if (target.restart() != null) {
+    if (target.operation() != null) {
       return new DefinitionCopy.Installed();
     }
     if (hasFlaw(wanted, groups, Flaw.WRITE)) {

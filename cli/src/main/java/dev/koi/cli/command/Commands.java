@@ -25,6 +25,7 @@ public final class Commands {
             StatusCommands::all,
             ExplainCommands::all,
             GroupCommands::all,
+            ReplicaCommands::all,
             DefinitionCommands::all,
             NodeCommands::all,
             KeyValueCommands::all,

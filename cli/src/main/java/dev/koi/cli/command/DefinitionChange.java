@@ -3,6 +3,7 @@ package dev.koi.cli.command;
 import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.World;
 import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
@@ -121,11 +122,11 @@ final class DefinitionChange {
         log, client.open(revision), revision.origin(), "rollback to " + revision.number() + ": ");
   }
 
-  /** {@code koi restart} and {@code koi reload}. */
-  int restart(Rollout.Restart restart) throws Refused {
+  /** {@code koi restart}, {@code koi reload} and most of {@code koi replica}. */
+ int operate(Operation operation) throws Refused {
     ChangeRequest request =
         new ChangeRequest(
-            intent(), id, 0, -1, "", 0, 0, null, "", restart, RolloutFlags.of(options), consent());
+            intent(), id, 0, -1, "", 0, 0, null, "", operation, RolloutFlags.of(options), consent());
     return send(request, Bundle.EMPTY, Definition.EMPTY);
   }
 
@@ -180,7 +181,7 @@ final class DefinitionChange {
     boolean same = bundle.id().equals(log.currentRevision().bundle());
     if (same
         && running != null
-        && running.restart() == null
+        && running.operation() == null
         && running.phase() == Rollout.Phase.RUNNING
         && intent() == ChangeRequest.Intent.COMMIT) {
       report.say("Revision " + log.current() + " is this definition, and is being rolled out.");
@@ -240,12 +241,12 @@ final class DefinitionChange {
           ExitCode.DONE,
           "unchanged",
           false,
-          "Nothing to do: the nodes have revision " + answer.revision() + ".",
+          request.operation() == null ? "Nothing to do: the nodes have revision " + answer.revision() + "." : "Nothing to do.",
           List.of());
     }
     if (answer.state() == ChangeAnswer.State.PLANNED) {
       String what =
-          request.restart() == null ? "It would be revision " + answer.revision() + ". " : "";
+          request.operation() == null ? "It would be revision " + answer.revision() + ". " : "";
       return report.end(ExitCode.DONE, "planned", true, what + "Nothing is changed.", List.of());
     }
     return new RolloutFollower(client, report, options).follow(id, false);

@@ -15,7 +15,7 @@ import dev.koi.cli.render.Words;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
-import dev.koi.core.rollout.Rollout;
+import dev.koi.core.rollout.Operation;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DefinitionView;
@@ -69,13 +69,13 @@ final class DefinitionCommands {
                     + " accepts them.",
                 "koi export",
                 "koi export --local"),
-        restart("restart", false)
+        rolling(Operation.Verb.RESTART)
             .help(
                 Purpose.DEFINITION,
                 "Restarts a service on all nodes." + ROLLING,
                 "koi restart nginx",
                 "koi restart postgresql --node b"),
-        restart("reload", true)
+        rolling(Operation.Verb.RELOAD)
             .help(
                 Purpose.DEFINITION,
                 "Lets a service read its configuration again on all nodes. Standbys come first, and"
@@ -126,23 +126,21 @@ final class DefinitionCommands {
     return CommandDefinition.of(Command.DEFINITION_CHANGE).named(name).options(RolloutFlags.all());
   }
 
-  private static CommandDefinition.Builder restart(String name, boolean reload) {
-    return change(name)
+  private static CommandDefinition.Builder rolling(Operation.Verb verb) {
+ return change(verb.word())
         .arguments(Argument.text("SERVICE", "A service's name, as 'koi tree' shows it."))
         .group("Its group, if several have a service of that name.")
         .options(SharedOptions.NODE.describedAs("Only on this node."))
         .action(
-            (line, world) -> run(line, world, change -> change.restart(restartOf(line, reload))));
+            (line, world) -> run(line, world, change -> change.operate(operationOf(line, verb))));
   }
 
-  private static Rollout.Restart restartOf(Invocation line, boolean reload) {
+  private static Operation operationOf(Invocation line, Operation.Verb verb) {
     String group = line.group();
     String node = line.node();
-    return new Rollout.Restart(
-        new ServiceName(line.words().getFirst()),
+    return Operation.of(verb, new ServiceName(line.words().getFirst()),
         group == null ? null : new GroupName(group),
-        node == null ? null : new NodeName(node),
-        reload);
+        node == null ? null : new NodeName(node));
   }
 
   private static int run(Invocation line, World world, DefinitionChange.Work work) {

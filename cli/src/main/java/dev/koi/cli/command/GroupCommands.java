@@ -81,21 +81,6 @@ final class GroupCommands {
                 "koi demote --reason 'restore from backup'"),
         order(Command.ELECT)
             .group(ONE_GROUP)
-            .help(Purpose.MASTER, "Leaves manual mode: a master is elected.", "koi elect"),
-        CommandCatalog.parent(
-            "replica",
-            Purpose.MASTER,
-            "Changes the replica set of a group. These are the nodes whose positions count in a"
-                + " failover.",
-            "koi replica forget db c"),
-        order(Command.REPLICA_FORGET)
-            .arguments(Argument.GROUP, Argument.NODE)
-            .help(
-                Purpose.MASTER,
-                "Removes a lost node from a group's replica set. Failovers then no longer wait for"
-                    + " it. The group needs a master, and the node's service must be down for good."
-                    + " A service with a sync script rarely needs this: koi removes its lost"
-                    + " standbys by itself.",
-                "koi replica forget db c"));
+            .help(Purpose.MASTER, "Leaves manual mode: a master is elected.", "koi elect"));
   }
 }

@@ -52,6 +52,13 @@ final class RolloutFlags {
     return ALL.toArray(OptionDefinition[]::new);
   }
 
+  /** For an operation that restarts no master; {@code checks}: it waits until nodes are healthy. */
+  static OptionDefinition[] ofOperation(boolean checks) {
+    return ALL.stream()
+        .filter(option -> !option.equals(IN_PLACE) && !option.equals(SETTLE) && (checks || !option.equals(READY)))
+        .toArray(OptionDefinition[]::new);
+  }
+
   static RolloutOptions of(Options options) {
     return new RolloutOptions(
         options.has(IN_PLACE),

@@ -1,12 +1,17 @@
 package dev.koi.cli.render;
 
 import dev.koi.cli.render.Table.Cell;
+import dev.koi.wire.api.GroupsView;
 import dev.koi.wire.api.ReplicationView;
 import dev.koi.wire.api.StatusView;
+import dev.koi.wire.text.LagAmounts;
+import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** The replicas of groups, for {@code koi status} and {@code koi group show}. */
-final class ReplicasText {
+/** The replicas of groups, for {@code koi status}, {@code koi group show} and {@code koi replica list}. */
+public final class ReplicasText {
 
   private ReplicasText() {}
 
@@ -31,11 +36,56 @@ final class ReplicasText {
     return table;
   }
 
+  /** The table, with the backups and what needs attention. */
+  public static String list(GroupsView view, Look look) {
+    List<StatusView.Group> groups = view.groups().stream().map(GroupsView.Entry::status).toList();
+    Table replicas = table(groups);
+    if (replicas.isEmpty()) {
+      return "No group has a replicated service.\n";
+    }
+    StringBuilder out = new StringBuilder();
+    replicas.appendTo(out, look);
+    backups(groups, look).appendAsSection(out, look);
+    Table pending = new Table(List.of("GROUP", "REPLICA", "RESTART PENDING")).foldingTheLast();
+    Table setAside = new Table(List.of("GROUP", "REPLICA", "SET ASIDE")).foldingTheLast();
+    for (StatusView.Group group : groups) {
+      ReplicationView replication = group.replication();
+      for (ReplicationView.Node node : replication == null ? List.<ReplicationView.Node>of() : replication.replicas()) {
+        Function<String, List<Cell>> row = text -> List.of(Cell.of(group.name()), Cell.of(node.node()), Cell.of(text));
+        Stream.ofNullable(node.restartPending()).map(row).forEach(pending::row);
+        Stream.ofNullable(node.setAside()).flatMap(List::stream).map(row).forEach(setAside::row);
+      }
+    }
+    pending.appendAsSection(out, look);
+    setAside.appendAsSection(out, look);
+    return out.toString();
+  }
+
+  /** One row for each group whose service reports backups or an archiver. */
+  static Table backups(List<StatusView.Group> groups, Look look) {
+    Table table = new Table(List.of("GROUP", "LAST BACKUP", "ARCHIVER"));
+    for (StatusView.Group group : groups) {
+      ReplicationView view = group.replication();
+      Long last = view == null ? null : view.lastBackupMillis();
+      Boolean failing = view == null ? null : view.archiverFailing();
+      if (last != null || failing != null) {
+        String age = last == null ? "-" : last == 0 ? "none" : Ages.since(Instant.ofEpochMilli(last), look.now());
+        Cell archiver = failing == null ? Cell.of("-") : failing ? Cell.of("failing", Ink.BAD) : Cell.of("ok");
+        table.row(List.of(Cell.of(group.name()), Cell.of(age), archiver));
+      }
+    }
+    return table;
+  }
+
   /** What the replica set promises. */
   static String summary(ReplicationView view) {
     long members = view.replicas().stream().filter(ReplicationView.Node::member).count();
     if (members == 0) {
       return "no replica set before the first master";
+    }
+    Long maxLag = view.maxFailoverLag();
+    if (maxLag != null) {
+      return "asynchronous; a failover takes a replica that is at most " + LagAmounts.format(maxLag) + " behind";
     }
     return view.required() == 0
         ? "acknowledged writes may be on the master alone; a failover needs its position"

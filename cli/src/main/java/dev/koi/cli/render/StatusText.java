@@ -47,6 +47,7 @@ public final class StatusText {
     text.verdict();
     text.groups();
     text.shortened(ReplicasText.table(view.groups()));
+    text.shortened(ReplicasText.backups(view.groups(), look));
     text.candidates();
     text.nodes();
     text.paths();
@@ -371,7 +372,7 @@ public final class StatusText {
 
   private static Ink ink(Verdict verdict) {
     return switch (verdict) {
-      case OK -> Ink.GOOD;
+      case OK, OK_ASYNCHRONOUS -> Ink.GOOD;
       case MAINTENANCE, DEGRADED -> Ink.DOUBTFUL;
       case NO_MASTER, NO_QUORUM -> Ink.BAD;
     };

@@ -212,8 +212,13 @@ public record Agreed(
           }
           case Change.ReplicasChanged c -> {
             check(c.epoch().equals(before.epoch()), "replicas changed by another epoch", change);
-            check(before.holder() != null, "replicas changed though nobody holds it", change);
-            check(follows(c.replicas(), before.replicas()), "replicas changed from another set", change);
+            ReplicaSet was = before.replicas();
+            if (before.holder() == null) {
+              boolean restores = was != null && was.beforeRestore().equals(c.replicas());
+              check(restores, "replicas changed though nobody holds it", change);
+            } else {
+              check(follows(c.replicas(), was), "replicas changed from another set", change);
+            }
             yield before.withReplication(c.replicas(), before.acceptsLoss());
           }
           case Change.Adopted a -> {

@@ -30,7 +30,8 @@ public sealed interface Change {
   }
 
   /**
-   * The replica set changes within the epoch that is held. Needs level 2.
+   * The replica set changes within the epoch that is held. Needs level 2. From level 3, the set of a group
+   * without a holder can change to {@link ReplicaSet#beforeRestore}.
    *
    * @param replicas null: the group is no longer replicated
    */

@@ -59,6 +59,7 @@ public final class Candidates {
           Fitness.NotListed _,
           Fitness.Stopped _,
           Fitness.Drained _,
+          Fitness.Excluded _,
           Fitness.DataUnfit _,
           Fitness.InMaintenance _ ->
           false;
@@ -124,6 +125,9 @@ public final class Candidates {
     }
     if (group == null) {
       return new Fitness.NoReport();
+    }
+    if (group.exclusion() != null) {
+      return new Fitness.Excluded(group.exclusion());
     }
     if (group.replica() != null && !GroupReplicas.isSupported(situation)) {
       return new Fitness.DataUnfit(new Condition.Unsupported());

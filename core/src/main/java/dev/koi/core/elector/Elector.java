@@ -26,6 +26,7 @@ import dev.koi.core.reason.ElectorReason.Relocation;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.SetChanges;
 import dev.koi.core.replication.Succession;
+import dev.koi.core.replication.Survey;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -368,7 +369,9 @@ public final class Elector {
       noteTimers(name, rules);
       if (next != null) {
         changes.add(new Change.ReplicasChanged(name, group.epoch(), next));
-        reasons.add(new ElectorReason.ReplicasChanged(name, set, next));
+        if (!next.isLike(set)) {
+          reasons.add(new ElectorReason.ReplicasChanged(name, set, next));
+        }
       }
     }
   }
@@ -444,7 +447,8 @@ public final class Elector {
       }
     } else if (at.agreed().spec().drained().contains(node)) {
       // A drained node is not granted again, so it must not leave with the only copy of a write.
-      boolean onlyCopy = group.replicas() != null && group.replicas().required() == 0;
+      ReplicaSet set = group.replicas();
+      boolean onlyCopy = set != null && set.required() == 0 && set.lagLimit() == null;
       if (candidates().anyMayServe(name) && !isContested(name, node) && !onlyCopy) {
         relocate(name, group, node, new Relocation.Drained());
       }
@@ -679,8 +683,9 @@ public final class Elector {
         if (grant.mayLose()) {
           reasons.add(new ElectorReason.LossAccepted(name, epoch, to, replicas.survey().entries()));
         }
-        reasons.add(
-            new ElectorReason.ReplicaGranted(name, set, group.target() != null, replicas.survey().entries()));
+        List<Survey.Entry> answers = replicas.survey().entries();
+        boolean named = group.target() != null;
+        reasons.add(new ElectorReason.ReplicaGranted(name, set, named, answers, grant.lag()));
       }
     }
   }

@@ -193,7 +193,7 @@ public final class Forecast {
   private void endWaits(GroupName name) {
     SortedMap<GroupName, ReplicaTimers> timers = new TreeMap<>();
     timers.put(
-        name, new ReplicaTimers(at.now().minus(Succession.WAIT_FOR_MOVE), PersistentMap.empty()));
+        name, new ReplicaTimers(at.now().minus(Succession.WAIT_FOR_MOVE), PersistentMap.empty(), null));
     Leadership next =
         at.leadership().decided(new Decision(List.of(), List.of(), PersistentMap.empty(), timers));
     at =
@@ -218,7 +218,8 @@ public final class Forecast {
         r.problems(),
         r.digests(),
         r.replica(),
-        r.resources());
+        r.resources(),
+        r.exclusion());
   }
 
   private void report(Peer peer, GroupName name, UnaryOperator<GroupReport> change) {

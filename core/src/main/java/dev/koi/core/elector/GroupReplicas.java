@@ -14,12 +14,14 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.recovery.LaterStores;
 import dev.koi.core.replication.Condition;
 import dev.koi.core.replication.HeardReplicas;
+import dev.koi.core.replication.LagLimit;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.Risk;
 import dev.koi.core.replication.Survey;
 import dev.koi.core.replication.UnverifiedSets;
+import dev.koi.core.store.Store;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.Collection;
@@ -186,6 +188,20 @@ public final class GroupReplicas {
   boolean isUnverified() {
     ReplicaSet set = state.replicas();
     return set != null && UnverifiedSets.isUnverified(set, floor());
+  }
+
+  /** The limit of an asynchronous set, with the last position that its master has reported (SAFETY D7). */
+  @Nullable LagLimit lagLimit() {
+    ReplicaSet set = trusted();
+    LagLimit limit = set == null ? null : set.lagLimit();
+    for (Peer peer : peers) {
+      ReplicaReport report = report(peer, name);
+      if (set != null && limit != null && report != null && report.isMasterOf(set.epoch())) {
+        limit = limit.atLeast(report.position());
+      }
+    }
+    // A master that was never promoted has written nothing.
+    return set != null && limit != null && !set.promoted() ? limit.atLeast(set.start()) : limit;
   }
 
   /** The agreed set, as far as it can be relied on. */

@@ -7,6 +7,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.replication.Blocker;
 import dev.koi.core.replication.Condition;
+import dev.koi.core.replication.LagLimit;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
@@ -17,6 +18,7 @@ import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -88,17 +90,20 @@ final class ReplicaRules {
             candidates,
             lastResort,
             target,
-            group.acceptsLoss());
+            group.acceptsLoss(), replicas.lagLimit());
     Moment since = timers.decidable() == null ? at.now() : timers.decidable();
-    timers = new ReplicaTimers(succession.isDecidable() ? since : null, PersistentMap.empty());
+    timers = new ReplicaTimers(succession.isDecidable() ? since : null, PersistentMap.empty(), null);
     Succession.Outcome outcome = succession.decide(at.now().since(since));
     if (outcome instanceof Succession.Wait wait && wait.limit() != null) {
       recheck = since.plus(wait.limit());
     } else if (replicas.survey().absent().containsValue(new Condition.Pending())) {
       recheck = at.now().plus(FIRST_GRANT_POLL);
     }
-    if (replicas.isUnverified()
-        && outcome instanceof Succession.Wait(Blocker.TooFewAnswers few, _)) {
+    ReplicaSet set = group.replicas();
+    if (set != null && set.awaitsRestore() && outcome instanceof Succession.Wait(Blocker.Outdated _, _)) {
+      return new Succession.Wait(new Blocker.Restoring(), null);
+    }
+    if (replicas.isUnverified() && outcome instanceof Succession.Wait(Blocker.TooFewAnswers few, _)) {
       recheck = at.now().plus(FIRST_GRANT_POLL); // a witness that returns is no event of the group
       return new Succession.Wait(new Blocker.Unverified(few.missing()), null);
     }
@@ -134,9 +139,24 @@ final class ReplicaRules {
         }
       }
     }
-    timers = new ReplicaTimers(null, unusable);
+    timers = new ReplicaTimers(null, unusable, timers.recorded());
     SetChanges.Step step = SetChanges.next(set, replicas.heard(), overdue);
     awaitsPositions = step.awaitsPositions();
-    return step.next();
+    return step.next() == null && set.lagLimit() != null ? recordPosition(set) : step.next();
+  }
+
+  /** At once while the set has no position of the master, and then at intervals. */
+  private @Nullable ReplicaSet recordPosition(ReplicaSet set) {
+    boolean known = Objects.requireNonNull(set.lagLimit()).master() != null;
+    Moment last = timers.recorded();
+    Moment due = last == null || !known ? at.now() : last.plus(LagLimit.RECORD_INTERVAL);
+    ReplicaSet next = null;
+    if (!at.now().isBefore(due)) {
+      next = SetChanges.recorded(set, replicas.heard());
+      timers = new ReplicaTimers(null, timers.unusable(), at.now());
+      due = at.now().plus(LagLimit.RECORD_INTERVAL);
+    }
+    recheck = recheck == null ? due : recheck.min(due);
+    return next;
   }
 }

@@ -7,6 +7,7 @@ import dev.koi.core.reason.ElectorReason.Relocation;
 import dev.koi.core.reason.HolderReason;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.reason.Reason;
+import dev.koi.core.reason.ReplicationWords;
 import java.time.Duration;
 import java.util.List;
 
@@ -29,6 +30,9 @@ public final class EventDetails {
     }
     if (reason instanceof ElectorReason.Silent silent) {
       return EventDetail.of(Cause.NODE_LOST.word(), silent.silence());
+    }
+    if (reason instanceof ElectorReason.ReplicaGranted granted && granted.lag() != null) {
+      return new EventDetail(REPLICA, Duration.ZERO, null, ReplicationWords.loss(granted.lag()), List.of());
     }
     return EventDetail.of(code(reason), Duration.ZERO);
   }

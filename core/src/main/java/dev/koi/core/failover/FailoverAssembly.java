@@ -133,6 +133,16 @@ public final class FailoverAssembly {
     return next;
   }
 
+  /** What an asynchronous grant says of lost writes, after a space; else nothing. */
+  private static String loss(RecentEvents grants) {
+    return grants.coded(EventDetails.REPLICA).all().stream()
+        .map(told -> told.happening().detail().reason())
+        .filter(Objects::nonNull)
+        .findFirst()
+        .map(text -> " " + text)
+        .orElse("");
+  }
+
   /** It began before this daemon did, so only the time of day relates the two. */
   private static Failover completed(Failover open, RecentEvents events, Told promoted) {
     Duration outage = atLeastZero(Duration.between(open.began(), promoted.when().date()));
@@ -149,8 +159,7 @@ public final class FailoverAssembly {
         open.began(),
         open.cause(),
         open.planned(),
-        open.why(),
-        open.by(),
+        open.why() + loss(events.in(epochOf(promoted))), open.by(),
         open.reason(),
         end,
         all,
@@ -189,7 +198,7 @@ public final class FailoverAssembly {
             + (order == null ? "" : " (koi " + ordered.code() + ")")
             + (ending.coded(Cause.LEASE_LOST.word()).first() != null && cause == Cause.NODE_LOST
                 ? ". It was running, but reached no quorum and demoted itself."
-                : ".");
+                : ".") + loss(attempts);
     Failover.End end = null;
     if (promoted != null) {
       Told demoting = ending.of(What.DEMOTING).first();

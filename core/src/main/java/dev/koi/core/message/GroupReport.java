@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param digests of its own settings and scripts for the group
  * @param replica null unless the group has a replicated service on this node
  * @param resources the addresses, mounts and units of its services (SAFETY E10)
+ * @param exclusion why its services' settings keep the group from this node; null if they do not
  */
 public record GroupReport(
     GroupName group,
@@ -42,7 +43,8 @@ public record GroupReport(
     List<ServiceProblem> problems,
     GroupDigests digests,
     @Nullable ReplicaReport replica,
-    List<String> resources) {
+    List<String> resources,
+    @Nullable String exclusion) {
 
   public GroupReport {
     services = List.copyOf(services);
@@ -69,7 +71,7 @@ public record GroupReport(
       GroupDigests digests) {
     this(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, digests, null, List.of());
+        problems, digests, null, List.of(), null);
   }
 
   /** A report without digests. */
@@ -140,6 +142,7 @@ public record GroupReport(
         && failures.equals(before.failures)
         && problems.equals(before.problems)
         && resources.equals(before.resources)
+        && Objects.equals(exclusion, before.exclusion)
         && digests.services().equals(before.digests.services())
         && Objects.equals(decisiveReplica(), before.decisiveReplica())
         && areServicesLike(before.services);
@@ -166,31 +169,37 @@ public record GroupReport(
   public GroupReport since(@Nullable Duration failure) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, failure, services, failures,
-        problems, digests, replica, resources);
+        problems, digests, replica, resources, exclusion);
   }
 
   /** The same without what only people read: the services, the digests and the monitored position. */
   public GroupReport withoutDetails() {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, List.of(), failures,
-        problems, GroupDigests.NONE, decisiveReplica(), resources);
+        problems, GroupDigests.NONE, decisiveReplica(), resources, exclusion);
   }
 
   public GroupReport with(GroupDigests next) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, next, replica, resources);
+        problems, next, replica, resources, exclusion);
   }
 
   public GroupReport with(@Nullable ReplicaReport next) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, digests, next, resources);
+        problems, digests, next, resources, exclusion);
   }
 
   public GroupReport withResources(List<String> next) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, digests, replica, next);
+        problems, digests, replica, next, exclusion);
+  }
+
+  public GroupReport withExclusion(@Nullable String why) {
+    return new GroupReport(
+        group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
+        problems, digests, replica, resources, why);
   }
 }

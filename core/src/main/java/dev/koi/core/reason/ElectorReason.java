@@ -74,8 +74,10 @@ public sealed interface ElectorReason extends Reason {
    *
    * @param named whether an administrator named the node; otherwise it is the highest candidate
    * @param answers the final positions on which the choice rests
+   * @param lag behind the last known position of an asynchronous master; null if no write can be lost
    */
-  record ReplicaGranted(GroupName group, ReplicaSet set, boolean named, List<Survey.Entry> answers)
+  record ReplicaGranted(
+      GroupName group, ReplicaSet set, boolean named, List<Survey.Entry> answers, @Nullable Long lag)
       implements ElectorReason {}
 
   /** The grant that follows needed {@code --accept-data-loss}. */
@@ -200,6 +202,9 @@ public sealed interface ElectorReason extends Reason {
 
     /** The data of its replicated service does not allow it. */
     record DataUnfit(Condition condition) implements Fitness {}
+
+    /** The settings of one of its services keep the group from this node. */
+    record Excluded(String why) implements Fitness {}
 
     /** The node is drained. */
     record Drained() implements Fitness {}

@@ -68,6 +68,7 @@ public final class English {
               ? "the package does not run there (koi package run " + group + " on that node starts it)"
               : "the group is stopped there (koi start " + node + " --group " + group + " starts it)";
       case Fitness.DataUnfit d -> "it " + ReplicationWords.of(d.condition());
+      case Fitness.Excluded e -> e.why();
       case Fitness.Drained _ -> "drained (koi undrain " + node + " ends it)";
       case Fitness.InMaintenance _ -> "in maintenance (koi maintenance off --node " + node + " ends it)";
     };

@@ -29,7 +29,19 @@ public record ReplicaConditions(
     Epoch held,
     DataRecord durable,
     Duration interval,
-    SortedSet<NodeName> clusterMembers) {
+    SortedSet<NodeName> clusterMembers,
+    WallTime wall) {
+
+  /**
+   * The time of day, for the schedule of backups.
+   *
+   * @param seconds since 1970
+   * @param zoneOffset of the local time, in seconds
+   */
+  public record WallTime(long seconds, long zoneOffset) {
+    /** For a service without a schedule. */
+    public static final WallTime UNUSED = new WallTime(0, 0);
+  }
 
   /**
    * Whether the daemon may run scripts: not in maintenance, and not while the group is taken down

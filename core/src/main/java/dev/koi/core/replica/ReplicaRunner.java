@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,10 +47,15 @@ public final class ReplicaRunner {
   private static final Duration LONGEST_SYNC_WAIT = Duration.ofSeconds(5);
   private static final Duration LONGEST_FOLLOW_WAIT = Duration.ofSeconds(15);
 
+  /** How much longer than its lag is known a standby may serve reads while it follows a master anew. */
+  private static final Duration READ_GRACE = Duration.ofSeconds(5);
+
   private final GroupName group;
   private final Replica self;
   private final List<ReplicaOutput> outputs = new ArrayList<>();
-  private final ScriptSlot slot = new ScriptSlot(outputs::add);
+  private final ScriptSlot slot = new ScriptSlot(outputs::add, ScriptSlot.FIRST_ID);
+  private final BackupRunner backups = new BackupRunner(outputs::add);
+ private final LagMeter lag = new LagMeter();
   private final LocalData data;
   private final RetryTimer finals = new RetryTimer();
   private final RetryTimer follows = new RetryTimer();
@@ -77,7 +83,10 @@ public final class ReplicaRunner {
   private ReplicaTask.@Nullable Follow following;
 
   private Epoch seenEpoch = Epoch.NONE;
-  private long seenVersion = -1;
+  private @Nullable ReplicaSet seenSet;
+
+  /** Until when it may serve reads without a known lag; null if it may not. */
+  private @Nullable Moment readsUntil;
 
   /** Of the request for the master's position. It is new after each {@code follow}. */
   private long nonce;
@@ -102,22 +111,32 @@ public final class ReplicaRunner {
   /** A script has ended; it may be none of this runner's. */
   public void ended(long launch, Ending.Report report, Moment now) {
     finish(slot.ended(launch, report), now);
+ backups.ended(launch, report, now);
   }
 
   /** A script has reported other progress than before; it may be none of this runner's. */
   public void progressed(long launch, String text, Moment now) {
     slot.progressed(launch, text, now);
+ backups.progressed(launch, text, now);
   }
 
   /** A standby asks for the master's position. */
   public void requested(NodeId from, Message.PositionRequest request) {
-    if (master != null && master.epoch().equals(request.epoch())) {
+    if (master == null || !master.epoch().equals(request.epoch())) {
+      return;
+    }
+    Position last = data.position();
+    if (request.nonce() != LagMeter.NONCE) {
       master.requested(from, request);
+    } else if (last != null) {
+      outputs.add(new ReplicaOutput.Send(from, new Message.PositionReply(group, LagMeter.NONCE, last)));
     }
   }
 
   public void replied(Message.PositionReply reply) {
-    if (following != null && reply.nonce() == nonce && !masterAnswered) {
+    if (reply.nonce() == LagMeter.NONCE) {
+ lag.masterIsAt(reply.position());
+ } else if (following != null && reply.nonce() == nonce && !masterAnswered) {
       masterAnswered = true;
       data.record(data.record().masterIsAt(reply.position()));
     }
@@ -131,6 +150,8 @@ public final class ReplicaRunner {
       at = next;
       wake = null;
       decide(next, now);
+      backups.step(isMaster(next) && next.mayRun() ? next.service() : null, next.wall(), now);
+      observeReads(next, now);
     }
     List<ReplicaOutput> result = List.copyOf(outputs);
     outputs.clear();
@@ -218,10 +239,28 @@ public final class ReplicaRunner {
       data.invalidate();
     }
     ReplicaSet set = agreed.replicas();
-    if (set != null && set.version() != seenVersion) {
-      seenVersion = set.version();
+    if (set != null && (seenSet == null || (set.version() != seenSet.version() && !set.isLike(seenSet)))) {
       monitors.reset();
       syncs.reset();
+    }
+    seenSet = set == null ? seenSet : set;
+  }
+
+  /** While the group has no master, no standby can fall behind. */
+  private void observeReads(ReplicaConditions c, Moment now) {
+    ReplicaSet set = c.group() == null ? null : c.group().replicas();
+    boolean vacant = set != null && c.group() != null && (c.group().holder() == null || !set.promoted());
+    Moment valid = lag.validUntil();
+    if (master != null || c.service() == null || stage == Stage.DOWN) {
+      readsUntil = null;
+    } else if (following != null && valid != null && lag.isValid(now)) {
+      readsUntil = valid.plus(READ_GRACE);
+      wakeAt(valid);
+    } else if (readsUntil != null && (vacant || now.isBefore(readsUntil))) {
+      readsUntil = vacant ? now.plus(READ_GRACE.multipliedBy(2)) : readsUntil;
+      wakeAt(vacant ? now.plus(READ_GRACE) : readsUntil);
+    } else {
+      readsUntil = null;
     }
   }
 
@@ -259,7 +298,7 @@ public final class ReplicaRunner {
     return c.mayRun()
         && switch (task) {
           case ReplicaTask.Monitor _ -> service.isStandby() || isMaster(c);
-          case ReplicaTask.Sync _ -> isMaster(c);
+          case ReplicaTask.Sync _, ReplicaTask.Backup _ -> isMaster(c);
           case ReplicaTask.Follow follow ->
               c.goal() instanceof Goal.Up
                   && !service.spec().disabled()
@@ -345,15 +384,26 @@ public final class ReplicaRunner {
   private boolean isDue(RetryTimer timer, Moment now) {
     Moment due = timer.due();
     if (due != null && !timer.isDue(now)) {
-      wake = wake == null ? due : wake.min(due);
+      wakeAt(due);
     }
     return timer.isDue(now);
+  }
+
+  private void wakeAt(Moment due) {
+    wake = wake == null ? due : wake.min(due);
   }
 
   private void launch(ReplicatedService service, ReplicaTask task, Moment now) {
     ServiceName name = service.spec().name();
     switch (task) {
-      case ReplicaTask.Monitor _ -> monitoredUnder = master == null ? null : master.monitorBegins();
+      case ReplicaTask.Monitor _ -> {
+        monitoredUnder = master == null ? null : master.monitorBegins();
+        if (following != null) {
+          Message request = new Message.PositionRequest(group, following.epoch(), LagMeter.NONCE);
+          outputs.add(new ReplicaOutput.Send(following.master().id(), request));
+        }
+      }
+      case ReplicaTask.Backup _ -> {}
       case ReplicaTask.Final(Epoch vacancy) -> {
         if (answer == null || !answer.vacancy().equals(vacancy)) {
           finals.reset();
@@ -425,8 +475,13 @@ public final class ReplicaRunner {
         if (good && master != null && master.noteUnprotected(result.saysUnprotected())) {
           logProtection(name, result.saysUnprotected());
         }
-        monitored(c, result.position(), now);
+        Position position = result.position();
+        if (following != null && position != null) {
+          lag.monitored(position, Objects.requireNonNullElse(result.readable(), position), c.interval(), now);
+        }
+        monitored(c, position, now);
       }
+      case ReplicaTask.Backup _ -> {}
       case ReplicaTask.Final(Epoch vacancy) -> answered(name, vacancy, result.position(), now);
       case ReplicaTask.Follow follow -> {
         follows.backOff(now, LONGEST_FOLLOW_WAIT); // until its status agrees
@@ -510,7 +565,8 @@ public final class ReplicaRunner {
     data.record(data.record().followed(follow.epoch(), follow.limit()));
     monitors.reset();
     requests.reset();
-    nonce++;
+    lag.reset();
+ nonce++;
     masterAnswered = false;
     log(false, name + " follows " + follow.master());
   }
@@ -558,7 +614,7 @@ public final class ReplicaRunner {
 
   /** Whether none of its scripts runs. */
   public boolean isIdle() {
-    return slot.task() == null;
+    return slot.task() == null && backups.isIdle();
   }
 
   /**
@@ -574,12 +630,26 @@ public final class ReplicaRunner {
 
   /** When a step is needed without an event; null if never. */
   public @Nullable Moment nextWake() {
-    Moment deadline = slot.deadline();
-    return wake == null ? deadline : deadline == null ? wake : wake.min(deadline);
+    return earlier(earlier(wake, slot.deadline()), backups.nextWake());
+  }
+
+  private static @Nullable Moment earlier(@Nullable Moment one, @Nullable Moment other) {
+    return one == null ? other : other == null ? one : one.min(other);
+  }
+
+  /** Whether it can serve reads. */
+  public StandbyState standbyState(Moment now) {
+    if (master != null) {
+      return new StandbyState(StandbyState.Kind.MASTER, null);
+    }
+    boolean current = following != null && stage == Stage.READY && lag.isValid(now);
+    return readsUntil == null
+        ? StandbyState.ABSENT
+        : new StandbyState(current ? StandbyState.Kind.FOLLOWING : StandbyState.Kind.INTERRUPTED, lag.readable());
   }
 
   /** Null if the group has no replicated service. */
-  public @Nullable ReplicaReport report() {
+  public @Nullable ReplicaReport report(Moment now) {
     ReplicatedService service = at == null ? null : at.service();
     if (at == null || service == null) {
       return null;
@@ -591,13 +661,11 @@ public final class ReplicaRunner {
         new ReplicationPolicy(
             settings.syncReplicas(),
             settings.blockWithoutStandbys(),
-            settings.has(ReplicaAction.SYNC)),
-        state,
+            settings.has(ReplicaAction.SYNC), settings.promotable() && settings.synchronous(), settings.maxFailoverLag()), state,
         data.record().lineage(),
         position,
         answer == null ? data.record().isWipedAt(position) : answeredWiped,
-        state == State.MASTER && master != null ? master.applied() : null,
-        answer);
+        state == State.MASTER && master != null ? master.applied() : null, answer, state == State.FOLLOWING && lag.isValid(now) ? lag.received() : null, service.facts());
   }
 
   private State state(ReplicaConditions c) {
@@ -627,6 +695,9 @@ public final class ReplicaRunner {
       String text = script + " is in progress: " + slot.progress();
       all.add(new ServiceProblem(ServiceProblem.Impact.NOTICE, text, "wait"));
     }
+    if (service != null) {
+      all.addAll(backups.problems(service.spec().name()));
+    }
     return all;
   }
 
@@ -634,6 +705,9 @@ public final class ReplicaRunner {
 
   /** Why it cannot be handed over now; null if it can. A monitoring call is no obstacle. */
   public @Nullable HandoverObstacle handoverObstacle() {
+    if (!backups.isIdle()) {
+      return HandoverObstacle.lasting("`backup` of " + group + " is running", "wait until it has ended");
+    }
     ReplicaTask task = slot.task();
     if (task != null && !(task instanceof ReplicaTask.Monitor)) {
       return HandoverObstacle.busy("`" + task.action().word() + "` of " + group + " is running");

@@ -38,11 +38,15 @@ public sealed interface ReplicaTask {
       SyncAssignment assignment, SortedSet<NodeName> setMembers, SortedSet<NodeName> clusterMembers)
       implements ReplicaTask {}
 
+  /** Takes a backup on the master. */
+  record Backup() implements ReplicaTask {}
+
   default ReplicaAction action() {
     return switch (this) {
       case Monitor _, Final _ -> ReplicaAction.POSITION;
       case Follow _ -> ReplicaAction.FOLLOW;
       case Sync _ -> ReplicaAction.SYNC;
+ case Backup _ -> ReplicaAction.BACKUP;
     };
   }
 
@@ -57,7 +61,8 @@ public sealed interface ReplicaTask {
     switch (this) {
       case Monitor _ -> variables.put("KOI_POSITION", "monitor");
       case Final _ -> variables.put("KOI_POSITION", "final");
-      case Follow f -> {
+      case Backup _ -> {}
+ case Follow f -> {
         variables.put("KOI_MASTER", f.master().name().text());
         variables.put("KOI_EPOCH", f.epoch().toString());
       }

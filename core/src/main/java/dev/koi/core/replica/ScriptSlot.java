@@ -4,6 +4,7 @@ import dev.koi.core.reason.RunnerWords;
 import dev.koi.core.reason.ScriptOutcome;
 import dev.koi.core.replication.Position;
 import dev.koi.core.runner.Ending;
+import dev.koi.core.runner.ScriptLines;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.service.ReplicaAction;
 import dev.koi.core.time.Moment;
@@ -19,7 +20,7 @@ final class ScriptSlot {
    * Apart from the ids of a group's other scripts, which count from 1, and of its clean-up
    * programs.
    */
-  private static final long FIRST_ID = 1L << 38;
+  static final long FIRST_ID = 1L << 38;
 
   private static final Duration KILL_GRACE = Duration.ofSeconds(1);
   private static final Duration POSITION_TIMEOUT = Duration.ofSeconds(10);
@@ -27,6 +28,8 @@ final class ScriptSlot {
 
   /** It may copy the whole database. */
   private static final Duration FOLLOW_TIMEOUT = Duration.ofHours(6);
+
+  private static final Duration BACKUP_TIMEOUT = Duration.ofHours(24);
 
   /**
    * How a task ended.
@@ -49,6 +52,17 @@ final class ScriptSlot {
           } catch (IllegalArgumentException _) {
             return null; // too long or too large: failure() quotes the line
           }
+        }
+      }
+      return null;
+    }
+
+    /** What a standby's clients can read, if the call says so and that is a position; else null. */
+    @Nullable Position readable() {
+      for (String line : lines) {
+        String text = ScriptLines.text("KOI_READABLE", line);
+        if (text != null && text.matches("\\d{1,18}( \\d{1,18}){0,7}")) {
+          return Position.parse(text);
         }
       }
       return null;
@@ -79,7 +93,7 @@ final class ScriptSlot {
   }
 
   private final Consumer<ReplicaOutput> out;
-  private long id = FIRST_ID;
+  private long id;
   private @Nullable ReplicaTask task;
   private Signal signal = Signal.NONE;
   private boolean interrupted;
@@ -87,8 +101,9 @@ final class ScriptSlot {
   private Duration timeout = Duration.ZERO;
   private Moment deadline = Moment.ofNanos(0);
 
-  ScriptSlot(Consumer<ReplicaOutput> out) {
-    this.out = out;
+  ScriptSlot(Consumer<ReplicaOutput> out, long firstId) {
+ this.out = out;
+ this.id = firstId;
   }
 
   /** What runs, also while it is being ended; null if nothing does. */
@@ -111,6 +126,7 @@ final class ScriptSlot {
           case POSITION -> POSITION_TIMEOUT;
           case FOLLOW -> FOLLOW_TIMEOUT;
           case SYNC -> SYNC_TIMEOUT;
+ case BACKUP -> BACKUP_TIMEOUT;
         };
     return service.options().timeout(action.word(), usual);
   }
@@ -130,8 +146,8 @@ final class ScriptSlot {
 
   /** Restarts the time-out of a call that may have to recover or copy data. */
   void progressed(long launch, String text, Moment now) {
-    boolean extensible = task instanceof ReplicaTask.Follow || task instanceof ReplicaTask.Final;
-    if (extensible && launch == id && signal == Signal.NONE) {
+    boolean extensible = task instanceof ReplicaTask.Follow || task instanceof ReplicaTask.Final || task instanceof ReplicaTask.Backup;
+ if (extensible && launch == id && signal == Signal.NONE) {
       progress = text;
       deadline = now.plus(timeout);
     }

@@ -21,6 +21,16 @@ public sealed interface Blocker {
   /** The agreed state does not know the latest master, so no answer proves anything. */
   record Outdated(List<Survey.Entry> replicas) implements Blocker {}
 
+  /** A restore of the data has begun, so no replica is known to hold what is wanted (SAFETY D8). */
+  record Restoring() implements Blocker {}
+
+  /**
+   * Replication is asynchronous, and no replica that is ready is known to be within the limit.
+   *
+   * @param replicas all that have answered, and the members that have not
+   */
+  record LagExceeded(LagLimit limit, List<Survey.Entry> replicas) implements Blocker {}
+
   /** etcd may have been restored, and these nodes may hold writes that the set does not show. */
   record Unverified(List<Survey.Entry> missing) implements Blocker {}
 

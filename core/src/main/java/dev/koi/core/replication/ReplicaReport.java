@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param wiped whether it has lost data: its position is below its own high-water mark
  * @param applied on the master, the latest sync assignment in force; otherwise null
  * @param answer the final position for the latest vacancy; null while the first call is running
+ * @param lag of a standby behind its master, as it has measured that; null if it is not known
  */
 public record ReplicaReport(
     ReplicationPolicy policy,
@@ -21,7 +22,21 @@ public record ReplicaReport(
     @Nullable Position position,
     boolean wiped,
     @Nullable Applied applied,
-    @Nullable FinalAnswer answer) {
+    @Nullable FinalAnswer answer,
+    @Nullable Long lag,
+    ReplicaFacts facts) {
+
+  /** A report without lag and facts. */
+  public ReplicaReport(
+      ReplicationPolicy policy,
+      State state,
+      Epoch lineage,
+      @Nullable Position position,
+      boolean wiped,
+      @Nullable Applied applied,
+      @Nullable FinalAnswer answer) {
+    this(policy, state, lineage, position, wiped, applied, answer, null, ReplicaFacts.NONE);
+  }
 
   /** What the replica does. */
   public enum State {
@@ -76,7 +91,7 @@ public record ReplicaReport(
     return state == State.MASTER && lineage.equals(epoch);
   }
 
-  /** Says only whether there is a monitored position: its value changes all the time. */
+  /** Says only whether there is a monitored position: its value changes all the time. No election reads lag or facts. */
   public ReplicaReport withoutPosition() {
     Position known = position == null ? null : Position.ZERO;
     return new ReplicaReport(policy, state, lineage, known, wiped, applied, answer);

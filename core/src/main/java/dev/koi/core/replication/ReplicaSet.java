@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param required at most the count of {@code sync}, and less while a higher count is being
  *     introduced
  * @param history where the data of the latest epochs begins, oldest first; see {@link #limit}
+ * @param lagLimit null unless replication is asynchronous
  */
 public record ReplicaSet(
     long version,
@@ -32,7 +33,22 @@ public record ReplicaSet(
     SortedSet<Replica> members,
     int required,
     SyncAssignment sync,
-    List<Branch> history) {
+    List<Branch> history,
+    @Nullable LagLimit lagLimit) {
+
+  /** A synchronous set. */
+  public ReplicaSet(
+      long version,
+      Epoch epoch,
+      Replica master,
+      Position start,
+      boolean promoted,
+      SortedSet<Replica> members,
+      int required,
+      SyncAssignment sync,
+      List<Branch> history) {
+    this(version, epoch, master, start, promoted, members, required, sync, history, null);
+  }
 
   /** Data from before {@code epoch} belongs to its history only up to {@code position}. */
   public record Branch(Epoch epoch, Position position) {}
@@ -86,9 +102,34 @@ public record ReplicaSet(
     return members.size() - required;
   }
 
+  /** The next version, with this limit. */
+  public ReplicaSet with(@Nullable LagLimit next) {
+    return new ReplicaSet(version + 1, epoch, master, start, promoted, members, required, sync, history, next);
+  }
+
+  /** Whether the two differ at most in their versions and in the master's recorded position. */
+  public boolean isLike(ReplicaSet other) {
+    return withoutProgress().equals(other.withoutProgress());
+  }
+
+  private ReplicaSet withoutProgress() {
+    LagLimit limit = lagLimit == null ? null : new LagLimit(lagLimit.max(), null);
+    return new ReplicaSet(0, epoch, master, start, promoted, members, required, sync, history, limit);
+  }
+
+  /** The set while one node's data is replaced by a restore. It is of no epoch, so it is outdated (SAFETY D8). */
+  public ReplicaSet beforeRestore() {
+    return new ReplicaSet(version + 1, Epoch.NONE, master, start, promoted, members, required, sync, history);
+  }
+
+  /** Whether it comes from {@link #beforeRestore}. */
+  public boolean awaitsRestore() {
+    return epoch.equals(Epoch.NONE);
+  }
+
   /** Whether the next change of the set may be waiting for the standbys' positions. */
   public boolean isChanging() {
     return members.size() > sync.standbys().size() + 1
-        || required < Math.min(Math.max(1, sync.count()), sync.standbys().size());
+        || (lagLimit == null && required < Math.min(Math.max(1, sync.count()), sync.standbys().size()));
   }
 }

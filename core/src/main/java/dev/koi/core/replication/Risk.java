@@ -3,6 +3,7 @@ package dev.koi.core.replication;
 import dev.koi.core.name.NodeName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -25,6 +26,9 @@ public sealed interface Risk {
    */
   record NoFailover(int following, int needed, List<NodeName> missing) implements Risk {}
 
+  /** Replication is asynchronous, and no standby that could be promoted is within the limit. */
+  record LagExceeded(long max) implements Risk {}
+
   /** All risks of a set whose master is promoted. */
   static List<Risk> of(ReplicaSet set, HeardReplicas heard) {
     List<Risk> risks = new ArrayList<>();
@@ -33,10 +37,15 @@ public sealed interface Risk {
     nodes.remove(set.master());
     List<NodeName> missing = new ArrayList<>();
     int acknowledging = 0;
+    LagLimit limit = set.lagLimit();
+    boolean current = false;
     for (Replica node : nodes) {
       Condition condition = heard.standby(node, set.epoch());
       if (condition instanceof Condition.Usable) {
         acknowledging += set.sync().standbys().contains(node) ? 1 : 0;
+        ReplicaReport report = Objects.requireNonNull(heard.report(node));
+        Long lag = set.sync().standbys().contains(node) ? report.lag() : null;
+        current |= limit != null && limit.master() != null && lag != null && lag <= limit.max();
       } else {
         risks.add(new StandbyUnusable(node.name(), condition));
         if (set.members().contains(node)) {
@@ -51,6 +60,9 @@ public sealed interface Risk {
     }
     if (set.required() < wanted) {
       risks.add(new Unprotected(set.required(), wanted));
+    }
+    if (limit != null && !current) {
+      risks.add(new LagExceeded(limit.max()));
     }
     int following = set.members().size() - 1 - missing.size();
     if (set.required() > 0 && following < set.quorum()) {

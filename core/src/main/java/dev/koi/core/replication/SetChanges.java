@@ -57,6 +57,7 @@ public final class SetChanges {
       SortedSet<Replica> former = new TreeSet<>(before.sync().standbys());
       former.add(before.master());
       former.remove(master);
+      former.removeIf(node -> policy.hasSyncScript() && isBarred(node, heard));
       if (!policy.hasSyncScript()) {
         standbys.addAll(former);
       } else if (!grant.mayLose()) {
@@ -85,7 +86,14 @@ public final class SetChanges {
         members,
         Math.min(required, Math.min(count, standbys.size())),
         new SyncAssignment(before == null ? 1 : before.sync().number() + 1, standbys, count),
-        history);
+        history,
+        policy.maxLag() == null ? null : new LagLimit(policy.maxLag(), null));
+  }
+
+  /** Whether the node's own settings keep it from acknowledging writes. */
+  private static boolean isBarred(Replica node, HeardReplicas heard) {
+    ReplicaReport report = heard.report(node);
+    return report != null && !report.policy().mayAcknowledge();
   }
 
   /**
@@ -141,6 +149,11 @@ public final class SetChanges {
       return new Step(changed(set, set.members(), 0, set.sync()), false); // SAFETY D6
     }
     ReplicationPolicy policy = master.policy();
+    LagLimit limit = set.lagLimit();
+    if (!Objects.equals(policy.maxLag(), limit == null ? null : Long.valueOf(limit.max()))) {
+      // SAFETY D7: a limit begins before the master stops waiting, and ends before it waits again.
+      return new Step(set.with(policy.maxLag() == null ? null : new LagLimit(policy.maxLag(), master.position())), false);
+    }
     SyncAssignment sync = set.sync();
     SortedSet<Replica> standbys = wantedStandbys(set, heard, overdue, policy);
     int caughtUp = caughtUp(set, heard, master);
@@ -159,6 +172,15 @@ public final class SetChanges {
       return new Step(changed(set, members, proven, sync), false);
     }
     return new Step(null, shrinks || set.required() < Math.min(wanted, standbys.size()));
+  }
+
+  /** The set with the master's current position (SAFETY D7); null if it has that, or needs none. */
+  public static @Nullable ReplicaSet recorded(ReplicaSet set, HeardReplicas heard) {
+    LagLimit limit = set.lagLimit();
+    ReplicaReport master = heard.report(set.master());
+    return limit == null || master == null || !master.isMasterOf(set.epoch()) || Objects.equals(limit.master(), master.position())
+        ? null
+        : set.with(new LagLimit(limit.max(), master.position()));
   }
 
   /** The first step of {@code koi replica forget}: the members leave as any others do. */
@@ -195,7 +217,10 @@ public final class SetChanges {
     if (policy.hasSyncScript()) {
       standbys.removeAll(overdue);
       standbys.addAll(following);
-      fillUp(standbys, set.sync().standbys(), set.master(), policy);
+      standbys.removeIf(node -> isBarred(node, heard));
+      SortedSet<Replica> former = new TreeSet<>(set.sync().standbys());
+      former.removeIf(node -> isBarred(node, heard));
+      fillUp(standbys, former, set.master(), policy);
     } else {
       // Any follower may acknowledge, even one that koi does not hear, so silence removes nobody.
       following.add(set.master());
@@ -255,7 +280,5 @@ public final class SetChanges {
         true,
         members,
         required,
-        sync,
-        set.history());
-  }
+        sync, set.history(), set.lagLimit()); }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastResort those of them that did not take their last grant; they would be chosen for ever
  * @param target whom an administrator named, if that node is a heard replica
  * @param acceptsLoss whether {@code --accept-data-loss} was given
+ * @param lagLimit with the last known position of the master; null unless replication is asynchronous
  */
 public record Succession(
     Survey survey,
@@ -25,7 +26,19 @@ public record Succession(
     List<Replica> candidates,
     Set<Replica> lastResort,
     @Nullable Replica target,
-    boolean acceptsLoss) {
+    boolean acceptsLoss,
+    @Nullable LagLimit lagLimit) {
+
+  /** For a synchronous group. */
+  public Succession(
+      Survey survey,
+      HeardReplicas heard,
+      List<Replica> candidates,
+      Set<Replica> lastResort,
+      @Nullable Replica target,
+      boolean acceptsLoss) {
+    this(survey, heard, candidates, lastResort, target, acceptsLoss, null);
+  }
 
   /**
    * Once the answers suffice, the remaining ones are awaited this long: one of them may be higher.
@@ -44,9 +57,14 @@ public record Succession(
    * Grants the group.
    *
    * @param start the node's position; zero if it is unknown
-   * @param mayLose whether the node may lack acknowledged writes
+   * @param mayLose whether the node may lack acknowledged writes, by an administrator's consent
+   * @param lag behind the last known position of the master, if only the lag limit allows the grant
    */
-  public record Grant(Replica to, Position start, boolean mayLose) implements Outcome {}
+  public record Grant(Replica to, Position start, boolean mayLose, @Nullable Long lag) implements Outcome {
+    public Grant(Replica to, Position start, boolean mayLose) {
+      this(to, start, mayLose, null);
+    }
+  }
 
   /**
    * Waits.
@@ -65,7 +83,38 @@ public record Succession(
 
   /** Whether the time that {@link #decide} takes as {@code waited} is running. */
   public boolean isDecidable() {
-    return survey.threshold() != null || acceptsLoss;
+    return survey.threshold() != null || acceptsLoss || survey.conditions().keySet().stream().anyMatch(node -> toleratedLag(node) != null);
+  }
+
+  /** The node's lag, if the limit allows it (SAFETY D7); else null. */
+  private @Nullable Long toleratedLag(Replica node) {
+    LagLimit limit = limit();
+    return limit != null && survey.conditions().get(node) instanceof Condition.Usable(Position position)
+        ? limit.tolerated(position)
+        : null;
+  }
+
+  private boolean isAnswered(Replica node) {
+    ReplicaReport report = heard.report(node);
+    return report != null && report.answer() != null && !(survey.conditions().get(node) instanceof Condition.Pending);
+  }
+
+  /** With a known position of the master, that is at least what any replica has; else it stays unknown. */
+  private @Nullable LagLimit limit() {
+    LagLimit limit = survey.set() == null ? null : lagLimit;
+    if (limit != null && survey.ofLastMaster() instanceof Condition.Usable(Position all)) {
+      limit = limit.atLeast(all);
+    }
+    ReplicaSet set = survey.set();
+    if (limit != null && limit.master() != null && set != null && isAnswered(set.master())) {
+      limit = limit.atLeast(estimate(set.master())); // also of one that has lost data, or its position
+    }
+    for (Condition condition : survey.conditions().values()) {
+      if (limit != null && limit.master() != null && condition instanceof Condition.Usable(Position position)) {
+        limit = limit.atLeast(position);
+      }
+    }
+    return limit;
   }
 
   /** The next step, {@code waited} after {@link #isDecidable} became true. */
@@ -94,6 +143,10 @@ public record Succession(
     Replica best = best(node -> survey.asCandidate(node) instanceof Condition.Usable, byPosition());
     if (best != null) {
       return new Grant(best, Objects.requireNonNull(answer(best)), false);
+    }
+    best = best(node -> toleratedLag(node) != null, byPosition());
+    if (best != null) {
+      return new Grant(best, Objects.requireNonNull(answer(best)), false, toleratedLag(best));
     }
     best = acceptsLoss ? best(node -> start(node) != null, byLeastLoss()) : null;
     return best == null
@@ -201,6 +254,10 @@ public record Succession(
   }
 
   private Blocker blocker() {
+    LagLimit limit = limit();
+    if (limit != null && survey.threshold() == null && survey.pending().isEmpty()) {
+      return new Blocker.LagExceeded(limit, survey.entries());
+    }
     if (survey.threshold() != null) {
       return new Blocker.NoneReady(
           survey.conditions().keySet().stream()

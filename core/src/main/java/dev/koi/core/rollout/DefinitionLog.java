@@ -54,10 +54,10 @@ public record DefinitionLog(
   /** What the leader works towards; null if it must leave the nodes as they are. */
   public @Nullable Target target() {
     if (rollout != null && rollout.isUnderWay()) {
-      Rollout.Restart restart = rollout.restart();
+      Operation operation = rollout.operation();
       RolloutOptions options = rollout.options();
-      if (restart != null) {
-        return Target.of(rollout.id(), restart, options);
+      if (operation != null) {
+        return Target.of(rollout.id(), operation, options);
       }
       return rollout.phase() == Rollout.Phase.RUNNING
           ? Target.of(Target.Mode.ROLL_OUT, rollout.id(), currentRevision(), highest(), options)
@@ -95,21 +95,19 @@ public record DefinitionLog(
         next.number(), kept, running(start, next.number(), former, null), holds);
   }
 
-  /** Begins a rolling restart or reload. */
-  public DefinitionLog begin(Rollout.Restart restart, Rollout.Start start) {
+  /** Begins an operation on a service. */
+  public DefinitionLog begin(Operation operation, Rollout.Start start) {
     return new DefinitionLog(
-        current, revisions, running(start, current, Rollout.NO_FORMER, restart), holds);
+        current, revisions, running(start, current, Rollout.NO_FORMER, operation), holds);
   }
 
   private static Rollout running(
-      Rollout.Start start, long revision, long former, Rollout.@Nullable Restart restart) {
+      Rollout.Start start, long revision, long former, @Nullable Operation operation) {
     return new Rollout(
         start.id(),
         Rollout.Phase.RUNNING,
         revision,
-        former,
-        restart,
-        start.options(),
+        former, operation, start.options(),
         start.timeMillis(),
         cut(start.by(), MAX_TEXT),
         null);
@@ -119,7 +117,7 @@ public record DefinitionLog(
   public DefinitionLog failed(String why) {
     Rollout was = Objects.requireNonNull(rollout);
     String text = Objects.requireNonNull(cut(why, MAX_FAILURE));
-    boolean isNew = was.restart() == null && currentRevision().timeMillis() == was.startedMillis();
+    boolean isNew = was.operation() == null && currentRevision().timeMillis() == was.startedMillis();
     List<Revision> marked =
         revisions.stream().map(r -> isNew && r.number() == current ? r.failed(text) : r).toList();
     return was.former() == Rollout.NO_FORMER
@@ -133,6 +131,11 @@ public record DefinitionLog(
     boolean forward = was.phase() == Rollout.Phase.RUNNING;
     Rollout.Phase next = forward ? Rollout.Phase.DONE : Rollout.Phase.TAKEN_BACK;
     return new DefinitionLog(current, revisions, was.in(next, was.failure()), holds);
+  }
+
+  /** The running operation has reached its next stage. */
+  public DefinitionLog with(Operation next) {
+    return new DefinitionLog(current, revisions, Objects.requireNonNull(rollout).with(next), holds);
   }
 
   public DefinitionLog with(Holds next) {

@@ -39,7 +39,12 @@ public record GroupChange(GroupName group, List<ServiceChange> services) {
     return stopsGroup() || !names(kind -> kind == ServiceChange.Kind.RESTART).isEmpty();
   }
 
-  public boolean needsAllNodes() {
+  /** Whether it runs the script of an {@link Operation}. */
+  public boolean runsScript() {
+ return !names(kind -> kind.script() != null).isEmpty();
+ }
+
+ public boolean needsAllNodes() {
     return services.stream().anyMatch(change -> change.scope() == ServiceChange.Scope.ALL_NODES);
   }
 

@@ -95,7 +95,7 @@ record GroupHealth(State state, String why) {
       boolean up = report.state() == NodeState.SLAVE || report.state() == NodeState.LIVE;
       return up ? null : "its services are not started"; // it has no master to follow
     }
-    if (report.state() != NodeState.SLAVE || !report.ready()) {
+    if (report.state() != NodeState.SLAVE || (!report.ready() && report.exclusion() == null)) {
       return "its services are not ready";
     }
     return replica == null || replica.follows(state.epoch())

@@ -10,6 +10,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.ElectorReason.Obstacle;
+import dev.koi.core.replication.ReplicaReport;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -61,13 +62,39 @@ final class GroupRollout {
       pending.forEach(node -> record.install(turn, node, group, true));
     } else if (turn.holds.of(group) != null) {
       restartHeldMaster();
-    } else if (passed) {
+    } else if (passed && !restartsMasterFirst(pending) && !awaitsReplay(pending)) {
       pending.stream()
           .filter(node -> !state.isHeldBy(node.id()))
           .min(Comparator.comparing(this::isHealthy)) // a broken standby has least to lose
           .ifPresentOrElse(this::changeStandby, () -> changeMaster(pending.getFirst()));
     }
     return false;
+  }
+
+  /** Some settings take effect on a standby only once its master has them. Returns whether that has begun. */
+  private boolean restartsMasterFirst(List<RolloutTurn.Node> pending) {
+    Operation operation = turn.target.operation();
+    if (operation == null || operation.verb() != Operation.Verb.RESTART) {
+      return false;
+    }
+    for (RolloutTurn.Node node : pending) {
+      GroupReport report = node.peer().group(group);
+      ReplicaReport replica = report == null ? null : report.replica();
+      if (state.isHeldBy(node.id()) && change(node).stopsGroup() && replica != null && replica.facts().masterFirst()) {
+        record.masterFirst.add(group);
+        restartInPlace(node);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** After such a restart, the standbys must follow the master again before their own. */
+  private boolean awaitsReplay(List<RolloutTurn.Node> pending) {
+    if (record.masterFirst.contains(group) && ((GroupHealth.isPromoted(turn.at, group) && pending.stream().allMatch(this::isHealthy)) || hasWaited("replay", options.ready()))) {
+      record.masterFirst.remove(group);
+    }
+    return record.masterFirst.contains(group);
   }
 
   private GroupChange change(RolloutTurn.Node node) {
@@ -230,6 +257,10 @@ final class GroupRollout {
   }
 
   private void changeMaster(RolloutTurn.Node master) {
+    if (!change(master).names(kind -> kind == ServiceChange.Kind.REINIT).isEmpty()) {
+      turn.fail(new RolloutFailure.BecameMaster(master.name(), group));
+      return;
+    }
     if (!change(master).interrupts()) {
       record.install(turn, master, group, true);
       return;

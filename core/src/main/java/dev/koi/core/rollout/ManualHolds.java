@@ -21,7 +21,10 @@ final class ManualHolds {
     for (Holds.Manual hold : turn.holds.groups()) {
       GroupName group = hold.group();
       GroupState state = turn.at.agreed().group(group);
-      if (!state.epoch().equals(hold.epoch()) && !state.manual()) {
+      if (turn.target.restores() && servesTarget(hold)) {
+ continue; // see RestoreRollout
+ }
+ if (!state.epoch().equals(hold.epoch()) && !state.manual()) {
         turn.hold(turn.holds.without(hold));
       } else if (servesTarget(hold) && isNeeded(hold)) {
         if (!state.manual() && turn.at.agreed().spec().isDeclared(group)) {

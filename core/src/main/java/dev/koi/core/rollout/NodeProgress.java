@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param changed the groups whose services it has changed in this operation
  * @param failure why a step failed; null if none did
  * @param report the number of its first report that shows all finished steps
+ * @param note what the script of a running step has last reported as its progress; null if nothing
  */
 public record NodeProgress(
     @Nullable NodePlan plan,
@@ -20,10 +21,10 @@ public record NodeProgress(
     List<GroupName> running,
     List<GroupName> changed,
     @Nullable String failure,
-    long report) {
+    long report, @Nullable String note) {
 
-  public static final NodeProgress UNKNOWN =
-      new NodeProgress(null, false, List.of(), List.of(), null, 0);
+ public static final NodeProgress UNKNOWN =
+      new NodeProgress(null, false, List.of(), List.of(), null, 0, null);
 
   public NodeProgress {
     running = List.copyOf(running);
@@ -32,7 +33,7 @@ public record NodeProgress(
 
   /** Of a node that has not begun. */
   public static NodeProgress of(NodePlan plan) {
-    return new NodeProgress(plan, false, List.of(), List.of(), null, 0);
+    return new NodeProgress(plan, false, List.of(), List.of(), null, 0, null);
   }
 
   public boolean isBusy() {
@@ -47,20 +48,20 @@ public record NodeProgress(
   /** The same with a step that was ordered; a null group stands for the settings. */
   public NodeProgress started(@Nullable GroupName group) {
     return group == null
-        ? new NodeProgress(plan, true, running, changed, failure, report)
-        : new NodeProgress(plan, settingsRunning, plus(running, group), changed, failure, report);
+        ? new NodeProgress(plan, true, running, changed, failure, report, note)
+        : new NodeProgress(plan, settingsRunning, plus(running, group), changed, failure, report, note);
   }
 
   public NodeProgress asOfReport(long number) {
-    return new NodeProgress(plan, settingsRunning, running, changed, failure, number);
+    return new NodeProgress(plan, settingsRunning, running, changed, failure, number, note);
   }
 
   /** The same as if a step had succeeded. */
   NodeProgress finished(@Nullable GroupName group) {
     NodePlan before = Objects.requireNonNull(plan);
     return group == null
-        ? new NodeProgress(before.withoutSettings(), false, running, changed, failure, report)
-        : new NodeProgress(before.without(group), false, running, changed, failure, report);
+        ? new NodeProgress(before.withoutSettings(), false, running, changed, failure, report, note)
+        : new NodeProgress(before.without(group), false, running, changed, failure, report, note);
   }
 
   private static List<GroupName> plus(List<GroupName> groups, GroupName one) {

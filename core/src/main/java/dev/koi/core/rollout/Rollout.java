@@ -1,18 +1,15 @@
 package dev.koi.core.rollout;
 
-import dev.koi.core.name.GroupName;
-import dev.koi.core.name.NodeName;
-import dev.koi.core.name.ServiceName;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest operation that a user began.
+ * The latest roll-out that a user began.
  *
  * @param id random and positive
  * @param revision the one that it rolls out
  * @param former the one that is restored if it fails; {@link #NO_FORMER} if none is
- * @param restart null if it rolls out a revision
+ * @param operation null if it rolls out a revision
  * @param failure why it stopped; null if it did not
  */
 public record Rollout(
@@ -20,7 +17,7 @@ public record Rollout(
     Phase phase,
     long revision,
     long former,
-    @Nullable Restart restart,
+    @Nullable Operation operation,
     RolloutOptions options,
     long startedMillis,
     @Nullable String by,
@@ -42,20 +39,6 @@ public record Rollout(
     }
   }
 
-  /**
-   * A rolling restart or reload of one service.
-   *
-   * @param group null: the one that has the service
-   * @param node null: all nodes
-   */
-  public record Restart(
-      ServiceName service, @Nullable GroupName group, @Nullable NodeName node, boolean reload) {
-
-    public String verb() {
-      return reload ? "reload" : "restart";
-    }
-  }
-
   /** Who begins an operation, when and how. */
   public record Start(long id, RolloutOptions options, long timeMillis, @Nullable String by) {}
 
@@ -65,12 +48,16 @@ public record Rollout(
 
   /** Such as {@code the roll-out of revision 4}. */
   public String words() {
-    return restart == null
+    return operation == null
         ? "the roll-out of revision " + revision
-        : "the " + restart.verb() + " of " + restart.service();
+        : "the " + operation.verb().word() + " of " + operation.subject();
+  }
+
+  Rollout with(Operation next) {
+    return new Rollout(id, phase, revision, former, next, options, startedMillis, by, failure);
   }
 
   Rollout in(Phase next, @Nullable String why) {
-    return new Rollout(id, next, revision, former, restart, options, startedMillis, by, why);
+    return new Rollout(id, next, revision, former, operation, options, startedMillis, by, why);
   }
 }

@@ -20,6 +20,12 @@ public sealed interface RolloutAction {
   /** A group is moved, or enters or leaves manual mode. */
   record Steer(Change.Steered change) implements RolloutAction {}
 
+  /** A group's replica set becomes outdated before a restore. */
+  record Outdate(Change.ReplicasChanged change) implements RolloutAction {}
+
+  /** The next stage of the operation is stored. */
+  record Advance(Operation next) implements RolloutAction {}
+
   /** The holds are stored. Nothing more is decided until then. */
   record Hold(Holds holds) implements RolloutAction {}
 

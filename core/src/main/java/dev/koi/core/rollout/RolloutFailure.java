@@ -35,6 +35,15 @@ public sealed interface RolloutFailure {
   /** An elector would have to restart while another one is not heard. */
   record QuorumAtRisk(NodeName node) implements RolloutFailure {}
 
+  /** The standby that was to be copied anew has become master. */
+  record BecameMaster(NodeName node, GroupName group) implements RolloutFailure {}
+
+  /** The group got another master before its restored data was promoted. */
+  record RestoreOvertaken(GroupName group) implements RolloutFailure {}
+
+  /** The restored data was promoted, and a node then failed its check. */
+  record AfterRestore(NodeName restored, RolloutFailure cause) implements RolloutFailure {}
+
   /** For people. */
   default String words() {
     return switch (this) {
@@ -56,6 +65,9 @@ public sealed interface RolloutFailure {
                + " it")
               .formatted(n.group(), n.node());
       case MoveFailed m -> "%s did not move away from %s".formatted(m.group(), m.master());
+      case BecameMaster b -> "%s has become the master of %s, and keeps its data".formatted(b.node(), b.group());
+      case RestoreOvertaken r -> r.group() + " got another master meanwhile, with the data from before the restore; run the command again";
+      case AfterRestore a -> "the restored data of %s counts, but %s".formatted(a.restored(), a.cause().words());
       case QuorumAtRisk q ->
           "%s has to restart its daemon's services, and another elector is not heard"
               .formatted(q.node());

@@ -49,9 +49,23 @@ public record RolloutPreview(
       Map<NodeId, NodePlan> plans,
       List<Change.GroupDeclared> declarations) {
     RolloutFailure missing = missingNode(at, plans);
-    return missing != null
-        ? new RolloutPreview(List.of(), List.of(), missing)
-        : new Play(at, target, plans, declarations).run();
+    if (missing != null) {
+      return new RolloutPreview(List.of(), List.of(), missing);
+    }
+    Operation operation = target.operation();
+    RolloutPreview played =
+        operation != null && target.restores()
+            ? new RolloutPreview(RestoreRollout.plan(operation), List.of(), null)
+            : new Play(at, target, plans, declarations).run();
+    List<String> interruptions = new ArrayList<>(played.interruptions());
+    plans.forEach(
+        (id, plan) -> {
+          Peer peer = at.heard().peer(id);
+          if (operation != null && peer != null) {
+            plan.groups().forEach(change -> interruptions.addAll(ReplicaOperations.consequences(operation, peer, change.group())));
+          }
+        });
+    return new RolloutPreview(played.steps(), interruptions, played.obstacle());
   }
 
   /**
@@ -122,7 +136,7 @@ public record RolloutPreview(
             case RolloutAction.Fail(RolloutFailure why) -> {
               return new RolloutPreview(steps, List.copyOf(interruptions), why);
             }
-            case RolloutAction.Finish _ -> {}
+            case RolloutAction.Finish _, RolloutAction.Outdate _, RolloutAction.Advance _ -> {}
           }
         }
       }

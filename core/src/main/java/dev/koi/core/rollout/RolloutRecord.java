@@ -31,6 +31,9 @@ final class RolloutRecord {
   /** The groups whose master was demoted so that all nodes could change at once. */
   final Set<GroupName> stopped = new TreeSet<>();
 
+  /** The groups whose master was restarted before its standbys. */
+  final Set<GroupName> masterFirst = new TreeSet<>();
+
   private final Map<String, Moment> waits = new LinkedHashMap<>();
   private final Set<String> waitsOfTurn = new LinkedHashSet<>();
 
@@ -94,7 +97,8 @@ final class RolloutRecord {
         all.putIfAbsent(new Key(node.name(), null, false), step(node, null));
       }
       for (GroupChange change : node.plan().groups()) {
-        all.putIfAbsent(new Key(node.name(), change.group(), false), step(node, change.group()));
+        Key key = new Key(node.name(), change.group(), false);
+        all.put(key, all.getOrDefault(key, step(node, change.group())).noting(node.progress().note()));
       }
     }
     return List.copyOf(all.values());

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>the settings ({@link SettingsRollout});
  *   <li>the services of each group ({@link GroupRollout}), all groups side by side.
  * </ol>
+ *
+ * A restore has its own order ({@link RestoreRollout}).
  */
 public final class RolloutScheduler {
 
@@ -31,6 +33,7 @@ public final class RolloutScheduler {
   private final RolloutRecord record = new RolloutRecord();
   private final HealthChecks health;
   private @Nullable RolloutTurn latest;
+ private boolean finished;
 
   public RolloutScheduler(Target target) {
     this(target, new HealthChecks(target.options(), false));
@@ -63,7 +66,8 @@ public final class RolloutScheduler {
       }
     }
     if (turn.actions.isEmpty() && hasAllPlans(turn) && advance(turn) && mayFinish(turn)) {
-      turn.actions.add(new RolloutAction.Finish());
+      finished = true;
+ turn.actions.add(new RolloutAction.Finish());
     }
     record.endTurn();
     for (RolloutAction action : turn.actions) {
@@ -83,7 +87,10 @@ public final class RolloutScheduler {
 
   /** As of the latest decision. */
   public List<RolloutStep> steps() {
-    return latest == null ? List.of() : record.steps(latest);
+    if (latest == null) {
+      return List.of();
+    }
+    return target.restores() ? new RestoreRollout(latest, record, health).steps(finished) : record.steps(latest);
   }
 
   /** A node without a plan may be in the middle of a step that an earlier leader ordered. */
@@ -109,6 +116,9 @@ public final class RolloutScheduler {
 
   /** Returns whether all is done. */
   private boolean advance(RolloutTurn turn) {
+    if (target.restores()) {
+      return new RestoreRollout(turn, record, health).advance();
+    }
     if (turn.at.agreed().maintenance()) {
       turn.groups().forEach(group -> health.skip(group, turn.at.now()));
       return turn.nodes.stream().allMatch(node -> node.plan().isEmpty());

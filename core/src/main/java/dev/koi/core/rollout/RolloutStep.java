@@ -10,8 +10,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group null: the node's settings
  * @param action such as {@code restart nginx}
+ * @param note what its script has last reported as its progress; null if nothing
  */
-public record RolloutStep(NodeName node, @Nullable GroupName group, String action, State state) {
+public record RolloutStep(NodeName node, @Nullable GroupName group, String action, State state, @Nullable String note) {
+  public RolloutStep(NodeName node, @Nullable GroupName group, String action, State state) {
+    this(node, group, action, state, null);
+  }
 
   /** How far it is. */
   public enum State {
@@ -28,7 +32,11 @@ public record RolloutStep(NodeName node, @Nullable GroupName group, String actio
     }
   }
 
-  RolloutStep in(State next) {
+  RolloutStep noting(@Nullable String progress) {
+ return new RolloutStep(node, group, action, state, progress);
+ }
+
+ RolloutStep in(State next) {
     return new RolloutStep(node, group, action, next);
   }
 }

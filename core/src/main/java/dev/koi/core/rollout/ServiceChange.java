@@ -1,6 +1,8 @@
 package dev.koi.core.rollout;
 
 import dev.koi.core.name.ServiceName;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** What one node has to do with one service. */
 public record ServiceChange(ServiceName service, Kind kind, Scope scope) {
@@ -18,16 +20,33 @@ public record ServiceChange(ServiceName service, Kind kind, Scope scope) {
     UPDATE,
     RELOAD,
     RESTART,
-    REMOVE;
+    REMOVE,
+    /** Its script {@code reinit} runs while it is stopped. */
+    REINIT,
+    PRUNE,
+    BACKUP,
+    /** Its script {@code restore} recovers a copy while it runs. */
+    PREPARE,
+    /** That script puts the copy in place while it is stopped. */
+    RESTORE;
+
+    /** The script that runs before the service goes on; null if none does. */
+    public @Nullable String script() {
+      return switch (this) {
+        case REINIT, PRUNE, BACKUP -> name().toLowerCase(Locale.ROOT);
+        case PREPARE, RESTORE -> "restore";
+        case ADD, ADOPT, RELEASE, KEEP, UPDATE, RELOAD, RESTART, REMOVE -> null;
+      };
+    }
 
     /** Whether the service is stopped first. */
     public boolean stops() {
-      return this == RESTART || this == REMOVE;
+      return this == RESTART || this == REMOVE || this == REINIT || this == RESTORE;
     }
 
     /** Whether nothing that runs is touched. */
     public boolean isPassive() {
-      return this == ADOPT || this == RELEASE || this == KEEP;
+      return this == ADOPT || this == RELEASE || this == KEEP || (script() != null && !stops());
     }
   }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param token names the operation on the nodes; negated while that is taken back, and 0 while
  *     nodes only catch up
  * @param highest the highest revision that the store knows
- * @param restart null: the nodes install the revision
+ * @param operation null: the nodes install the revision
  */
 public record Target(
     Mode mode,
@@ -18,7 +18,7 @@ public record Target(
     String bundle,
     int pieces,
     long highest,
-    Rollout.@Nullable Restart restart,
+    @Nullable Operation operation,
     RolloutOptions options) {
 
   /** Why. */
@@ -45,12 +45,16 @@ public record Target(
         options);
   }
 
-  public static Target of(long token, Rollout.Restart restart, RolloutOptions options) {
-    return new Target(Mode.ROLL_OUT, token, 0, 0, "", 0, Long.MAX_VALUE, restart, options);
+  public static Target of(long token, Operation operation, RolloutOptions options) {
+    return new Target(Mode.ROLL_OUT, token, 0, 0, "", 0, Long.MAX_VALUE, operation, options);
   }
 
-  Target with(RolloutOptions other) {
-    return new Target(mode, token, revision, origin, bundle, pieces, highest, restart, other);
+  boolean restores() {
+ return operation != null && operation.restore() != null;
+ }
+
+ Target with(RolloutOptions other) {
+    return new Target(mode, token, revision, origin, bundle, pieces, highest, operation, other);
   }
 
   /**

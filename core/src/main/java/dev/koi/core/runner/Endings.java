@@ -5,6 +5,7 @@ import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.reason.RunnerReason;
 import dev.koi.core.reason.RunnerWords;
 import dev.koi.core.reason.ScriptOutcome;
+import dev.koi.core.replication.ReplicaFacts;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,8 @@ final class Endings {
       case Phase.Asked asked -> StatusRule.answeredFromRest(turn, said, asked, end);
       case Phase.Started _, Phase.Promoted _ -> {
         List<ServiceProblem> reported = ScriptLines.findings(said.name(), report.lastLines());
-        yield StatusRule.answered(turn, said.with(said.findings().withReported(reported)), end);
+        Findings found = said.findings().withReported(reported, FactLines.read(report.lastLines()));
+        yield StatusRule.answered(turn, said.with(found), end);
       }
       case Phase.Promoting _ -> promoted(turn, said, end);
       case Phase.Failing failing -> told(turn, said, failing, end);
@@ -103,7 +105,7 @@ final class Endings {
 
   private static ServiceRun started(Turn turn, ServiceRun service, End end) {
     if (end.succeeded()) {
-      Findings unasked = service.findings().withReported(List.of());
+      Findings unasked = service.findings().withReported(List.of(), ReplicaFacts.NONE);
       return service.with(new Phase.Started()).with(ServiceRun.Health.UNKNOWN).with(unasked);
     }
     return takeDown(fail(turn, service, end));

@@ -1,6 +1,7 @@
 package dev.koi.core.runner;
 
 import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.replication.ReplicaFacts;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.List;
@@ -10,13 +11,14 @@ import org.jspecify.annotations.Nullable;
  * What the checks of a service have found, apart from its state.
  *
  * @param reported what its last status printed
+ * @param facts the same
  * @param interruptions how often in a row it was found stopped, or no longer master, soon after the
  *     time before
  * @param stableAt when these are forgotten unless another follows; null if there was none
  */
-record Findings(List<ServiceProblem> reported, int interruptions, @Nullable Moment stableAt) {
+record Findings(List<ServiceProblem> reported, ReplicaFacts facts, int interruptions, @Nullable Moment stableAt) {
 
-  static final Findings NONE = new Findings(List.of(), 0, null);
+  static final Findings NONE = new Findings(List.of(), ReplicaFacts.NONE, 0, null);
 
   /** A single crash that a restart has cured is no lasting problem. */
   private static final int UNSTABLE_FROM = 3;
@@ -28,8 +30,8 @@ record Findings(List<ServiceProblem> reported, int interruptions, @Nullable Mome
     reported = List.copyOf(reported);
   }
 
-  Findings withReported(List<ServiceProblem> next) {
-    return next.equals(reported) ? this : new Findings(next, interruptions, stableAt);
+  Findings withReported(List<ServiceProblem> next, ReplicaFacts nextFacts) {
+    return next.equals(reported) && nextFacts.equals(facts) ? this : new Findings(next, nextFacts, interruptions, stableAt);
   }
 
   /** The service has stopped, or left the master's role, without an order. */
@@ -37,7 +39,7 @@ record Findings(List<ServiceProblem> reported, int interruptions, @Nullable Mome
     Duration intervals = statusInterval.multipliedBy(STABLE_AFTER_INTERVALS);
     Duration window = intervals.compareTo(MIN_STABLE_AFTER) > 0 ? intervals : MIN_STABLE_AFTER;
     int earlier = stableAt != null && now.isBefore(stableAt) ? interruptions : 0;
-    return new Findings(reported, Math.min(earlier + 1, UNSTABLE_FROM), now.plus(window));
+    return new Findings(reported, facts, Math.min(earlier + 1, UNSTABLE_FROM), now.plus(window));
   }
 
   /** Until when it counts as unstable; null if it does not. */

@@ -1,5 +1,6 @@
 package dev.koi.core.runner;
 
+import dev.koi.core.replication.ReplicaFacts;
 import dev.koi.core.service.ServiceOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,9 +9,10 @@ import java.util.List;
  * A service with {@code replicated true}, as its group's runner sees it.
  *
  * @param busy whether one of its scripts is running
+ * @param facts what its last status said
  */
 public record ReplicatedService(
-    ServiceSpec spec, ServiceOptions.Replicated settings, Stage stage, boolean busy) {
+    ServiceSpec spec, ServiceOptions.Replicated settings, Stage stage, boolean busy, ReplicaFacts facts) {
 
   /** Where the service is. */
   public enum Stage {
@@ -36,7 +38,7 @@ public record ReplicatedService(
       if (settings != null && !service.gone() && service.spec().setup().isRunnable()) {
         found.add(
             new ReplicatedService(
-                service.spec(), settings, stage(service), service.running() != null));
+                service.spec(), settings, stage(service), service.running() != null, service.findings().facts()));
       }
     }
     return found;

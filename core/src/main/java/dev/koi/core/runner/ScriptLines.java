@@ -23,9 +23,9 @@ public final class ScriptLines {
 
   private ScriptLines() {}
 
-  /** Whether it states a problem or a notice, or the advice for one. */
+  /** Whether it states a problem, a notice, the advice for one, or a fact. */
   public static boolean isFinding(String line) {
-    return text(PROBLEM, line) != null || text(NOTICE, line) != null || text(ADVICE, line) != null;
+    return text(PROBLEM, line) != null || text(NOTICE, line) != null || text(ADVICE, line) != null || FactLines.isFact(line);
   }
 
   /** What follows the keyword; null if the line begins otherwise. */
@@ -34,13 +34,21 @@ public final class ScriptLines {
       return null;
     }
     String rest = line.substring(keyword.length());
-    return ":= \t".indexOf(rest.charAt(0)) < 0 ? null : rest.replaceFirst("^[:= \t]+", "").strip();
+    int start = 0;
+    while (start < rest.length() && ":= \t".indexOf(rest.charAt(start)) >= 0) {
+      start++;
+    }
+    return start == 0 ? null : rest.substring(start).strip();
   }
 
   /** The problems and notices that a status has printed, the problems first. */
   static List<ServiceProblem> findings(ServiceName service, List<String> lines) {
     List<ServiceProblem> all = new ArrayList<>();
     collect(all, PROBLEM, Impact.DEGRADED, service, lines);
+    String pending = FactLines.last(FactLines.RESTART_PENDING, lines);
+    if (pending != null) {
+      all.add(new ServiceProblem(Impact.NOTICE, service + ": restart pending: " + pending, "run `koi restart " + service + "`"));
+    }
     collect(all, NOTICE, Impact.NOTICE, service, lines);
     return List.copyOf(all.subList(0, Math.min(all.size(), MAX_FINDINGS)));
   }

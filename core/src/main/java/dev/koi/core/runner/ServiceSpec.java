@@ -153,7 +153,7 @@ public record ServiceSpec(
    */
   public Map<String, String> environment() {
     String prefix = options.user() == null ? "" : "KOI_ENV_";
-    Map<String, String> variables = new TreeMap<>();
+    Map<String, String> variables = new TreeMap<>(options.settingsVariable());
     options.environment().forEach((variable, value) -> variables.put(prefix + variable, value));
     return variables;
   }

@@ -6,7 +6,8 @@ import java.util.Locale;
 public enum ReplicaAction {
   POSITION,
   FOLLOW,
-  SYNC;
+  SYNC,
+  BACKUP;
 
   /** The name of the script. */
   public String word() {

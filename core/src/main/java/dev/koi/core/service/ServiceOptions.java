@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param rise how many checks in a row must pass after a start before it may be promoted
  * @param replication null unless it says {@code replicated true}
  * @param leftovers those that the file names
+ * @param settings of the program that it runs; its scripts apply them
+ * @param standbyOf null unless it may only run beside a standby of another group
  */
 public record ServiceOptions(
     ServiceType type,
@@ -31,7 +33,9 @@ public record ServiceOptions(
     int fall,
     int rise,
     @Nullable Replicated replication,
-    List<Leftover> leftovers) {
+    List<Leftover> leftovers,
+    Map<String, String> settings,
+    @Nullable StandbyOf standbyOf) {
 
   /** Of a service without a service.conf. */
   public static final ServiceOptions DEFAULT =
@@ -41,15 +45,40 @@ public record ServiceOptions(
   /**
    * The settings of a replicated service.
    *
-   * @param syncReplicas how many standbys acknowledge a write, at least 1
+   * @param syncReplicas how many standbys acknowledge a write; 0 with a {@code maxFailoverLag}
    * @param blockWithoutStandbys whether writes block when fewer standbys than that are left
    * @param scripts those that are in its folder
+   * @param promotable whether this node may become master
+   * @param synchronous whether this node may acknowledge writes as a standby
+   * @param maxFailoverLag null unless replication is asynchronous (SAFETY D7)
+   * @param backups null if the master takes none by itself
    */
   public record Replicated(
-      int syncReplicas, boolean blockWithoutStandbys, List<ReplicaAction> scripts) {
+      int syncReplicas,
+      boolean blockWithoutStandbys,
+      List<ReplicaAction> scripts,
+      boolean promotable,
+      boolean synchronous,
+      @Nullable Long maxFailoverLag,
+      @Nullable BackupSchedule backups) {
 
     public Replicated {
       scripts = List.copyOf(scripts);
+    }
+
+    /** Of a synchronous replica without restrictions and backups. */
+    public Replicated(int syncReplicas, boolean blockWithoutStandbys, List<ReplicaAction> scripts) {
+      this(syncReplicas, blockWithoutStandbys, scripts, true, true, null, null);
+    }
+
+    public Replicated withScripts(List<ReplicaAction> found) {
+      return new Replicated(
+          syncReplicas, blockWithoutStandbys, found, promotable, synchronous, maxFailoverLag, backups);
+    }
+
+    /** Whether it asks for something that a leader of level 2 would ignore. */
+    public boolean needsLevel3() {
+      return !promotable || !synchronous || maxFailoverLag != null;
     }
 
     /** As the file says them, before the folder was searched for scripts. */
@@ -71,6 +100,29 @@ public record ServiceOptions(
     environment = Collections.unmodifiableSortedMap(new TreeMap<>(environment));
     timeouts = Collections.unmodifiableSortedMap(new TreeMap<>(timeouts));
     leftovers = List.copyOf(leftovers);
+    settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
+  }
+
+  /** Without settings, and tied to no other group. */
+  public ServiceOptions(
+      ServiceType type,
+      @Nullable String user,
+      Map<String, String> environment,
+      @Nullable ServiceRole role,
+      Map<String, Duration> timeouts,
+      @Nullable Duration statusInterval,
+      int fall,
+      int rise,
+      @Nullable Replicated replication,
+      List<Leftover> leftovers) {
+    this(type, user, environment, role, timeouts, statusInterval, fall, rise, replication, leftovers, Map.of(), null);
+  }
+
+  /** The variable that carries the settings, a line {@code NAME=VALUE} for each; none without any. */
+  public Map<String, String> settingsVariable() {
+    StringBuilder lines = new StringBuilder();
+    settings.forEach((name, value) -> lines.append(name).append('=').append(value).append('\n'));
+    return settings.isEmpty() ? Map.of() : Map.of("KOI_SETTINGS", lines.toString());
   }
 
   /** The time-out of an action, by its name. */
@@ -81,6 +133,6 @@ public record ServiceOptions(
   /** The same with other replication settings. */
   public ServiceOptions withReplication(@Nullable Replicated other) {
     return new ServiceOptions(
-        type, user, environment, role, timeouts, statusInterval, fall, rise, other, leftovers);
+        type, user, environment, role, timeouts, statusInterval, fall, rise, other, leftovers, settings, standbyOf);
   }
 }

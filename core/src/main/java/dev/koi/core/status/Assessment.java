@@ -51,6 +51,8 @@ public record Assessment(Level level, List<Cause> causes) {
     MAINTENANCE,
     NO_MASTER,
     DEGRADED,
+    /** All is well, and a failover of some group may lose writes, as its user has chosen. */
+    OK_ASYNCHRONOUS,
     OK,
   }
 
@@ -174,7 +176,9 @@ public record Assessment(Level level, List<Cause> causes) {
     boolean partly =
         !agreed.spec().nodeMaintenance().isEmpty()
             || facts.groups().stream().anyMatch(agreed::maintenance);
-    return partly ? Level.MAINTENANCE : Level.OK;
+    boolean asynchronous =
+        facts.groups().stream().map(group -> agreed.group(group).replicas()).anyMatch(set -> set != null && set.lagLimit() != null);
+    return partly ? Level.MAINTENANCE : asynchronous ? Level.OK_ASYNCHRONOUS : Level.OK;
   }
 
   private static List<Cause> causes(Facts facts) {
@@ -302,8 +306,8 @@ public record Assessment(Level level, List<Cause> causes) {
     for (Peer peer : Groups.concerned(facts.agreed(), group, facts.heard())) {
       if (!facts.agreed().group(group).isHeldBy(peer.id())
           && peer.isFresh(facts.now(), facts.patience())
-          && !isExcused(group, peer.id(), facts.agreed())) {
-        Fitness fitness =
+          && !isExcused(group, peer.id(), facts.agreed())
+ && !isExcluded(peer.group(group))) { Fitness fitness =
             candidates == null
                 ? reportedFitness(peer, group, Groups.timing(facts.agreed(), group, facts.lease()))
                 : candidates.fitness(peer, group);
@@ -314,6 +318,10 @@ public record Assessment(Level level, List<Cause> causes) {
       }
     }
     return standbys;
+  }
+
+  private static boolean isExcluded(@Nullable GroupReport report) {
+    return report != null && report.exclusion() != null;
   }
 
   private static boolean isExcused(GroupName group, NodeId node, Agreed agreed) {

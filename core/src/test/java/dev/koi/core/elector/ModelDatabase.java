@@ -3,6 +3,7 @@ package dev.koi.core.elector;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaFacts;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.ReplicationPolicy;
@@ -35,7 +36,13 @@ final class ModelDatabase {
   /** It does not take a grant. */
   boolean deaf;
 
-  boolean ready = true;
+  /** Its settings keep it from acknowledging writes. */
+ boolean barred;
+
+ /** A restore has replaced its data. */
+ boolean restored;
+
+ boolean ready = true;
   boolean replicated = true;
 
   /**
@@ -137,8 +144,10 @@ final class ModelDatabase {
   }
 
   ReplicaReport report(ReplicationPolicy policy) {
+    var own = new ReplicationPolicy(policy.syncReplicas(), policy.blocks(), policy.hasSyncScript(), !barred, policy.maxLag());
+    Long lag = source == null ? null : position().lagBehind(source.position());
     return replicated
-        ? new ReplicaReport(policy, state, lineage, position(), log.size() < mark, applied, answer)
+        ? new ReplicaReport(own, state, lineage, position(), log.size() < mark, applied, answer, lag, ReplicaFacts.NONE)
         : null;
   }
 }

@@ -34,6 +34,11 @@ import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.ReplicationPolicy;
 import dev.koi.core.replication.Risk;
 import dev.koi.core.replication.SetChanges;
+import dev.koi.core.rollout.Holds;
+import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.ReplicaOperations;
+import dev.koi.core.rollout.RolloutAction;
+import dev.koi.core.rollout.RolloutFailure;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,13 +55,15 @@ import java.util.TreeSet;
  * decision of the scheduler against a full scan.
  *
  * <pre>
- *   nodes a b c [sync=N] [block] [nosync] [listed]    listed: they are the group's runners
+ *   nodes a b c [sync=N] [block] [nosync] [listed] [lag=N]    listed: they are the group's runners
  *   b down|up | unheard|heard | cut|linked | slow|quick | deaf|willing | unready|ready | plain|replicated
  *   b wipe N | b has N     keeps N records; has N records from before koi
  *   write N                the master takes N writes
  *   move b [force] | elect [force] | demote | drain b | forget b
  *   leader | restore       a new leader; the store is restored from a backup made now
  *   snapshot | rollback    of etcd; after the rollback a new leader cannot rule out a restore
+ *   b barred | lag N|off   b never acknowledges; replication becomes asynchronous or synchronous
+ *   pitr N [b] | cancel    the data is restored to N records; the user stops that
  *   show | +MS
  * </pre>
  */
@@ -96,6 +103,15 @@ final class ReplicatedCluster {
   private Epoch taken = Epoch.NONE;
 
   private boolean lossAccepted;
+  private PlayedRestore restoring;
+
+  /** What the latest grant has said of its lag; null if it lost nothing. */
+  private Long toleratedLag;
+
+  private long largestLimit = -1;
+
+  /** How many records the master had when the leader last heard it. */
+  private int reported;
   private String waiting = "";
   private Leadership term = Leadership.begin(agreed, now(), now(), now());
 
@@ -130,6 +146,9 @@ final class ReplicatedCluster {
       case "snapshot" -> snapshot = agreed;
       case "rollback" -> rollBack();
       case "show" -> show();
+      case "lag" -> limitLag(w[1]);
+      case "pitr" -> beginRestore(w);
+      case "cancel" -> endRestore("cancelled");
       default -> {
         if (w[0].startsWith("+")) {
           for (long end = millis + Long.parseLong(w[0]); millis < end; ) {
@@ -153,8 +172,8 @@ final class ReplicatedCluster {
       }
     }
     policy = new ReplicationPolicy(sync, words.contains("block"), !words.contains("nosync"));
-    List<NodeName> runners =
-        words.contains("listed") ? nodes.keySet().stream().map(NodeName::new).toList() : List.of();
+    words.stream().filter(word -> word.startsWith("lag=")).forEach(word -> limitLag(word.substring("lag=".length())));
+    List<NodeName> runners = words.contains("listed") ? nodes.keySet().stream().map(NodeName::new).toList() : List.of();
     GroupSpec spec =
         new GroupSpec(
             GroupSpec.Type.SCRIPT,
@@ -166,6 +185,54 @@ final class ReplicatedCluster {
             new TreeSet<>(),
             false);
     commit(new Change.GroupDeclared(DB, spec));
+  }
+
+  private void limitLag(String limit) {
+    Long max = limit.equals("off") ? null : Long.valueOf(limit);
+    largestLimit = max == null ? largestLimit : Math.max(largestLimit, max);
+ policy = new ReplicationPolicy(max == null ? 1 : 0, false, policy.hasSyncScript(), true, max);
+  }
+
+  private void beginRestore(String[] w) {
+    var restore = new Operation.Restore("record " + w[1], Epoch.NONE, Operation.Stage.PREPARE);
+    var asked = new Operation(Operation.Verb.RESTORE, null, null, w.length > 2 ? new NodeName(w[2]) : null, restore);
+    switch (ReplicaOperations.resolve(asked, situation())) {
+      case ReplicaOperations.Accepted(Operation operation) -> restoring = new PlayedRestore(operation, Integer.parseInt(w[1]));
+      case ReplicaOperations.Refused(String why) -> said.add("refused: " + why);
+    }
+  }
+
+  private void stepRestore() {
+    for (RolloutAction action : restoring.decide(situation(), nodes.values())) {
+      switch (action) {
+        case RolloutAction.Install install -> {
+          ModelDatabase node = nodes.get(Cast.letter(install.node()));
+          note(node.replica + " runs its step " + restoring.run(node));
+          acknowledged.removeIf(record -> node.restored && !node.log.contains(record));
+        }
+        case RolloutAction.Steer(Change.Steered change) -> propose(change);
+        case RolloutAction.Outdate(Change.ReplicasChanged change) -> {
+          note("the set becomes outdated");
+          propose(change);
+        }
+        case RolloutAction.Hold(Holds holds) -> restoring.holds = holds;
+        case RolloutAction.Advance(Operation next) -> restoring.advance(next);
+        case RolloutAction.Fail(RolloutFailure why) -> endRestore("FAILS: " + why.words());
+        case RolloutAction.Finish _ -> endRestore("the restore is done");
+      }
+    }
+  }
+
+  private void endRestore(String how) {
+    note(how);
+    if (!restoring.holds.isEmpty() && group().manual()) {
+      commit(new Change.Steered(DB, false, null));
+    }
+    restoring = null;
+  }
+
+  private void note(String text) {
+    said.add(String.format(Locale.ROOT, "%.2f %s", millis / 1000.0, text));
   }
 
   private void direct(ModelDatabase node, String[] w) {
@@ -182,7 +249,8 @@ final class ReplicatedCluster {
       case "deaf", "willing" -> node.deaf = w[1].equals("deaf");
       case "unready", "ready" -> node.ready = w[1].equals("ready");
       case "plain", "replicated" -> node.replicated = w[1].equals("replicated");
-      case "wipe" -> node.wipe(Integer.parseInt(w[2]));
+      case "barred" -> node.barred = true;
+ case "wipe" -> node.wipe(Integer.parseInt(w[2]));
       case "has" -> {
         for (int i = 0; i < Integer.parseInt(w[2]); i++) {
           node.log.add(-i - 1);
@@ -240,6 +308,9 @@ final class ReplicatedCluster {
     term = term.decided(decision);
     decision.reasons().forEach(this::say);
     decision.changes().forEach(this::propose);
+    if (restoring != null && !pending.blocks(DB)) {
+      stepRestore();
+    }
   }
 
   private void act(ModelDatabase node) {
@@ -266,7 +337,12 @@ final class ReplicatedCluster {
     if (fresh && set != null && node.position().reaches(set.start())) {
       if (lossAccepted) {
         acknowledged.retainAll(node.log);
+      } else if (toleratedLag != null) {
+        assertThat(reported - node.log.size()).as("records lost at %d ms", millis).isLessThanOrEqualTo(toleratedLag.intValue());
+        assertThat(toleratedLag).isLessThanOrEqualTo(largestLimit);
+        acknowledged.retainAll(node.log);
       }
+      reported = node.log.size();
       assertThat(new TreeSet<>(node.log).containsAll(acknowledged))
           .as("%s, promoted at %d ms, has every acknowledged write", node.replica, millis)
           .isTrue();
@@ -286,8 +362,14 @@ final class ReplicatedCluster {
   }
 
   private void report(ModelDatabase node, Held held) {
-    String name = node.replica.name().text();
-    Duration uptime = Duration.ofSeconds('z' - name.charAt(0)).plusMillis(millis);
+    ReplicaSet set = group().replicas();
+    if (node.promoted != null) {
+      reported = node.log.size();
+    } else if (set != null && set.master().equals(node.replica)) {
+      reported = Math.min(reported, node.log.size()); // this report replaces the one with its position
+    }
+ String name = node.replica.name().text();
+ Duration uptime = Duration.ofSeconds('z' - name.charAt(0)).plusMillis(millis);
     Card card =
         new Card(
             Cast.run(name),
@@ -345,6 +427,9 @@ final class ReplicatedCluster {
     log.clear();
     pending = new PendingChanges();
     scheduler = new GroupScheduler();
+    if (restoring != null) {
+      restoring.changeLeader();
+    }
     term = Leadership.begin(agreed, now(), now(), now());
   }
 
@@ -387,15 +472,17 @@ final class ReplicatedCluster {
       lossAccepted = true;
     } else if (reason instanceof ElectorReason.Released) {
       lossAccepted = false;
+    } else if (reason instanceof ElectorReason.ReplicaGranted granted) {
+      toleratedLag = granted.lag();
     }
     String text = English.of(reason, Cast::letter).replaceAll("^db: |epoch \\d+ ", "");
     boolean waits = reason instanceof ElectorReason.Waiting;
     boolean startUp =
         reason instanceof ElectorReason.Waiting w && w.obstacle() instanceof Obstacle.LeaseBefore;
     if (!startUp && !text.equals(waiting)) {
-      said.add(String.format(Locale.ROOT, "%.2f %s", millis / 1000.0, text));
-    }
-    waiting = waits ? text : "";
+      note(text);
+ }
+ waiting = waits ? text : "";
   }
 
   private void show() {

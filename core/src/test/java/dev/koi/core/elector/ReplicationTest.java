@@ -54,19 +54,28 @@ class ReplicationTest {
 
   @Test
   void noAcknowledgedWriteIsLostAndTheGroupRecovers() {
+    runAll(SHAPES, SEEDS);
+  }
+
+  @Test
+  void anAsynchronousGroupLosesNoMoreThanItsLimitAndRecovers() {
+    runAll(List.of("a b lag=6", "a b c lag=6", "a b c lag=0", "a b c nosync lag=10"), SEEDS / 2);
+  }
+
+  private static void runAll(List<String> shapes, int seeds) {
     int promotions = 0;
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed = 0; seed < seeds; seed++) {
       List<String> transcript = new ArrayList<>();
       try {
-        promotions += run(seed, transcript);
+        promotions += run(seed, shapes.get(seed % shapes.size()), transcript);
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("seed " + seed + ":\n" + String.join("\n", transcript), e);
       }
     }
-    assertThat(promotions).as("the faults cause failovers").isGreaterThan(3 * SEEDS);
+    assertThat(promotions).as("the faults cause failovers").isGreaterThan(3 * seeds);
   }
 
-  private static int run(int seed, List<String> transcript) {
+  private static int run(int seed, String shape, List<String> transcript) {
     Random random = new Random(seed * 7_919L);
     ReplicatedCluster cluster = new ReplicatedCluster();
     Consumer<String> play =
@@ -74,7 +83,7 @@ class ReplicationTest {
           transcript.add(line);
           cluster.play(line.split(" ", -1)).forEach(said -> transcript.add("  " + said));
         };
-    play.accept("nodes " + SHAPES.get(seed % SHAPES.size()));
+    play.accept("nodes " + shape);
     play.accept("+1500");
     List<String> names = List.copyOf(cluster.nodes.keySet());
     List<String> repairs = new ArrayList<>();

@@ -76,7 +76,6 @@ public final class ReportBuilder {
         failures,
         problems,
         digests,
-        replica,
-        resources);
+        replica, resources, null);
   }
 }

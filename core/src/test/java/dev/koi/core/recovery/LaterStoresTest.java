@@ -97,8 +97,7 @@ class LaterStoresTest {
             List.of(),
             List.of(),
             GroupDigests.NONE,
-            replica,
-            List.of());
+            replica, List.of(), null);
     return heard.report(Cast.node(node), new Report(1, List.of(group), Safeguards.NONE), NOW);
   }
 

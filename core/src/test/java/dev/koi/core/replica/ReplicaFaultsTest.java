@@ -101,7 +101,7 @@ class ReplicaFaultsTest extends ReplicaFixture {
 
     assertThat(outputs).endsWith(new ReplicaOutput.Terminate(id));
     assertThat(runner.problems()).isEmpty();
-    assertThat(runner.report()).isNull();
+    assertThat(runner.report(now)).isNull();
   }
 
   @Test

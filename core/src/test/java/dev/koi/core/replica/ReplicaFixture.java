@@ -17,6 +17,7 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.replication.DataRecord;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaFacts;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.SyncAssignment;
@@ -56,7 +57,11 @@ abstract class ReplicaFixture {
   @Nullable GroupState group;
   Epoch held = Epoch.NONE;
   TreeSet<NodeName> members = new TreeSet<>(List.of(A.name(), B.name(), new NodeName("c")));
-  boolean diskHangs;
+  ServiceOptions.Replicated settings = new ServiceOptions.Replicated(1, false, List.of(ReplicaAction.values()));
+ ReplicaFacts facts = ReplicaFacts.NONE;
+ /** The time of day when {@link #now} was 0. */
+ long seconds;
+ boolean diskHangs;
   boolean replicated = true;
   Moment now = Moment.ofMillis(0);
 
@@ -153,14 +158,14 @@ abstract class ReplicaFixture {
 
   /** Steps until nothing changes; saves take no time. */
   void step() {
-    var settings = new ServiceOptions.Replicated(1, false, List.of(ReplicaAction.values()));
+    
     boolean changed = true;
     while (changed) {
-      var service = replicated ? new ReplicatedService(SPEC, settings, stage, false) : null;
+      var service = replicated ? new ReplicatedService(SPEC, settings, stage, false, facts) : null;
       List<ReplicaOutput> fresh =
           runner.step(
               new ReplicaConditions(
-                  service, goal, group, held, durable, Duration.ofSeconds(1), members),
+                  service, goal, group, held, durable, Duration.ofSeconds(1), members, new ReplicaConditions.WallTime(seconds + now.since(Moment.ofMillis(0)).toSeconds(), 0)),
               now);
       outputs.addAll(fresh);
       for (ReplicaOutput output : fresh) {
@@ -176,7 +181,7 @@ abstract class ReplicaFixture {
   }
 
   ReplicaReport report() {
-    return requireNonNull(runner.report());
+    return requireNonNull(runner.report(now));
   }
 
   ReplicaOutput.Send lastSent() {

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 class DefinitionLogTest {
 
   private static final RolloutOptions OPTIONS = new RolloutOptions(true, false, 10, 20);
-  private static final Rollout.Restart RESTART =
-      new Rollout.Restart(new ServiceName("web"), null, null, false);
+  private static final Operation RESTART =
+      Operation.of(Operation.Verb.RESTART, new ServiceName("web"), null, null);
 
   private static Revision revision(long number, int pieces, String text) {
     return new Revision(
@@ -135,7 +135,7 @@ class DefinitionLogTest {
         .isEqualTo(
             new Target(Target.Mode.ROLL_OUT, 101, 0, 0, "", 0, Long.MAX_VALUE, RESTART, OPTIONS));
     assertThat(log.rollout().words()).isEqualTo("the restart of web");
-    assertThat(new Rollout.Restart(RESTART.service(), null, null, true).verb()).isEqualTo("reload");
+    assertThat(Operation.Verb.RELOAD.word()).isEqualTo("reload");
     assertThat(log.failed("no").revisions()).isEqualTo(before.revisions());
     assertThat(log.failed("no").rollout().phase()).isEqualTo(Rollout.Phase.FAILED);
   }

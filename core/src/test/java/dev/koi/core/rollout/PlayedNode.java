@@ -132,7 +132,7 @@ final class PlayedNode {
     if (flags.contains("planning")) {
       return NodeProgress.UNKNOWN;
     }
-    NodeProgress progress = new NodeProgress(plan, false, List.of(), changed, failure, 0);
+    NodeProgress progress = new NodeProgress(plan, false, List.of(), changed, failure, 0, null);
     for (GroupName group : running.keySet()) {
       progress = progress.started(group);
     }

@@ -6,11 +6,13 @@ import dev.koi.wire.api.LeaseView;
 import dev.koi.wire.api.LocalView;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.config.Configuration;
+import dev.koi.wire.text.LagAmounts;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** What load balancers ask. Each answer comes from this node's event loop, and is 200 or 503. */
 final class HealthChecks {
@@ -53,8 +55,16 @@ final class HealthChecks {
   /**
    * Whether this node has the role, {@link LeaseView#MASTER} or {@link LeaseView#STANDBY}, in the
    * group.
+   *
+   * @param maxLag how far a standby may be behind its master; null: any distance
    */
-  CompletableFuture<HttpAnswer> hasRole(String group, String role) {
+  CompletableFuture<HttpAnswer> hasRole(String group, String role, @Nullable String maxLag) {
+    Long limit;
+    try {
+      limit = maxLag == null || !role.equals(LeaseView.STANDBY) ? null : Long.valueOf(LagAmounts.parse(maxLag));
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.completedFuture(HttpAnswer.text(400, "max_lag: " + e.getMessage()));
+    }
     if (!GroupName.isLegal(group)) {
       return CompletableFuture.completedFuture(
           HttpAnswer.text(503, "No group can have this name."));
@@ -64,9 +74,14 @@ final class HealthChecks {
         roleLimit,
         local -> {
           LeaseView lease = local.lease();
-          return lease != null && role.equals(lease.role())
-              ? HttpAnswer.text(200, role)
-              : HttpAnswer.text(503, "This node is not a " + role + " of " + group + ".");
+          if (lease == null || !role.equals(lease.role())) {
+            return HttpAnswer.text(503, "This node is not a " + role + " of " + group + ".");
+          }
+          Long lag = lease.lag();
+          if (limit == null || (lag != null && lag <= limit)) {
+            return HttpAnswer.text(200, role);
+          }
+          return HttpAnswer.text(503, lag == null ? "The lag of this standby is not known." : "The lag of this standby is " + lag + ".");
         });
   }
 

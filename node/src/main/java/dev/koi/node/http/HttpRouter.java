@@ -11,6 +11,7 @@ import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.TokenRole;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -121,7 +122,8 @@ final class HttpRouter {
   private @Nullable Supplier<CompletableFuture<HttpAnswer>> openRoute(HttpCall call) {
     Matcher role = ROLE_CHECK.matcher(call.path());
     if (role.matches()) {
-      return () -> health.hasRole(role.group(1), role.group(2));
+      List<String> maxLag = call.query().getOrDefault("max_lag", List.of());
+ return () -> health.hasRole(role.group(1), role.group(2), maxLag.isEmpty() ? null : maxLag.getLast());
     }
     return switch (call.path()) {
       case "/health/live" -> health::live;

@@ -3,7 +3,6 @@ package dev.koi.node.install;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
-import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.Target;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.DefinitionCopy;
@@ -65,9 +64,8 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
     submit(
         ticket,
         node -> {
-          Rollout.Restart restart = target.restart();
-          if (restart != null) {
-            return new Planned(RestartPlan.of(node, restart), List.of(), null);
+          if (target.operation() != null) {
+ return new Planned(OperationPlan.of(node, target, check), List.of(), null);
           }
           Definition wanted = open(node, bundle);
           CopyPlan plan = new CopyPlan(node, target, wanted, _ -> true);
@@ -84,7 +82,7 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
     submit(
         ticket,
         node -> {
-          if (target.restart() != null) {
+          if (target.operation() != null) {
             return new Installed();
           }
           Set<GroupName> names =

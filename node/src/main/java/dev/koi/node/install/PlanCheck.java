@@ -3,7 +3,6 @@ package dev.koi.node.install;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.ServiceChange;
-import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.definition.RenderedService;
@@ -17,7 +16,6 @@ import dev.koi.wire.services.ServiceConflicts;
 import dev.koi.wire.template.DurableFiles;
 import dev.koi.wire.template.NewService;
 import dev.koi.wire.template.ServicePlanner;
-import dev.koi.wire.template.TemplateCheck;
 import dev.koi.wire.template.TemplateException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,7 +96,8 @@ final class PlanCheck {
         // The action `check` expects a machine on which the service does not run yet.
         boolean first = newData || service.change().kind() == ServiceChange.Kind.ADD;
         if (first || templated.template().hasData()) {
-          Map<String, String> variables = variables(first ? "check" : "change", wanted, staged, "");
+          Map<String, String> variables = new HashMap<>(variables(first ? "check" : "change", wanted));
+          wanted.conf().options().environment().forEach((name, value) -> variables.put(name, staged(value, wanted, staged)));
           warnings.addAll(ServicePlanner.check(templated.template(), variables));
         }
       }
@@ -128,19 +127,9 @@ final class PlanCheck {
     if (!Files.isExecutable(script)) {
       return List.of();
     }
-    String user = wanted.conf().options().user();
-    Path guard = plan.node.guard();
-    if (user != null && guard == null) {
-      throw new TemplateException("user: it needs the program koi-guard, which is not installed");
-    }
-    List<String> command =
-        user == null
-            ? List.of(script.toString())
-            : List.of(String.valueOf(guard), "as", user, script.toString());
     try {
-      Map<String, String> variables =
-          variables(VALIDATE, wanted, staged, user == null ? "" : "KOI_ENV_");
-      return TemplateCheck.run(command, staged, variables, "Its script validate");
+      return new ServiceScript(plan.node, wanted.conf().options())
+          .run(staged, VALIDATE, variables(VALIDATE, wanted), value -> staged(value, wanted, staged));
     } catch (TemplateException e) {
       if (wanted.conf().options().role() != ServiceRole.MASTER) {
         throw e;
@@ -149,21 +138,14 @@ final class PlanCheck {
     }
   }
 
-  /** Paths into the service's folder lead to the staged files. */
-  private Map<String, String> variables(
-      String action, RenderedService wanted, Path staged, String prefix) {
-    ServiceOptions options = wanted.conf().options();
+  private Map<String, String> variables(String action, RenderedService wanted) {
     ServiceDefinition service = wanted.definition();
-    Map<String, String> variables =
-        new HashMap<>(
-            planner.checkVariables(
-                action, service.group().text(), service.name().text(), options.user()));
-    options
-        .environment()
-        .forEach(
-            (name, value) ->
-                variables.put(prefix + name, value.replace(wanted.folder() + "/", staged + "/")));
-    return variables;
+    return planner.checkVariables(action, service.group().text(), service.name().text(), wanted.conf().options().user());
+  }
+
+  /** Paths into the service's folder lead to the staged files. */
+  private static String staged(String value, RenderedService wanted, Path staged) {
+    return value.replace(wanted.folder() + "/", staged + "/");
   }
 
   /** Addresses, units, mounts and replication, among all services that the node would have. */

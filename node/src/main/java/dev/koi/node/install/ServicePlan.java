@@ -185,7 +185,7 @@ record ServicePlan(
             || !before.environment().equals(after.environment())
             || before.role() != after.role()
             || (before.replication() == null) != (after.replication() == null);
-    boolean data = false;
+    boolean data = !before.settings().equals(after.settings());
     Set<String> names = new TreeSet<>(marker.files().keySet());
     names.addAll(wanted.files().keySet());
     names.remove(ServiceConf.FILE_NAME);

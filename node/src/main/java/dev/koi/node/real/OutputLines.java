@@ -1,5 +1,6 @@
 package dev.koi.node.real;
 
+import dev.koi.core.runner.FactLines;
 import dev.koi.core.runner.ScriptLines;
 import dev.koi.wire.text.ControlCharacters;
 import java.io.ByteArrayOutputStream;
@@ -77,7 +78,7 @@ final class OutputLines {
     int ordinary = 0;
     for (String line : lines.reversed()) {
       if (ScriptLines.isFinding(line)) {
-        kept.add(cut(clean(line), FINDING_CHARACTERS));
+        kept.add(cut(clean(line), line.startsWith(FactLines.COMPARE) ? MOST_BYTES : FINDING_CHARACTERS));
       } else if (ScriptLines.text(ScriptLines.PROGRESS, line) == null && ordinary++ < REPORTED_LINES) {
         kept.add(cut(clean(line)));
       }

@@ -8,6 +8,8 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.NodePlan;
+import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.ReplicaOperations;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
@@ -52,7 +54,7 @@ final class ChangeDraft {
 
   private final Leader leader;
   private final Pieces pieces;
-  private final Target target;
+  private Target target;
   private final Moment began;
   private @Nullable NodeChannels checks;
   private @Nullable Waiting waiting;
@@ -66,15 +68,15 @@ final class ChangeDraft {
     this.asked = now;
     this.pieces = new Pieces(request.bundle(), request.pieces());
     long next = leader.store().log().highest() + 1;
-    Rollout.Restart restart = request.restart();
+    Operation operation = request.operation();
     long origin = request.origin() < 0 ? Long.MAX_VALUE : request.origin();
     Revision proposed =
         new Revision(next, origin, request.bundle(), request.pieces(), 0, null, null, "", null);
     this.target =
-        restart == null
+        operation == null
             ? Target.of(
                 Target.Mode.ROLL_OUT, request.id(), proposed, Long.MAX_VALUE, request.options())
-            : Target.of(request.id(), restart, request.options());
+            : Target.of(request.id(), operation, request.options());
   }
 
   Moment asked() {
@@ -94,9 +96,7 @@ final class ChangeDraft {
       answer(reply, ChangeAnswer.of(ChangeAnswer.State.UPLOADING, pieces.need(), List.of(), 0));
       return;
     }
-    if (checks == null) {
-      checks = new NodeChannels(NodeRequest.Kind.CHECK, target, pieces.bundle(), leader.sender());
-    }
+    
     waiting = new Waiting(request, envelope, reply, now.plus(LONGEST_ANSWER));
   }
 
@@ -106,8 +106,11 @@ final class ChangeDraft {
 
   void step(Situation at) {
     Waiting caller = waiting;
-    if (caller == null || checks == null) {
+    if (caller == null || (checks == null && !resolveOperation(at))) {
       return;
+    }
+    if (checks == null) {
+      checks = new NodeChannels(NodeRequest.Kind.CHECK, target, pieces.bundle(), leader.sender());
     }
     checks.update(at.heard(), at.now());
     checks.send(at.now());
@@ -130,6 +133,24 @@ final class ChangeDraft {
     if (response != null) {
       close(response);
     }
+  }
+
+  /** Returns false if it has refused the operation. One that has begun is only asked about again. */
+  private boolean resolveOperation(Situation at) {
+    Operation asked = target.operation();
+    Rollout known = leader.store().log().rollout();
+    if (asked == null || (known != null && known.id() == target.token())) {
+      return true;
+    }
+    if (known != null && known.isUnderWay()) {
+      close(Response.refused(Refusal.FAILED, underWay(known)));
+      return false;
+    }
+    switch (ReplicaOperations.resolve(asked, at)) {
+      case ReplicaOperations.Accepted(Operation operation) -> target = Target.of(target.token(), operation, target.options());
+      case ReplicaOperations.Refused(String why) -> close(Response.refused(Refusal.FAILED, why));
+    }
+    return waiting != null;
   }
 
   /** The answer; null while there is none. */
@@ -181,10 +202,9 @@ final class ChangeDraft {
       return "the store refuses the change: " + rejection;
     }
     if (rollout != null && rollout.isUnderWay()) {
-      return rollout.words()
-          + " is under way; `koi config history` shows it, and `koi config rollback` stops it";
+      return underWay(rollout);
     }
-    if (request.restart() == null && request.base() != log.current()) {
+    if (request.operation() == null && request.base() != log.current()) {
       return "revision %d was applied meanwhile; look at it, and try again"
           .formatted(log.current());
     }
@@ -194,6 +214,10 @@ final class ChangeDraft {
     return leader.store().fits(pieces.bundle())
         ? null
         : "the store is full; unset what is not needed (koi kv list)";
+  }
+
+  private static String underWay(Rollout rollout) {
+    return rollout.words() + " is under way; `koi config history` shows it, and `koi config rollback` stops it";
   }
 
   /** The content first: a revision that is in the log can always be read. */
@@ -224,15 +248,15 @@ final class ChangeDraft {
             caller.envelope().reason(),
             request.summary(),
             null);
-    Rollout.Restart restart = request.restart();
-    DefinitionLog next =
-        restart == null
+    Operation operation = target.operation();
+ DefinitionLog next =
+        operation == null
             ? log.begin(revision, start, !review.isStoreBehind())
-            : log.begin(restart, start);
+            : log.begin(operation, start);
     String order =
-        restart == null
+        operation == null
             ? "apply, revision %d (%s)".formatted(number, request.summary())
-            : restart.verb() + " " + restart.service();
+            : (operation.service() == null ? "replica " : "") + operation.verb().word() + " " + operation.subject() + (operation.restore() == null ? "" : " --to " + operation.restore().to());
     store.replace(
         next,
         () -> leader.diary().note(new NodeReason.Ordered(order, by, caller.envelope().reason())),

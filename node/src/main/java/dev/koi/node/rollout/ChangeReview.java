@@ -9,8 +9,8 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
+import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Revision;
-import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutPreview;
 import dev.koi.core.rollout.RolloutStep;
 import dev.koi.core.rollout.Target;
@@ -63,7 +63,7 @@ final class ChangeReview {
     Revision current = log.currentRevision();
     boolean same =
         current.bundle().equals(request.bundle()) && current.failure() == null && !isStoreBehind();
-    return request.restart() != null || same
+    return request.operation() != null || same
         ? log.current()
         : Math.max(log.highest(), highestOfNodes()) + 1;
   }
@@ -106,6 +106,10 @@ final class ChangeReview {
       return answer(ChangeAnswer.State.REFUSED, preview.steps(), List.of());
     }
     List<String> interruptions = new ArrayList<>(preview.interruptions());
+    Operation operation = request.operation();
+    if (operation != null && operation.verb() == Operation.Verb.PRUNE && interruptions.isEmpty()) {
+      return answer(ChangeAnswer.State.UNCHANGED, List.of(), List.of());
+    }
     if (isStoreBehind()) {
       note(
           warnings,
@@ -129,11 +133,14 @@ final class ChangeReview {
   }
 
   private void checkRestart(boolean empty) {
-    Rollout.Restart restart = request.restart();
-    if (restart == null) {
+    Operation operation = request.operation();
+    if (operation == null || operation.service() == null) {
+      if (operation != null && empty) {
+        error("the nodes that it concerns run an older koi, or do not have the service");
+      }
       return;
     }
-    String name = restart.service().text();
+    String name = operation.service().text();
     if (groups().size() > 1) {
       error("the groups %s have a service %s: name one with --group".formatted(groups(), name));
     } else if (empty && at.heard().named(name).isPresent()) {
@@ -142,8 +149,8 @@ final class ChangeReview {
               .formatted(name));
     } else if (empty) {
       String where =
-          restart.node() == null ? "no node that is heard has a" : restart.node() + " has no";
-      String group = restart.group() == null ? "" : " in group " + restart.group();
+          operation.node() == null ? "no node that is heard has a" : operation.node() + " has no";
+      String group = operation.group() == null ? "" : " in group " + operation.group();
       error("%s service %s%s; `koi tree` lists the services".formatted(where, name, group));
     }
   }
@@ -174,7 +181,7 @@ final class ChangeReview {
   private void noteAbsent(Set<NodeName> members) {
     Set<NodeName> absent = new TreeSet<>(members);
     at.heard().peers().values().forEach(peer -> absent.add(peer.card().name()));
-    String later = request.restart() == null ? "gets the definition later" : "is left out";
+    String later = request.operation() == null ? "gets the definition later" : "is left out";
     for (Peer peer : at.heard().fresh(at.now(), at.settings().patience())) {
       String node = peer.card().name().text();
       absent.remove(peer.card().name());

@@ -182,6 +182,9 @@ public final class DefinitionAgent implements RequestHandler {
   /** Takes up the leader's latest target, once the steps for the one before have ended. */
   private void follow() {
     Target target = latest == null ? null : latest.target();
+    if (target != null && rollout != null && rollout.hasSteps() && !rollout.target.equals(target)) {
+      runnerDue |= rollout.abandon();
+    }
     if (target == null
         || copy == null
         || (rollout != null && (rollout.hasSteps() || rollout.target.equals(target)))) {

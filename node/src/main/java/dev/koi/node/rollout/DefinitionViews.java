@@ -3,6 +3,7 @@ package dev.koi.node.rollout;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.NodeProgress;
+import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutStep;
@@ -66,12 +67,12 @@ final class DefinitionViews {
       return revision.failure() == null ? "replaced" : "taken-back";
     }
     boolean rolling =
-        rollout != null && rollout.phase() == Rollout.Phase.RUNNING && rollout.restart() == null;
+        rollout != null && rollout.phase() == Rollout.Phase.RUNNING && rollout.operation() == null;
     return revision.failure() != null ? "failed" : rolling ? "rolling-out" : "current";
   }
 
   private static DefinitionView.Rollout rollout(Rollout rollout, List<RolloutStep> steps) {
-    Rollout.Restart restart = rollout.restart();
+    Operation operation = rollout.operation();
     List<RolloutStep> shown =
         steps.size() <= MAX_STEPS
             ? steps
@@ -81,10 +82,10 @@ final class DefinitionViews {
                 .toList();
     return new DefinitionView.Rollout(
         rollout.id(),
-        restart == null ? "apply" : restart.verb(),
+        operation == null ? "apply" : operation.verb().word(),
         rollout.phase().word(),
         rollout.revision(),
-        restart == null ? null : restart.service().text(),
+        operation == null ? null : operation.subject(),
         rollout.startedMillis(),
         rollout.by(),
         rollout.failure(),
@@ -99,7 +100,7 @@ final class DefinitionViews {
                     step.node().text(),
                     step.group() == null ? null : step.group().text(),
                     step.action(),
-                    step.state().word()))
+                    step.state().word(), step.note()))
         .toList();
   }
 

@@ -4,6 +4,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.NodeProgress;
+import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.Diary;
@@ -16,12 +17,14 @@ import dev.koi.wire.api.Response;
 import dev.koi.wire.definition.Bundle;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +58,7 @@ final class NodeRollout {
   private final SortedSet<GroupName> changed = new TreeSet<>();
   private final List<Write> writes = new ArrayList<>();
   private boolean settingsRunning;
+ private boolean abandoned;
   private @Nullable Long planning;
   private @Nullable NodePlan plan;
   private @Nullable String failure;
@@ -89,6 +93,16 @@ final class NodeRollout {
     return settingsRunning || !running.isEmpty();
   }
 
+  /** The leader has another target. Returns whether that is news. */
+  boolean abandon() {
+    boolean news = !abandoned;
+    if (news) {
+      running.keySet().forEach(services::abandon);
+    }
+    abandoned = true;
+    return news;
+  }
+
   boolean isPlanning() {
     return planning != null;
   }
@@ -113,15 +127,17 @@ final class NodeRollout {
     // The group may have failed over to this node since the leader decided.
     if (change != null
         && !running.containsKey(group)
+ && (!change.runsScript() || services.hasServices(group))
         && (step.onMaster() || !services.holds(group))) {
       diary.info("%s: %s (%s)".formatted(group, change.words(), purpose()));
       running.put(group, Stage.STOPPING);
-      services.begin(change, now);
+      Operation operation = target.operation();
+ services.begin(change, operation == null ? Map.of() : operation.variables(target.token()), now);
     }
   }
 
   private String purpose() {
-    return target.restart() == null ? "revision " + target.revision() : "by order";
+    return target.operation() == null ? "revision " + target.revision() : "by order";
   }
 
   /** Returns whether a step has ended. */
@@ -131,8 +147,12 @@ final class NodeRollout {
     for (GroupName group : List.copyOf(running.keySet())) {
       ServiceUpdates.Progress progress = services.progress(group);
       if (running.get(group) == Stage.STOPPING && progress.mayWrite()) {
-        if (progress.failure() == null) {
-          ready.add(Objects.requireNonNull(Objects.requireNonNull(plan).change(group)));
+        GroupChange change = Objects.requireNonNull(Objects.requireNonNull(plan).change(group));
+        if (progress.failure() == null && change.runsScript() && !progress.ranScript()) {
+          fail(group + ": its service does not run on this node");
+        }
+        if (progress.failure() == null && (!change.runsScript() || progress.ranScript())) {
+          ready.add(change);
           running.put(group, Stage.WRITING);
         } else {
           services.resume(group, false);
@@ -231,6 +251,7 @@ final class NodeRollout {
         List.copyOf(running.keySet()),
         List.copyOf(changed),
         failure,
-        report);
+ report,
+ running.keySet().stream().flatMap(group -> Stream.ofNullable(services.progress(group).note())).findFirst().orElse(null));
   }
 }

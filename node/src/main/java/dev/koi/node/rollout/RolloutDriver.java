@@ -9,6 +9,7 @@ import dev.koi.core.reason.NodeReason;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Holds;
 import dev.koi.core.rollout.NodeProgress;
+import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutAction;
 import dev.koi.core.rollout.RolloutFailure;
@@ -105,7 +106,7 @@ final class RolloutDriver {
     return !steered.isEmpty();
   }
 
-  private void steer(Change.Steered change, Moment now) {
+  private void steer(Change.OfGroup change, Moment now) {
     controller.propose(change, now);
     steered.add(change.group());
   }
@@ -114,7 +115,9 @@ final class RolloutDriver {
     switch (action) {
       case RolloutAction.Install install -> current.channels.start(install);
       case RolloutAction.Steer(Change.Steered change) -> steer(change, now);
-      case RolloutAction.Hold(Holds holds) -> replace(log.with(holds), () -> {});
+      case RolloutAction.Outdate(Change.ReplicasChanged change) -> steer(change, now);
+ case RolloutAction.Advance(Operation next) -> replace(log.with(next), () -> {});
+ case RolloutAction.Hold(Holds holds) -> replace(log.with(holds), () -> {});
       case RolloutAction.Fail(RolloutFailure why) -> fail(log, why.words());
       case RolloutAction.Finish _ -> {
         if (log.isRollingOut()) {

@@ -25,6 +25,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.replica.StandbyState;
 import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
@@ -80,7 +81,8 @@ public final class GroupSupervisor {
   private final DeadlineQueue<GroupWorker> deadlines = new DeadlineQueue<>();
   private final RenewalScheduler renewals = new RenewalScheduler();
   private final GroupReports reports = new GroupReports();
-  private final ServiceClaims claims;
+  private final Map<GroupName, StandbyState> standbys = new HashMap<>();
+ private final ServiceClaims claims;
 
   private long nextSerial;
   private long evaluations;
@@ -243,7 +245,8 @@ public final class GroupSupervisor {
             diary,
             watchmen,
             members,
-            nextSerial++,
+ this::standbyState,
+ nextSerial++,
             assignment,
             before,
             remains,
@@ -451,6 +454,7 @@ public final class GroupSupervisor {
   private void remove(GroupWorker worker, Moment now) {
     worker.close();
     claims.forget(worker.group());
+ noteStandby(worker.group(), StandbyState.ABSENT);
     diary.scripts().forget(worker.group());
     workers.remove(worker.group());
     bySerial.remove(worker.serial());
@@ -650,12 +654,24 @@ public final class GroupSupervisor {
       remove(worker, now);
       return;
     }
+    noteStandby(worker.group(), worker.replica().standbyState(now));
     refreshReport(worker, now);
     deadlines.set(worker, worker.deadline(now));
     if (worker.isSettled()) {
       unsettled.remove(worker);
     } else {
       unsettled.add(worker);
+    }
+  }
+
+  private StandbyState standbyState(GroupName group) {
+    return standbys.getOrDefault(group, StandbyState.ABSENT);
+  }
+
+  private void noteStandby(GroupName group, StandbyState state) {
+    if (!state.equals(standbyState(group))) {
+      standbys.put(group, state);
+      workers.values().stream().filter(worker -> worker.isTiedTo(group)).forEach(dirty::add);
     }
   }
 

@@ -24,6 +24,7 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.HolderReason;
 import dev.koi.core.reason.RunnerReason;
 import dev.koi.core.replica.ReplicaRunner;
+import dev.koi.core.replica.StandbyState;
 import dev.koi.core.replication.DataRecord;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.rollout.GroupChange;
@@ -59,6 +60,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +127,9 @@ final class GroupWorker {
   /** The step of a roll-out; null if none is under way. */
   private @Nullable ServiceUpdate update;
 
-  private long reloads;
+  private long stepLaunches;
+
+  private final ReplicaTies ties;
 
   /** See {@link #isSettled}. */
   private boolean settled;
@@ -157,7 +161,8 @@ final class GroupWorker {
       Diary diary,
       Watchmen watchmen,
       ClusterMembers members,
-      long serial,
+ Function<GroupName, StandbyState> standbys,
+ long serial,
       GroupAssignment assignment,
       Before before,
       Remains remains,
@@ -177,7 +182,8 @@ final class GroupWorker {
     this.launching = new Launching(scripts, ports.guards() != null, guards, group, diary.scripts());
     this.hasGuards = ports.guards() != null;
     this.watchers = new ServiceWatchers(scripts);
-    this.replication = new ReplicaWorker(self, group, post, memory, diary, launching, members);
+    this.replication = new ReplicaWorker(self, group, post, memory, diary, launching, members, ports.clock());
+ this.ties = new ReplicaTies(group, standbys);
     this.durableData = memory.durableData(group);
     this.earlier = new Inheritance(before, now);
     this.shelf = new Shelf(diary);
@@ -388,6 +394,7 @@ final class GroupWorker {
 
   private void found(List<ServiceSpec> read, Moment now) {
     inFolder = read;
+ ties.found(read);
     secrets = OutputSecrets.of(read);
     List<ServiceSpec> folder = update == null ? read : update.visible(read);
     Folders.Source source = assignment.source();
@@ -404,7 +411,7 @@ final class GroupWorker {
   /** A script has ended, or a program that removes a leftover. */
   void ended(Event.Ended end, Moment now) {
     Ending.Report shown = secrets.hidden(end.report());
-    ServiceName reloaded = update == null ? null : update.ended(end.launch(), shown);
+    ServiceName reloaded = update == null ? null : update.scripts().ended(end.launch(), shown);
     ServiceName watched = reloaded == null ? watchers.ended(end.launch()) : reloaded;
     if (watched != null) {
       feed(new RunnerInput.WatcherEnded(watched), now);
@@ -420,6 +427,9 @@ final class GroupWorker {
 
   void progressed(long launch, String text, Moment now) {
     replica().progressed(launch, text, now);
+ if (update != null) {
+ update.scripts().progressed(launch, text, now);
+ }
     feed(new RunnerInput.Progressed(launch, text), now);
   }
 
@@ -488,7 +498,7 @@ final class GroupWorker {
     }
     replicate(now);
     RunnerLease lease = holder.lease();
-    if (lease != null && !maintained && replica().mustResign(lease.epoch())) {
+    if (lease != null && !maintained && (replica().mustResign(lease.epoch()) || mustLeaveStandby())) {
       keep(holder.resign());
     }
     keep(holder.tick(at, now));
@@ -508,6 +518,19 @@ final class GroupWorker {
     return at;
   }
 
+  private boolean mustLeaveStandby() {
+    String why = givingUp() == null ? ties.objection(true) : null;
+    if (why != null) {
+      diary.info("Giving up " + group + " on this node: " + why);
+    }
+    return why != null;
+  }
+
+  /** Whether one of its services may only run beside a standby of that group. */
+  boolean isTiedTo(GroupName other) {
+    return ties.concern(other);
+  }
+
   /**
    * Whether this node can keep the grant's timing, and promotes nothing outside its scope (E9,
    * E10).
@@ -523,7 +546,8 @@ final class GroupWorker {
     return covered
         && assignment.conflict() == null
         && replication.isAble()
-        && guards.terms().accept(granted.timing(), now);
+ && (holder.lease() != null || ties.exclusion(false) == null)
+ && guards.terms().accept(granted.timing(), now);
   }
 
   /** Whether only an event or {@link #deadline} can change anything; else it must be polled. */
@@ -692,7 +716,11 @@ final class GroupWorker {
 
   // Roll-outs.
 
-  boolean holdsOrTakes() {
+  boolean hasServices() {
+ return !inFolder.isEmpty();
+ }
+
+ boolean holdsOrTakes() {
     return holder.lease() != null || holder.tenure().offer() != null;
   }
 
@@ -700,8 +728,8 @@ final class GroupWorker {
     return self.isRunner() && assignment.source() != null ? update : null;
   }
 
-  void beginUpdate(GroupChange change, Moment now) {
-    update = new ServiceUpdate(change);
+  void beginUpdate(GroupChange change, Map<String, String> variables, Moment now) {
+ update = new ServiceUpdate(change, variables, launching.scripts());
     if (services.found()) {
       found(inFolder, now);
     }
@@ -714,11 +742,33 @@ final class GroupWorker {
     // In maintenance no script runs, and one that is not found yet may still be cleaned up.
     if (update.phase() == ServiceUpdate.Phase.STOPPING && !maintained && !services.cleaning()) {
       update.checkStopped(services, services.idle() && replica().isIdle());
+      for (ServiceSpec service : update.phase() == ServiceUpdate.Phase.SCRIPTS ? inFolder : List.<ServiceSpec>of()) {
+        String script = update.scriptOf(service);
+        if (script != null && update.failure() == null) {
+          launchForStep(update, service, script, now);
+        }
+      }
+    }
+    update.checkResumed(services, now);
+    if (update.phase() == ServiceUpdate.Phase.SCRIPTS) {
+      update.checkScripts();
       if (update.phase() == ServiceUpdate.Phase.WRITING) {
         folders.unwatch(group);
       }
     }
-    update.checkResumed(services, launching.scripts(), now);
+  }
+
+  private void launchForStep(ServiceUpdate step, ServiceSpec service, String script, Moment now) {
+    RunnerLease lease = holder.lease();
+    NodeName master = orders == null ? null : orders.master();
+    Map<String, String> variables = new TreeMap<>(step.variables());
+    variables.put("KOI_GROUP", group.text());
+    variables.put("KOI_STATE", services.nodeState().word());
+    variables.put("KOI_IS_PROMOTED", services.isMaster() ? "1" : "0");
+    variables.put("KOI_EPOCH", (lease == null ? Epoch.NONE : lease.epoch()).toString());
+    variables.put("KOI_MASTER", master == null ? "" : master.text());
+    var context = new StepScripts.Context(runner.settings(), variables, watcherPlace(), ++stepLaunches);
+    step.scripts().launch(service, script, context, now);
   }
 
   void resumeUpdate(boolean written) {
@@ -735,23 +785,7 @@ final class GroupWorker {
     }
     for (ServiceSpec service : inFolder) {
       if (step.reloads(service, services)) {
-        RunnerLease lease = holder.lease();
-        NodeName master = orders == null ? null : orders.master();
-        Map<String, String> variables =
-            Map.of(
-                "KOI_GROUP", group.text(),
-                "KOI_STATE", services.nodeState().word(),
-                "KOI_IS_PROMOTED", services.isMaster() ? "1" : "0",
-                "KOI_EPOCH", (lease == null ? Epoch.NONE : lease.epoch()).toString(),
-                "KOI_MASTER", master == null ? "" : master.text());
-        step.reload(
-            service,
-            ++reloads,
-            runner.settings(),
-            variables,
-            launching.scripts(),
-            watcherPlace(),
-            now);
+ launchForStep(step, service, "reload", now);
       } else if (step.changedInPlace().contains(service.name())) {
         feed(new RunnerInput.WatcherEnded(service.name()), now);
       }
@@ -907,8 +941,8 @@ final class GroupWorker {
       return new LeaseView(
           group.text(), lease.epoch().number(), null, guarded, LeaseView.MASTER, margin);
     }
-    return new LeaseView(
-        group.text(), null, group + reason, guarded, roleUnlessMaster(standing, now), null);
+    StandbyState read = replica().standbyState(now);
+ return new LeaseView( group.text(), null, group + reason, guarded, roleUnlessMaster(standing, now), null, read.kind() == StandbyState.Kind.FOLLOWING ? read.lag() : null);
   }
 
   /** A master in maintenance keeps its lease, so load balancers must keep sending to it. */
@@ -935,10 +969,12 @@ final class GroupWorker {
     }
     HolderConditions at = conditions(now);
     selfReport.conflict(assignment.conflict() == null ? null : assignment.conflict().problem());
-    selfReport.replication(replica().report(), replication.problems());
+    selfReport.replication(replica().report(now), replication.problems());
+ boolean holds = holder.lease() != null;
+ selfReport.ties(ties.exclusion(holds), ties.problems());
     boolean complete = update == null || !update.isIncomplete() || holder.lease() != null;
     boolean willing =
-        stopping == null && assignment.conflict() == null && replication.isAble() && complete;
+        stopping == null && assignment.conflict() == null && replication.isAble() && complete && ties.objection(holds) == null;
     boolean able = willing && at.disk() == Disk.PROMPT && at.guards().able();
     boolean doubtful =
         holder.unconfirmedInherited(at) != null || !guards.isCleared() || earlier.isSuspect();

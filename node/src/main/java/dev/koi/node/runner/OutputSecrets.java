@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 final class OutputSecrets {
   static final OutputSecrets NONE = new OutputSecrets(UnaryOperator.identity());
 
-  private static final Pattern MARK = Pattern.compile("\\s*KOI_[A-Z]+");
+  private static final Pattern MARK = Pattern.compile("\\s*KOI_[A-Z_]+");
 
   private final UnaryOperator<String> redactor;
 
@@ -31,7 +31,8 @@ final class OutputSecrets {
           .options()
           .environment()
           .forEach((name, value) -> values.add(Entries.value(name, value)));
-      if (service.options().type() instanceof ServiceType.Ocf agent) {
+      service.options().settings().forEach((name, value) -> values.add(Entries.value(name, value)));
+ if (service.options().type() instanceof ServiceType.Ocf agent) {
         agent.params().forEach((name, value) -> values.add(Entries.value(name, value)));
       }
     }

@@ -24,8 +24,11 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
+import dev.koi.node.port.Clock;
 import dev.koi.node.state.Memory;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +50,7 @@ final class ReplicaWorker {
   private final Diary diary;
   private final Launching launching;
   private final ClusterMembers members;
+ private final Clock clock;
   private final ReplicaRunner runner;
 
   private List<ReplicatedService> found = List.of();
@@ -79,8 +83,9 @@ final class ReplicaWorker {
       Memory memory,
       Diary diary,
       Launching launching,
-      ClusterMembers members) {
-    this.members = members;
+      ClusterMembers members, Clock clock) {
+ this.clock = clock;
+ this.members = members;
     this.self = self;
     this.group = group;
     this.post = post;
@@ -120,7 +125,8 @@ final class ReplicaWorker {
             held(at.tenure()),
             memory.durableData(group),
             Objects.requireNonNullElse(own, at.settings().statusInterval()),
-            held(at.tenure()).equals(Epoch.NONE) ? new TreeSet<>() : members.names());
+            held(at.tenure()).equals(Epoch.NONE) ? new TreeSet<>() : members.names(),
+ service == null || service.settings().backups() == null ? ReplicaConditions.WallTime.UNUSED : wallTime());
     RunnerInput input = null;
     List<ReplicaOutput> outputs;
     do {
@@ -135,6 +141,11 @@ final class ReplicaWorker {
     memory.markData(group, runner.record());
     active = service != null || !runner.isIdle();
     return input;
+  }
+
+  private ReplicaConditions.WallTime wallTime() {
+    Instant wall = clock.wall();
+    return new ReplicaConditions.WallTime(wall.getEpochSecond(), ZoneId.systemDefault().getRules().getOffset(wall).getTotalSeconds());
   }
 
   private static Epoch held(Tenure tenure) {
@@ -204,8 +215,10 @@ final class ReplicaWorker {
       return problem(
           text + "a store", "list the electors in cluster.electors of koi.conf, on every node");
     }
-    return level < FeatureLevel.GROUPS
-        ? problem(text + "feature level 2", "upgrade every node, then run `koi upgrade finalize`")
+    int needed = found.getFirst().settings().needsLevel3() ? FeatureLevel.DEFINITION : FeatureLevel.GROUPS;
+    String cause = needed == FeatureLevel.GROUPS ? "" : " for promotable, synchronous and max_failover_lag";
+    return level < needed
+        ? problem(text + "feature level " + needed + cause, "upgrade every node, then run `koi upgrade finalize`")
         : null;
   }
 

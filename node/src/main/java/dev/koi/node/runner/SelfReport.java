@@ -45,7 +45,9 @@ final class SelfReport {
   private @Nullable ServiceProblem conflict;
   private @Nullable ReplicaReport replica;
   private List<ServiceProblem> replicaProblems = List.of();
-  private RunnerProblems scriptProblems = new RunnerProblems(List.of(), null);
+  private @Nullable String exclusion;
+ private List<ServiceProblem> tieProblems = List.of();
+ private RunnerProblems scriptProblems = new RunnerProblems(List.of(), null);
 
   SelfReport(Self self, GroupName group, Clock clock, Diary diary) {
     this.self = self;
@@ -71,6 +73,14 @@ final class SelfReport {
     if (!Objects.equals(report, replica) || !problems.equals(replicaProblems)) {
       replica = report;
       replicaProblems = problems;
+      basis = null;
+    }
+  }
+
+  void ties(@Nullable String why, List<ServiceProblem> problems) {
+    if (!Objects.equals(why, exclusion) || !problems.equals(tieProblems)) {
+      exclusion = why;
+      tieProblems = problems;
       basis = null;
     }
   }
@@ -118,7 +128,7 @@ final class SelfReport {
       update(RunnerProblems.of(services, settings, self.settings().name().text(), now));
       latest =
           self.isRunner()
-              ? runner(next, now).with(replica).withResources(resources(services))
+              ? runner(next, now).with(replica).withResources(resources(services)).withExclusion(exclusion)
               : ofElector(group, tenure.marks().highest(), dead);
     } else if (self.isRunner() && !Objects.equals(failed, latest.sinceFailure())) {
       latest = latest.since(failed); // this grows by itself
@@ -169,6 +179,7 @@ final class SelfReport {
   private List<ServiceProblem> setupProblems() {
     List<ServiceProblem> all = new ArrayList<>(folderProblems);
     all.addAll(replicaProblems);
+ all.addAll(tieProblems);
     if (conflict != null) {
       all.add(conflict);
     }

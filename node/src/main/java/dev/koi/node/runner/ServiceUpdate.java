@@ -1,25 +1,20 @@
 package dev.koi.node.runner;
 
-import dev.koi.core.message.Action;
 import dev.koi.core.message.ServiceState;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.RunnerReason;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.ServiceChange;
-import dev.koi.core.runner.Ending;
-import dev.koi.core.runner.RunnerSettings;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.runner.TypeAdapter;
 import dev.koi.core.service.ServiceRole;
-import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Scripts;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceUpdate {
 
-  /** Launch ids of reloads: above those of the services' scripts, below those of watchers. */
-  private static final long FIRST_LAUNCH = 1L << 36;
 
   enum Phase {
     STOPPING,
+    /** The scripts of an operation run. */
+    SCRIPTS,
     /** The files are being replaced, and the folder is not watched. */
     WRITING,
     SCANNING,
@@ -41,16 +36,19 @@ final class ServiceUpdate {
     DONE,
   }
 
-  private record Reload(ServiceName service, Moment deadline) {}
+  
 
   private final GroupChange change;
-  private final Map<Long, Reload> reloads = new TreeMap<>();
+  private final Map<String, String> variables;
+ private final StepScripts scripts;
   private Phase phase = Phase.STOPPING;
   private boolean written;
   private @Nullable String failure;
 
-  ServiceUpdate(GroupChange change) {
-    this.change = change;
+  ServiceUpdate(GroupChange change, Map<String, String> variables, Scripts port) {
+ this.change = change;
+ this.variables = variables;
+ this.scripts = new StepScripts(change.group(), port);
   }
 
   Phase phase() {
@@ -58,11 +56,11 @@ final class ServiceUpdate {
   }
 
   @Nullable String failure() {
-    return failure;
+ return failure == null ? scripts.failure() : failure;
   }
 
   private boolean keepsServicesDown() {
-    return phase == Phase.STOPPING || phase == Phase.WRITING || phase == Phase.SCANNING;
+    return phase != Phase.RESUMING && phase != Phase.DONE;
   }
 
   boolean stopsGroup() {
@@ -89,7 +87,7 @@ final class ServiceUpdate {
   }
 
   /**
-   * Goes on to {@link Phase#WRITING} once the services are down. One whose stop has failed counts
+   * Goes on to {@link Phase#SCRIPTS} once the services are down. One whose stop has failed counts
    * as down, since the new files may repair it; but it is not removed while it may be promoted.
    *
    * @param groupIsDown whether no script of the group runs
@@ -104,11 +102,13 @@ final class ServiceUpdate {
     if (phase != Phase.STOPPING || !down) {
       return;
     }
-    if (services.unconfirmed()
-        && !change.names(kind -> kind == ServiceChange.Kind.REMOVE).isEmpty()) {
+    boolean replacesData = !change.names(kind -> kind.stops() && kind.script() != null).isEmpty();
+    if (services.unconfirmed() && replacesData) {
+      failure = "the demotion of " + change.group() + " is not confirmed, so its data is left alone";
+    } else if (services.unconfirmed() && !change.names(kind -> kind == ServiceChange.Kind.REMOVE).isEmpty()) {
       failure = "the demotion of " + change.group() + " is not confirmed, so no service is removed";
     }
-    phase = Phase.WRITING;
+    phase = Phase.SCRIPTS;
   }
 
   void filesReplaced(boolean success) {
@@ -150,65 +150,43 @@ final class ServiceUpdate {
         && (role == ServiceRole.ANY || (role == ServiceRole.MASTER) == services.isMaster());
   }
 
-  /** Starts the reload of a service, with the time that its start may take. */
-  void reload(
-      ServiceSpec service,
-      long number,
-      RunnerSettings settings,
-      Map<String, String> variables,
-      Scripts scripts,
-      Scripts.@Nullable Place place,
-      Moment now) {
-    List<String> command =
-        service.options().type() instanceof ServiceType.Systemd systemd
-            ? List.of("/usr/bin/env", "systemctl", "reload", "--", systemd.unit())
-            : service.asUser(List.of(service.folder() + "/reload"));
-    Map<String, String> environment = new TreeMap<>(settings.environment());
-    environment.putAll(service.environment());
-    environment.putAll(variables);
-    environment.put("KOI_SERVICE", service.name().text());
-    environment.put("KOI_ACTION", "reload");
-    Duration limit = service.options().timeout(Action.START.word(), settings.timeout(Action.START));
-    long id = FIRST_LAUNCH + number;
-    reloads.put(id, new Reload(service.name(), now.plus(limit)));
-    scripts.launch(
-        new Scripts.Launch(
-            id, command, service.folder(), environment, service.name() + " reload", place));
-  }
-
-  /** The service whose reload this launch was; null if it was none. */
-  @Nullable ServiceName ended(long launch, Ending.Report report) {
-    Reload reload = reloads.remove(launch);
-    if (reload == null) {
-      return null;
-    }
-    String how =
-        switch (report.ending()) {
-          case Ending.Exited(int code) -> code == 0 ? null : "exited with " + code;
-          case Ending.Signalled(int signal) -> "was ended by signal " + signal;
-          case Ending.NotBegun(String why) -> "could not be run: " + why;
-        };
-    if (how != null) {
-      String output =
-          report.lastLines().isEmpty() ? "" : ": " + String.join(" ", report.lastLines());
-      failure = "%s/%s: reload %s%s".formatted(change.group(), reload.service(), how, output);
-    }
-    return reload.service();
-  }
-
   /** Ends the step when the group's report says what its new files do. */
-  void checkResumed(RunnerState services, Scripts scripts, Moment now) {
-    for (Map.Entry<Long, Reload> reload : Map.copyOf(reloads).entrySet()) {
-      if (!now.isBefore(reload.getValue().deadline())) {
-        scripts.kill(Set.of(reload.getKey()));
-        reloads.remove(reload.getKey());
-        failure =
-            "%s/%s: reload did not end in time"
-                .formatted(change.group(), reload.getValue().service());
-      }
-    }
-    if (phase == Phase.RESUMING && reloads.isEmpty() && (!services.failed() || services.idle())) {
+  void checkResumed(RunnerState services, Moment now) {
+    scripts.expire(now);
+    if (phase == Phase.RESUMING && scripts.isIdle() && (!services.failed() || services.idle())) {
       phase = Phase.DONE;
     }
+  }
+
+  /** The script that the step runs for this service while the group waits; null if none. */
+  @Nullable String scriptOf(ServiceSpec service) {
+    return change.services().stream()
+        .filter(one -> one.service().equals(service.name()))
+        .flatMap(one -> Stream.ofNullable(one.kind().script()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Goes on to {@link Phase#WRITING} once those scripts have ended. */
+  void checkScripts() {
+    if (phase == Phase.SCRIPTS && scripts.isIdle()) {
+      phase = Phase.WRITING;
+    }
+  }
+
+  /** The operation is over, so a script that only works beside the service is of no more use. */
+  void abandon() {
+    if (phase == Phase.SCRIPTS && change.isPassive()) {
+      scripts.interrupt();
+    }
+  }
+
+  StepScripts scripts() {
+    return scripts;
+  }
+
+  /** What the operation's scripts get beside the usual variables. */
+  Map<String, String> variables() {
+    return variables;
   }
 }

@@ -3,6 +3,7 @@ package dev.koi.node.runner;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.time.Moment;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceUpdates {
 
   /** How far a step is. */
-  public record Progress(boolean mayWrite, boolean done, @Nullable String failure) {}
+  public record Progress(boolean mayWrite, boolean done, @Nullable String failure, @Nullable String note, boolean ranScript) {}
 
   private final GroupSupervisor supervisor;
 
@@ -26,10 +27,16 @@ public final class ServiceUpdates {
     return worker != null && worker.holdsOrTakes();
   }
 
+  /** Whether the group's services are known here. A daemon that has just started may not have read them. */
+  public boolean hasServices(GroupName group) {
+    GroupWorker worker = supervisor.worker(group);
+    return worker != null && worker.hasServices();
+  }
+
   /** Stops what the change needs to have stopped. */
-  public void begin(GroupChange change, Moment now) {
+  public void begin(GroupChange change, Map<String, String> variables, Moment now) {
     supervisor.deliver(
-        supervisor.worker(change.group()), worker -> worker.beginUpdate(change, now));
+        supervisor.worker(change.group()), worker -> worker.beginUpdate(change, variables, now));
   }
 
   /** The files were replaced, or were not; the services go on by what their folder holds. */
@@ -41,11 +48,23 @@ public final class ServiceUpdates {
     GroupWorker worker = supervisor.worker(group);
     ServiceUpdate update = worker == null ? null : worker.update();
     return update == null
-        ? new Progress(true, true, null)
+        ? new Progress(true, true, null, null, false)
         : new Progress(
             update.phase() == ServiceUpdate.Phase.WRITING,
             update.phase() == ServiceUpdate.Phase.DONE,
-            update.failure());
+            update.failure(), update.scripts().progress(), update.scripts().hasLaunched());
+  }
+
+  /** Ends what a step runs beside its services, because its operation is over. */
+  public void abandon(GroupName group) {
+    supervisor.deliver(
+        supervisor.worker(group),
+        worker -> {
+          ServiceUpdate update = worker.update();
+          if (update != null) {
+            update.abandon();
+          }
+        });
   }
 
   /** Whether a worker was told something and has not been evaluated since. */

@@ -13,6 +13,7 @@ import dev.koi.core.replication.Condition;
 import dev.koi.core.replication.Risk;
 import dev.koi.core.status.Assessment;
 import dev.koi.wire.api.StatusView.Problem;
+import dev.koi.wire.text.LagAmounts;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -56,6 +57,11 @@ public final class ReplicaProblems {
                       .formatted(group, r.required(), r.wanted()),
               null,
               restore);
+      case Risk.LagExceeded r ->
+          ProblemList.problem(
+              "No standby of %s is known to be within max_failover_lag (%s), so no failover is possible".formatted(group, LagAmounts.format(r.max())),
+              null,
+              restore);
       case Risk.NoFailover r ->
           ProblemList.problem(
               "A failover of %s would wait for %s: %s of the %s replicas needed are following"
@@ -90,6 +96,9 @@ public final class ReplicaProblems {
           "wait; if it lasts, see `koi status%s` and the service's log there"
               .formatted(b.nodes().isEmpty() ? "" : " " + b.nodes().getFirst());
       case Blocker.TooFewAnswers _ -> "bring one of these nodes back with its data" + otherwise;
+      case Blocker.LagExceeded _ -> "bring the last master back with its data" + otherwise;
+      case Blocker.Restoring _ ->
+          "wait while `koi config history` shows the restore. If it has stopped, run `koi replica restore` again, or give it up with `koi promote NODE" + flags + " for a node that was not restored";
       case Blocker.FirstGrant _ ->
           "start the service on these nodes, or list only the data nodes in the group's `runners`"
               + otherwise;

@@ -6,13 +6,18 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.replication.Condition;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaFacts;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.Phase;
 import dev.koi.wire.api.ReplicationView;
+import java.util.Comparator;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the replicas of a group for status. */
@@ -43,16 +48,24 @@ final class ReplicaViews {
   private ReplicationView view() {
     SortedSet<Replica> nodes = new TreeSet<>(replicas.heard().reports().keySet());
     if (set == null) {
-      return new ReplicationView(null, 0, 0, 0, nodes.stream().map(this::node).toList());
-    }
-    nodes.addAll(set.members());
+      return new ReplicationView(null, 0, 0, 0, nodes.stream().map(this::node).toList(), null, null, null);
+ }
+ nodes.addAll(set.members());
     ReplicaReport master = replicas.heard().report(set.master());
     return new ReplicationView(
         master == null ? null : (Integer) master.policy().syncReplicas(),
         set.sync().count(),
         set.required(),
         set.quorum(),
-        nodes.stream().map(this::node).toList());
+        nodes.stream().map(this::node).toList(),
+        set.lagLimit() == null ? null : Long.valueOf(set.lagLimit().max()),
+        facts(ReplicaFacts::lastBackup).max(Comparator.naturalOrder()).map(TimeUnit.SECONDS::toMillis).orElse(null),
+        facts(ReplicaFacts::archiverFailing).reduce(Boolean::logicalOr).orElse(null));
+  }
+
+  /** Of the replicas that state it. */
+  private <T> Stream<T> facts(Function<ReplicaFacts, @Nullable T> fact) {
+    return replicas.heard().reports().values().stream().flatMap(report -> Stream.ofNullable(fact.apply(report.facts())));
   }
 
   private ReplicationView.Node node(Replica node) {
@@ -82,8 +95,7 @@ final class ReplicaViews {
         word,
         set != null && set.members().contains(node),
         set != null && set.sync().count() > 0 && set.sync().standbys().contains(node),
-        position == null ? null : position.toString(),
-        lag);
+        position == null ? null : position.toString(), lag, report == null ? null : report.facts().restartPending(), report == null ? null : report.facts().setAside());
   }
 
   private boolean isGivenUp() {

@@ -220,6 +220,7 @@ public final class StatusBuilder {
       case MAINTENANCE -> Verdict.MAINTENANCE;
       case NO_MASTER -> Verdict.NO_MASTER;
       case DEGRADED -> Verdict.DEGRADED;
+      case OK_ASYNCHRONOUS -> Verdict.OK_ASYNCHRONOUS;
       case OK -> Verdict.OK;
     };
   }
@@ -239,6 +240,7 @@ public final class StatusBuilder {
     List<StatusView.Problem> found = new ArrayList<>(HealthProblems.ofStandbys(assessment.causes(), cluster));
     found.addAll(FailoverProblems.of(assessment.causes(), cluster));
     found.addAll(ReplicaProblems.of(assessment.causes()));
+    found.addAll(ReplicaNotices.of(facts));
     found.addAll(QuorumProblems.of(assessment.causes(), facts.electors(), cluster));
     return found;
   }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the OpenAPI file from the route table and the records of the API. */
@@ -38,7 +39,8 @@ final class OpenApi {
     paths.put("/health/ready", check("This node hears a leader and a quorum.", false));
     paths.put(
         "/groups/{group}/master", check("The group is promoted here under a valid lease.", true));
-    paths.put("/groups/{group}/standby", check("This node could take the group over.", true));
+    String maxLag = "How far the standby of a replicated service may be behind its master, such as 16MB.";
+    paths.put("/groups/{group}/standby", check("This node is a working standby of the group.", true, parameter("max_lag", "query", false, maxLag)));
     paths.put(
         "/v1/openapi.json",
         object(
@@ -121,10 +123,8 @@ final class OpenApi {
         .collect(Collectors.joining(",\n"));
   }
 
-  private static Map<String, Object> check(String summary, boolean ofGroup) {
-    Map<String, Object> get =
-        object(
-            "summary",
+  private static Map<String, Object> check(String summary, boolean ofGroup, Object... query) {
+ Map<String, Object> get = object( "summary",
             summary,
             "security",
             List.of(),
@@ -135,7 +135,7 @@ final class OpenApi {
                 "503",
                 object("description", "No; the body says why.")));
     if (ofGroup) {
-      get.put("parameters", List.of(parameter("group", "path", true, "The group's name.")));
+      get.put("parameters", Stream.concat(Stream.of(parameter("group", "path", true, "The group's name.")), Stream.of(query)).toList());
     }
     return object("get", get);
   }

@@ -3,7 +3,8 @@ package dev.koi.node.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.name.ServiceName;
-import dev.koi.core.rollout.Rollout;
+import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.RolloutOptions;
 import dev.koi.core.rollout.Target;
 import dev.koi.wire.definition.Definition;
 import dev.koi.wire.services.FolderScan;
@@ -67,15 +68,15 @@ class ServiceInstallTest {
   @Test
   void aUnitIsReloadedOnlyIfSystemdCan() throws IOException {
     String unit = "service app { type systemd unit app.service file a { text %d } }";
-    var reload = new Rollout.Restart(new ServiceName("app"), null, null, true);
+    var reload = Target.of(1, Operation.of(Operation.Verb.RELOAD, new ServiceName("app"), null, null), RolloutOptions.DEFAULT);
     node.write("bin/systemctl", "#!/bin/sh\necho CanReload=yes\n", "rwx------");
     node.apply(unit.formatted(1));
     assertThat(node.apply(unit.formatted(2))).containsExactly("app RELOAD");
-    assertThat(RestartPlan.of(node.local(), reload).errors()).isEmpty();
+    assertThat(OperationPlan.of(node.local(), reload, true).errors()).isEmpty();
 
     node.write("bin/systemctl", "#!/bin/sh\necho CanReload=no\n", "rwx------");
     assertThat(node.apply(unit.formatted(3))).containsExactly("app RESTART");
-    assertThat(RestartPlan.of(node.local(), reload).errors().toString())
+    assertThat(OperationPlan.of(node.local(), reload, true).errors().toString())
         .contains("app.service has no ExecReload=", "koi restart app");
   }
 

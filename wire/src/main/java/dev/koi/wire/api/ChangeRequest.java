@@ -1,6 +1,6 @@
 package dev.koi.wire.api;
 
-import dev.koi.core.rollout.Rollout;
+import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.RolloutOptions;
 import dev.koi.wire.definition.Bundle;
 import io.avaje.jsonb.Json;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param base the revision that the caller has compared with
  * @param origin the revision that a rollback restores; -1 for any other change
  * @param data the piece {@code index} of the bundle, if the leader has asked for one
- * @param restart null: it rolls out the bundle
+ * @param operation null: it rolls out the bundle
  * @param consent {@link #ANY}, or the {@link ChangeAnswer#digest} of what the user has agreed to
  */
 @Json
@@ -28,7 +28,7 @@ public record ChangeRequest(
     int index,
     @Nullable String data,
     String summary,
-    Rollout.@Nullable Restart restart,
+    @Nullable Operation operation,
     RolloutOptions options,
     String consent) {
 
@@ -57,12 +57,12 @@ public record ChangeRequest(
 
   public ChangeRequest withPiece(int number, @Nullable String piece) {
     return new ChangeRequest(
-        intent, id, base, origin, bundle, pieces, number, piece, summary, restart, options,
+        intent, id, base, origin, bundle, pieces, number, piece, summary, operation, options,
         consent);
   }
 
   public ChangeRequest withConsent(String given) {
     return new ChangeRequest(
-        intent, id, base, origin, bundle, pieces, index, data, summary, restart, options, given);
+        intent, id, base, origin, bundle, pieces, index, data, summary, operation, options, given);
   }
 }

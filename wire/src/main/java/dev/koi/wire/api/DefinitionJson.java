@@ -10,6 +10,7 @@ import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.Holds;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.NodeProgress;
+import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
   DefinitionLog.class,
   Revision.class,
   Rollout.class,
-  Rollout.Restart.class,
+  Operation.class,
+  Operation.Restore.class,
   RolloutOptions.class,
   Holds.class,
   Holds.Manual.class,

@@ -59,9 +59,9 @@ public record DefinitionView(
   /**
    * A roll-out.
    *
-   * @param kind apply, restart or reload
+   * @param kind apply, restart, reload, reinit, prune, backup or restore
    * @param state running, taking-back, done, taken-back or failed
-   * @param service of a restart or reload
+   * @param service of a restart or reload; with the later kinds, the group
    * @param steps those of its present direction that the present leader knows of
    */
   @Json
@@ -89,9 +89,13 @@ public record DefinitionView(
    * @param group null: the node's settings
    * @param action such as {@code restart nginx}
    * @param state waiting, running, checking, done or failed
+   * @param progress what its script has last reported; null if nothing
    */
   @Json
-  public record Step(String node, @Nullable String group, String action, String state) {
+  public record Step(String node, @Nullable String group, String action, String state, @Nullable String progress) {
+    public Step(String node, @Nullable String group, String action, String state) {
+      this(node, group, action, state, null);
+    }
 
     public Step {
       Checks.present(node, "node");

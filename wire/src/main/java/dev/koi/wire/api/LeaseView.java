@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     maintenance; {@link #STANDBY} while this node could be promoted; else null
  * @param marginMillis of a master: until it demotes unless its lease is renewed; null in
  *     maintenance
+ * @param lag of a standby of a replicated service: how far what its clients read is behind the master; null if that is not known
  */
 @Json
 public record LeaseView(
@@ -24,7 +25,8 @@ public record LeaseView(
     @Nullable String reason,
     boolean guarded,
     @Nullable String role,
-    @Nullable Long marginMillis) {
+    @Nullable Long marginMillis,
+ @Nullable Long lag) {
 
   public static final String MASTER = "master";
   public static final String STANDBY = "standby";
@@ -33,6 +35,11 @@ public record LeaseView(
   public LeaseView(
       String group, @Nullable Long promotedEpoch, @Nullable String reason, boolean guarded) {
     this(group, promotedEpoch, reason, guarded, null, null);
+  }
+
+  /** Without a lag. */
+  public LeaseView(String group, @Nullable Long promotedEpoch, @Nullable String reason, boolean guarded, @Nullable String role, @Nullable Long marginMillis) {
+    this(group, promotedEpoch, reason, guarded, role, marginMillis, null);
   }
 
   public LeaseView {

@@ -13,10 +13,20 @@ import org.jspecify.annotations.Nullable;
  * @param quorum how many members must report their position for a failover; 0 before the first
  *     grant
  * @param replicas the members and the other nodes that have the service, by name
+ * @param maxFailoverLag how far behind its master a replica may be at a failover; null unless replication is asynchronous
+ * @param lastBackupMillis when the last backup ended; 0 if there is none, null if the service does not say
+ * @param archiverFailing whether a replica fails to archive its log; null if none archives it
  */
 @Json
 public record ReplicationView(
-    @Nullable Integer syncReplicas, int syncCount, int required, int quorum, List<Node> replicas) {
+    @Nullable Integer syncReplicas,
+    int syncCount,
+    int required,
+    int quorum,
+    List<Node> replicas,
+    @Nullable Long maxFailoverLag,
+    @Nullable Long lastBackupMillis,
+    @Nullable Boolean archiverFailing) {
 
   public ReplicationView {
     replicas = Checks.list(replicas, "replication.replicas");
@@ -34,6 +44,8 @@ public record ReplicationView(
    *     is known
    * @param lag behind the master, in the unit of the position's last number; null if that is not
    *     known
+   * @param restartPending what only a restart would apply; null if nothing
+   * @param setAside the copies of its data that are no longer in use; null if there is none
    */
   @Json
   public record Node(
@@ -42,11 +54,13 @@ public record ReplicationView(
       boolean member,
       boolean synchronous,
       @Nullable String position,
-      @Nullable Long lag) {
-
+      @Nullable Long lag,
+      @Nullable String restartPending,
+      @Nullable List<String> setAside) {
     public Node {
       Checks.present(node, "replicas.node");
       Checks.present(state, "replicas.state");
+      setAside = setAside == null || setAside.isEmpty() ? null : Checks.list(setAside, "replicas.setAside");
     }
   }
 
@@ -57,8 +71,9 @@ public record ReplicationView(
         syncCount,
         required,
         quorum,
-        replicas.stream()
-            .map(r -> new Node(r.node, r.state, r.member, r.synchronous, null, null))
-            .toList());
+        replicas.stream().map(r -> new Node(r.node, r.state, r.member, r.synchronous, null, null, r.restartPending, r.setAside)).toList(),
+        maxFailoverLag,
+        lastBackupMillis,
+        archiverFailing);
   }
 }

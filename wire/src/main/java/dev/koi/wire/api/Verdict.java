@@ -10,6 +10,8 @@ public enum Verdict {
   NO_MASTER("NO MASTER", ExitCode.NOT_WELL),
   /** A known node is silent, starting or failed, a holder is unconfirmed, or a failover may not work. */
   DEGRADED("DEGRADED", ExitCode.NOT_WELL),
+  /** As {@link #OK}, but a failover of a group with asynchronous replication can lose writes. */
+  OK_ASYNCHRONOUS("OK (ASYNC)", ExitCode.DONE),
   OK("OK", ExitCode.DONE);
 
   private final String word;

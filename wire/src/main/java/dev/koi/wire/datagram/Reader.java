@@ -274,7 +274,8 @@ final class Reader {
             p.getScriptsDigest(),
             p.getServiceDigestsList().stream().map(ServiceDigestFields::read).toList()),
         p.hasReplica() ? ReplicationFields.report(p.getReplica()) : null,
-        p.getResourcesList());
+        p.getResourcesList(),
+        p.getExclusion().isEmpty() ? null : p.getExclusion());
   }
 
   private static List<ServiceProblem> problems(Proto.GroupReport p) {

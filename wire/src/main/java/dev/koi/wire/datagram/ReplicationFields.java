@@ -2,8 +2,10 @@ package dev.koi.wire.datagram;
 
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.replication.LagLimit;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaFacts;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.ReplicationPolicy;
@@ -11,7 +13,10 @@ import dev.koi.core.replication.SyncAssignment;
 import dev.koi.wire.proto.ReplicationProto;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -53,6 +58,11 @@ public final class ReplicationFields {
               .setEpoch(branch.epoch().number())
               .setPosition(position(branch.position())));
     }
+    LagLimit limit = set.lagLimit();
+    if (limit != null) {
+      var encoded = ReplicationProto.LagLimit.newBuilder().setMax(limit.max());
+      b.setLagLimit(limit.master() == null ? encoded : encoded.setMaster(position(limit.master())));
+    }
     return b.build();
   }
 
@@ -82,7 +92,13 @@ public final class ReplicationFields {
         new SyncAssignment(p.getSyncNumber(), standbys, p.getSyncCount()),
         p.getHistoryList().stream()
             .map(b -> new ReplicaSet.Branch(new Epoch(b.getEpoch()), position(b.getPosition())))
-            .toList());
+            .toList(),
+        p.hasLagLimit() ? lagLimit(p.getLagLimit()) : null);
+  }
+
+  private static LagLimit lagLimit(ReplicationProto.LagLimit p) {
+    Fields.require(p.getMax() >= 0, "a lag limit is below 2^63");
+    return new LagLimit(p.getMax(), p.hasMaster() ? position(p.getMaster()) : null);
   }
 
   static ReplicationProto.ReplicaReport report(ReplicaReport report) {
@@ -93,7 +109,18 @@ public final class ReplicationFields {
             .setHasSyncScript(report.policy().hasSyncScript())
             .setState(state(report.state()))
             .setLineage(report.lineage().number())
+            .setNeverAcknowledges(!report.policy().mayAcknowledge())
             .setWiped(report.wiped());
+    Long maxLag = report.policy().maxLag();
+    if (maxLag != null) {
+      b.setMaxLag(maxLag);
+    }
+    if (report.lag() != null) {
+      b.setLag(report.lag());
+    }
+    if (!report.facts().equals(ReplicaFacts.NONE)) {
+      b.setFacts(facts(report.facts()));
+    }
     if (report.position() != null) {
       b.setPosition(position(report.position()));
     }
@@ -122,8 +149,7 @@ public final class ReplicationFields {
     var applied = p.getApplied();
     var answer = p.getAnswer();
     return new ReplicaReport(
-        new ReplicationPolicy(p.getSyncReplicas(), p.getBlocks(), p.getHasSyncScript()),
-        state(p.getState()),
+        new ReplicationPolicy(p.getSyncReplicas(), p.getBlocks(), p.getHasSyncScript(), !p.getNeverAcknowledges(), p.hasMaxLag() ? Long.valueOf(p.getMaxLag()) : null), state(p.getState()),
         new Epoch(p.getLineage()),
         p.hasPosition() ? position(p.getPosition()) : null,
         p.getWiped(),
@@ -135,7 +161,40 @@ public final class ReplicationFields {
                 new Epoch(answer.getVacancy()),
                 answer.hasPosition() ? position(answer.getPosition()) : null,
                 answer.hasReached() ? position(answer.getReached()) : null)
-            : null);
+            : null,
+        p.hasLag() ? Long.valueOf(p.getLag()) : null,
+        p.hasFacts() ? facts(p.getFacts()) : ReplicaFacts.NONE);
+  }
+
+  private static ReplicationProto.ReplicaFacts facts(ReplicaFacts facts) {
+    var b =
+        ReplicationProto.ReplicaFacts.newBuilder()
+            .setRestartPending(Objects.requireNonNullElse(facts.restartPending(), ""))
+            .setMasterFirst(facts.masterFirst())
+            .addAllSetAside(facts.setAside());
+    if (facts.settings() != null) {
+      b.setNamesSettings(true);
+      facts.settings().forEach((name, digest) -> b.addSettings(ReplicationProto.ReplicaFacts.Setting.newBuilder().setName(name).setDigest(digest)));
+    }
+    if (facts.lastBackup() != null) {
+      b.setLastBackup(facts.lastBackup());
+    }
+    if (facts.archiverFailing() != null) {
+      b.setArchiverFailing(facts.archiverFailing());
+    }
+    return b.build();
+  }
+
+  private static ReplicaFacts facts(ReplicationProto.ReplicaFacts p) {
+    SortedMap<String, Integer> settings = new TreeMap<>();
+    p.getSettingsList().forEach(setting -> settings.put(setting.getName(), setting.getDigest()));
+    return new ReplicaFacts(
+        p.getRestartPending().isEmpty() ? null : p.getRestartPending(),
+        p.getMasterFirst(),
+        p.getNamesSettings() ? settings : null,
+        p.hasLastBackup() ? Long.valueOf(p.getLastBackup()) : null,
+        p.hasArchiverFailing() ? Boolean.valueOf(p.getArchiverFailing()) : null,
+        p.getSetAsideList());
   }
 
   private static ReplicationProto.ReplicaReport.State state(ReplicaReport.State state) {

@@ -310,6 +310,9 @@ final class Writer {
             .addAllResources(group.resources())
             .setSettingsDigest(group.digests().settings())
             .setScriptsDigest(group.digests().scripts());
+    if (group.exclusion() != null) {
+      b.setExclusion(group.exclusion());
+    }
     if (group.held() != null) {
       b.setHeld(held(group.held()));
     }

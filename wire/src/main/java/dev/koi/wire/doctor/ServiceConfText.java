@@ -10,7 +10,7 @@ public final class ServiceConfText {
 
   public static final String HIDDEN = "[hidden]";
 
-  private static final Set<String> SECTIONS = Set.of("environment", "params");
+  private static final Set<String> SECTIONS = Set.of("environment", "params", "settings");
   private static final Set<String> PLAIN =
       Set.of(
           "type",
@@ -21,7 +21,7 @@ public final class ServiceConfText {
           "rise",
           "replicated",
           "sync_replicas",
-          "without_standbys",
+          "without_standbys", "promotable", "synchronous", "max_failover_lag", "backup_interval", "backup_time", "standby_of", "max_lag",
           "address",
           "interface",
           "unit",

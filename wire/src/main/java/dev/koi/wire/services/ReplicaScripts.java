@@ -28,6 +28,9 @@ final class ReplicaScripts {
     for (ReplicaAction action : ReplicaAction.values()) {
       Path path = folder.resolve(action.word());
       ScriptFile file = ScriptFile.inspect(path);
+      if (action == ReplicaAction.BACKUP && settings.backups() == null) {
+        continue; // a file of that name may be anything
+      }
       if (file != null) {
         found.add(action); // also a broken sync: to take it for absent would change how members are
         // counted
@@ -37,7 +40,11 @@ final class ReplicaScripts {
               new ServiceProblem(
                   Impact.DEGRADED, path + " cannot be run: " + defect.cause(), defect.remedy()));
         }
-      } else if (action != ReplicaAction.SYNC) {
+      } else if (action == ReplicaAction.BACKUP && settings.backups() != null) {
+        problems.add(new ServiceProblem(Impact.DEGRADED, path + " is missing, so no backup is taken", "add the script (docs/replication.md), or remove the schedule from service.conf"));
+      } else if (action == ReplicaAction.SYNC && !settings.synchronous()) {
+        problems.add(new ServiceProblem(Impact.DEGRADED, "`synchronous false` has no effect without the script " + path, "remove that line from service.conf"));
+      } else if (action == ReplicaAction.POSITION || action == ReplicaAction.FOLLOW) {
         problems.add(
             new ServiceProblem(
                 Impact.DEGRADED,
@@ -46,8 +53,7 @@ final class ReplicaScripts {
                     + " service.conf"));
       }
     }
-    Replicated complete =
-        new Replicated(settings.syncReplicas(), settings.blockWithoutStandbys(), found);
+    Replicated complete = settings.withScripts(found);
     return new ServiceConf(
         conf.options().withReplication(complete),
         conf.applies(),

@@ -1,15 +1,18 @@
 package dev.koi.wire.services;
 
 import dev.koi.core.guard.Leftover;
+import dev.koi.core.service.BackupSchedule;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
+import dev.koi.core.service.StandbyOf;
 import dev.koi.wire.config.Closest;
 import dev.koi.wire.config.DurationSlips;
 import dev.koi.wire.info.Entry;
 import dev.koi.wire.info.Mistake;
 import dev.koi.wire.info.Parsed;
 import dev.koi.wire.info.Position;
+import dev.koi.wire.text.LagAmounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +34,7 @@ final class ServiceConfParser {
 
   private static final List<String> TIMED_ACTIONS =
       List.of(
-          "start", "stop", "promote", "demote", "status", "failed", "position", "follow", "sync");
+          "start", "stop", "promote", "demote", "status", "failed", "position", "follow", "sync", "backup", "restore");
 
   /** The keys that only one type has, with that type. */
   private static final Map<String, String> TYPE_OF_KEY =
@@ -56,13 +59,14 @@ final class ServiceConfParser {
           "sync_replicas",
           "without_standbys",
           "position_timeout",
-          "follow_timeout",
-          "sync_timeout");
+          "follow_timeout", "sync_timeout", "backup_timeout", "restore_timeout", "promotable", "synchronous", "max_failover_lag", "backup_interval", "backup_time");
 
   static final List<String> KEYS =
       Stream.of(
               Stream.of("type", "user", "environment", "role", "status_interval", "fall", "rise"),
               Stream.of("replicated", "sync_replicas", "without_standbys", "leftover"),
+              Stream.of("settings", "promotable", "synchronous", "max_failover_lag"),
+              Stream.of("backup_interval", "backup_time", "standby_of", "max_lag"),
               TIMED_ACTIONS.stream().map(action -> action + "_timeout"),
               TYPE_OF_KEY.keySet().stream().sorted())
           .flatMap(keys -> keys)
@@ -109,8 +113,7 @@ final class ServiceConfParser {
             value("status_interval", ServiceValues::duration).orElse(null),
             value("fall", ServiceValues::count).orElse(1),
             value("rise", ServiceValues::count).orElse(1),
-            replication(),
-            leftovers());
+            replication(), leftovers(), settings(), standbyOf());
     checkCombinations(options);
     Map<String, Position> positions = new HashMap<>();
     entries.forEach((key, entry) -> positions.put(key, entry.at()));
@@ -215,13 +218,64 @@ final class ServiceConfParser {
   private ServiceOptions.@Nullable Replicated replication() {
     boolean replicated =
         choice("replicated", List.of("true", "false")).orElse("false").equals("true");
-    int syncReplicas = value("sync_replicas", ServiceValues::count).orElse(1);
+    int syncReplicas = value("sync_replicas", ServiceValues::syncReplicas).orElse(1);
+    Long maxLag = value("max_failover_lag", LagAmounts::parse).orElse(null);
     boolean block =
         choice("without_standbys", List.of("continue", "block")).orElse("").equals("block");
     if (!entries.containsKey("replicated")) {
       REPLICATION_KEYS.forEach(key -> refuse(key, "it needs 'replicated true'"));
     }
-    return replicated ? new ServiceOptions.Replicated(syncReplicas, block) : null;
+    boolean asynchronous = syncReplicas == 0 && maxLag != null;
+    if (syncReplicas == 0 && !entries.containsKey("max_failover_lag")) {
+      refuse("sync_replicas", "with 0 a failover can lose acknowledged writes; say how much with max_failover_lag, such as 1MB");
+    } else if (syncReplicas > 0) {
+      refuse("max_failover_lag", "it needs 'sync_replicas 0', with which a failover can lose acknowledged writes");
+    }
+    if (asynchronous && block) {
+      refuse("without_standbys", "with 'sync_replicas 0' no write waits for a standby; remove this line");
+    }
+    ServiceOptions.Replicated settings =
+        new ServiceOptions.Replicated(
+            asynchronous ? 0 : Math.max(1, syncReplicas),
+            block && !asynchronous,
+            List.of(),
+            isNotFalse("promotable"),
+            isNotFalse("synchronous"),
+            asynchronous ? maxLag : null,
+            backups());
+    return replicated ? settings : null;
+  }
+
+  private boolean isNotFalse(String key) {
+    return choice(key, List.of("true", "false")).orElse("true").equals("true");
+  }
+
+  private @Nullable BackupSchedule backups() {
+    Duration time = value("backup_time", ServiceValues::timeOfDay).orElse(null);
+    Duration interval = value("backup_interval", ServiceValues::duration).orElse(time == null ? null : Duration.ofDays(1));
+    if (interval != null && interval.toMinutes() < 1) {
+      refuse("backup_interval", "expected at least 1m");
+    }
+    return interval == null ? null : new BackupSchedule(interval, time);
+  }
+
+  /** Each travels as one line. */
+  private Map<String, String> settings() {
+    Entry section = entries.get("settings");
+    for (Entry entry : section == null ? List.<Entry>of() : section.children()) {
+      if (String.valueOf(entry.value()).chars().anyMatch(c -> c == '\n' || c == '\r')) {
+        error(entry.valueAt(), "settings: " + entry.key() + ": a value cannot hold a line break");
+      }
+    }
+    return section("settings", PARAMETER);
+  }
+
+  private @Nullable StandbyOf standbyOf() {
+    Long maxLag = value("max_lag", LagAmounts::parse).orElse(null);
+    if (!entries.containsKey("standby_of")) {
+      refuse("max_lag", "it needs 'standby_of GROUP'; the limit of asynchronous replication is max_failover_lag");
+    }
+    return value("standby_of", ServiceValues::group).map(group -> new StandbyOf(group, maxLag)).orElse(null);
   }
 
   private List<Leftover> leftovers() {
@@ -240,6 +294,12 @@ final class ServiceConfParser {
         && options.role() != null
         && options.role() != ServiceRole.ANY) {
       refuse("role", "a replicated service runs on every node; remove this line");
+    }
+    if (!(type instanceof ServiceType.Scripts)) {
+      refuse("settings", "only scripts can apply them, and the type is " + type.word());
+    }
+    if (options.replication() != null) {
+      refuse("standby_of", "a replicated service cannot depend on another one; remove this line");
     }
     if (type instanceof ServiceType.Vip) {
       refuse("user", "only root can add an address; remove this line");

@@ -1,6 +1,7 @@
 package dev.koi.wire.services;
 
 import dev.koi.core.guard.Leftover;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.service.ServiceType;
 import dev.koi.wire.config.Durations;
 import java.net.Inet4Address;
@@ -30,7 +31,8 @@ final class ServiceValues {
       Pattern.compile(".*\\.(service|socket|mount|automount|swap|target|path|timer|slice|scope)");
   private static final Pattern MOUNT = Pattern.compile("(?:/[^/]++)++");
   private static final Pattern AGENT = Pattern.compile("(?:ocf::?)?(\\w[\\w.-]*):(\\w[\\w.-]*)");
-  private static final Duration MAX_DURATION = Duration.ofHours(1000);
+  private static final Pattern TIME_OF_DAY = Pattern.compile("([01]?[0-9]|2[0-3]):[0-5][0-9]");
+ private static final Duration MAX_DURATION = Duration.ofHours(1000);
   private static final int MAX_COUNT = 1000;
   private static final int MAX_COMMAND_WORDS = 200;
   private static final int MAX_COMMAND_CHARS = 16 * 1024;
@@ -49,6 +51,23 @@ final class ServiceValues {
       throw expected("a whole number from 1 to " + MAX_COUNT, text);
     }
     return number;
+  }
+
+  static int syncReplicas(String text) {
+    return text.equals("0") ? 0 : count(text);
+  }
+
+  static Duration timeOfDay(String text) {
+    String time = matching(TIME_OF_DAY, text, "a time of day such as 02:30");
+    int colon = time.indexOf(':');
+    return Duration.ofHours(Integer.parseInt(time.substring(0, colon))).plusMinutes(Integer.parseInt(time.substring(colon + 1)));
+  }
+
+  static GroupName group(String text) {
+    if (!GroupName.isLegal(text)) {
+      throw expected("the name of a group", text);
+    }
+    return new GroupName(text);
   }
 
   static String user(String text) {

@@ -2,9 +2,11 @@ package dev.koi.wire.services;
 
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.message.ServiceDigest;
+import dev.koi.core.service.BackupSchedule;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
+import dev.koi.core.service.StandbyOf;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -22,7 +24,7 @@ final class SettingDigests {
 
   /** Variables of the templates that may differ between nodes, and that no rule below covers. */
   private static final Set<String> NODE_SPECIFIC =
-      Set.of("DISCARD_UNLOGGED", "NGINX_HOST", "PROXY_MONITOR_PORT", "REDIS_KEEP_ASIDE");
+      Set.of("DISCARD_UNLOGGED", "NGINX_HOST", "PROXY_MONITOR_PORT", "REDIS_KEEP_ASIDE", "TABLESPACE_FOLDERS", "CLONE_RATE");
 
   private static final Pattern LOCAL_NAME =
       Pattern.compile("(?i)(.*_)?(nic|iface|ifname|interface|listen|bind)(_addr(ess(es)?)?|_ip)?");
@@ -86,7 +88,15 @@ final class SettingDigests {
       add("replicated", true);
       add("sync_replicas", replication.syncReplicas());
       add("without_standbys", replication.blockWithoutStandbys());
+      add("max_failover_lag", replication.maxFailoverLag());
+      BackupSchedule backups = replication.backups();
+      add("backup_interval", backups == null ? null : backups.interval());
+      add("backup_time", backups == null ? null : backups.timeOfDay());
     }
+    options.settings().forEach((name, value) -> addVariable("settings.", name, value));
+    StandbyOf standbyOf = options.standbyOf();
+    add("standby_of", standbyOf == null ? null : standbyOf.group());
+    add("max_lag", standbyOf == null ? null : standbyOf.maxLag());
   }
 
   private void addVariable(String section, String name, String value) {

@@ -47,7 +47,7 @@ public final class TemplateCheck {
   }
 
   /**
-   * Runs a command in a temporary folder, and returns its output.
+   * Runs a command in a folder, and returns its output.
    *
    * @param what the subject of a message about it
    * @throws TemplateException with its output, if it fails
@@ -55,7 +55,16 @@ public final class TemplateCheck {
   public static List<String> run(
       List<String> command, Path folder, Map<String, String> environment, String what)
       throws TemplateException, IOException {
-    Path output = folder.resolve(".output");
+    Path output = Files.createTempFile("koi-check-", ".out");
+    try {
+      return run(command, folder, environment, what, output);
+    } finally {
+      Files.delete(output);
+    }
+  }
+
+  private static List<String> run(List<String> command, Path folder, Map<String, String> environment, String what, Path output)
+      throws TemplateException, IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .directory(folder.toFile())

@@ -4,11 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.koi.core.name.Epoch;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.replication.LagLimit;
 import dev.koi.core.replication.Position;
+import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaFacts;
 import dev.koi.core.replication.ReplicaReport;
+import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.ReplicationPolicy;
+import dev.koi.core.replication.SyncAssignment;
 import dev.koi.wire.proto.ReplicationProto;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class ReplicationFieldsTest {
@@ -26,6 +38,24 @@ class ReplicationFieldsTest {
               new ReplicaReport.Applied(4, Position.ZERO),
               new ReplicaReport.FinalAnswer(Epoch.NONE, Position.ZERO));
       assertThat(ReplicationFields.report(ReplicationFields.report(full))).isEqualTo(full);
+    }
+  }
+
+  @Test
+  void whatLevel3AddsComesBackAndZeroDiffersFromNothing() {
+    for (ReplicaFacts facts :
+        List.of(
+            new ReplicaFacts(null, false, new TreeMap<>(), 0L, false, List.of()),
+            new ReplicaFacts("x", true, new TreeMap<>(Map.of("a", -1)), 5L, true, List.of("/b")))) {
+      var policy = new ReplicationPolicy(0, false, true, false, 0L);
+      var report = new ReplicaReport(policy, ReplicaReport.State.IDLE, Epoch.NONE, null, false, null, null, 0L, facts);
+      assertThat(ReplicationFields.report(ReplicationFields.report(report))).isEqualTo(report);
+    }
+    Replica a = new Replica(new NodeId(new UUID(0, 1)), new NodeName("a"));
+    var alone = new SyncAssignment(1, new TreeSet<>(), 0);
+    var set = new ReplicaSet(1, new Epoch(1), a, Position.ZERO, true, new TreeSet<>(List.of(a)), 0, alone, List.of());
+    for (ReplicaSet other : List.of(set.with(new LagLimit(0, null)), set.with(new LagLimit(9, Position.ZERO)), set.beforeRestore())) {
+      assertThat(ReplicationFields.set(ReplicationFields.set(other))).isEqualTo(other);
     }
   }
 

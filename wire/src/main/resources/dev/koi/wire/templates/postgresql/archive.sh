@@ -34,7 +34,7 @@ spool_file() {
 
 # Needs the final position. A power cut can lose a .ready file, so a complete segment counts without one.
 spool_unarchived_wal() {
-  was_last_master || return 0
+  was_last_master && [ ! -e "$UNSHARED" ] || return 0
   read_setting archive_mode
   [ "$configured" = on ] || return 0
   own_timeline=$(printf %08X "$timeline")
@@ -47,6 +47,35 @@ spool_unarchived_wal() {
       spool_file "$file"
     fi
   done
+}
+
+# Before a promotion: has the archiver offer the received files that the last master may not have archived.
+# pgBackRest accepts those that it has. The last segment of an earlier timeline is incomplete.
+offer_received_wal() {
+  read_control
+  { read -r _ _ archived <"$STATE/repository"; } 2>/dev/null || archived=
+  find_newest_timeline
+  history_file "$newest_timeline"
+  history=
+  [ ! -f "$history_path" ] || history=$(cat "$history_path")
+  set --
+  for marker in "$PGDATA"/pg_wal/archive_status/*.done; do
+    file=${marker##*/}
+    file=${file%.done}
+    # shellcheck disable=SC3012 # dash has it
+    [ -f "$PGDATA/pg_wal/$file" ] && [ "$file" \> "$archived" ] || continue
+    case $file in
+      ????????.history) is_in_history $((0x${file%.history})) 0 "$history" "$newest_timeline" ;;
+      *.*) false ;;
+      *)
+        segment_start "$file"
+        is_in_history $((0x${file%????????????????})) $((offset + segment_size)) "$history" "$newest_timeline"
+        ;;
+    esac || continue
+    : >"${marker%.done}.ready"
+    set -- "$@" "$marker"
+  done
+  [ $# = 0 ] || rm -f "$@"
 }
 
 # expand_archive_command TEMPLATE PATH: sets `expanded`, with %p, %f and %% replaced as the server does.

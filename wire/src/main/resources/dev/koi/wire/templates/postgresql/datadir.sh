@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154
 # Creates and replaces the data directory. A new one is built in $STATE/new and renamed when it is complete.
-# Only that unfinished copy is ever deleted, and former directories beyond KEEP_ASIDE.
+# Only that unfinished copy is ever deleted, and former directories beyond KEEP_ASIDE or by order.
 
 # has_numbered_object PATH...: whether one is named after an object that was created since initdb.
 has_numbered_object() {
@@ -33,13 +33,14 @@ mark_incomplete() {
   sync "$STATE/incomplete" "$STATE"
 }
 
-# A tablespace is cloned to FOLDER/koi-new. This puts it in place, and what was there into FOLDER/old-TIME.
+# install_tablespaces DIRECTORY NAME: a tablespace is copied to FOLDER/NAME. This puts it in place, and what
+# was there into FOLDER/old-TIME.
 install_tablespaces() {
-  for link in "$STATE"/new/pg_tblspc/*; do
-    [ -L "$link" ] || continue
-    folder=$(readlink "$link")
-    folder=${folder%/koi-new}
-    for fresh in "$folder"/koi-new/PG_*; do
+  for link in "$1"/pg_tblspc/*; do
+    folder=$(readlink "$link") && [ "${folder##*/}" = "$2" ] || continue
+    folder=${folder%/*}
+    for fresh in "$folder/$2"/PG_*; do
+      [ -e "$fresh" ] || continue
       if [ -e "$folder/${fresh##*/}" ]; then
         mkdir -p "$folder/${aside##*.}"
         mv "$folder/${fresh##*/}" "$folder/${aside##*.}"
@@ -49,53 +50,90 @@ install_tablespaces() {
       fi
       mv "$fresh" "$folder"
     done
-    rmdir "$folder/koi-new"
+    [ ! -d "$folder/$2" ] || rmdir "$folder/$2"
     ln -sfn "$folder" "$link"
     sync "$folder" "${link%/*}"
   done
 }
 
-install_new_directory() {
+# install_directory DIRECTORY NAME: see install_tablespaces.
+install_directory() {
   stop_server fast 60000
   while aside=$PGDATA.old-$(date -u +%Y%m%dT%H%M%SZ) && [ -e "$aside" ]; do sleep 0.2; done
   if [ -d "$PGDATA" ] && ! is_empty "$PGDATA"; then
     mv -T "$PGDATA" "$aside"
     echo "Moved the previous data directory to $aside. Remove it when you no longer need it."
   fi
-  install_tablespaces
-  mv -T "$STATE/new" "$PGDATA"
+  install_tablespaces "$@"
+  mv -T "$1" "$PGDATA"
   sync "${PGDATA%/*}/" "$STATE"
+}
+
+# Sets `wal_folder` to a new one in WAL_DIR; false without that parameter. Each data directory has its own.
+make_wal_folder() {
+  [ -n "${WAL_DIR:-}" ] || return 1
+  wal_folder=$(mktemp -d "$WAL_DIR/koi-wal-XXXXXX") || fail "Cannot create a folder in $WAL_DIR"
+}
+
+# move_wal DIRECTORY: for one that no server has used yet.
+move_wal() {
+  make_wal_folder || return 0
+  cp -a "$1/pg_wal/." "$wal_folder" && rm -r "$1/pg_wal" && ln -s "$wal_folder" "$1/pg_wal"
+}
+
+# remove_directory DIRECTORY: with the folders that koi has made for its WAL and its tablespaces.
+remove_directory() {
+  for link in "$1/pg_wal" "$1"/pg_tblspc/*; do
+    folder=$(readlink "$link") || continue
+    case ${folder##*/} in koi-wal-* | koi-new | koi-restored | "${1##*.}") rm -rf "$folder" ;; esac
+  done
+  rm -rf "$1"
+}
+
+# A recovery may have outlived an interrupted `restore`.
+remove_restored() {
+  if { read -r stray <"$RESTORED/postmaster.pid"; } 2>/dev/null; then
+    while [ "/proc/$stray/cwd" -ef "$RESTORED" ] && kill -QUIT "$stray"; do sleep 0.1; done
+  fi
+  remove_directory "$RESTORED"
 }
 
 create_database() {
   is_empty "$PGDATA" || fail "$PGDATA is not empty, but holds no database. Move it away or repair it."
   echo "Creating a database in $PGDATA"
-  rm -rf "$STATE/new"
-  "$BIN/initdb" -D "$STATE/new" --encoding=UTF8 --locale=C.UTF-8 --data-checksums --auth-local=peer \
-    --auth-host=scram-sha-256 --no-instructions >/dev/null
-  install_new_directory
+  remove_directory "$STATE/new"
+  set --
+  if make_wal_folder; then set -- "--waldir=$wal_folder"; fi
+  run_initdb "$STATE/new" "$@"
+  install_directory "$STATE/new" koi-new
 }
 
 # clone CONNINFO SLOT. A usable data directory stays in place until the copy is complete.
 clone() {
   has_database || mark_incomplete
-  rm -rf "$STATE/new"
+  remove_directory "$STATE/new"
   echo "KOI_REPORT cloning $KOI_MASTER"
-  folders=$(echo "SELECT pg_tablespace_location(oid) FROM pg_tablespace" | run_psql 60 "$1") ||
-    fail "Cannot list the tablespaces of $KOI_MASTER"
-  set -- -d "$1" --slot "$2"
-  while IFS= read -r folder; do
-    case $folder in /*) ;; *) continue ;; esac
+  # Two lines for each tablespace: its folder on the master, and here.
+  folders=$(
+    run_psql 60 "$1" -v "pairs=${TABLESPACE_FOLDERS:-}" <<'EOF'
+SELECT folder || E'\n' || coalesce((SELECT min(substr(pair, length(spcname) + 2))
+    FROM unnest(string_to_array(:'pairs', ',')) AS pair WHERE starts_with(pair, spcname || '=')), folder)
+  FROM pg_tablespace, pg_tablespace_location(oid) AS folder WHERE folder LIKE '/%';
+EOF
+  ) || fail "Cannot list the tablespaces of $KOI_MASTER"
+  set -- -d "$1" --slot "$2" ${CLONE_RATE:+"--max-rate=${CLONE_RATE%B}"}
+  if make_wal_folder; then set -- "$@" "--waldir=$wal_folder"; fi
+  while IFS= read -r theirs && IFS= read -r folder; do
     rm -rf "$folder/koi-new"
-    folder=$(printf %s "$folder" | sed 's/=/\\=/g')
-    set -- "$@" "--tablespace-mapping=$folder=$folder/koi-new"
+    mapping=$(printf '%s\n' "$theirs" "$folder/koi-new" | sed 's/=/\\=/g' | paste -sd =)
+    set -- "$@" "--tablespace-mapping=$mapping"
   done <<EOF
 $folders
 EOF
   relay_progress "$BIN/pg_basebackup" "$@" -D "$STATE/new" --wal-method=stream --checkpoint=fast \
     --no-manifest --no-password || fail "Cannot clone the database of $KOI_MASTER: $(cat "$STATE/tool.error")"
   mark_incomplete
-  install_new_directory
+  install_directory "$STATE/new" koi-new
   echo "$KOI_EPOCH" >"$STATE/cloned"
 }
 
@@ -104,17 +142,13 @@ is_fresh_clone() {
   [ -f "$STATE/cloned" ] && read -r epoch <"$STATE/cloned" && [ "$epoch" = "$KOI_EPOCH" ]
 }
 
-# Removes the oldest former data directories beyond KEEP_ASIDE, with their tablespaces.
-remove_surplus_copies() {
-  [ "${KEEP_ASIDE:-0}" -ge 1 ] || return 0
+# remove_former_directories KEEP: removes all but so many, the oldest first.
+remove_former_directories() {
+  keep=$1
   set -- "$PGDATA".old-[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z
-  while [ $# -gt "$KEEP_ASIDE" ]; do
-    echo "Removing $1: KEEP_ASIDE is $KEEP_ASIDE"
-    for link in "$1"/pg_tblspc/*; do
-      folder=$(readlink "$link") || continue
-      if [ "${folder##*/}" = "${1##*.}" ]; then rm -rf "$folder"; fi
-    done
-    rm -rf "$1"
+  while [ $# -gt "$keep" ] && [ -d "$1" ]; do
+    echo "Removing $1"
+    remove_directory "$1"
     shift
   done
 }

@@ -62,8 +62,19 @@ check_writability() {
   esac
 }
 
+# The archiver is woken to try pgBackRest again: it would pause for a minute.
+is_archiver_failing() {
+  [ "$archiver" = failing ] || return 1
+  if [ -n "${STANZA:-}" ] && is_due archiver_retry 5000 && find_server_process archiver; then
+    kill -USR1 "$process"
+  fi
+  return 0
+}
+
 # The statistics miss an archive_command that hangs or is not found, so the oldest file is watched too.
 check_archiver() {
+  # Until koi has created the stanza, every call fails.
+  if [ "$repository_state" = new ] && [ "$archiver" = failing ]; then archiver=on; fi
   if [ "$archiver" = failing ] && find_waiting_history; then
     if is_due history_retry 10000; then
       (
@@ -79,9 +90,13 @@ check_archiver() {
   fi
   if [ ! -e "$waiting" ]; then
     clear_condition archiver
-  elif has_lasted archiver "$((STALL_LIMIT_MS * 2))" "${waiting##*/}" || [ "$archiver" = failing ]; then
+    [ "$archiver" = off ] || echo 'KOI_ARCHIVER ok'
+  elif has_lasted archiver "$((STALL_LIMIT_MS * 2))" "${waiting##*/}" || is_archiver_failing; then
+    echo 'KOI_ARCHIVER failing'
     problem "WAL archiving fails or hangs on $KOI_NODE, and pg_wal grows" \
       "check archive_command, and see $LOG"
+  else
+    echo 'KOI_ARCHIVER ok'
   fi
   if ! find_spooled; then
     clear_condition spool
@@ -100,12 +115,7 @@ check_archiver() {
 check_configuration() {
   is_due configuration 10000 || return 0
   if is_configuration_valid; then
-    configuration_error=$(
-      sql 5 2>/dev/null <<'EOF'
-SELECT format('%s, line %s: %s', current_setting('hba_file'), line_number, error)
-  FROM pg_hba_file_rules WHERE error IS NOT NULL LIMIT 1;
-EOF
-    ) || return 0 # the next check tells whether the server answers
+    ask_facts || return 0 # the next check tells whether the server answers
     if [ -z "$configuration_error" ]; then
       check_access_rules
       return 0
@@ -118,7 +128,7 @@ EOF
 # Open connections outlast a replaced pg_hba.conf, but after a failover no standby could connect.
 check_access_rules() {
   is_managed && is_configuration_valid hba_file || return 0
-  if grep -qs "^host replication,postgres $REPLICATION_ROLE .* # koi$" "$configured"; then return 0; fi
+  if grep -Eqs "^host(ssl)? replication,postgres $REPLICATION_ROLE .* # koi$" "$configured"; then return 0; fi
   # A program that is writing the file would lose the rest of its rules if koi replaced it now.
   checksum=$(cksum "$configured" 2>&1) || :
   sleep 0.5
@@ -139,11 +149,15 @@ check_access_rules() {
 check_set_aside() {
   copies=
   for copy in "$PGDATA".old-*; do
-    if has_user_data "$copy"; then copies="${copies:+$copies, }${copy##*/}"; fi
+    if has_user_data "$copy"; then
+      copies="${copies:+$copies, }${copy##*/}"
+      echo "KOI_SET_ASIDE $copy"
+    fi
   done
+  if [ -e "$RESTORED/koi_restored" ]; then echo "KOI_SET_ASIDE $RESTORED"; fi
   [ -n "$copies" ] || return 0
   notice "Former data directories take space in ${PGDATA%/*} on $KOI_NODE: $copies" \
-    "remove them when you no longer need them; KEEP_ASIDE in service.conf limits their number"
+    "run \`koi replica prune\` when you no longer need them; the parameter keep_aside limits their number"
 }
 
 # Sets `crash` to the cause if the server that koi started last has ended by itself.

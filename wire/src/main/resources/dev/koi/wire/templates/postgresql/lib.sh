@@ -38,6 +38,13 @@ fi
 
 # What belongs to this node stays outside the data directory, which a clone or a rewind replaces.
 STATE=$PGDATA.koi
+RESTORED=$STATE/restored
+# Exists from a promotion until a standby has the new timeline. Another node could choose the same number
+# until then, so pgBackRest's archive gets nothing of it.
+UNSHARED=$STATE/unshared
+# See catchup.sh.
+FETCHING=$STATE/fetching
+: "${LOGICAL_SLOTS:=false}"
 if [ -d /var/log/postgresql ] && [ -w /var/log/postgresql ] && [ "$CONFIG_DIR" = "$DEBIAN_CONFIG" ]; then
   LOG=${DEBIAN_CONFIG%/*}
   LOG=/var/log/postgresql/postgresql-${LOG##*/}-${DEBIAN_CONFIG##*/}.log
@@ -94,6 +101,24 @@ standby_name() {
       while [ "${name#*-}" != "$name" ]; do name=${name%%-*}_${name#*-}; done
       ;;
   esac
+}
+
+# Sets `version` to the major version of the server program.
+read_version() {
+  version=$("$POSTGRES" --version)
+  version=${version#*) }
+  version=${version%%[!0-9]*}
+}
+
+# run_initdb FOLDER [OPTION...]
+run_initdb() {
+  if [ "${CHECKSUMS:-true}" = true ]; then
+    set -- "$@" --data-checksums
+  elif read_version && [ "$version" -ge 18 ]; then
+    set -- "$@" --no-data-checksums
+  fi
+  "$BIN/initdb" "--encoding=${ENCODING:-UTF8}" "--locale=${LOCALE:-C.UTF-8}" --auth-local=peer \
+    --auth-host=scram-sha-256 --no-instructions -D "$@" >/dev/null
 }
 
 has_database() {

@@ -83,9 +83,9 @@ fail_with_log() {
 }
 
 # launch [OPTION...]: returns when the server accepts connections or has been recovering for 10 s; false if
-# it ended. The settings on the command line cannot be overridden. With restore_command a standby could
-# take more WAL after it has given its final position. A restore leaves its recovery target behind, which
-# only a primary ignores.
+# it ended. The settings on the command line cannot be overridden. With the user's restore_command a
+# standby could take more WAL after it has given its final position. A restore leaves its recovery target
+# behind, which only a primary ignores.
 launch() {
   if [ -n "${SOCKET_DIR:-}" ]; then set -- "$@" -c "unix_socket_directories=\"$SOCKET_DIR\""; fi
   for target in $RECOVERY_TARGETS; do set -- "$@" -c "$target="; done
@@ -93,8 +93,8 @@ launch() {
   if [ "$version" = 15 ]; then set -- "$@" -c promote_trigger_file=; fi
   env -u PGOPTIONS -u LC_ALL setsid "$POSTGRES" -D "$PGDATA" -c "config_file=$STATE/postgresql.conf" \
     -c "data_directory=$PGDATA" -c "port=$PGPORT" -c "listen_addresses=$LISTEN" -c hot_standby=on \
-    -c wal_log_hints=on -c full_page_writes=on -c restart_after_crash=off -c restore_command= \
-    -c recovery_min_apply_delay=0 -c recovery_target_timeline=latest "$@" </dev/null >>"$LOG" 2>&1 &
+    -c wal_log_hints=on -c full_page_writes=on -c restart_after_crash=off -c recovery_min_apply_delay=0 \
+    -c "restore_command=${restore_command:-}" -c recovery_target_timeline=latest "$@" </dev/null >>"$LOG" 2>&1 &
   launched=$!
   echo "$launched" >"$STATE/pid"
   read_clock
@@ -154,8 +154,11 @@ start_standby() {
   fi
   : >"$PGDATA/standby.signal"
   rm -f "$PGDATA/promote" "$PGDATA/recovery.signal" "$STATE/asynchronous" "$STATE"/*.since \
-    "$STATE/sync.before" "$STATE/pinned"
-  is_incomplete || remove_unused_timelines
+    "$STATE/sync.before" "$STATE/pinned" "$STATE/facts" "$STATE/lower_limits.due"
+  if [ -z "${restore_command:-}" ]; then
+    rm -f "$FETCHING"
+    is_incomplete || remove_unused_timelines
+  fi
   # A standby refuses to run with lower limits than the primary that wrote its WAL.
   for attempt in 1 2; do
     set --
@@ -165,6 +168,7 @@ start_standby() {
       if [ "$configured" -lt "${limit#*=}" ]; then
         echo "Starting with $limit instead of $configured: a standby needs at least the primary's value"
         set -- "$@" -c "$limit"
+        is_attached || : >"$STATE/lower_limits.due"
       fi
     done
     if [ "$attempt" = 2 ] && [ $# = 0 ]; then break; fi

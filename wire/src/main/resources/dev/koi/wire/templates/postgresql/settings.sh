@@ -2,6 +2,9 @@
 # The server's configuration. It starts with $STATE/postgresql.conf, which includes the administrator's
 # postgresql.conf between the template's defaults and the settings that replication depends on.
 
+# shellcheck source-path=SCRIPTDIR
+. ./cluster.sh
+
 # No standby has this name. A server that is not promoted has it as its synchronous standby, so that the
 # flag in shared memory that makes commits wait is set long before the promotion.
 NO_STANDBY='ANY 1 (koi)'
@@ -12,19 +15,22 @@ setting() {
   printf '%s = %s\n' "$1" "$quoted"
 }
 
+print_main_settings() {
+  echo "# Written by koi at each start. Make your changes in the postgresql.conf that it includes."
+  setting hba_file "$CONFIG_DIR/pg_hba.conf"
+  setting ident_file "$CONFIG_DIR/pg_ident.conf"
+  setting max_slot_wal_keep_size 8GB
+  setting wal_keep_size 512MB
+  setting wal_sender_timeout 15s
+  setting wal_receiver_timeout 15s
+  setting wal_retrieve_retry_interval 1s
+  setting include_if_exists "$CONFIG_DIR/postgresql.conf"
+  print_cluster_settings
+  setting include "$STATE/role.conf"
+}
+
 write_main_settings() {
-  {
-    echo "# Written by koi at each start. Make your changes in the postgresql.conf that it includes."
-    setting hba_file "$CONFIG_DIR/pg_hba.conf"
-    setting ident_file "$CONFIG_DIR/pg_ident.conf"
-    setting max_slot_wal_keep_size 8GB
-    setting wal_keep_size 512MB
-    setting wal_sender_timeout 15s
-    setting wal_receiver_timeout 15s
-    setting wal_retrieve_retry_interval 1s
-    setting include_if_exists "$CONFIG_DIR/postgresql.conf"
-    setting include "$STATE/role.conf"
-  } >"$STATE/postgresql.conf"
+  print_main_settings >"$STATE/postgresql.conf"
 }
 
 # Debian's postgresql.conf includes this folder, so a server that is started by hand gets the settings too.
@@ -57,7 +63,11 @@ write_role_settings() {
 
 print_role_settings() {
   setting primary_conninfo "${2:-}" && setting primary_slot_name "${3:-}" &&
-    setting synchronous_standby_names "$1"
+    setting synchronous_standby_names "$1" || return 1
+  # No consumer of a logical slot may get ahead of the standbys.
+  if [ "$LOGICAL_SLOTS" = true ] && [ "$1" != "$NO_STANDBY" ]; then
+    setting synchronized_standby_slots "${sync_names:-}"
+  fi
 }
 
 # Sets `role_sync` to the synchronous_standby_names that was written last. It has nothing that needs quoting.
@@ -115,10 +125,10 @@ remove_outside_settings() {
   fi
 }
 
-# is_configuration_valid [NAME]: sets `configured` to the value that the server would start with, or
+# is_configuration_valid [NAME [FILE]]: sets `configured` to the value that the server would start with, or
 # `configuration_error` to the first fault and its place.
 is_configuration_valid() {
-  set -- "$POSTGRES" -D "$PGDATA" -c "config_file=$STATE/postgresql.conf" -C "${1:-port}"
+  set -- "$POSTGRES" -D "$PGDATA" -c "config_file=${2:-$STATE/postgresql.conf}" -C "${1:-port}"
   configured=$("$@" 2>/dev/null) && return 0
   configuration_error=$("$@" 2>&1 | awk '
     sub(/.*(LOG|FATAL):  /, "") && (cause == "" || /contains errors/ && cause !~ /in file/) {
@@ -160,21 +170,15 @@ DO \$\$ BEGIN
   END IF;
 END \$\$;"
 
-# Keeps the lines that end in "# koi" current: replication first, so that no other rule hides it, and
-# applications last, so that the administrator's rules win.
+# Keeps the lines that end in "# koi" current.
 write_access_rules() {
   read_setting hba_file
   rules=$(readlink -m "$configured")
   [ -e "$rules" ] || echo 'local all all peer' >"$rules"
   {
-    for network in ${PEER_NETWORKS:-samenet}; do
-      echo "host replication,postgres $REPLICATION_ROLE $network scram-sha-256 # koi"
-    done
-    echo "host replication,all $REPLICATION_ROLE all reject # koi"
+    print_first_rules || fail "Cannot read the service's pg_hba.conf"
     awk '!/ # koi$/' "$rules" || fail "Cannot copy the rules of $rules"
-    for network in ${CLIENT_NETWORKS:-samenet}; do
-      echo "host all all $network scram-sha-256 # koi"
-    done
+    print_last_rules
   } >"$STATE/pg_hba.conf" || fail "Cannot write $STATE/pg_hba.conf"
   if ! cmp -s "$STATE/pg_hba.conf" "$rules"; then
     cp -p "$rules" "$rules.new" || fail "Cannot add the replication rules to $rules: its folder is read-only"

@@ -16,6 +16,11 @@ segment_start() {
   offset=$((0x${1%????????} * 0x100000000 + 0x${1#????????} * segment_size))
 }
 
+# segment_name TIMELINE OFFSET: sets `segment`. Needs read_control.
+segment_name() {
+  segment=$(printf %08X%08X%08X "$1" $(($2 >> 32)) $((($2 & 0xFFFFFFFF) / segment_size)))
+}
+
 # Sets `newest_timeline` from the history files.
 find_newest_timeline() {
   newest_timeline=1
@@ -28,6 +33,21 @@ find_newest_timeline() {
 # history_file TIMELINE: sets `history_path`.
 history_file() {
   history_path=$PGDATA/pg_wal/$(printf %08X "$1").history
+}
+
+# is_in_history TIMELINE OFFSET HISTORY NEWEST: whether the history of the timeline NEWEST has that position.
+is_in_history() {
+  [ "$1" != "$4" ] || return 0
+  while read -r parent switch _; do
+    if [ "$parent" = "$1" ]; then
+      parse_lsn "$switch"
+      [ "$2" -le "$offset" ]
+      return
+    fi
+  done <<EOF
+$3
+EOF
+  return 1
 }
 
 # scan_wal TIMELINE OFFSET: if a record follows there, sets `timeline` and `lsn` to the end of the last one.
@@ -142,8 +162,16 @@ DO \$\$ BEGIN
   END LOOP;
 END \$\$;"
 
+# An interrupted `follow` may have left a server that takes WAL from the archive.
+stop_fetching() {
+  [ -e "$FETCHING" ] || return 0
+  if is_running && is_managed; then stop_server immediate 5000 >&2; fi
+  rm -f "$FETCHING"
+}
+
 # Stops replication, then sets `timeline` and `lsn` to all that is on disk, whether or not the server runs.
 read_final_position() {
+  stop_fetching
   read_control
   if is_running; then
     is_managed || fail "The server in $PGDATA was not started by koi, and is left as it is"

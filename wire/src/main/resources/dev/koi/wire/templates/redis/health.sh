@@ -278,6 +278,10 @@ status() {
   [[ ${info[loading]} == 0 ]] ||
     problem "The server is loading its data, and clients get the error LOADING." "Wait until it has loaded."
   report_set_aside
+  if [[ ! /proc/${info[process_id]}/exe -ef $REDIS_SERVER ]] &&
+    [[ $(readlink "/proc/${info[process_id]}/exe") == *' (deleted)' ]]; then
+    echo "KOI_RESTART_PENDING its program was replaced"
+  fi
   [[ -z $summary ]] || echo "KOI_REPORT $summary"
   exit "$code"
 }

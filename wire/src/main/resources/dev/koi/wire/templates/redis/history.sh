@@ -207,8 +207,10 @@ prune_set_aside() {
 report_set_aside() {
   local copies=(set-aside/*-epoch-*) older=''
   [[ -d ${copies[0]} ]] || return 0
+  printf 'KOI_SET_ASIDE %s\n' "${copies[@]/#/"$REDIS_DATA/"}"
   ((${#copies[@]} == 1)) || older=" and $((${#copies[@]} - 1)) older"
   echo "KOI_NOTICE Old data sets take up space: $REDIS_DATA/${copies[-1]}$older"
-  echo "KOI_ADVICE They may hold writes that the master lacks. Delete them when you do not need those."
+  echo "KOI_ADVICE They may hold writes that the master lacks." \
+    "When you do not need those, run \`koi replica prune\`."
   summary=${summary:-"old data sets in $REDIS_DATA/set-aside: ${#copies[@]}"}
 }

@@ -153,7 +153,7 @@ sha256() {
 # configured NAME DEFAULT: the number that the administrator's own settings give for NAME.
 configured() {
   local value
-  value=$(settings_in "${REDIS_CONFIG:-/dev/null}" 1 | tr -d "\"'\r" |
+  value=$({ settings_in "${REDIS_CONFIG:-/dev/null}" 1 && service_settings; } | tr -d "\"'\r" |
     awk -v name="$1" '{ key = tolower($1); sub(/slave/, "replica", key) }
       key == name { value = $2 } END { print value }')
   if [[ $value =~ ^[0-9]+$ ]]; then echo $((10#$value)); else echo "$2"; fi
@@ -173,8 +173,20 @@ settings_in() {
   done <"$1"
 }
 
+# Those that write_config sets after them, and those that would undo its users.
+readonly MANAGED_SETTINGS="include|user|aclfile|rename-command|requirepass|port|bind|unixsocket.*|daemonize|\
+supervised|pidfile|dir|logfile|set-proc-title|cluster-enabled|append(only|fsync|dirname|filename)|\
+no-appendfsync-on-rewrite|dbfilename|repl-(diskless-load|backlog-ttl)|(replica|slave)of|master(auth|user)|\
+(replica|slave)-(read-only|serve-stale-data|ignore-maxmemory|ignore-disk-write-errors)"
+
+# The service's `settings`, as lines of the server's configuration.
+service_settings() {
+  [[ -z ${KOI_SETTINGS-} ]] || printf %s "$KOI_SETTINGS" | grep -viE "^($MANAGED_SETTINGS)=" | sed 's/=/ /'
+}
+
 write_config() {
-  local text
+  local text own newline=$'\n'
+  own=$(service_settings)
   check_bind
   [[ $REDIS_PORT =~ ^[0-9]+$ ]] || fail "REDIS_PORT: expected a number, found '$REDIS_PORT'"
   [[ koi-extra.conf -ef ${REDIS_CONFIG:-/dev/null} ]] ||
@@ -186,7 +198,7 @@ repl-diskless-sync-delay 0
 repl-ping-replica-period 3
 repl-timeout 15
 save ""
-include koi-extra.conf
+include koi-extra.conf${own:+$newline$own}
 port $REDIS_PORT
 bind $REDIS_BIND
 unixsocket koi.sock

@@ -1,0 +1,122 @@
+package dev.koi.cli.command;
+
+import dev.koi.cli.definition.Argument;
+import dev.koi.cli.definition.CommandCatalog;
+import dev.koi.cli.definition.CommandDefinition;
+import dev.koi.cli.definition.Invocation;
+import dev.koi.cli.definition.OptionDefinition;
+import dev.koi.cli.definition.Purpose;
+import dev.koi.cli.definition.Renderer;
+import dev.koi.cli.definition.SharedOptions;
+import dev.koi.cli.definition.World;
+import dev.koi.cli.render.ReplicasText;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.rollout.Operation;
+import dev.koi.wire.api.ApiJson;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.Response;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The commands about the data of a group's replicated service. */
+final class ReplicaCommands {
+  private static final String WHICH_GROUP = "The group, if several have a replicated service.";
+
+  private static final OptionDefinition TO =
+      new OptionDefinition(
+          List.of("--to"),
+          List.of("TIME"),
+          "The last moment whose changes are kept, such as '2026-03-14 09:26:00+01'. Without an offset it is in this"
+              + " machine's zone. 'latest' is the end of the archive.",
+          (_, _) -> {});
+
+  private ReplicaCommands() {}
+
+  static List<CommandCatalog.Entry> all() {
+    return List.of(
+        CommandCatalog.parent(
+            "replica",
+            Purpose.MASTER,
+            "Looks after the replicas of a database. It copies, backs up and restores their data.",
+            "koi replica list",
+            "koi replica reinit c"),
+        CommandDefinition.query(Command.GROUP_LIST)
+            .named("replica list")
+            .renderer(Renderer.of(Response::groups, ApiJson::write, (view, out) -> ReplicasText.list(view, out.look())))
+            .help(
+                Purpose.MASTER,
+                "Lists the replicas of every group. It also shows the last backup, pending restarts, and the copies of data that were set aside.",
+                "koi replica list"),
+        operation("reinit")
+            .arguments(Argument.text("NODE", "The name of a standby."))
+            .options(RolloutFlags.ofOperation(true))
+            .action((line, world) -> run(line, world, Operation.Verb.REINIT, line.words().getFirst()))
+            .help(
+                Purpose.MASTER,
+                "Replaces a standby's data by a copy of the master's. The former data is set aside. It asks first, and waits until the standby follows again.",
+                "koi replica reinit c"),
+        operation("prune")
+            .options(SharedOptions.NODE.describedAs("Only on this node."))
+            .options(RolloutFlags.ofOperation(false))
+            .action((line, world) -> run(line, world, Operation.Verb.PRUNE, line.node()))
+            .help(
+                Purpose.MASTER,
+                "Deletes the copies of data that were set aside. It lists them, and asks first.",
+                "koi replica prune --dry-run",
+                "koi replica prune --node b"),
+        operation("backup")
+            .options(RolloutFlags.ofOperation(false))
+            .action((line, world) -> run(line, world, Operation.Verb.BACKUP, null))
+            .help(Purpose.MASTER, "Has the master take a backup of its data now. 'koi backup' saves koi's own store instead.", "koi replica backup"),
+        operation("restore")
+            .options(TO, SharedOptions.NODE.describedAs("The node that restores, if the group has no master."))
+            .options(RolloutFlags.ofOperation(true))
+            .validator(line -> line.options().has(TO) ? null : "--to TIME is missing")
+            .action((line, world) -> run(line, world, Operation.Verb.RESTORE, line.node()))
+            .help(
+                Purpose.MASTER,
+                "Returns a group's data to a point in time, on all nodes. The master recovers a copy from the backups while the service"
+                    + " runs; then the group stops, and starts with that copy. The former data is set aside. It asks first.",
+                "koi replica restore --to '2026-03-14 09:26:00' --dry-run",
+                "koi replica restore --to '2026-03-14 09:26:00'"),
+        CommandDefinition.order(Command.REPLICA_FORGET)
+            .arguments(Argument.GROUP, Argument.NODE)
+            .help(
+                Purpose.MASTER,
+                "Removes a lost node from a group's replica set. Failovers then no longer wait for"
+                    + " it. The group needs a master, and the node's service must be down for good."
+                    + " A service with a sync script rarely needs this: koi removes its lost"
+                    + " standbys by itself.",
+                "koi replica forget db c"));
+  }
+
+  private static CommandDefinition.Builder operation(String name) {
+    return CommandDefinition.of(Command.DEFINITION_CHANGE).named("replica " + name).group(WHICH_GROUP);
+  }
+
+  private static int run(Invocation line, World world, Operation.Verb verb, @Nullable String node) {
+    String group = line.group();
+    return DefinitionChange.run(
+        line.definition().name(),
+        line.options(),
+        world,
+        change ->
+            change.operate(
+                new Operation(
+                    verb,
+                    null,
+                    group == null ? null : new GroupName(group),
+                    node == null ? null : new NodeName(node),
+                    verb == Operation.Verb.RESTORE ? restore(line) : null)));
+  }
+
+  /** The leader adds the epoch. */
+  private static Operation.Restore restore(Invocation line) {
+    String to = RestoreTime.parse(line.options().values(TO).getLast(), ZoneId.systemDefault(), Instant.now());
+    return new Operation.Restore(to, Epoch.NONE, Operation.Stage.PREPARE);
+  }
+}

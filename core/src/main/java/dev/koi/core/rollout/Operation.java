@@ -1,0 +1,98 @@
+package dev.koi.core.rollout;
+
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ServiceName;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A roll-out that acts on one service, and changes no definition.
+ *
+ * @param service null: the group's replicated service
+ * @param group null: the one that has the service
+ * @param node null: all nodes
+ * @param restore null unless the verb is {@link Verb#RESTORE}
+ */
+public record Operation(
+    Verb verb, @Nullable ServiceName service, @Nullable GroupName group, @Nullable NodeName node, @Nullable Restore restore) {
+
+  /** What is done. Each but {@code RESTART} is the name of a script. */
+  public enum Verb {
+    RESTART,
+    RELOAD,
+    /** A standby's data is replaced by a copy of the master's. */
+    REINIT,
+    /** Data that was set aside is deleted. */
+    PRUNE,
+    BACKUP,
+    /** The whole group returns to a point in time. */
+    RESTORE;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * A restore, and how far it is.
+   *
+   * @param to a time in UTC, or {@code latest}
+   * @param epoch the group's when it began
+   */
+  public record Restore(String to, Epoch epoch, Stage stage) {}
+
+  /** The stages of a restore. Each is stored before it begins, so a new leader continues there. */
+  public enum Stage {
+    /** The node recovers a copy beside its data, and then the group stops. Nothing is changed yet. */
+    PREPARE,
+    /** The replica set becomes outdated, and then the node puts the copy in place. */
+    INSTALL,
+    /** The node is promoted, and the others follow it. */
+    PROMOTE,
+  }
+
+  /** A rolling restart or reload. */
+  public static Operation of(Verb verb, ServiceName service, @Nullable GroupName group, @Nullable NodeName node) {
+    return new Operation(verb, service, group, node, null);
+  }
+
+  /** What a node that it concerns has to do with the service; null if nothing. */
+  public ServiceChange.@Nullable Kind step() {
+    return switch (verb) {
+      case RESTART -> ServiceChange.Kind.RESTART;
+      case RELOAD -> ServiceChange.Kind.RELOAD;
+      case REINIT -> ServiceChange.Kind.REINIT;
+      case PRUNE -> ServiceChange.Kind.PRUNE;
+      case BACKUP -> ServiceChange.Kind.BACKUP;
+      case RESTORE ->
+          switch (Objects.requireNonNull(restore).stage()) {
+            case PREPARE -> ServiceChange.Kind.PREPARE;
+            case INSTALL -> ServiceChange.Kind.RESTORE;
+            case PROMOTE -> null;
+          };
+    };
+  }
+
+  /** What its script gets beside the usual variables; {@code id} names this operation. */
+  public Map<String, String> variables(long id) {
+    return restore == null
+        ? Map.of("KOI_ORDERED", "1") : Map.of("KOI_ORDERED", "1",
+            "KOI_RESTORE", restore.stage().name().toLowerCase(Locale.ROOT),
+            "KOI_RESTORE_TO", restore.to(),
+            "KOI_RESTORE_ID", Long.toString(id));
+  }
+
+  /** The service's name, or else the group's. */
+  public String subject() {
+    return service != null ? service.text() : String.valueOf(group);
+  }
+
+  Operation in(Stage next) {
+    Restore was = Objects.requireNonNull(restore);
+    return new Operation(verb, service, group, node, new Restore(was.to(), was.epoch(), next));
+  }
+}

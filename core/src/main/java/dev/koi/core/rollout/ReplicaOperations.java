@@ -1,0 +1,149 @@
+package dev.koi.core.rollout;
+
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.elector.GroupReplicas;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.replication.HeardReplicas;
+import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaReport;
+import dev.koi.core.replication.ReplicaSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which group and node an {@link Operation} on a replicated service concerns, or refuses it. */
+public final class ReplicaOperations {
+  /** The result. */
+  public sealed interface Outcome {}
+
+  /** The operation, with its group, and with its node if it runs on one. */
+  public record Accepted(Operation operation) implements Outcome {}
+
+  /** It cannot be done now. */
+  public record Refused(String why) implements Outcome {}
+
+  private final Situation at;
+  private final Operation asked;
+  private final GroupName group;
+  private final GroupState state;
+  private final HeardReplicas heard;
+
+  private ReplicaOperations(Situation at, Operation asked, GroupName group, HeardReplicas heard) {
+    this.at = at;
+    this.asked = asked;
+    this.group = group;
+    this.state = at.agreed().group(group);
+    this.heard = heard;
+  }
+
+  /** An operation that names its service is accepted as it is. */
+  public static Outcome resolve(Operation asked, Situation at) {
+    if (asked.service() != null) {
+      return new Accepted(asked);
+    }
+    SortedMap<GroupName, GroupReplicas> replicated = new TreeMap<>();
+    for (GroupName name : asked.group() == null ? at.agreed().groups().keySet() : Set.of(asked.group())) {
+      GroupReplicas replicas = GroupReplicas.of(name, at);
+      if (replicas != null) {
+        replicated.put(name, replicas);
+      }
+    }
+    if (replicated.size() > 1) {
+      return new Refused("the groups %s have a replicated service: name one with --group".formatted(replicated.keySet()));
+    }
+    if (replicated.isEmpty()) {
+      return new Refused((asked.group() == null ? "no group has a" : "group " + asked.group() + " has no") + " replicated service");
+    }
+    GroupName group = replicated.firstKey();
+    return new ReplicaOperations(at, asked, group, replicated.firstEntry().getValue().heard()).resolve();
+  }
+
+  private Outcome resolve() {
+    NodeName node = asked.node();
+    if (node != null && heard.reports().keySet().stream().noneMatch(replica -> replica.name().equals(node))) {
+      return new Refused("%s is not heard, or has no replica of %s; `koi status` lists the replicas".formatted(node, group));
+    }
+    NodeName master = master();
+    String noMaster = group + " has no master; `koi why " + group + "` says why";
+    return switch (asked.verb()) {
+      case REINIT ->
+          master == null
+              ? new Refused(noMaster + ". Until then the data of each replica may be needed")
+              : master.equals(node) || node == null
+                  ? new Refused("%s is the master of %s, and only a standby can be copied anew".formatted(master, group))
+                  : on(node);
+      case BACKUP -> master == null ? new Refused(noMaster) : on(master);
+      case RESTORE -> restore(master);
+      case PRUNE, RESTART, RELOAD -> on(node);
+    };
+  }
+
+  /** The master can archive its latest writes first, and nothing moves. */
+  private Outcome restore(@Nullable NodeName master) {
+    NodeName node = asked.node();
+    if (master != null && node != null && !master.equals(node)) {
+      return new Refused("a restore runs on the master, which is %s; leave out --node".formatted(master));
+    }
+    if (master == null && state.holder() != null) {
+      return new Refused(group + " is changing its master; try again when `koi status` shows one");
+    }
+    String objection = "no node that is heard has a replica of " + group;
+    for (Replica replica : heard.reports().keySet()) {
+      if (replica.name().equals(master == null ? Objects.requireNonNullElse(node, replica.name()) : master)) {
+        objection = objection(replica);
+        if (objection == null) {
+          Operation.Restore restore = Objects.requireNonNull(asked.restore());
+          return new Accepted(
+              new Operation(asked.verb(), null, group, replica.name(), new Operation.Restore(restore.to(), state.epoch(), Operation.Stage.PREPARE)));
+        }
+      }
+    }
+    return new Refused(objection);
+  }
+
+  /** Why the node could not be promoted after the restore, whatever its data. */
+  private @Nullable String objection(Replica replica) {
+    Peer peer = at.heard().peer(replica.id());
+    GroupReport report = peer == null ? null : peer.group(group);
+    String why =
+        at.agreed().wish(group, replica.id()).stopped()
+            ? "it is stopped (`koi start " + replica + "`)"
+            : at.agreed().spec().drained().contains(replica.id())
+                ? "it is drained (`koi undrain " + replica + "`)"
+                : report == null ? null : report.exclusion();
+    return why == null ? null : replica + " could not be promoted after the restore: " + why;
+  }
+
+  private @Nullable NodeName master() {
+    ReplicaSet set = state.replicas();
+    return set != null && GroupHealth.isPromoted(at, group) ? set.master().name() : null;
+  }
+
+  private Outcome on(@Nullable NodeName node) {
+    return new Accepted(new Operation(asked.verb(), null, group, node, null));
+  }
+
+  /** What the user must agree to before one node's step. */
+  static List<String> consequences(Operation operation, Peer peer, GroupName group) {
+    NodeName node = peer.card().name();
+    GroupReport report = peer.group(group);
+    ReplicaReport replica = report == null ? null : report.replica();
+    return switch (operation.verb()) {
+      case REINIT -> List.of("the data of %s on %s is replaced by a copy of the master's".formatted(group, node));
+      case PRUNE ->
+          (replica == null ? List.<String>of() : replica.facts().setAside()).stream().map(copy -> copy + " on " + node + " is deleted").toList();
+      case RESTORE ->
+          List.of(
+              "group %s stops for a moment, and returns to %s on all nodes; later changes are then only in the data that is set aside"
+                  .formatted(group, RestoreRollout.goal(operation)));
+      case RESTART, RELOAD, BACKUP -> List.of();
+    };
+  }
+}

@@ -1,0 +1,83 @@
+package dev.koi.core.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.koi.core.message.Message;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.replication.Position;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.runner.ReplicatedService;
+import dev.koi.core.service.StandbyOf;
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** What a standby knows of its lag, and where a service with {@code standby_of} may run. */
+class StandbyLagTest extends ReplicaFixture {
+  private static final StandbyOf WITHIN_10 = new StandbyOf(GroupName.DEFAULT, 10L);
+
+  private void monitor(long master, String... lines) {
+    while (running == null) {
+      awaitWake();
+    }
+    assertThat(lastSent().message()).isEqualTo(new Message.PositionRequest(GroupName.DEFAULT, new Epoch(2), 0));
+    runner.replied(new Message.PositionReply(GroupName.DEFAULT, 0, Position.of(master)));
+    exit(0, lines);
+  }
+
+  private String objection(boolean runsHere) {
+    return runner.standbyState(now).objection(WITHIN_10, runsHere);
+  }
+
+  @Test
+  void readsGoByWhatClientsSeeAndTheReportByWhatItHolds() {
+    follow(2);
+    assertThat(objection(false)).contains("no following standby");
+    monitor(110, "100");
+    assertThat(objection(false)).isNull();
+    monitor(130, "KOI_READABLE 119", "128");
+    assertThat(report().lag()).isEqualTo(2);
+    assertThat(objection(true)).contains("max_lag");
+    assertThat(runner.standbyState(now).objection(new StandbyOf(GroupName.DEFAULT, null), false)).isNull();
+  }
+
+  @Test
+  void withoutAnswersOfTheMasterTheLagBecomesUnknownAndThenTheServiceLeaves() {
+    follow(2);
+    monitor(100, "100");
+    Moment last = now;
+    while (objection(true) == null) {
+      assertThat(objection(false) == null).isEqualTo(now.since(last).toSeconds() < 5);
+      awaitWake();
+      if (running != null) {
+        exit(0, "100");
+      }
+    }
+    assertThat(now.since(last)).isEqualTo(Duration.ofSeconds(10));
+    assertThat(report().lag()).isNull();
+  }
+
+  @Test
+  void itStaysWhileThereIsNoMasterAndLeavesANodeThatIsPromotedOrDown() {
+    follow(2);
+    monitor(100, "100");
+    ReplicaSet set = group.replicas();
+    agree(2, null, set);
+    now = now.plus(Duration.ofMinutes(5));
+    step();
+    assertThat(objection(true)).isNull();
+    assertThat(objection(false)).isNotNull();
+    enter(ReplicatedService.Stage.DOWN);
+    assertThat(objection(true)).isNotNull();
+  }
+
+  @Test
+  void theMasterAnswersWithoutANewCall() {
+    promote();
+    assertThat(objection(true)).contains("is the master");
+    runner.requested(B.id(), new Message.PositionRequest(GroupName.DEFAULT, held, 0));
+    step();
+    assertThat(running).isNull();
+    assertThat(lastSent().message()).isEqualTo(new Message.PositionReply(GroupName.DEFAULT, 0, Position.of(101)));
+  }
+}

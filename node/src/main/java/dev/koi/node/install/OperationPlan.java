@@ -1,0 +1,91 @@
+package dev.koi.node.install;
+
+import dev.koi.core.name.GroupName;
+import dev.koi.core.rollout.GroupChange;
+import dev.koi.core.rollout.NodePlan;
+import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.ServiceChange;
+import dev.koi.core.rollout.Target;
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.wire.template.TemplateException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** What this node has to do for an {@link Operation}, with a service of any origin. */
+final class OperationPlan {
+  private final LocalNode node;
+  private final Target target;
+  private final Operation operation;
+  private final List<GroupChange> groups = new ArrayList<>();
+  private final List<NodePlan.Finding> errors = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
+
+  private OperationPlan(LocalNode node, Target target, Operation operation) {
+    this.node = node;
+    this.target = target;
+    this.operation = operation;
+  }
+
+  /** With {@code check}, a script that can say in advance whether it would succeed is asked. */
+  static NodePlan of(LocalNode node, Target target, boolean check) throws IOException {
+    Operation operation = Objects.requireNonNull(target.operation());
+    OperationPlan plan = new OperationPlan(node, target, operation);
+    ServiceChange.Kind kind = operation.step();
+    if (kind != null && (operation.node() == null || operation.node().equals(node.name()))) {
+      for (Map.Entry<GroupName, Path> folder : node.folders(node.running().configuration()).entrySet()) {
+        GroupName group = folder.getKey();
+        InstalledService service = operation.group() == null || operation.group().equals(group) ? plan.find(group, folder.getValue()) : null;
+        if (service != null) {
+          plan.add(group, service, kind, check);
+        }
+      }
+    }
+    return new NodePlan(0, NodePlan.Reload.NONE, List.of(), plan.groups, plan.errors, plan.notes);
+  }
+
+  private @Nullable InstalledService find(GroupName group, Path folder) throws IOException {
+    for (InstalledService service : InstalledService.in(group, folder).values()) {
+      if (operation.service() == null ? service.options().replication() != null : service.name().equals(operation.service())) {
+        return service;
+      }
+    }
+    return null;
+  }
+
+  private void add(GroupName group, InstalledService service, ServiceChange.Kind kind, boolean check) throws IOException {
+    String place = group + "/" + service.name();
+    String script = kind.script();
+    String noReload = kind == ServiceChange.Kind.RELOAD ? service.whyNoReload(node) : null;
+    if (noReload != null) {
+      errors.add(new NodePlan.Finding(place, noReload + "; use `koi restart " + service.name() + "`"));
+    } else if (script != null && !Files.isExecutable(service.path().resolve(script))) {
+      errors.add(new NodePlan.Finding(place, "it has no script `" + script + "` (docs/replication.md)"));
+    } else if (check && kind == ServiceChange.Kind.PREPARE) {
+      try {
+        notes.addAll(checkRestore(group, service));
+      } catch (TemplateException e) {
+        errors.add(new NodePlan.Finding(place, String.valueOf(e.getMessage())));
+      }
+    }
+    ServiceChange change = new ServiceChange(service.name(), kind, InstalledService.scope(service.options()));
+    groups.add(new GroupChange(group, List.of(change)));
+  }
+
+  /** Returns what the script says that it would do. */
+  private List<String> checkRestore(GroupName group, InstalledService service) throws TemplateException, IOException {
+    ServiceOptions options = service.options();
+    Map<String, String> variables =
+        new HashMap<>(node.planner(node.running().configuration()).checkVariables("restore", group.text(), service.name().text(), options.user()));
+    variables.putAll(operation.variables(target.token()));
+    variables.put("KOI_RESTORE", "check");
+    return new ServiceScript(node, options).run(service.path(), "restore", variables, UnaryOperator.identity());
+  }
+}

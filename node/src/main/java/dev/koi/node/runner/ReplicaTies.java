@@ -1,0 +1,63 @@
+package dev.koi.node.runner;
+
+import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.replica.StandbyState;
+import dev.koi.core.runner.ServiceSpec;
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.StandbyOf;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What {@code standby_of} and {@code promotable} in a group's services hold against this node. */
+final class ReplicaTies {
+  private final GroupName group;
+  private final Function<GroupName, StandbyState> standbys;
+  private List<StandbyOf> rules = List.of();
+  private boolean promotable = true;
+
+  ReplicaTies(GroupName group, Function<GroupName, StandbyState> standbys) {
+    this.group = group;
+    this.standbys = standbys;
+  }
+
+  void found(List<ServiceSpec> services) {
+    rules = services.stream().flatMap(service -> Stream.ofNullable(service.options().standbyOf())).toList();
+    promotable =
+        services.stream()
+            .flatMap(service -> Stream.ofNullable(service.options().replication()))
+            .allMatch(ServiceOptions.Replicated::promotable);
+  }
+
+  boolean concern(GroupName other) {
+    return !other.equals(group) && rules.stream().anyMatch(rule -> rule.group().equals(other));
+  }
+
+  /** Why the group must not run here, by the state of another group's replica; null if it may. */
+  @Nullable String objection(boolean runsHere) {
+    for (StandbyOf rule : rules) {
+      String why = rule.group().equals(group) ? null : standbys.apply(rule.group()).objection(rule, runsHere);
+      if (why != null) {
+        return why;
+      }
+    }
+    return null;
+  }
+
+  /** Why this node is no candidate; null if it is one. A master that is not promotable stays until it moves. */
+  @Nullable String exclusion(boolean runsHere) {
+    return promotable ? objection(runsHere) : "it is never promoted (promotable false)";
+  }
+
+  List<ServiceProblem> problems() {
+    return rules.stream().anyMatch(rule -> rule.group().equals(group))
+        ? List.of(
+            new ServiceProblem(
+                ServiceProblem.Impact.DEGRADED,
+                "standby_of names the service's own group " + group + ", and has no effect",
+                "put that service into a group of its own"))
+        : List.of();
+  }
+}

@@ -1,0 +1,220 @@
+"""pgBackRest under koi: the archive, backups, clones from them, and recovery to a point in time."""
+
+import contextlib
+import re
+import shutil
+import unittest
+
+from replica_case import ReplicaCase
+
+from harness.machines import demo
+
+
+class BackupCase(ReplicaCase):
+    @classmethod
+    def setUpClass(cls):
+        if shutil.which("pgbackrest") is None:
+            raise unittest.SkipTest("missing: pgbackrest")
+        super().setUpClass()
+        cls.repository = cls.site.folder / "repository"
+        for folder in (cls.repository, cls.site.folder / "pgbackrest"):
+            folder.mkdir()
+            shutil.chown(folder, "postgres")
+
+    def definition(self, *keys, repository=None):
+        lines = [
+            "[global]",
+            f"repo1-path={repository or self.repository}",
+            "repo1-retention-full=9",
+            "repo1-bundle=y",
+            "compress-type=lz4",
+            "log-level-file=off",
+            f"lock-path={self.site.folder}/pgbackrest",
+        ]
+        text = "".join(f"{line}\\n" for line in lines)
+        return super().definition(
+            "stanza main",
+            "backup_time 02:00",
+            "settings { wal_keep_size 64MB }",
+            f'secret pgbackrest.conf {{ text "{text}" }}',
+            *keys,
+        )
+
+    def setUp(self):
+        super().setUp()
+        self.eventually(lambda: self.group()["replication"].get("lastBackupMillis"), "a backup is taken", 120)
+
+    def backups(self):
+        return sorted(path.name for path in (self.repository / "backup/main").glob("2*"))
+
+    def switch_wal(self, node, times=1):
+        for _ in range(times):
+            self.site.psql(node, "SELECT pg_logical_emit_message(true, 'test', '')", "SELECT pg_switch_wal()")
+
+    def set_aside(self):
+        return {name: len(replica.get("setAside") or []) for name, replica in self.replicas().items()}
+
+
+class ArchiveTest(BackupCase):
+    def segments(self):
+        """The archive's complete segments, whatever their timelines."""
+        names = (path.name for path in self.repository.glob("archive/main/*/*/*"))
+        return {int(name[8:24], 16) for name in names if re.match(r"[0-9A-F]{24}-", name)}
+
+    def assert_no_hole(self, primary):
+        self.switch_wal(primary)
+        last = int(self.site.psql(primary, "SELECT pg_walfile_name(pg_current_wal_lsn())")[8:], 16) - 1
+        wanted = set(range(min(self.segments()), last + 1))
+        self.eventually(lambda: wanted <= self.segments(), "the archive has every segment", 90)
+
+    def test_scheduled_backup_is_taken_once_and_an_ordered_one_is_incremental(self):
+        before = self.backups()
+        self.obeyed(self.site["a"], "promote", self.standbys[0])
+        self.await_replicating()
+        self.operate("backup")
+        (new,) = set(self.backups()) - set(before)
+        self.assertTrue(new.endswith("I"), new)
+        self.assertRegex(self.site["a"].koi("status").stdout, r"LAST BACKUP +ARCHIVER\ndefault +.* ago +ok")
+
+    def test_new_master_archives_what_the_lost_one_could_not(self):
+        self.repository.chmod(0o000)
+        self.addCleanup(self.repository.chmod, 0o755)
+        self.switch_wal(self.primary, 3)
+        self.eventually(lambda: self.group()["replication"].get("archiverFailing"), "status says so")
+        self.site.await_writes()
+        self.site.power_off(self.primary)
+        self.site.await_writes()
+        self.repository.chmod(0o755)
+        self.assert_no_hole(self.group()["master"])
+
+    def test_unreachable_repository_and_a_misspelt_option_are_refused(self):
+        starts = self.starts()
+        missing = self.definition(repository=self.site.folder / "unmounted")
+        self.assertIn("unmounted, is no folder that postgres can write", self.apply(missing, code=1)["message"])
+        misspelt = self.definition().replace("repo1-bundle", "repo1-bundel")
+        self.assertIn("invalid option 'repo1-bundel'", self.apply(misspelt, code=1)["message"])
+        self.assertEqual(set(), self.restarted(starts))
+
+    def test_standby_is_cloned_from_a_backup_and_its_former_data_is_pruned(self):
+        node = self.standbys[0]
+        self.assertIn("only a standby", self.operate("reinit", self.primary, "--yes", code=1)["message"])
+        self.operate("reinit", node, code=2)
+        since = len(self.site[node].said())
+        self.operate("reinit", node, "--yes")
+        self.assertIn("restoring the backup", self.site[node].said()[since:])
+        self.assertEqual(self.primary, self.await_replicating())
+        self.eventually(lambda: self.set_aside()[node], "the former data is listed")
+        self.assertRegex(self.site["a"].koi("replica", "list").stdout, rf"default +{node} +/var/.*/main\.old-")
+        self.assertIn("is deleted", self.operate("prune", "--dry-run")["interruptions"][0])
+        self.operate("prune", "--yes")
+        self.assertEqual([], list(self.site.data(node).parent.glob("main.old-*")))
+        self.eventually(lambda: not any(self.set_aside().values()), "nothing is listed")
+        self.assertFalse(self.operate("prune")["changed"])
+
+    def test_standby_that_was_away_takes_wal_from_the_archive(self):
+        node = self.standbys[0]
+        self.obeyed(self.site["a"], "stop", node)
+        self.obeyed(self.site["a"], "promote", self.standbys[1])
+        primary = self.standbys[1]
+        self.site.psql(primary, "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
+                       f" WHERE slot_name = 'koi_{node}'")  # fmt: skip
+        self.switch_wal(primary, 8)
+        self.assert_no_hole(primary)
+        self.site.psql(primary, "CHECKPOINT")
+        since, aside = len(self.site[node].said()), list(self.site.data(node).parent.glob("main.old-*"))
+        self.obeyed(self.site["a"], "start", node)
+        self.await_replicating()
+        self.assertIn("fetching WAL from the archive", self.site[node].said()[since:])
+        self.assertEqual(aside, list(self.site.data(node).parent.glob("main.old-*")))
+        self.obeyed(self.site["a"], "promote", node)
+
+
+class RestoreTest(BackupCase):
+    def tearDown(self):
+        """Each test says which rows must be there."""
+
+    def mark(self, table):
+        """Creates a table. Returns a time after that, and the rows that were acknowledged before that time."""
+        with self.site.connect() as connection:
+            connection.query(f"CREATE TABLE {table} ()")
+            rows = {row[0] for row in self.site.writer.acknowledged[:]}
+            return connection.query("SELECT clock_timestamp()")[0][0], rows
+
+    def tables(self, name):
+        query = "SELECT string_agg(tablename, ' ' ORDER BY 1) FROM pg_tables WHERE tablename LIKE 't\\_%'"
+        return set(self.site.psql(name, "\\connect app", query).split())
+
+    def assert_restored(self, rows, present, absent):
+        self.await_replicating()
+        for name in self.names:
+            self.assertEqual((present, set()), (self.tables(name) & present, self.tables(name) & absent), name)
+        with self.site.connect() as connection:
+            self.assertEqual(set(), rows - {int(row[0]) for row in connection.query("SELECT id FROM written")})
+        self.site.await_writes()
+        self.site.writer.acknowledged.clear()
+
+    def test_group_returns_to_a_time_and_then_to_a_later_one(self):
+        early, early_rows = self.mark("t_early")
+        self.obeyed(self.site["a"], "promote", self.standbys[0])
+        self.await_replicating()
+        late, late_rows = self.mark("t_late")
+        with self.site.connect() as connection:
+            connection.query("DROP TABLE t_early, t_late")
+        starts, aside = self.starts(), self.set_aside()
+        preview = self.operate("restore", "--to", early, "--dry-run")
+        self.assertIn("It starts from the backup", preview["warnings"][0])
+        self.operate("restore", "--to", early, code=2)
+        self.assertEqual(set(), self.restarted(starts))
+        self.operate("restore", "--to", early, "--yes")
+        self.assert_restored(early_rows, {"t_early"}, {"t_late"})
+        self.eventually(lambda: all(self.set_aside()[n] > aside[n] for n in self.names), "all kept their data")
+        self.mark("t_between")
+        self.operate("restore", "--to", late, "--yes")
+        self.assert_restored(late_rows, {"t_early", "t_late"}, {"t_between"})
+
+    def test_time_outside_the_archive_is_refused_and_nothing_stops(self):
+        starts = self.starts()
+        for time, cause in (
+            ("2020-01-01 00:00", "before the oldest backup"),
+            ("2999-01-01 00:00", "in the future"),
+            ("yesterday", "expected a time"),
+        ):
+            self.assertIn(cause, self.operate("restore", "--to", time, "--yes", code=1)["message"])
+        self.assertEqual(set(), self.restarted(starts))
+        self.assert_no_row_lost()
+
+    def test_gap_in_the_archive_stops_it_before_the_group(self):
+        self.switch_wal(self.primary, 2)
+        time, _ = self.mark("t_gap")
+        name = self.site.psql(self.primary, "SELECT pg_walfile_name(pg_current_wal_lsn() - 16777216)")
+        (segment,) = self.eventually(lambda: list(self.repository.glob(f"archive/main/*/*/{name}-*")), "it is there")
+        hidden = segment.rename(self.repository / "hidden")
+        self.addCleanup(hidden.rename, segment)
+        starts = self.starts()
+        self.assertIn("The archive ends before", self.operate("restore", "--to", time, "--yes", code=1)["message"])
+        self.assertIn("has a gap", self.operate("restore", "--to", "latest", "--yes", code=1)["message"])
+        self.assertEqual(set(), self.restarted(starts))
+        self.assert_no_row_lost()
+
+    def test_no_other_node_takes_over_while_the_restored_one_is_away(self):
+        time, rows = self.mark("t_kept")
+        self.mark("t_undone")
+        marker = self.site.data(self.primary) / "koi_restored"
+        before = marker.read_text() if marker.exists() else None
+        self.operate("restore", "--to", time, "--yes", "--no-wait")
+
+        def is_installed():
+            with contextlib.suppress(FileNotFoundError):
+                return marker.read_text() != before
+
+        demo.await_that(is_installed, 180, "the copy is in place", 0.005)
+        self.site.power_off(self.primary)
+        machine = self.site[self.standbys[0]]
+        self.eventually(lambda: machine.koi("elect", "--timeout", "2s") and self.is_blocked(), "koi waits")
+        self.assertIsNone(self.group()["master"])
+        self.site.power_on()
+        self.eventually(lambda: self.rollout().get("state") == "done", "the restore is done", 180)
+        self.assert_restored(rows, {"t_kept"}, {"t_undone"})
+
+    def is_blocked(self):
+        return "a restore of its data has begun" in self.problems() or "could lose" in self.problems()

@@ -1,0 +1,78 @@
+# shellcheck shell=sh disable=SC2034,SC2154
+# What `status` says about pgBackRest's repository. It is read in the background, since it may hang.
+
+REPOSITORY_INTERVAL_MS=60000
+REPOSITORY_RETRY_MS=3000
+
+# Whether the primary of this standby has seen the stanza in the same repository.
+master_has_stanza() {
+  is_attached || return 1
+  primary=$(echo 'SHOW primary_conninfo' | sql 5) &&
+    [ "$(echo "SELECT pg_stat_file('$stanza_marker', true) IS DISTINCT FROM NULL" | run_psql 10 "$primary")" = t ]
+}
+
+# Stores STATE LAST-BACKUP LAST-SEGMENT, and a line with the cause if the state is `failing`.
+look_at_repository() (
+  flock -n 9 || exit 0 # another look is under way
+  read_repository
+  read_control
+  name_stanza_marker
+  if [ "$state" = primary ] && { [ "$repository" = ok ] || [ ! -e "$PGDATA/$stanza_marker" ]; }; then
+    prepare_stanza
+  fi
+  outcome=failing
+  if [ "$repository" = ok ] && [ "$stanza_id" = "$system_id" ]; then
+    outcome=ok
+    [ -e "$PGDATA/$stanza_marker" ] || : >"$PGDATA/$stanza_marker"
+  elif [ "$repository" = ok ]; then
+    outcome=foreign
+  elif [ "$repository" = missing ]; then
+    outcome=new
+    if [ -e "$PGDATA/$stanza_marker" ]; then outcome=lost; elif master_has_stanza; then outcome=unshared; fi
+    # The master may have created it a moment ago.
+    if [ "$outcome" = unshared ] && read_repository && [ "$repository" != missing ]; then outcome=new; fi
+  fi
+  last=$(printf '%s\n' "$backups" | awk 'END { print NF ? $3 : 0 }')
+  if [ "$outcome" != ok ]; then
+    { read -r _ last archived <"$STATE/repository"; } 2>/dev/null || last=- archived=
+  fi
+  printf '%s %s %s\n%s\n' "$outcome" "$last" "$archived" "$repository" >"$STATE/repository.new"
+  mv -f "$STATE/repository.new" "$STATE/repository"
+) 9>"$STATE/repository.lock"
+
+# Sets `repository_state`.
+check_backups() {
+  repository_state=ok
+  [ -n "${STANZA:-}" ] || return 0
+  { { read -r repository_state last _ && read -r cause; } <"$STATE/repository"; } 2>/dev/null ||
+    repository_state=new last=-
+  interval=$REPOSITORY_INTERVAL_MS
+  [ "$repository_state" = ok ] || interval=$REPOSITORY_RETRY_MS
+  if is_due repository "$interval"; then
+    (
+      exec </dev/null >/dev/null 2>&1
+      look_at_repository
+    ) &
+  fi
+  [ "$last" = - ] || echo "KOI_BACKUP $last"
+  case $repository_state in
+    failing) problem "The repository of pgBackRest fails on $KOI_NODE: $cause" "make it reachable" ;;
+    lost)
+      problem "The repository of pgBackRest on $KOI_NODE no longer has the stanza $STANZA" \
+        "mount it; if it was emptied on purpose, run \`koi replica backup\`"
+      ;;
+    unshared)
+      problem "The repository of pgBackRest on $KOI_NODE lacks the stanza $STANZA, which the master sees" \
+        "give all nodes the same repository, such as one on NFS or S3"
+      ;;
+    foreign)
+      problem "The stanza $STANZA holds the backups of another database" \
+        "choose another stanza, or bring that database back with \`koi replica restore --to latest\`"
+      ;;
+    ok)
+      if [ "$last" = 0 ] && [ "$state" = primary ]; then
+        notice "There is no backup yet" "run \`koi replica backup\`, or set backup_time"
+      fi
+      ;;
+  esac
+}

@@ -1,0 +1,55 @@
+# shellcheck shell=sh disable=SC2034,SC2154
+# What `status` says about pending restarts, settings and logical slots. The server is asked every 10 s.
+
+# Stores the answer of facts.sql. False if the server does not answer; sets `configuration_error`.
+ask_facts() {
+  shared=
+  [ -z "${KOI_SETTINGS:-}" ] || shared=$(printf %s "$KOI_SETTINGS" | cut -d = -f 1 | paste -sd ,)
+  facts=$(sql 5 -f facts.sql -v "shared=$shared" -v "logical_slots=$LOGICAL_SLOTS" \
+    -v "local_setting=${STANZA:+archive_command}" 2>/dev/null </dev/null) || return 1
+  configuration_error=
+  case $facts in 'hba '*) configuration_error=${facts%%"$NEWLINE"*} ;; esac
+  configuration_error=${configuration_error#hba }
+  if is_managed && ! print_main_settings | cmp -s - "$STATE/postgresql.conf"; then
+    facts="$facts${NEWLINE}unapplied"
+  fi
+  if find_managed_settings; then facts="$facts${NEWLINE}managed $managed"; fi
+  { printf '%s\n' "$facts" >"$STATE/facts"; } 2>/dev/null || : # the disk is full, which is reported
+}
+
+print_facts() {
+  pending=
+  if [ ! "/proc/$pid/exe" -ef "$POSTGRES" ]; then
+    case $(readlink "/proc/$pid/exe") in *' (deleted)') pending='its program was replaced' ;; esac
+  fi
+  [ ! -f "$STATE/facts" ] || while read -r key value; do
+    case $key in
+      pending) pending=$value${pending:+; $pending} ;;
+      order) echo "KOI_RESTART_ORDER $value" ;;
+      compare) echo "KOI_COMPARE $value" ;;
+      overridden)
+        notice "ALTER SYSTEM on $KOI_NODE overrides the service's settings: $value" \
+          "run ALTER SYSTEM RESET for each there, then \`koi reload $KOI_SERVICE\`"
+        ;;
+      unapplied)
+        [ -z "${KOI_SETTINGS:-}" ] ||
+          notice "PostgreSQL on $KOI_NODE has not read the service's settings" "run \`koi reload $KOI_SERVICE\`"
+        ;;
+      managed) notice "These settings are ignored, because koi manages them: $value" "remove them" ;;
+      logical) name_unsafe_slots "$value" ;;
+    esac
+  done <"$STATE/facts"
+  [ -z "$pending" ] || echo "KOI_RESTART_PENDING $pending"
+}
+
+# name_unsafe_slots NAMES
+name_unsafe_slots() {
+  if [ "$state" != primary ]; then
+    notice "A failover to $KOI_NODE would lose these logical slots, which it has not synchronized yet: $1" \
+      "let their consumers read on"
+  elif [ "$LOGICAL_SLOTS" = true ]; then
+    notice "A failover would lose these logical slots: $1" "create them with the option failover"
+  else
+    notice "A failover would lose these logical slots: $1" "with PostgreSQL 17 or newer, set logical_slots"
+  fi
+}
