@@ -199,6 +199,12 @@ public final class GroupReplicas {
       if (set != null && limit != null && report != null && report.isMasterOf(set.epoch())) {
         limit = limit.atLeast(report.position());
       }
+      // Its final answer raises a known position, also if it has lost data or fallen silent since.
+      ReplicaReport.FinalAnswer answer = report == null ? null : report.answer();
+      if (set != null && limit != null && limit.master() != null && answer != null
+          && answer.vacancy().equals(set.epoch()) && replica(peer).equals(set.master())) {
+        limit = limit.atLeast(answer.position()).atLeast(answer.reached());
+      }
     }
     // A master that was never promoted has written nothing.
     return set != null && limit != null && !set.promoted() ? limit.atLeast(set.start()) : limit;

@@ -94,20 +94,11 @@ public record Succession(
         : null;
   }
 
-  private boolean isAnswered(Replica node) {
-    ReplicaReport report = heard.report(node);
-    return report != null && report.answer() != null && !(survey.conditions().get(node) instanceof Condition.Pending);
-  }
-
   /** With a known position of the master, that is at least what any replica has; else it stays unknown. */
   private @Nullable LagLimit limit() {
     LagLimit limit = survey.set() == null ? null : lagLimit;
     if (limit != null && survey.ofLastMaster() instanceof Condition.Usable(Position all)) {
       limit = limit.atLeast(all);
-    }
-    ReplicaSet set = survey.set();
-    if (limit != null && limit.master() != null && set != null && isAnswered(set.master())) {
-      limit = limit.atLeast(estimate(set.master())); // also of one that has lost data, or its position
     }
     for (Condition condition : survey.conditions().values()) {
       if (limit != null && limit.master() != null && condition instanceof Condition.Usable(Position position)) {

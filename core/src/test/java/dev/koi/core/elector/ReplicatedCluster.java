@@ -105,9 +105,6 @@ final class ReplicatedCluster {
   private boolean lossAccepted;
   private PlayedRestore restoring;
 
-  /** What the latest grant has said of its lag; null if it lost nothing. */
-  private Long toleratedLag;
-
   private long largestLimit = -1;
 
   /** How many records the master had when the leader last heard it. */
@@ -337,12 +334,7 @@ final class ReplicatedCluster {
     if (fresh && set != null && node.position().reaches(set.start())) {
       if (lossAccepted) {
         acknowledged.retainAll(node.log);
-      } else if (toleratedLag != null) {
-        assertThat(reported - node.log.size()).as("records lost at %d ms", millis).isLessThanOrEqualTo(toleratedLag.intValue());
-        assertThat(toleratedLag).isLessThanOrEqualTo(largestLimit);
-        acknowledged.retainAll(node.log);
       }
-      reported = node.log.size();
       assertThat(new TreeSet<>(node.log).containsAll(acknowledged))
           .as("%s, promoted at %d ms, has every acknowledged write", node.replica, millis)
           .isTrue();
@@ -473,7 +465,12 @@ final class ReplicatedCluster {
     } else if (reason instanceof ElectorReason.Released) {
       lossAccepted = false;
     } else if (reason instanceof ElectorReason.ReplicaGranted granted) {
-      toleratedLag = granted.lag();
+      ModelDatabase next = nodes.get(granted.set().master().name().text());
+      if (granted.lag() != null) {
+        assertThat(granted.lag()).isBetween((long) reported - next.log.size(), largestLimit);
+        acknowledged.retainAll(next.log);
+      }
+      reported = next.log.size();
     }
     String text = English.of(reason, Cast::letter).replaceAll("^db: |epoch \\d+ ", "");
     boolean waits = reason instanceof ElectorReason.Waiting;
