@@ -25,6 +25,52 @@ def application(name: str) -> str:
     return f"host={ADDRESSES[name]} user=postgres password=bench dbname=postgres"
 
 
+def patroni_configuration(name: str, folder: Path | str, programs: Path) -> dict[str, Any]:
+    address = ADDRESSES[name]
+    users = {"superuser": "postgres", "replication": "replicator"}
+    return {
+        "scope": "bench",
+        "name": name,
+        "restapi": {"listen": f"{address}:8008", "connect_address": f"{address}:8008"},
+        "etcd3": {"hosts": [f"{address}:2379"], "use_proxies": True},
+        "watchdog": {"mode": "off"},
+        "bootstrap": {
+            "dcs": {**TIMERS, "synchronous_mode": True, "postgresql": {"use_pg_rewind": True}},
+            "initdb": [{"encoding": "UTF8"}, {"locale": "C.UTF-8"}],
+        },
+        "postgresql": {
+            "listen": f"{address}:5432",
+            "connect_address": f"{address}:5432",
+            "data_dir": f"{folder}/data",
+            "bin_dir": str(programs),
+            "pgpass": f"{folder}/pgpass",
+            "authentication": {
+                key: {"username": user, "password": "bench"} for key, user in users.items()
+            },
+            "parameters": {"unix_socket_directories": str(folder)},
+            "pg_hba": ["host all,replication all samenet scram-sha-256"],
+            "basebackup": {"checkpoint": "fast"},
+        },
+    }
+
+
+def etcd_command(name: str) -> list[str]:
+    url = f"http://{ADDRESSES[name]}"
+    members = ",".join(f"{each}=http://{address}:2380" for each, address in ADDRESSES.items())
+    options = {
+        "name": name,
+        "data-dir": "etcd",
+        "initial-cluster": members,
+        "listen-peer-urls": f"{url}:2380",
+        "initial-advertise-peer-urls": f"{url}:2380",
+        "listen-client-urls": f"{url}:2379",
+        "advertise-client-urls": f"{url}:2379",
+        "heartbeat-interval": 30,
+        "election-timeout": 300,
+    }
+    return ["etcd", *(f"--{key}={value}" for key, value in options.items())]
+
+
 class PatroniSite:
     """The client tries the servers in turn, so no proxy and no health check adds to Patroni's outage."""
 
@@ -43,55 +89,11 @@ class PatroniSite:
             self.network.connect(name, "lan", f"{address}/24")
             (self.folder / name).mkdir()
             shutil.chown(self.folder / name, "postgres")
-            (self.folder / name / "patroni.yml").write_text(json.dumps(self.configuration(name)))
+            (self.folder / name / "patroni.yml").write_text(json.dumps(patroni_configuration(name, self.folder / name, self.programs)))
         self.power_on()
         with Connection(application(self.await_replicating()), namespace=self.client) as connection:
             connection.query(Writer.TABLE)
         self.writer.start()
-
-    def configuration(self, name: str) -> dict[str, Any]:
-        address, folder = ADDRESSES[name], self.folder / name
-        users = {"superuser": "postgres", "replication": "replicator"}
-        return {
-            "scope": "bench",
-            "name": name,
-            "restapi": {"listen": f"{address}:8008", "connect_address": f"{address}:8008"},
-            "etcd3": {"hosts": [f"{address}:2379"], "use_proxies": True},
-            "watchdog": {"mode": "off"},
-            "bootstrap": {
-                "dcs": {**TIMERS, "synchronous_mode": True, "postgresql": {"use_pg_rewind": True}},
-                "initdb": [{"encoding": "UTF8"}, {"locale": "C.UTF-8"}],
-            },
-            "postgresql": {
-                "listen": f"{address}:5432",
-                "connect_address": f"{address}:5432",
-                "data_dir": str(folder / "data"),
-                "bin_dir": str(self.programs),
-                "pgpass": str(folder / "pgpass"),
-                "authentication": {
-                    key: {"username": user, "password": "bench"} for key, user in users.items()
-                },
-                "parameters": {"unix_socket_directories": str(folder)},
-                "pg_hba": ["host all,replication all samenet scram-sha-256"],
-                "basebackup": {"checkpoint": "fast"},
-            },
-        }
-
-    def etcd(self, name: str) -> list[str]:
-        url = f"http://{ADDRESSES[name]}"
-        members = ",".join(f"{each}=http://{address}:2380" for each, address in ADDRESSES.items())
-        options = {
-            "name": name,
-            "data-dir": "etcd",
-            "initial-cluster": members,
-            "listen-peer-urls": f"{url}:2380",
-            "initial-advertise-peer-urls": f"{url}:2380",
-            "listen-client-urls": f"{url}:2379",
-            "advertise-client-urls": f"{url}:2379",
-            "heartbeat-interval": 30,
-            "election-timeout": 300,
-        }
-        return ["etcd", *(f"--{key}={value}" for key, value in options.items())]
 
     def spawn(self, name: str, command: list[str]) -> subprocess.Popen[bytes]:
         user = pwd.getpwnam("postgres")
@@ -112,7 +114,7 @@ class PatroniSite:
         self.network.heal()
         names = ADDRESSES.keys() - self.processes.keys()
         for name in names:
-            self.processes[name] = [self.spawn(name, self.etcd(name))]
+            self.processes[name] = [self.spawn(name, etcd_command(name))]
         for name in names:
             await_that(partial(self.etcd_is_ready, name), PATIENCE, f"etcd on {name} is ready", 0.1)
             self.processes[name].append(self.spawn(name, ["patroni", "patroni.yml"]))

@@ -1,11 +1,16 @@
 """The write outage of PostgreSQL in one fault; for bench/postgresql and bench/rivals."""
 
+import contextlib
+import itertools
+import os
 import random
 import time
 from collections.abc import Callable
+from pathlib import Path
 
 from bench.patroni_site import PatroniSite
 from harness.cluster import await_that
+from harness.network import run
 from harness.pgclient import Writer
 from harness.postgresql_site import PATIENCE, PostgresqlSite
 
@@ -26,6 +31,30 @@ class KoiSite:
 
     def move(self, master: str) -> None:
         self.site.execute(master, "koi", "promote", random.choice(self.site.others(master)).name)
+
+    def restart(self, master: str) -> None:
+        self.site.execute(master, "koi", "restart", "postgresql")
+
+
+def idle_cpu(site: KoiSite | PatroniSite, seconds: float = 30) -> list[float]:
+    """Percent of a core for each node, with its database and all scripts. Stop the client first."""
+
+    def used(name: str) -> float:
+        ticks = 0
+        for pid in run("ip", "netns", "pids", site.network.machine(name)).split():
+            with contextlib.suppress(OSError):  # it has ended, and counts with its parent
+                ticks += sum(map(int, Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:15]))
+        return ticks / os.sysconf("SC_CLK_TCK")
+
+    before = [used(name) for name in "abc"]
+    time.sleep(seconds)
+    return [100 * (used(name) - start) / seconds for name, start in zip("abc", before, strict=True)]
+
+
+def pauses(writer: Writer, since: float, longer_than: float) -> int:
+    """How often writes have paused for more than so many seconds."""
+    times = [row[2] for row in writer.acknowledged if row[2] > since]
+    return sum(later - earlier > longer_than for earlier, later in itertools.pairwise(times))
 
 
 def outage(site: KoiSite | PatroniSite, fault: Callable[[str], None]) -> float:

@@ -144,8 +144,18 @@ def database_root(version=12):
     return CACHE / name
 
 
+def backup_root(version=12):
+    """The same with pgBackRest."""
+    name = f"{SUITES[version]}-backups"
+    with building(name) as root:
+        if root:
+            run("cp", "-a", database_root(version), root)
+            chroot(root, "apt-get install -y --no-install-recommends pgbackrest")
+    return CACHE / name
+
+
 def bootable_root():
-    """The same with a kernel."""
+    """The minimal root with a kernel."""
     with building(f"{SUITE}-kernel") as root:
         if root:
             run("cp", "-a", minimal_root(), root)

@@ -16,13 +16,14 @@ from pathlib import Path
 from harness import debian
 from harness.container import cgroup_mount
 
-from . import definition_actions, faults, operations, postgresql_actions, redis_actions
+from . import definition_actions, faults, operations, postgresql_actions, redis_actions, replica_actions
 from .checks import Violation
 from .database import Database
 from .deck import UPGRADE, Action, Deck
 from .evidence import keep_evidence
 from .installation import install
 from .machines import Site
+from .pgbackrest import PgBackRest
 from .postgresql import PostgreSQL
 from .redis import Redis
 from .reverts import REVERTS
@@ -30,13 +31,21 @@ from .run import NotApplied, Run
 
 PASSED, FAILED, CANNOT_RUN = 0, 1, 3
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
-DATABASES: dict[str, type[Database]] = {"postgresql": PostgreSQL, "redis": Redis}
-COMMON = faults.ACTIONS + operations.ACTIONS + definition_actions.ACTIONS
-PARTICULAR = {"postgresql": postgresql_actions.ACTIONS, "redis": redis_actions.ACTIONS}
+DATABASES: dict[str, type[Database]] = {"postgresql": PostgreSQL, "pgbackrest": PgBackRest, "redis": Redis}
+COMMON = faults.ACTIONS + operations.ACTIONS + definition_actions.ACTIONS + replica_actions.COMMON
+PARTICULAR = {
+    "postgresql": postgresql_actions.ACTIONS + replica_actions.POSTGRESQL,
+    "pgbackrest": replica_actions.POSTGRESQL + replica_actions.PGBACKREST,
+    "redis": redis_actions.ACTIONS,
+}
 
 
 def actions_of(database: str) -> dict[str, Action]:
-    return {action.name: action for action in COMMON + PARTICULAR[database]}
+    """The last release cannot run pgBackRest, so that run has no upgrade."""
+    actions = {action.name: action for action in COMMON + PARTICULAR[database]}
+    if database == "pgbackrest":
+        del actions[UPGRADE]
+    return actions
 
 
 def parse_options() -> argparse.Namespace:
@@ -95,7 +104,7 @@ def obstacle(database: str) -> str | None:
         return f"missing: {', '.join(missing)}"
     if cgroup_mount() is None:
         return "cgroup v2 is not mounted"
-    if database == "postgresql" and ctypes.util.find_library("pq") is None:
+    if database != "redis" and ctypes.util.find_library("pq") is None:
         return "missing: libpq5"
     return None
 
@@ -189,7 +198,8 @@ def main() -> int:
     try:
         if reason := obstacle(options.database):
             raise AssertionError(reason)
-        root, package = debian.database_root(options.debian), debian.deb()
+        make_root = debian.backup_root if options.database == "pgbackrest" else debian.database_root
+        root, package = make_root(options.debian), debian.deb()
         first_package = debian.released_deb() if UPGRADE in options.actions else package
     except AssertionError as reason:
         print(f"chaos: cannot run here: {reason}", file=sys.stderr)

@@ -16,6 +16,7 @@ class Database(ABC):
     """Methods that talk to a server raise pgclient.DatabaseError."""
 
     name: str  # of the template
+    parameters = ""  # for `koi service add`
     program: str  # of the server's processes
     data_mount: str  # where a machine's data disk is mounted
     log_files: str  # a shell pattern

@@ -53,7 +53,7 @@ def install_software(machine: Machine, database: Database, package: Path) -> Non
 
 def add_services_and_start(machine: Machine, database: Database) -> None:
     edit(machine, CONFIG, r"^time \{[^}]*\}", f"{LEASE}\n\ngroup {SECOND_GROUP} {{\n}}")
-    machine.run(f"koi service add {database.name}")
+    machine.run(f"koi service add {database.name} {database.parameters}")
     machine.run(f"koi service add vip {VIP}/24")
     machine.run(f"koi service add vip {SECOND_VIP}/24 --group {SECOND_GROUP}")
     machine.run("systemctl enable --now koinode")

@@ -134,13 +134,16 @@ class PostgreSQL(Database):
         passed, output = machine.attempt(f"{self.tool('pg_amcheck')} --heapallindexed {scope} app")
         return None if passed else f"pg_amcheck fails on {machine}: {output.strip()[:1000]}"
 
+    def archived_files(self) -> set[str]:
+        return {file.name for file in self.archive.iterdir()}
+
     def _archive_check(self, master: Machine) -> Callable[[], str | None]:
         """Completes the current segment. The archive must then get all WAL up to its end."""
         last = self.sql(master, "SELECT pg_walfile_name(pg_switch_wal() - 1)")
         history = master.run(f"cat {self.data}/pg_wal/{last[:8]}.history")
 
         def check() -> str | None:
-            files = {file.name for file in self.archive.iterdir()}
+            files = self.archived_files()
             return archive_holes(files, history, self.first_segment, last, SEGMENT_MEGABYTES * 2**20)
 
         return check

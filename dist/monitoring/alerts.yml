@@ -54,7 +54,7 @@ groups:
           summary: "{{ $labels.group }} failed over three times or more in 30 minutes"
           description: "`koi failovers` shows the causes."
       - alert: KoiWritesNotReplicated
-        expr: max by (job, group) (koi_group_sync_standbys) == 0
+        expr: max by (job, group) (koi_group_sync_standbys unless koi_group_max_failover_lag) == 0
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -67,6 +67,20 @@ groups:
         annotations:
           summary: "{{ $labels.replica }} is {{ $value | humanize }}B behind in {{ $labels.group }}"
           description: "Check its disk and network."
+      - alert: KoiArchiverFailing
+        expr: max by (job, group) (koi_group_archiver_failing) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The log of {{ $labels.group }} is not archived"
+          description: "`koi status` says why."
+      - alert: KoiBackupOld
+        expr: min by (job, group) (koi_group_backup_age_seconds) > 2 * 86400
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.group }} has had no backup for two days"
+          description: "Run `koi replica backup`, and check its schedule."
       - alert: KoiSlowDisk
         expr: histogram_quantile(0.99, rate(koi_fsync_duration_seconds_bucket[10m])) > 0.25
         for: 10m

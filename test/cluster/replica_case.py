@@ -20,6 +20,11 @@ class ReplicaCase(PostgresqlCase, DefinitionCase):
 
     times = LONG_LEASE
 
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.site.folder.chmod(0o755)
+
     def definition(self, *keys):
         return database(*keys) + ADDRESS
 

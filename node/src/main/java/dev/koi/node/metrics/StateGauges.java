@@ -96,6 +96,10 @@ final class StateGauges {
         "Standbys that hold every acknowledged write.",
         replication.required(),
         name);
+    Long maxLag = replication.maxFailoverLag();
+    if (maxLag != null) {
+      set("group_max_failover_lag", "How much a failover may lose; present if replication is asynchronous.", maxLag, name);
+    }
     Long backup = replication.lastBackupMillis();
     if (backup != null) {
       double age = backup == 0 ? Double.POSITIVE_INFINITY : Math.max(0, now.toEpochMilli() - backup) / 1000.0;

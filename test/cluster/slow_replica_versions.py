@@ -1,0 +1,134 @@
+"""PostgreSQL 17 and 18 from conda-forge: upgrades by the manual, TLS, new databases, and logical slots."""
+
+import shutil
+import unittest
+
+from manual import blocks, run_block
+from replica_case import ReplicaCase
+
+from harness import conda
+from harness.network import run
+
+DATA = "/var/lib/postgresql/17/main"
+UPGRADES = "postgresql/upgrades.md"
+
+
+class VersionsTest(ReplicaCase):
+    @classmethod
+    def setUpClass(cls):
+        if conda.MISSING:
+            raise unittest.SkipTest(conda.MISSING)
+        super().setUpClass()
+        cls.programs = conda.install_postgresql(cls.site.folder / "17", "17.9")
+        cls.version = f"postgres {cls.programs}/postgres\n  data {DATA}"
+        folder = cls.site.folder
+        request = ("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes")
+        run(*request, "-subj", "/CN=ca", "-keyout", folder / "ca.key", "-out", folder / "ca.crt")
+        for name, hosts in (("server", "DNS:a,DNS:b,DNS:c"), ("stranger", "DNS:x")):
+            signer = ("-CA", folder / "ca.crt", "-CAkey", folder / "ca.key", "-addext", f"subjectAltName={hosts}")
+            files = ("-keyout", folder / f"{name}.key", "-out", folder / f"{name}.crt")
+            run(*request, "-subj", "/CN=db", *signer, *files)
+
+    def definition(self, *keys):
+        (tls,) = blocks("postgresql/settings.md", "TLS")
+        return super().definition(
+            self.version,
+            "socket_dir /run/postgresql",
+            "locale C",
+            "checksums false",
+            "wal_dir /var/lib/postgresql/wal",
+            "clone_rate 200MB",
+            "tablespaces extra=/var/lib/postgresql/elsewhere",
+            "logical_slots true",
+            *tls.splitlines()[2:-1],
+            *keys,
+        )
+
+    def test_1_new_database_and_clones_have_their_options_and_verified_tls(self):
+        self.assertEqual("off", self.everywhere("SHOW data_checksums"))
+        self.assertEqual("C", self.everywhere("SELECT datcollate FROM pg_database WHERE datname = 'app'"))
+        for name in self.names:
+            self.assertIn("/wal/koi-wal-", self.site.execute(name, "readlink", f"{DATA}/pg_wal"))
+        encrypted = "SELECT bool_and(ssl) FROM pg_stat_ssl JOIN pg_stat_replication USING (pid)"
+        self.assertEqual("t", self.site.psql(self.primary, encrypted))
+        self.assertIn("sslmode=verify-full", self.site.psql(self.standbys[0], "SHOW primary_conninfo"))
+        stranger = self.definition().replace("server.", "stranger.")
+        self.assertIn("would not accept it for the name", self.apply(stranger, code=1)["message"])
+
+    def test_2_clone_puts_a_tablespace_into_its_own_folder(self):
+        for name in self.names:
+            self.site.execute(name, "install", "-d", "-o", "postgres", "/var/lib/postgresql/extra")
+        self.site.psql(self.primary, "CREATE TABLESPACE extra LOCATION '/var/lib/postgresql/extra'")
+        node, location = self.standbys[0], "SELECT max(pg_tablespace_location(oid)) FROM pg_tablespace"
+        self.operate("reinit", node, "--yes")
+        self.assertEqual("/var/lib/postgresql/elsewhere", self.site.psql(node, location))
+        self.site.psql(self.primary, "DROP TABLESPACE extra")
+        self.eventually(lambda: self.replicas()[node].get("setAside"), "the former data is listed")
+        self.operate("prune", "--yes")
+        self.assertEqual(1, len(self.site.execute(node, "ls", "/var/lib/postgresql/wal").split()))
+
+    def test_3_logical_slot_survives_a_failover_and_the_way_back(self):
+        (statement,) = blocks("postgresql/clients.md", "Logical slots", pgoutput="test_decoding")
+        self.site.psql(self.primary, "\\connect app", statement)
+        self.site.psql(self.primary, "SELECT pg_create_logical_replication_slot('plain', 'test_decoding')")
+        self.await_problem("A failover would lose these logical slots: plain")
+        self.site.psql(self.primary, "SELECT pg_drop_replication_slot('plain')")
+        seen = set()
+
+        def consume(master):
+            query = "SELECT data FROM pg_logical_slot_get_changes('audit', NULL, NULL)"
+            changes = self.site.psql(master, "SELECT pg_log_standby_snapshot()", "\\connect app", query)
+            seen.update(int(line.rpartition(":")[2]) for line in changes.splitlines() if "INSERT" in line)
+
+        def is_everywhere(master):
+            consume(master)
+            ready = "SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'audit' AND NOT temporary AND "
+            return all(self.site.psql(name, ready + "synced") == "1" for name in self.names if name != master)
+
+        self.eventually(lambda: is_everywhere(self.primary), "the standbys have the slot", 120)
+        self.site.power_off(self.primary)
+        self.site.await_writes()
+        self.site.power_on()
+        master = self.await_replicating()
+        self.eventually(lambda: is_everywhere(master), "the former master has it too", 120)
+        self.obeyed(self.site["a"], "promote", self.primary)
+        self.await_replicating()
+        rows = {row[0] for row in self.site.writer.acknowledged[:]}
+        consume(self.primary)
+        self.assertEqual(set(), {row for row in rows if row > min(seen)} - seen)
+        self.site.psql(self.primary, "SELECT pg_drop_replication_slot('audit')")
+
+    def test_4_minor_upgrade(self):
+        promotions = self.promotions()
+        conda.install_postgresql(self.programs.parent, "17.10")
+        self.await_problem("restart pending: its program was replaced")
+        run_block(self, self.site["a"], *blocks(UPGRADES, "A minor version"))
+        self.assertEqual("170010", self.everywhere("SHOW server_version_num"))
+        self.assertEqual(promotions + 1, self.promotions())
+
+    def test_5_major_upgrade(self):
+        newer = conda.install_postgresql(self.site.folder / "18", "18")
+        self.obeyed(self.site["a"], "promote", "a")
+        self.await_replicating()
+        stop, upgrade, move, start = blocks(
+            UPGRADES,
+            "A major version",
+            **{
+                "/usr/lib/postgresql/18/bin": newer,
+                "/usr/lib/postgresql/17/bin": self.programs,
+                "/etc/postgresql/17/main": DATA,
+                "--locale=C.UTF-8 --data-checksums": "--locale=C --no-data-checksums",
+            },
+        )
+        run_block(self, self.site["a"], stop)
+        run_block(self, self.site["a"], upgrade, user="postgres")
+        for name in self.names:
+            run_block(self, self.site[name], move)
+        run_block(self, self.site["b"], start)
+        self.assertEqual("a", self.await_replicating())
+        self.assertEqual("18", self.everywhere("SHOW server_version_num")[:2])
+        type(self).version = f"postgres {newer}/postgres\n  data {DATA.replace('17', '18')}"
+
+
+if shutil.which("openssl") is None:
+    VersionsTest = unittest.skip("missing: openssl")(VersionsTest)
