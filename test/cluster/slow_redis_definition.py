@@ -96,6 +96,26 @@ class RedisDefinitionTest(DefinitionCase):
         self.assertEqual({str(self.memory)}, set(self.info("maxmemory").values()))
         self.assertEqual(epoch + 1, self.epoch())
 
+    def test_settings_are_judged_by_the_server_and_reach_all_nodes(self):
+        runs = self.info("run_id")
+        self.assertIn("maxmemory plenty", self.set_keys("settings.maxmemory=plenty", code=1)["message"])
+        self.assertIn("koi manages appendonly", self.set_keys("settings.appendonly=no", code=1)["message"])
+        self.assertEqual(set(), self.restarted(runs))
+        self.set_keys("settings.maxmemory=60000000")
+        self.assertEqual({"60000000"}, set(self.info("maxmemory").values()))
+
+    def test_replica_is_copied_again_and_its_former_data_is_pruned(self):
+        standby = self.site.others(self.primary)[0]
+        aside = self.data(standby.name) / "set-aside"
+        self.obeyed(standby, "replica", "reinit", standby.name, "--yes")
+        self.assertEqual(self.primary, self.settle())
+        with self.client(ADDRESSES[standby.name], "koi") as client:
+            wanted = self.confirmed.copy()
+            self.eventually(lambda: wanted <= set(client.call("KEYS", "*")), "it has the master's data")
+        self.eventually(lambda: str(aside) in standby.koi("replica", "list").stdout, "the former is listed")
+        self.obeyed(standby, "replica", "prune", "--yes")
+        self.assertEqual([], list(aside.iterdir()))
+
     def test_restart_in_place_keeps_the_master(self):
         runs = self.info("run_id")
         self.change("restart", "redis", "--in-place")

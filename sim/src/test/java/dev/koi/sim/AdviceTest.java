@@ -209,6 +209,15 @@ class AdviceTest {
                 "test/cluster/slow_definition.py",
                 List.of("apply", "export", "restart", "config history", "config rollback")),
             Map.entry("test/cluster/slow_postgresql_definition.py", List.of("service set")),
+            Map.entry("test/cluster/slow_replica_settings.py", List.of("reload")),
+            Map.entry(
+                "test/cluster/slow_replica_backups.py",
+                List.of(
+                    "replica list",
+                    "replica reinit",
+                    "replica prune",
+                    "replica backup",
+                    "replica restore")),
             Map.entry("test/cluster/slow_handover.py", List.of("handover", "handover status")),
             Map.entry("test/cluster/test_exec.py", List.of("exec")),
             Map.entry("test/cluster/slow_rotation.py", List.of("key rotate")),

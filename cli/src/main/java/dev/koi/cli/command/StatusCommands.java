@@ -50,7 +50,8 @@ final class StatusCommands {
                     + " next step, each with its age; with a NODE only what is about that one. OK"
                     + " means that a failover would work: the store commits, no node has lost a"
                     + " folder that it needs, and a standby could take over, unless there is none"
-                    + " or all were stopped by order. -o wide also shows the optional privileges"
+                    + " or all were stopped by order. OK (ASYNC) means that it could lose writes,"
+                    + " up to max_failover_lag. -o wide also shows the optional privileges"
                     + " that a node lacks. Of more than 8 groups it lists only those that need"
                     + " attention; -o wide lists all.",
                 "koi status  # the verdict is also the exit code: 0 or 4",
