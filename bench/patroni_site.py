@@ -44,9 +44,7 @@ def patroni_configuration(name: str, folder: Path | str, programs: Path) -> dict
             "data_dir": f"{folder}/data",
             "bin_dir": str(programs),
             "pgpass": f"{folder}/pgpass",
-            "authentication": {
-                key: {"username": user, "password": "bench"} for key, user in users.items()
-            },
+            "authentication": {key: {"username": user, "password": "bench"} for key, user in users.items()},
             "parameters": {"unix_socket_directories": str(folder)},
             "pg_hba": ["host all,replication all samenet scram-sha-256"],
             "basebackup": {"checkpoint": "fast"},
@@ -89,7 +87,9 @@ class PatroniSite:
             self.network.connect(name, "lan", f"{address}/24")
             (self.folder / name).mkdir()
             shutil.chown(self.folder / name, "postgres")
-            (self.folder / name / "patroni.yml").write_text(json.dumps(patroni_configuration(name, self.folder / name, self.programs)))
+            (self.folder / name / "patroni.yml").write_text(
+                json.dumps(patroni_configuration(name, self.folder / name, self.programs))
+            )
         self.power_on()
         with Connection(application(self.await_replicating()), namespace=self.client) as connection:
             connection.query(Writer.TABLE)

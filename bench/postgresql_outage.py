@@ -39,11 +39,16 @@ class KoiSite:
 def idle_cpu(site: KoiSite | PatroniSite, seconds: float = 30) -> list[float]:
     """Percent of a core for each node, with its database and all scripts. Stop the client first."""
 
+    network = site.network
+    assert network is not None
+
     def used(name: str) -> float:
         ticks = 0
-        for pid in run("ip", "netns", "pids", site.network.machine(name)).split():
+        for pid in run("ip", "netns", "pids", network.machine(name)).split():
             with contextlib.suppress(OSError):  # it has ended, and counts with its parent
-                ticks += sum(map(int, Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:15]))
+                ticks += sum(
+                    map(int, Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:15])
+                )
         return ticks / os.sysconf("SC_CLK_TCK")
 
     before = [used(name) for name in "abc"]

@@ -36,7 +36,7 @@ def operate(run: Run, words: str) -> dict[str, Any]:
         machine.power_on()
         await_rollout(run)
     run.settle()
-    rollout: dict[str, Any] = client_of(run.master).definition_history()["rollout"]
+    rollout: dict[str, Any] = dict(client_of(run.master).definition_history()["rollout"] or {})
     run.log(f"{rollout['state']}: {rollout['failure'] or words}")
     return rollout
 
@@ -88,7 +88,9 @@ def never_promoted(run: Run) -> None:
 @contextlib.contextmanager
 def asynchronous_mode(run: Run) -> Iterator[None]:
     def is_in_force() -> bool:
-        return all(monitor.latest and monitor.latest["verdict"] == ASYNCHRONOUS_OK for monitor in run.monitors)
+        return all(
+            monitor.latest and monitor.latest["verdict"] == ASYNCHRONOUS_OK for monitor in run.monitors
+        )
 
     ensure_adopted(run)
     run.settle()

@@ -1,4 +1,4 @@
-"""What the tests of everyday work on PostgreSQL share: one cluster from a definition, and a writing client."""
+"""What the tests of everyday work on PostgreSQL share: a cluster from a definition, and a writer."""
 
 import json
 

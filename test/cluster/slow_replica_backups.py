@@ -90,7 +90,9 @@ class ArchiveTest(BackupCase):
     def test_unreachable_repository_and_a_misspelt_option_are_refused(self):
         starts = self.starts()
         missing = self.definition(repository=self.site.folder / "unmounted")
-        self.assertIn("unmounted, is no folder that postgres can write", self.apply(missing, code=1)["message"])
+        self.assertIn(
+            "unmounted, is no folder that postgres can write", self.apply(missing, code=1)["message"]
+        )
         misspelt = self.definition().replace("repo1-bundle", "repo1-bundel")
         self.assertIn("invalid option 'repo1-bundel'", self.apply(misspelt, code=1)["message"])
         self.assertEqual(set(), self.restarted(starts))
@@ -104,7 +106,9 @@ class ArchiveTest(BackupCase):
         self.assertIn("restoring the backup", self.site[node].said()[since:])
         self.assertEqual(self.primary, self.await_replicating())
         self.eventually(lambda: self.set_aside()[node], "the former data is listed")
-        self.assertRegex(self.site["a"].koi("replica", "list").stdout, rf"default +{node} +/var/.*/main\.old-")
+        self.assertRegex(
+            self.site["a"].koi("replica", "list").stdout, rf"default +{node} +/var/.*/main\.old-"
+        )
         self.assertIn("is deleted", self.operate("prune", "--dry-run")["interruptions"][0])
         self.operate("prune", "--yes")
         self.assertEqual([], list(self.site.data(node).parent.glob("main.old-*")))
@@ -134,7 +138,7 @@ class RestoreTest(BackupCase):
         """Each test says which rows must be there."""
 
     def mark(self, table):
-        """Creates a table. Returns a time after that, and the rows that were acknowledged before that time."""
+        """Creates a table. Returns a time after that, and the rows that were acknowledged by then."""
         with self.site.connect() as connection:
             connection.query(f"CREATE TABLE {table} ()")
             rows = {row[0] for row in self.site.writer.acknowledged[:]}
@@ -147,9 +151,13 @@ class RestoreTest(BackupCase):
     def assert_restored(self, rows, present, absent):
         self.await_replicating()
         for name in self.names:
-            self.assertEqual((present, set()), (self.tables(name) & present, self.tables(name) & absent), name)
+            self.assertEqual(
+                (present, set()), (self.tables(name) & present, self.tables(name) & absent), name
+            )
         with self.site.connect() as connection:
-            self.assertEqual(set(), rows - {int(row[0]) for row in connection.query("SELECT id FROM written")})
+            self.assertEqual(
+                set(), rows - {int(row[0]) for row in connection.query("SELECT id FROM written")}
+            )
         self.site.await_writes()
         self.site.writer.acknowledged.clear()
 
@@ -167,7 +175,9 @@ class RestoreTest(BackupCase):
         self.assertEqual(set(), self.restarted(starts))
         self.operate("restore", "--to", early, "--yes")
         self.assert_restored(early_rows, {"t_early"}, {"t_late"})
-        self.eventually(lambda: all(self.set_aside()[n] > aside[n] for n in self.names), "all kept their data")
+        self.eventually(
+            lambda: all(self.set_aside()[n] > aside[n] for n in self.names), "all kept their data"
+        )
         self.mark("t_between")
         self.operate("restore", "--to", late, "--yes")
         self.assert_restored(late_rows, {"t_early", "t_late"}, {"t_between"})
@@ -187,11 +197,15 @@ class RestoreTest(BackupCase):
         self.switch_wal(self.primary, 2)
         time, _ = self.mark("t_gap")
         name = self.site.psql(self.primary, "SELECT pg_walfile_name(pg_current_wal_lsn() - 16777216)")
-        (segment,) = self.eventually(lambda: list(self.repository.glob(f"archive/main/*/*/{name}-*")), "it is there")
+        (segment,) = self.eventually(
+            lambda: list(self.repository.glob(f"archive/main/*/*/{name}-*")), "it is there"
+        )
         hidden = segment.rename(self.repository / "hidden")
         self.addCleanup(hidden.rename, segment)
         starts = self.starts()
-        self.assertIn("The archive ends before", self.operate("restore", "--to", time, "--yes", code=1)["message"])
+        self.assertIn(
+            "The archive ends before", self.operate("restore", "--to", time, "--yes", code=1)["message"]
+        )
         self.assertIn("has a gap", self.operate("restore", "--to", "latest", "--yes", code=1)["message"])
         self.assertEqual(set(), self.restarted(starts))
         self.assert_no_row_lost()

@@ -23,7 +23,9 @@ CLIENTS = "postgresql/clients.md"
 class PatroniTest(ReplicaCase):
     @classmethod
     def setUpClass(cls):
-        if missing := [name for name in ("patroni", "etcd", "haproxy", "pgbouncer") if not shutil.which(name)]:
+        if missing := [
+            name for name in ("patroni", "etcd", "haproxy", "pgbouncer") if not shutil.which(name)
+        ]:
             raise unittest.SkipTest(f"missing: {', '.join(missing)}")
         super().setUpClass()
 
@@ -47,10 +49,14 @@ class PatroniTest(ReplicaCase):
             configuration = patroni_configuration(name, FOLDER, server_programs())
             configuration["postgresql"]["parameters"]["unix_socket_directories"] = "/run/postgresql"
             configuration["postgresql"]["pg_hba"].insert(0, "local all all peer")
-            (self.site[name].folder / "postgresql/lib/patroni/config.yml").write_text(json.dumps(configuration))
+            (self.site[name].folder / "postgresql/lib/patroni/config.yml").write_text(
+                json.dumps(configuration)
+            )
             self.as_postgres(name, *etcd_command(name))
         demo.await_that(self.start_patroni, PATIENCE, "Patroni has a leader and two standbys", 1)
-        self.site.psql(self.leader, "CREATE ROLE app LOGIN PASSWORD 'app-secret'", "CREATE DATABASE app OWNER app")
+        self.site.psql(
+            self.leader, "CREATE ROLE app LOGIN PASSWORD 'app-secret'", "CREATE DATABASE app OWNER app"
+        )
         self.site.psql(self.leader, "\\connect app", "SET ROLE app", Writer.TABLE)
         servers = [APPLICATION.replace(VIP, address) for address in ADDRESSES.values()]
         self.site.writer = Writer(servers, self.site.network.machine("client"), pause=0.1, timeout=10)
@@ -63,7 +69,10 @@ class PatroniTest(ReplicaCase):
             if name not in self.patronis or self.patronis[name].poll() is not None:
                 self.patronis[name] = self.as_postgres(name, "patroni", "config.yml")
             with contextlib.suppress(demo.Failure):
-                if self.site.psql(name, "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'") == "2":
+                if (
+                    self.site.psql(name, "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'")
+                    == "2"
+                ):
                     self.leader = name
                     return True
         return False
@@ -76,11 +85,16 @@ class PatroniTest(ReplicaCase):
 
     def in_recovery(self, port):
         target = APPLICATION.replace(VIP, f"127.0.0.1 port={port}")
-        with contextlib.suppress(DatabaseError), Connection(target, 8, self.site.network.machine("client")) as c:
+        with (
+            contextlib.suppress(DatabaseError),
+            Connection(target, 8, self.site.network.machine("client")) as c,
+        ):
             return c.query("SELECT pg_is_in_recovery()")[0][0]
 
     def await_proxies(self):
-        self.eventually(lambda: [self.in_recovery(port) for port in (5000, 5001, 6432)] == ["f", "t", "f"], "all work")
+        self.eventually(
+            lambda: [self.in_recovery(port) for port in (5000, 5001, 6432)] == ["f", "t", "f"], "all work"
+        )
 
     def test_switch_with_the_data_in_place_and_then_proxies_follow_a_failover(self):
         replaced = {"/etc/patroni/config.yml": f"{FOLDER}/config.yml"}

@@ -49,7 +49,9 @@ class RolesTest(ReplicaCase):
     def reader(self):
         """The standby that answers at the address for reads; None if none does."""
         try:
-            with Connection(APPLICATION.replace(VIP, READS), 2, self.site.network.machine("client")) as session:
+            with Connection(
+                APPLICATION.replace(VIP, READS), 2, self.site.network.machine("client")
+            ) as session:
                 ((standby,),) = session.query("SELECT pg_is_in_recovery()")
         except DatabaseError:
             return None
@@ -81,7 +83,9 @@ class RolesTest(ReplicaCase):
         address = f"10.9.0.{self.names.index(node) + 1}"
         with self.site.connect() as connection:
             connection.query("CREATE TABLE locked ()")
-            self.eventually(lambda: "locked" in self.site.psql(node, "\\connect app", "\\dt"), "it has the table")
+            self.eventually(
+                lambda: "locked" in self.site.psql(node, "\\connect app", "\\dt"), "it has the table"
+            )
             session = Connection(APPLICATION.replace(VIP, address), 10, self.site.network.machine("client"))
             session.query("BEGIN; LOCK locked IN ACCESS SHARE MODE")
             connection.query("DROP TABLE locked")

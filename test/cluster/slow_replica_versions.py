@@ -22,10 +22,26 @@ class VersionsTest(ReplicaCase):
         cls.programs = conda.install_postgresql(cls.site.folder / "17", "17.9")
         cls.version = f"postgres {cls.programs}/postgres\n  data {DATA}"
         folder = cls.site.folder
-        request = ("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes")
+        request = (
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "ec",
+            "-pkeyopt",
+            "ec_paramgen_curve:P-256",
+            "-nodes",
+        )
         run(*request, "-subj", "/CN=ca", "-keyout", folder / "ca.key", "-out", folder / "ca.crt")
         for name, hosts in (("server", "DNS:a,DNS:b,DNS:c"), ("stranger", "DNS:x")):
-            signer = ("-CA", folder / "ca.crt", "-CAkey", folder / "ca.key", "-addext", f"subjectAltName={hosts}")
+            signer = (
+                "-CA",
+                folder / "ca.crt",
+                "-CAkey",
+                folder / "ca.key",
+                "-addext",
+                f"subjectAltName={hosts}",
+            )
             files = ("-keyout", folder / f"{name}.key", "-out", folder / f"{name}.crt")
             run(*request, "-subj", "/CN=db", *signer, *files)
 
@@ -82,7 +98,9 @@ class VersionsTest(ReplicaCase):
 
         def is_everywhere(master):
             consume(master)
-            ready = "SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'audit' AND NOT temporary AND "
+            ready = (
+                "SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'audit' AND NOT temporary AND "
+            )
             return all(self.site.psql(name, ready + "synced") == "1" for name in self.names if name != master)
 
         self.eventually(lambda: is_everywhere(self.primary), "the standbys have the slot", 120)

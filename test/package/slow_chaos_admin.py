@@ -61,7 +61,9 @@ class AdminChaosTest(unittest.TestCase):
                 self.assertRegex(output, r"PASSED: seed 1: \d+ steps with all 3 actions")
 
     def test_backups_and_restores_pass_with_pgbackrest(self):
-        output = self.finish(self.start("--database", "pgbackrest", "--only", "restore,reinit,power-master"), 0)
+        output = self.finish(
+            self.start("--database", "pgbackrest", "--only", "restore,reinit,power-master"), 0
+        )
         self.assertRegex(output, r"PASSED: seed 1: \d+ steps with all 3 actions")
 
     def test_each_reverted_fix_is_found_and_reported(self):

@@ -98,7 +98,12 @@ final class RolloutOperator {
     }
     if (kind <= 2) {
       GroupName group = own.pick(List.copyOf(current.groups().keySet()));
-      Operation operation = Operation.of(own.once(0.3) ? Operation.Verb.RELOAD : Operation.Verb.RESTART, new ServiceName(scene.shape().services().getFirst().name()), group, null);
+      Operation operation =
+          Operation.of(
+              own.once(0.3) ? Operation.Verb.RELOAD : Operation.Verb.RESTART,
+              new ServiceName(scene.shape().services().getFirst().name()),
+              group,
+              null);
       return commit(log, current, -1, operation, own);
     }
     List<Flaw> flaws =

@@ -143,8 +143,7 @@ final class SimCopy {
   private DefinitionCopy.Result planned(Target target, SimDefinition wanted, boolean check) {
     Operation operation = target.operation();
     if (operation != null) {
-      ServiceChange change =
-          ofFirstService(Objects.requireNonNull(operation.step()));
+      ServiceChange change = ofFirstService(Objects.requireNonNull(operation.step()));
       GroupChange one = new GroupChange(Objects.requireNonNull(operation.group()), List.of(change));
       NodePlan plan = NodePlan.of(0, node.isRunner() ? List.of(one) : List.of());
       return new DefinitionCopy.Planned(plan, List.of(), null);

@@ -123,10 +123,21 @@ final class DefinitionChange {
   }
 
   /** {@code koi restart}, {@code koi reload} and most of {@code koi replica}. */
- int operate(Operation operation) throws Refused {
+  int operate(Operation operation) throws Refused {
     ChangeRequest request =
         new ChangeRequest(
-            intent(), id, 0, -1, "", 0, 0, null, "", operation, RolloutFlags.of(options), consent());
+            intent(),
+            id,
+            0,
+            -1,
+            "",
+            0,
+            0,
+            null,
+            "",
+            operation,
+            RolloutFlags.of(options),
+            consent());
     return send(request, Bundle.EMPTY, Definition.EMPTY);
   }
 
@@ -241,7 +252,9 @@ final class DefinitionChange {
           ExitCode.DONE,
           "unchanged",
           false,
-          request.operation() == null ? "Nothing to do: the nodes have revision " + answer.revision() + "." : "Nothing to do.",
+          request.operation() == null
+              ? "Nothing to do: the nodes have revision " + answer.revision() + "."
+              : "Nothing to do.",
           List.of());
     }
     if (answer.state() == ChangeAnswer.State.PLANNED) {

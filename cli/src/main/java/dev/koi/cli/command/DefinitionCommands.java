@@ -127,7 +127,7 @@ final class DefinitionCommands {
   }
 
   private static CommandDefinition.Builder rolling(Operation.Verb verb) {
- return change(verb.word())
+    return change(verb.word())
         .arguments(Argument.text("SERVICE", "A service's name, as 'koi tree' shows it."))
         .group("Its group, if several have a service of that name.")
         .options(SharedOptions.NODE.describedAs("Only on this node."))
@@ -138,7 +138,9 @@ final class DefinitionCommands {
   private static Operation operationOf(Invocation line, Operation.Verb verb) {
     String group = line.group();
     String node = line.node();
-    return Operation.of(verb, new ServiceName(line.words().getFirst()),
+    return Operation.of(
+        verb,
+        new ServiceName(line.words().getFirst()),
         group == null ? null : new GroupName(group),
         node == null ? null : new NodeName(node));
   }

@@ -30,8 +30,8 @@ final class ReplicaCommands {
       new OptionDefinition(
           List.of("--to"),
           List.of("TIME"),
-          "The last moment whose changes are kept, such as '2026-03-14 09:26:00+01'. Without an offset it is in this"
-              + " machine's zone. 'latest' is the end of the archive.",
+          "The last moment whose changes are kept, such as '2026-03-14 09:26:00+01'. Without an"
+              + " offset it is in this machine's zone. 'latest' is the end of the archive.",
           (_, _) -> {});
 
   private ReplicaCommands() {}
@@ -46,18 +46,25 @@ final class ReplicaCommands {
             "koi replica reinit c"),
         CommandDefinition.query(Command.GROUP_LIST)
             .named("replica list")
-            .renderer(Renderer.of(Response::groups, ApiJson::write, (view, out) -> ReplicasText.list(view, out.look())))
+            .renderer(
+                Renderer.of(
+                    Response::groups,
+                    ApiJson::write,
+                    (view, out) -> ReplicasText.list(view, out.look())))
             .help(
                 Purpose.MASTER,
-                "Lists the replicas of every group. It also shows the last backup, pending restarts, and the copies of data that were set aside.",
+                "Lists the replicas of every group. It also shows the last backup, pending"
+                    + " restarts, and the copies of data that were set aside.",
                 "koi replica list"),
         operation("reinit")
             .arguments(Argument.text("NODE", "The name of a standby."))
             .options(RolloutFlags.ofOperation(true))
-            .action((line, world) -> run(line, world, Operation.Verb.REINIT, line.words().getFirst()))
+            .action(
+                (line, world) -> run(line, world, Operation.Verb.REINIT, line.words().getFirst()))
             .help(
                 Purpose.MASTER,
-                "Replaces a standby's data by a copy of the master's. The former data is set aside. It asks first, and waits until the standby follows again.",
+                "Replaces a standby's data by a copy of the master's. The former data is set aside."
+                    + " It asks first, and waits until the standby follows again.",
                 "koi replica reinit c"),
         operation("prune")
             .options(SharedOptions.NODE.describedAs("Only on this node."))
@@ -71,16 +78,24 @@ final class ReplicaCommands {
         operation("backup")
             .options(RolloutFlags.ofOperation(false))
             .action((line, world) -> run(line, world, Operation.Verb.BACKUP, null))
-            .help(Purpose.MASTER, "Has the master take a backup of its data now. 'koi backup' saves koi's own store instead.", "koi replica backup"),
+            .help(
+                Purpose.MASTER,
+                "Has the master take a backup of its data now. 'koi backup' saves koi's own store"
+                    + " instead.",
+                "koi replica backup"),
         operation("restore")
-            .options(TO, SharedOptions.NODE.describedAs("The node that restores, if the group has no master."))
+            .options(
+                TO,
+                SharedOptions.NODE.describedAs(
+                    "The node that restores, if the group has no master."))
             .options(RolloutFlags.ofOperation(true))
             .validator(line -> line.options().has(TO) ? null : "--to TIME is missing")
             .action((line, world) -> run(line, world, Operation.Verb.RESTORE, line.node()))
             .help(
                 Purpose.MASTER,
-                "Returns a group's data to a point in time, on all nodes. The master recovers a copy from the backups while the service"
-                    + " runs; then the group stops, and starts with that copy. The former data is set aside. It asks first.",
+                "Returns a group's data to a point in time, on all nodes. The master recovers a"
+                    + " copy from the backups while the service runs; then the group stops, and"
+                    + " starts with that copy. The former data is set aside. It asks first.",
                 "koi replica restore --to '2026-03-14 09:26:00' --dry-run",
                 "koi replica restore --to '2026-03-14 09:26:00'"),
         CommandDefinition.order(Command.REPLICA_FORGET)
@@ -95,7 +110,9 @@ final class ReplicaCommands {
   }
 
   private static CommandDefinition.Builder operation(String name) {
-    return CommandDefinition.of(Command.DEFINITION_CHANGE).named("replica " + name).group(WHICH_GROUP);
+    return CommandDefinition.of(Command.DEFINITION_CHANGE)
+        .named("replica " + name)
+        .group(WHICH_GROUP);
   }
 
   private static int run(Invocation line, World world, Operation.Verb verb, @Nullable String node) {
@@ -116,7 +133,9 @@ final class ReplicaCommands {
 
   /** The leader adds the epoch. */
   private static Operation.Restore restore(Invocation line) {
-    String to = RestoreTime.parse(line.options().values(TO).getLast(), ZoneId.systemDefault(), Instant.now());
+    String to =
+        RestoreTime.parse(
+            line.options().values(TO).getLast(), ZoneId.systemDefault(), Instant.now());
     return new Operation.Restore(to, Epoch.NONE, Operation.Stage.PREPARE);
   }
 }

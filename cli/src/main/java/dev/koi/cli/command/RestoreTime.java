@@ -14,7 +14,8 @@ final class RestoreTime {
   private static final String LATEST = "latest";
   private static final Pattern TIME =
       Pattern.compile(
-          "(\\d{4}-\\d\\d-\\d\\d)[ T](\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,6})?)?) ?(Z|UTC|[+-]\\d\\d(?::?\\d\\d)?)?");
+          "(\\d{4}-\\d\\d-\\d\\d)[ T](\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,6})?)?)"
+              + " ?(Z|UTC|[+-]\\d\\d(?::?\\d\\d)?)?");
 
   private RestoreTime() {}
 
@@ -30,7 +31,10 @@ final class RestoreTime {
     }
     Matcher parts = TIME.matcher(text.strip());
     if (!parts.matches()) {
-      throw new IllegalArgumentException("--to: expected a time such as '2026-03-14 09:26:00+01', or latest, found '" + text + "'");
+      throw new IllegalArgumentException(
+          "--to: expected a time such as '2026-03-14 09:26:00+01', or latest, found '"
+              + text
+              + "'");
     }
     Instant time;
     try {
@@ -38,14 +42,18 @@ final class RestoreTime {
       ZoneId zone = parts.group(3) == null ? local : ZoneId.of(parts.group(3));
       List<ZoneOffset> offsets = zone.getRules().getValidOffsets(given);
       if (offsets.size() != 1) {
-        throw new IllegalArgumentException("--to: the clocks of " + zone + " were changed at that time; add the offset, such as +01");
+        throw new IllegalArgumentException(
+            "--to: the clocks of "
+                + zone
+                + " were changed at that time; add the offset, such as +01");
       }
       time = given.toInstant(offsets.getFirst());
     } catch (DateTimeException e) {
       throw new IllegalArgumentException("--to: '" + text + "' is no valid time", e);
     }
     if (time.isAfter(now)) {
-      throw new IllegalArgumentException("--to: " + time + " is in the future; for all that the archive has, give latest");
+      throw new IllegalArgumentException(
+          "--to: " + time + " is in the future; for all that the archive has, give latest");
     }
     return time.toString();
   }

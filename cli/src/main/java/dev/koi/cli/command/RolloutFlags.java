@@ -55,7 +55,11 @@ final class RolloutFlags {
   /** For an operation that restarts no master; {@code checks}: it waits until nodes are healthy. */
   static OptionDefinition[] ofOperation(boolean checks) {
     return ALL.stream()
-        .filter(option -> !option.equals(IN_PLACE) && !option.equals(SETTLE) && (checks || !option.equals(READY)))
+        .filter(
+            option ->
+                !option.equals(IN_PLACE)
+                    && !option.equals(SETTLE)
+                    && (checks || !option.equals(READY)))
         .toArray(OptionDefinition[]::new);
   }
 

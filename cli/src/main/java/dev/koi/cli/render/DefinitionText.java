@@ -69,7 +69,13 @@ public final class DefinitionText {
             : ", group " + step.group();
     String state = String.format(Locale.ROOT, "%-9s", Words.oneLine(step.state()));
     return ink(step.state()).paint(state, look)
-        + Words.oneLine(step.node() + group + ": " + step.action() + (step.progress() == null ? "" : " (" + step.progress() + ")")) + "\n";
+        + Words.oneLine(
+            step.node()
+                + group
+                + ": "
+                + step.action()
+                + (step.progress() == null ? "" : " (" + step.progress() + ")"))
+        + "\n";
   }
 
   /** How a roll-out stands, while the cluster has this revision. */

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The replicas of groups, for {@code koi status}, {@code koi group show} and {@code koi replica list}. */
+/**
+ * The replicas of groups, for {@code koi status}, {@code koi group show} and {@code koi replica
+ * list}.
+ */
 public final class ReplicasText {
 
   private ReplicasText() {}
@@ -50,8 +53,10 @@ public final class ReplicasText {
     Table setAside = new Table(List.of("GROUP", "REPLICA", "SET ASIDE")).foldingTheLast();
     for (StatusView.Group group : groups) {
       ReplicationView replication = group.replication();
-      for (ReplicationView.Node node : replication == null ? List.<ReplicationView.Node>of() : replication.replicas()) {
-        Function<String, List<Cell>> row = text -> List.of(Cell.of(group.name()), Cell.of(node.node()), Cell.of(text));
+      for (ReplicationView.Node node :
+          replication == null ? List.<ReplicationView.Node>of() : replication.replicas()) {
+        Function<String, List<Cell>> row =
+            text -> List.of(Cell.of(group.name()), Cell.of(node.node()), Cell.of(text));
         Stream.ofNullable(node.restartPending()).map(row).forEach(pending::row);
         Stream.ofNullable(node.setAside()).flatMap(List::stream).map(row).forEach(setAside::row);
       }
@@ -69,8 +74,12 @@ public final class ReplicasText {
       Long last = view == null ? null : view.lastBackupMillis();
       Boolean failing = view == null ? null : view.archiverFailing();
       if (last != null || failing != null) {
-        String age = last == null ? "-" : last == 0 ? "none" : Ages.since(Instant.ofEpochMilli(last), look.now());
-        Cell archiver = failing == null ? Cell.of("-") : failing ? Cell.of("failing", Ink.BAD) : Cell.of("ok");
+        String age =
+            last == null
+                ? "-"
+                : last == 0 ? "none" : Ages.since(Instant.ofEpochMilli(last), look.now());
+        Cell archiver =
+            failing == null ? Cell.of("-") : failing ? Cell.of("failing", Ink.BAD) : Cell.of("ok");
         table.row(List.of(Cell.of(group.name()), Cell.of(age), archiver));
       }
     }
@@ -85,7 +94,9 @@ public final class ReplicasText {
     }
     Long maxLag = view.maxFailoverLag();
     if (maxLag != null) {
-      return "asynchronous; a failover takes a replica that is at most " + LagAmounts.format(maxLag) + " behind";
+      return "asynchronous; a failover takes a replica that is at most "
+          + LagAmounts.format(maxLag)
+          + " behind";
     }
     return view.required() == 0
         ? "acknowledged writes may be on the master alone; a failover needs its position"

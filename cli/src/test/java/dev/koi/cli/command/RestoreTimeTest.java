@@ -1,7 +1,8 @@
 package dev.koi.cli.command;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.time.Instant;
 import java.time.ZoneId;
 import org.junit.jupiter.api.Test;

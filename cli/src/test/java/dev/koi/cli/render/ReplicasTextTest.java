@@ -20,7 +20,10 @@ class ReplicasTextTest {
           List.of(
               new ReplicationView.Node("a", "master", true, false, "2 900", null, null, null),
               new ReplicationView.Node("b", "following", true, true, "2 860", 40L, null, null),
-              new ReplicationView.Node("c", "joining", false, false, null, null, null, null)), null, null, null);
+              new ReplicationView.Node("c", "joining", false, false, null, null, null, null)),
+          null,
+          null,
+          null);
 
   @Test
   void listsEachReplicaWithItsPositionAndLag() {

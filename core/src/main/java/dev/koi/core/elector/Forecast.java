@@ -193,7 +193,8 @@ public final class Forecast {
   private void endWaits(GroupName name) {
     SortedMap<GroupName, ReplicaTimers> timers = new TreeMap<>();
     timers.put(
-        name, new ReplicaTimers(at.now().minus(Succession.WAIT_FOR_MOVE), PersistentMap.empty(), null));
+        name,
+        new ReplicaTimers(at.now().minus(Succession.WAIT_FOR_MOVE), PersistentMap.empty(), null));
     Leadership next =
         at.leadership().decided(new Decision(List.of(), List.of(), PersistentMap.empty(), timers));
     at =

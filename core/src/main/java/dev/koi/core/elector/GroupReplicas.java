@@ -21,7 +21,6 @@ import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.Risk;
 import dev.koi.core.replication.Survey;
 import dev.koi.core.replication.UnverifiedSets;
-import dev.koi.core.store.Store;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.Collection;
@@ -190,7 +189,10 @@ public final class GroupReplicas {
     return set != null && UnverifiedSets.isUnverified(set, floor());
   }
 
-  /** The limit of an asynchronous set, with the last position that its master has reported (SAFETY D7). */
+  /**
+   * The limit of an asynchronous set, with the last position that its master has reported (SAFETY
+   * D7).
+   */
   @Nullable LagLimit lagLimit() {
     ReplicaSet set = trusted();
     LagLimit limit = set == null ? null : set.lagLimit();
@@ -201,8 +203,12 @@ public final class GroupReplicas {
       }
       // Its final answer raises a known position, also if it has lost data or fallen silent since.
       ReplicaReport.FinalAnswer answer = report == null ? null : report.answer();
-      if (set != null && limit != null && limit.master() != null && answer != null
-          && answer.vacancy().equals(set.epoch()) && replica(peer).equals(set.master())) {
+      if (set != null
+          && limit != null
+          && limit.master() != null
+          && answer != null
+          && answer.vacancy().equals(set.epoch())
+          && replica(peer).equals(set.master())) {
         limit = limit.atLeast(answer.position()).atLeast(answer.reached());
       }
     }

@@ -90,9 +90,11 @@ final class ReplicaRules {
             candidates,
             lastResort,
             target,
-            group.acceptsLoss(), replicas.lagLimit());
+            group.acceptsLoss(),
+            replicas.lagLimit());
     Moment since = timers.decidable() == null ? at.now() : timers.decidable();
-    timers = new ReplicaTimers(succession.isDecidable() ? since : null, PersistentMap.empty(), null);
+    timers =
+        new ReplicaTimers(succession.isDecidable() ? since : null, PersistentMap.empty(), null);
     Succession.Outcome outcome = succession.decide(at.now().since(since));
     if (outcome instanceof Succession.Wait wait && wait.limit() != null) {
       recheck = since.plus(wait.limit());
@@ -100,10 +102,13 @@ final class ReplicaRules {
       recheck = at.now().plus(FIRST_GRANT_POLL);
     }
     ReplicaSet set = group.replicas();
-    if (set != null && set.awaitsRestore() && outcome instanceof Succession.Wait(Blocker.Outdated _, _)) {
+    if (set != null
+        && set.awaitsRestore()
+        && outcome instanceof Succession.Wait(Blocker.Outdated _, _)) {
       return new Succession.Wait(new Blocker.Restoring(), null);
     }
-    if (replicas.isUnverified() && outcome instanceof Succession.Wait(Blocker.TooFewAnswers few, _)) {
+    if (replicas.isUnverified()
+        && outcome instanceof Succession.Wait(Blocker.TooFewAnswers few, _)) {
       recheck = at.now().plus(FIRST_GRANT_POLL); // a witness that returns is no event of the group
       return new Succession.Wait(new Blocker.Unverified(few.missing()), null);
     }

@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param decidable while it has no holder: since when {@link Succession#isDecidable}
  * @param unusable while it has one: since when each of these standbys has not been following
- * @param recorded when the position of an asynchronous master was last committed; null if it was not
+ * @param recorded when the position of an asynchronous master was last committed; null if it was
+ *     not
  */
-public record ReplicaTimers(@Nullable Moment decidable, SortedMap<Replica, Moment> unusable, @Nullable Moment recorded) {
+public record ReplicaTimers(
+    @Nullable Moment decidable, SortedMap<Replica, Moment> unusable, @Nullable Moment recorded) {
 
   static final ReplicaTimers NONE = new ReplicaTimers(null, PersistentMap.empty(), null);
 

@@ -32,7 +32,8 @@ public final class EventDetails {
       return EventDetail.of(Cause.NODE_LOST.word(), silent.silence());
     }
     if (reason instanceof ElectorReason.ReplicaGranted granted && granted.lag() != null) {
-      return new EventDetail(REPLICA, Duration.ZERO, null, ReplicationWords.loss(granted.lag()), List.of());
+      return new EventDetail(
+          REPLICA, Duration.ZERO, null, ReplicationWords.loss(granted.lag()), List.of());
     }
     return EventDetail.of(code(reason), Duration.ZERO);
   }

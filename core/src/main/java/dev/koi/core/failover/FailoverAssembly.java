@@ -159,7 +159,8 @@ public final class FailoverAssembly {
         open.began(),
         open.cause(),
         open.planned(),
-        open.why() + loss(events.in(epochOf(promoted))), open.by(),
+        open.why() + loss(events.in(epochOf(promoted))),
+        open.by(),
         open.reason(),
         end,
         all,
@@ -198,7 +199,8 @@ public final class FailoverAssembly {
             + (order == null ? "" : " (koi " + ordered.code() + ")")
             + (ending.coded(Cause.LEASE_LOST.word()).first() != null && cause == Cause.NODE_LOST
                 ? ". It was running, but reached no quorum and demoted itself."
-                : ".") + loss(attempts);
+                : ".")
+            + loss(attempts);
     Failover.End end = null;
     if (promoted != null) {
       Told demoting = ending.of(What.DEMOTING).first();

@@ -58,7 +58,8 @@ public final class ReplicationWords {
           "the replica set is outdated, as after a restore or a removal of the service, so the most"
               + " recent replica is not known"
               + (b.replicas().isEmpty() ? "" : "; " + of(b.replicas()));
-      case Blocker.Restoring _ -> "a restore of its data has begun, and no node is promoted until that is finished";
+      case Blocker.Restoring _ ->
+          "a restore of its data has begun, and no node is promoted until that is finished";
       case Blocker.LagExceeded b ->
           (b.limit().master() == null
                   ? "the last position of the master is not known; "
@@ -94,21 +95,28 @@ public final class ReplicationWords {
 
   /** What an asynchronous failover has lost, as a sentence. */
   public static String loss(long lag) {
-    return "Replication is asynchronous: the last known lag was %d, and later writes of the old master may be lost too.".formatted(lag);
+    return "Replication is asynchronous: the last known lag was %d, and later writes of the old master may be lost too."
+        .formatted(lag);
   }
 
   static String changed(ReplicaSet before, ReplicaSet after) {
     if (!before.promoted()) {
-      return after.master() + " is promoted, standbys follow it; " + (after.lagLimit() == null ? sync(after.sync()) : "writes need no standby");
+      return after.master()
+          + " is promoted, standbys follow it; "
+          + (after.lagLimit() == null ? sync(after.sync()) : "writes need no standby");
     }
     LagLimit limit = after.lagLimit();
     if (before.with(limit).equals(after)) {
       return limit == null
           ? "replication is synchronous again: no failover may lose a write"
-          : "replication is asynchronous: a failover may lose writes, with a lag of up to " + limit.max();
+          : "replication is asynchronous: a failover may lose writes, with a lag of up to "
+              + limit.max();
     }
     if (limit != null && !before.sync().equals(after.sync())) {
-      return "writes need no standby; " + (after.sync().standbys().isEmpty() ? "none follows" : "following: " + list(after.sync().names()));
+      return "writes need no standby; "
+          + (after.sync().standbys().isEmpty()
+              ? "none follows"
+              : "following: " + list(after.sync().names()));
     }
     if (after.sync().number() > before.sync().number() + 1) {
       return "etcd may have been restored, so the standbys are checked again; "

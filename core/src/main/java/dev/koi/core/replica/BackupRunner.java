@@ -63,7 +63,9 @@ final class BackupRunner {
     if (due > wall.seconds()) {
       failure = null; // one that was ordered by hand counts too
     }
-    Moment at = now.plus(Duration.ofSeconds(Math.clamp(due - wall.seconds(), 0, LONGEST_SLEEP.toSeconds())));
+    Moment at =
+        now.plus(
+            Duration.ofSeconds(Math.clamp(due - wall.seconds(), 0, LONGEST_SLEEP.toSeconds())));
     at = said == null ? at.max(masterSince.plus(FACT_PATIENCE)) : at;
     at = retryAt == null ? at : at.max(retryAt);
     if (slot.task() == null && now.isBefore(at)) {
@@ -85,7 +87,10 @@ final class BackupRunner {
     failure = result.succeeded() ? null : result.failure();
     succeeded = failure == null ? now : succeeded;
     retryAt = now.plus(RETRY);
-    out.accept(new ReplicaOutput.Log(failure != null, failure == null ? "The backup is complete" : "The backup failed: " + failure));
+    out.accept(
+        new ReplicaOutput.Log(
+            failure != null,
+            failure == null ? "The backup is complete" : "The backup failed: " + failure));
   }
 
   void progressed(long launch, String text, Moment now) {
@@ -104,9 +109,15 @@ final class BackupRunner {
     String script = service + "/backup";
     if (failure != null) {
       String advice = "fix the cause; it is tried again every minute";
-      return List.of(new ServiceProblem(ServiceProblem.Impact.DEGRADED, script + " failed: " + failure, advice));
+      return List.of(
+          new ServiceProblem(
+              ServiceProblem.Impact.DEGRADED, script + " failed: " + failure, advice));
     }
     String progress = slot.progress() == null ? "" : ": " + slot.progress();
-    return isIdle() ? List.of() : List.of(new ServiceProblem(ServiceProblem.Impact.NOTICE, script + " is in progress" + progress, "wait"));
+    return isIdle()
+        ? List.of()
+        : List.of(
+            new ServiceProblem(
+                ServiceProblem.Impact.NOTICE, script + " is in progress" + progress, "wait"));
   }
 }

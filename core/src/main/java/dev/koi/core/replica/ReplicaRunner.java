@@ -47,7 +47,9 @@ public final class ReplicaRunner {
   private static final Duration LONGEST_SYNC_WAIT = Duration.ofSeconds(5);
   private static final Duration LONGEST_FOLLOW_WAIT = Duration.ofSeconds(15);
 
-  /** How much longer than its lag is known a standby may serve reads while it follows a master anew. */
+  /**
+   * How much longer than its lag is known a standby may serve reads while it follows a master anew.
+   */
   private static final Duration READ_GRACE = Duration.ofSeconds(5);
 
   private final GroupName group;
@@ -55,7 +57,7 @@ public final class ReplicaRunner {
   private final List<ReplicaOutput> outputs = new ArrayList<>();
   private final ScriptSlot slot = new ScriptSlot(outputs::add, ScriptSlot.FIRST_ID);
   private final BackupRunner backups = new BackupRunner(outputs::add);
- private final LagMeter lag = new LagMeter();
+  private final LagMeter lag = new LagMeter();
   private final LocalData data;
   private final RetryTimer finals = new RetryTimer();
   private final RetryTimer follows = new RetryTimer();
@@ -111,13 +113,13 @@ public final class ReplicaRunner {
   /** A script has ended; it may be none of this runner's. */
   public void ended(long launch, Ending.Report report, Moment now) {
     finish(slot.ended(launch, report), now);
- backups.ended(launch, report, now);
+    backups.ended(launch, report, now);
   }
 
   /** A script has reported other progress than before; it may be none of this runner's. */
   public void progressed(long launch, String text, Moment now) {
     slot.progressed(launch, text, now);
- backups.progressed(launch, text, now);
+    backups.progressed(launch, text, now);
   }
 
   /** A standby asks for the master's position. */
@@ -129,14 +131,15 @@ public final class ReplicaRunner {
     if (request.nonce() != LagMeter.NONCE) {
       master.requested(from, request);
     } else if (last != null) {
-      outputs.add(new ReplicaOutput.Send(from, new Message.PositionReply(group, LagMeter.NONCE, last)));
+      outputs.add(
+          new ReplicaOutput.Send(from, new Message.PositionReply(group, LagMeter.NONCE, last)));
     }
   }
 
   public void replied(Message.PositionReply reply) {
     if (reply.nonce() == LagMeter.NONCE) {
- lag.masterIsAt(reply.position());
- } else if (following != null && reply.nonce() == nonce && !masterAnswered) {
+      lag.masterIsAt(reply.position());
+    } else if (following != null && reply.nonce() == nonce && !masterAnswered) {
       masterAnswered = true;
       data.record(data.record().masterIsAt(reply.position()));
     }
@@ -239,7 +242,8 @@ public final class ReplicaRunner {
       data.invalidate();
     }
     ReplicaSet set = agreed.replicas();
-    if (set != null && (seenSet == null || (set.version() != seenSet.version() && !set.isLike(seenSet)))) {
+    if (set != null
+        && (seenSet == null || (set.version() != seenSet.version() && !set.isLike(seenSet)))) {
       monitors.reset();
       syncs.reset();
     }
@@ -249,7 +253,8 @@ public final class ReplicaRunner {
   /** While the group has no master, no standby can fall behind. */
   private void observeReads(ReplicaConditions c, Moment now) {
     ReplicaSet set = c.group() == null ? null : c.group().replicas();
-    boolean vacant = set != null && c.group() != null && (c.group().holder() == null || !set.promoted());
+    boolean vacant =
+        set != null && c.group() != null && (c.group().holder() == null || !set.promoted());
     Moment valid = lag.validUntil();
     if (master != null || c.service() == null || stage == Stage.DOWN) {
       readsUntil = null;
@@ -477,7 +482,8 @@ public final class ReplicaRunner {
         }
         Position position = result.position();
         if (following != null && position != null) {
-          lag.monitored(position, Objects.requireNonNullElse(result.readable(), position), c.interval(), now);
+          lag.monitored(
+              position, Objects.requireNonNullElse(result.readable(), position), c.interval(), now);
         }
         monitored(c, position, now);
       }
@@ -566,7 +572,7 @@ public final class ReplicaRunner {
     monitors.reset();
     requests.reset();
     lag.reset();
- nonce++;
+    nonce++;
     masterAnswered = false;
     log(false, name + " follows " + follow.master());
   }
@@ -645,7 +651,8 @@ public final class ReplicaRunner {
     boolean current = following != null && stage == Stage.READY && lag.isValid(now);
     return readsUntil == null
         ? StandbyState.ABSENT
-        : new StandbyState(current ? StandbyState.Kind.FOLLOWING : StandbyState.Kind.INTERRUPTED, lag.readable());
+        : new StandbyState(
+            current ? StandbyState.Kind.FOLLOWING : StandbyState.Kind.INTERRUPTED, lag.readable());
   }
 
   /** Null if the group has no replicated service. */
@@ -661,11 +668,17 @@ public final class ReplicaRunner {
         new ReplicationPolicy(
             settings.syncReplicas(),
             settings.blockWithoutStandbys(),
-            settings.has(ReplicaAction.SYNC), settings.promotable() && settings.synchronous(), settings.maxFailoverLag()), state,
+            settings.has(ReplicaAction.SYNC),
+            settings.promotable() && settings.synchronous(),
+            settings.maxFailoverLag()),
+        state,
         data.record().lineage(),
         position,
         answer == null ? data.record().isWipedAt(position) : answeredWiped,
-        state == State.MASTER && master != null ? master.applied() : null, answer, state == State.FOLLOWING && lag.isValid(now) ? lag.received() : null, service.facts());
+        state == State.MASTER && master != null ? master.applied() : null,
+        answer,
+        state == State.FOLLOWING && lag.isValid(now) ? lag.received() : null,
+        service.facts());
   }
 
   private State state(ReplicaConditions c) {
@@ -706,7 +719,8 @@ public final class ReplicaRunner {
   /** Why it cannot be handed over now; null if it can. A monitoring call is no obstacle. */
   public @Nullable HandoverObstacle handoverObstacle() {
     if (!backups.isIdle()) {
-      return HandoverObstacle.lasting("`backup` of " + group + " is running", "wait until it has ended");
+      return HandoverObstacle.lasting(
+          "`backup` of " + group + " is running", "wait until it has ended");
     }
     ReplicaTask task = slot.task();
     if (task != null && !(task instanceof ReplicaTask.Monitor)) {

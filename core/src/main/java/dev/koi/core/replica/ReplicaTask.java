@@ -46,7 +46,7 @@ public sealed interface ReplicaTask {
       case Monitor _, Final _ -> ReplicaAction.POSITION;
       case Follow _ -> ReplicaAction.FOLLOW;
       case Sync _ -> ReplicaAction.SYNC;
- case Backup _ -> ReplicaAction.BACKUP;
+      case Backup _ -> ReplicaAction.BACKUP;
     };
   }
 
@@ -62,7 +62,7 @@ public sealed interface ReplicaTask {
       case Monitor _ -> variables.put("KOI_POSITION", "monitor");
       case Final _ -> variables.put("KOI_POSITION", "final");
       case Backup _ -> {}
- case Follow f -> {
+      case Follow f -> {
         variables.put("KOI_MASTER", f.master().name().text());
         variables.put("KOI_EPOCH", f.epoch().toString());
       }

@@ -102,8 +102,8 @@ final class ScriptSlot {
   private Moment deadline = Moment.ofNanos(0);
 
   ScriptSlot(Consumer<ReplicaOutput> out, long firstId) {
- this.out = out;
- this.id = firstId;
+    this.out = out;
+    this.id = firstId;
   }
 
   /** What runs, also while it is being ended; null if nothing does. */
@@ -126,7 +126,7 @@ final class ScriptSlot {
           case POSITION -> POSITION_TIMEOUT;
           case FOLLOW -> FOLLOW_TIMEOUT;
           case SYNC -> SYNC_TIMEOUT;
- case BACKUP -> BACKUP_TIMEOUT;
+          case BACKUP -> BACKUP_TIMEOUT;
         };
     return service.options().timeout(action.word(), usual);
   }
@@ -146,8 +146,11 @@ final class ScriptSlot {
 
   /** Restarts the time-out of a call that may have to recover or copy data. */
   void progressed(long launch, String text, Moment now) {
-    boolean extensible = task instanceof ReplicaTask.Follow || task instanceof ReplicaTask.Final || task instanceof ReplicaTask.Backup;
- if (extensible && launch == id && signal == Signal.NONE) {
+    boolean extensible =
+        task instanceof ReplicaTask.Follow
+            || task instanceof ReplicaTask.Final
+            || task instanceof ReplicaTask.Backup;
+    if (extensible && launch == id && signal == Signal.NONE) {
       progress = text;
       deadline = now.plus(timeout);
     }

@@ -24,7 +24,8 @@ public record StandbyState(Kind kind, @Nullable Long lag) {
   /**
    * Why a service with this rule must not run on this node; null if it may.
    *
-   * @param runsHere a service that runs stays through a failover of the replicas, and no other starts
+   * @param runsHere a service that runs stays through a failover of the replicas, and no other
+   *     starts
    */
   public @Nullable String objection(StandbyOf rule, boolean runsHere) {
     String absent = "it has no following standby of " + rule.group();

@@ -15,7 +15,9 @@ public record LagLimit(long max, @Nullable Position master) {
 
   /** The same with a further position that the master is known to have reached. */
   public LagLimit atLeast(@Nullable Position reached) {
-    return reached == null ? this : new LagLimit(max, master == null ? reached : master.max(reached));
+    return reached == null
+        ? this
+        : new LagLimit(max, master == null ? reached : master.max(reached));
   }
 
   /** How far the position is behind the master; null if that is unknown, or more than the limit. */

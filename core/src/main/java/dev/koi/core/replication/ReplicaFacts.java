@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param restartPending what only a restart would apply; null if nothing
  * @param masterFirst whether the master must be restarted before its standbys
- * @param settings a digest of each setting that should be equal on all replicas; null if it names none
+ * @param settings a digest of each setting that should be equal on all replicas; null if it names
+ *     none
  * @param lastBackup in seconds since 1970; 0 if there is no backup, null if it does not say
  * @param archiverFailing null if it does not archive its log
  * @param setAside the copies of data that are no longer in use
@@ -27,7 +28,8 @@ public record ReplicaFacts(
     @Nullable Boolean archiverFailing,
     List<String> setAside) {
 
-  public static final ReplicaFacts NONE = new ReplicaFacts(null, false, null, null, null, List.of());
+  public static final ReplicaFacts NONE =
+      new ReplicaFacts(null, false, null, null, null, List.of());
 
   public ReplicaFacts {
     settings = settings == null ? null : Collections.unmodifiableSortedMap(new TreeMap<>(settings));

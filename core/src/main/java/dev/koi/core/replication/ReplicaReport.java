@@ -91,7 +91,10 @@ public record ReplicaReport(
     return state == State.MASTER && lineage.equals(epoch);
   }
 
-  /** Says only whether there is a monitored position: its value changes all the time. No election reads lag or facts. */
+  /**
+   * Says only whether there is a monitored position: its value changes all the time. No election
+   * reads lag or facts.
+   */
   public ReplicaReport withoutPosition() {
     Position known = position == null ? null : Position.ZERO;
     return new ReplicaReport(policy, state, lineage, known, wiped, applied, answer);

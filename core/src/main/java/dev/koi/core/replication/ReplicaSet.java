@@ -104,7 +104,8 @@ public record ReplicaSet(
 
   /** The next version, with this limit. */
   public ReplicaSet with(@Nullable LagLimit next) {
-    return new ReplicaSet(version + 1, epoch, master, start, promoted, members, required, sync, history, next);
+    return new ReplicaSet(
+        version + 1, epoch, master, start, promoted, members, required, sync, history, next);
   }
 
   /** Whether the two differ at most in their versions and in the master's recorded position. */
@@ -114,12 +115,17 @@ public record ReplicaSet(
 
   private ReplicaSet withoutProgress() {
     LagLimit limit = lagLimit == null ? null : new LagLimit(lagLimit.max(), null);
-    return new ReplicaSet(0, epoch, master, start, promoted, members, required, sync, history, limit);
+    return new ReplicaSet(
+        0, epoch, master, start, promoted, members, required, sync, history, limit);
   }
 
-  /** The set while one node's data is replaced by a restore. It is of no epoch, so it is outdated (SAFETY D8). */
+  /**
+   * The set while one node's data is replaced by a restore. It is of no epoch, so it is outdated
+   * (SAFETY D8).
+   */
   public ReplicaSet beforeRestore() {
-    return new ReplicaSet(version + 1, Epoch.NONE, master, start, promoted, members, required, sync, history);
+    return new ReplicaSet(
+        version + 1, Epoch.NONE, master, start, promoted, members, required, sync, history);
   }
 
   /** Whether it comes from {@link #beforeRestore}. */
@@ -130,6 +136,7 @@ public record ReplicaSet(
   /** Whether the next change of the set may be waiting for the standbys' positions. */
   public boolean isChanging() {
     return members.size() > sync.standbys().size() + 1
-        || (lagLimit == null && required < Math.min(Math.max(1, sync.count()), sync.standbys().size()));
+        || (lagLimit == null
+            && required < Math.min(Math.max(1, sync.count()), sync.standbys().size()));
   }
 }

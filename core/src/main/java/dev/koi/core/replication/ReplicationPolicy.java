@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param maxLag how much a failover may lose (SAFETY D7); null if nothing
  */
 public record ReplicationPolicy(
-    int syncReplicas, boolean blocks, boolean hasSyncScript, boolean mayAcknowledge, @Nullable Long maxLag) {
+    int syncReplicas,
+    boolean blocks,
+    boolean hasSyncScript,
+    boolean mayAcknowledge,
+    @Nullable Long maxLag) {
   public ReplicationPolicy {
     if (maxLag == null ? syncReplicas < 1 : (syncReplicas != 0 || maxLag < 0)) {
       throw new IllegalArgumentException("sync_replicas is at least 1, or 0 with a lag limit");

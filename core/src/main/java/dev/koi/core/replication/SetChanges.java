@@ -152,7 +152,10 @@ public final class SetChanges {
     LagLimit limit = set.lagLimit();
     if (!Objects.equals(policy.maxLag(), limit == null ? null : Long.valueOf(limit.max()))) {
       // SAFETY D7: a limit begins before the master stops waiting, and ends before it waits again.
-      return new Step(set.with(policy.maxLag() == null ? null : new LagLimit(policy.maxLag(), master.position())), false);
+      return new Step(
+          set.with(
+              policy.maxLag() == null ? null : new LagLimit(policy.maxLag(), master.position())),
+          false);
     }
     SyncAssignment sync = set.sync();
     SortedSet<Replica> standbys = wantedStandbys(set, heard, overdue, policy);
@@ -178,7 +181,10 @@ public final class SetChanges {
   public static @Nullable ReplicaSet recorded(ReplicaSet set, HeardReplicas heard) {
     LagLimit limit = set.lagLimit();
     ReplicaReport master = heard.report(set.master());
-    return limit == null || master == null || !master.isMasterOf(set.epoch()) || Objects.equals(limit.master(), master.position())
+    return limit == null
+            || master == null
+            || !master.isMasterOf(set.epoch())
+            || Objects.equals(limit.master(), master.position())
         ? null
         : set.with(new LagLimit(limit.max(), master.position()));
   }
@@ -280,5 +286,8 @@ public final class SetChanges {
         true,
         members,
         required,
-        sync, set.history(), set.lagLimit()); }
+        sync,
+        set.history(),
+        set.lagLimit());
+  }
 }

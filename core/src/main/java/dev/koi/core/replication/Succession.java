@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastResort those of them that did not take their last grant; they would be chosen for ever
  * @param target whom an administrator named, if that node is a heard replica
  * @param acceptsLoss whether {@code --accept-data-loss} was given
- * @param lagLimit with the last known position of the master; null unless replication is asynchronous
+ * @param lagLimit with the last known position of the master; null unless replication is
+ *     asynchronous
  */
 public record Succession(
     Survey survey,
@@ -60,7 +61,8 @@ public record Succession(
    * @param mayLose whether the node may lack acknowledged writes, by an administrator's consent
    * @param lag behind the last known position of the master, if only the lag limit allows the grant
    */
-  public record Grant(Replica to, Position start, boolean mayLose, @Nullable Long lag) implements Outcome {
+  public record Grant(Replica to, Position start, boolean mayLose, @Nullable Long lag)
+      implements Outcome {
     public Grant(Replica to, Position start, boolean mayLose) {
       this(to, start, mayLose, null);
     }
@@ -83,25 +85,33 @@ public record Succession(
 
   /** Whether the time that {@link #decide} takes as {@code waited} is running. */
   public boolean isDecidable() {
-    return survey.threshold() != null || acceptsLoss || survey.conditions().keySet().stream().anyMatch(node -> toleratedLag(node) != null);
+    return survey.threshold() != null
+        || acceptsLoss
+        || survey.conditions().keySet().stream().anyMatch(node -> toleratedLag(node) != null);
   }
 
   /** The node's lag, if the limit allows it (SAFETY D7); else null. */
   private @Nullable Long toleratedLag(Replica node) {
     LagLimit limit = limit();
-    return limit != null && survey.conditions().get(node) instanceof Condition.Usable(Position position)
+    return limit != null
+            && survey.conditions().get(node) instanceof Condition.Usable(Position position)
         ? limit.tolerated(position)
         : null;
   }
 
-  /** With a known position of the master, that is at least what any replica has; else it stays unknown. */
+  /**
+   * With a known position of the master, that is at least what any replica has; else it stays
+   * unknown.
+   */
   private @Nullable LagLimit limit() {
     LagLimit limit = survey.set() == null ? null : lagLimit;
     if (limit != null && survey.ofLastMaster() instanceof Condition.Usable(Position all)) {
       limit = limit.atLeast(all);
     }
     for (Condition condition : survey.conditions().values()) {
-      if (limit != null && limit.master() != null && condition instanceof Condition.Usable(Position position)) {
+      if (limit != null
+          && limit.master() != null
+          && condition instanceof Condition.Usable(Position position)) {
         limit = limit.atLeast(position);
       }
     }

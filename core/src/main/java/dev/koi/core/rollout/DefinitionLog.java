@@ -107,7 +107,9 @@ public record DefinitionLog(
         start.id(),
         Rollout.Phase.RUNNING,
         revision,
-        former, operation, start.options(),
+        former,
+        operation,
+        start.options(),
         start.timeMillis(),
         cut(start.by(), MAX_TEXT),
         null);
@@ -117,7 +119,8 @@ public record DefinitionLog(
   public DefinitionLog failed(String why) {
     Rollout was = Objects.requireNonNull(rollout);
     String text = Objects.requireNonNull(cut(why, MAX_FAILURE));
-    boolean isNew = was.operation() == null && currentRevision().timeMillis() == was.startedMillis();
+    boolean isNew =
+        was.operation() == null && currentRevision().timeMillis() == was.startedMillis();
     List<Revision> marked =
         revisions.stream().map(r -> isNew && r.number() == current ? r.failed(text) : r).toList();
     return was.former() == Rollout.NO_FORMER

@@ -41,10 +41,10 @@ public record GroupChange(GroupName group, List<ServiceChange> services) {
 
   /** Whether it runs the script of an {@link Operation}. */
   public boolean runsScript() {
- return !names(kind -> kind.script() != null).isEmpty();
- }
+    return !names(kind -> kind.script() != null).isEmpty();
+  }
 
- public boolean needsAllNodes() {
+  public boolean needsAllNodes() {
     return services.stream().anyMatch(change -> change.scope() == ServiceChange.Scope.ALL_NODES);
   }
 

@@ -71,7 +71,10 @@ final class GroupRollout {
     return false;
   }
 
-  /** Some settings take effect on a standby only once its master has them. Returns whether that has begun. */
+  /**
+   * Some settings take effect on a standby only once its master has them. Returns whether that has
+   * begun.
+   */
   private boolean restartsMasterFirst(List<RolloutTurn.Node> pending) {
     Operation operation = turn.target.operation();
     if (operation == null || operation.verb() != Operation.Verb.RESTART) {
@@ -80,7 +83,10 @@ final class GroupRollout {
     for (RolloutTurn.Node node : pending) {
       GroupReport report = node.peer().group(group);
       ReplicaReport replica = report == null ? null : report.replica();
-      if (state.isHeldBy(node.id()) && change(node).stopsGroup() && replica != null && replica.facts().masterFirst()) {
+      if (state.isHeldBy(node.id())
+          && change(node).stopsGroup()
+          && replica != null
+          && replica.facts().masterFirst()) {
         record.masterFirst.add(group);
         restartInPlace(node);
         return true;
@@ -91,7 +97,9 @@ final class GroupRollout {
 
   /** After such a restart, the standbys must follow the master again before their own. */
   private boolean awaitsReplay(List<RolloutTurn.Node> pending) {
-    if (record.masterFirst.contains(group) && ((GroupHealth.isPromoted(turn.at, group) && pending.stream().allMatch(this::isHealthy)) || hasWaited("replay", options.ready()))) {
+    if (record.masterFirst.contains(group)
+        && ((GroupHealth.isPromoted(turn.at, group) && pending.stream().allMatch(this::isHealthy))
+            || hasWaited("replay", options.ready()))) {
       record.masterFirst.remove(group);
     }
     return record.masterFirst.contains(group);

@@ -22,9 +22,9 @@ final class ManualHolds {
       GroupName group = hold.group();
       GroupState state = turn.at.agreed().group(group);
       if (turn.target.restores() && servesTarget(hold)) {
- continue; // see RestoreRollout
- }
- if (!state.epoch().equals(hold.epoch()) && !state.manual()) {
+        continue; // see RestoreRollout
+      }
+      if (!state.epoch().equals(hold.epoch()) && !state.manual()) {
         turn.hold(turn.holds.without(hold));
       } else if (servesTarget(hold) && isNeeded(hold)) {
         if (!state.manual() && turn.at.agreed().spec().isDeclared(group)) {

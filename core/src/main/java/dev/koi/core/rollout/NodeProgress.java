@@ -21,9 +21,10 @@ public record NodeProgress(
     List<GroupName> running,
     List<GroupName> changed,
     @Nullable String failure,
-    long report, @Nullable String note) {
+    long report,
+    @Nullable String note) {
 
- public static final NodeProgress UNKNOWN =
+  public static final NodeProgress UNKNOWN =
       new NodeProgress(null, false, List.of(), List.of(), null, 0, null);
 
   public NodeProgress {
@@ -49,7 +50,8 @@ public record NodeProgress(
   public NodeProgress started(@Nullable GroupName group) {
     return group == null
         ? new NodeProgress(plan, true, running, changed, failure, report, note)
-        : new NodeProgress(plan, settingsRunning, plus(running, group), changed, failure, report, note);
+        : new NodeProgress(
+            plan, settingsRunning, plus(running, group), changed, failure, report, note);
   }
 
   public NodeProgress asOfReport(long number) {

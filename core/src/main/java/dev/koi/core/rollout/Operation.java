@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param restore null unless the verb is {@link Verb#RESTORE}
  */
 public record Operation(
-    Verb verb, @Nullable ServiceName service, @Nullable GroupName group, @Nullable NodeName node, @Nullable Restore restore) {
+    Verb verb,
+    @Nullable ServiceName service,
+    @Nullable GroupName group,
+    @Nullable NodeName node,
+    @Nullable Restore restore) {
 
   /** What is done. Each but {@code RESTART} is the name of a script. */
   public enum Verb {
@@ -47,7 +51,9 @@ public record Operation(
 
   /** The stages of a restore. Each is stored before it begins, so a new leader continues there. */
   public enum Stage {
-    /** The node recovers a copy beside its data, and then the group stops. Nothing is changed yet. */
+    /**
+     * The node recovers a copy beside its data, and then the group stops. Nothing is changed yet.
+     */
     PREPARE,
     /** The replica set becomes outdated, and then the node puts the copy in place. */
     INSTALL,
@@ -56,7 +62,8 @@ public record Operation(
   }
 
   /** A rolling restart or reload. */
-  public static Operation of(Verb verb, ServiceName service, @Nullable GroupName group, @Nullable NodeName node) {
+  public static Operation of(
+      Verb verb, ServiceName service, @Nullable GroupName group, @Nullable NodeName node) {
     return new Operation(verb, service, group, node, null);
   }
 
@@ -80,10 +87,16 @@ public record Operation(
   /** What its script gets beside the usual variables; {@code id} names this operation. */
   public Map<String, String> variables(long id) {
     return restore == null
-        ? Map.of("KOI_ORDERED", "1") : Map.of("KOI_ORDERED", "1",
-            "KOI_RESTORE", restore.stage().name().toLowerCase(Locale.ROOT),
-            "KOI_RESTORE_TO", restore.to(),
-            "KOI_RESTORE_ID", Long.toString(id));
+        ? Map.of("KOI_ORDERED", "1")
+        : Map.of(
+            "KOI_ORDERED",
+            "1",
+            "KOI_RESTORE",
+            restore.stage().name().toLowerCase(Locale.ROOT),
+            "KOI_RESTORE_TO",
+            restore.to(),
+            "KOI_RESTORE_ID",
+            Long.toString(id));
   }
 
   /** The service's name, or else the group's. */

@@ -18,7 +18,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which group and node an {@link Operation} on a replicated service concerns, or refuses it. */
+/**
+ * Decides which group and node an {@link Operation} on a replicated service concerns, or refuses
+ * it.
+ */
 public final class ReplicaOperations {
   /** The result. */
   public sealed interface Outcome {}
@@ -49,26 +52,35 @@ public final class ReplicaOperations {
       return new Accepted(asked);
     }
     SortedMap<GroupName, GroupReplicas> replicated = new TreeMap<>();
-    for (GroupName name : asked.group() == null ? at.agreed().groups().keySet() : Set.of(asked.group())) {
+    for (GroupName name :
+        asked.group() == null ? at.agreed().groups().keySet() : Set.of(asked.group())) {
       GroupReplicas replicas = GroupReplicas.of(name, at);
       if (replicas != null) {
         replicated.put(name, replicas);
       }
     }
     if (replicated.size() > 1) {
-      return new Refused("the groups %s have a replicated service: name one with --group".formatted(replicated.keySet()));
+      return new Refused(
+          "the groups %s have a replicated service: name one with --group"
+              .formatted(replicated.keySet()));
     }
     if (replicated.isEmpty()) {
-      return new Refused((asked.group() == null ? "no group has a" : "group " + asked.group() + " has no") + " replicated service");
+      return new Refused(
+          (asked.group() == null ? "no group has a" : "group " + asked.group() + " has no")
+              + " replicated service");
     }
     GroupName group = replicated.firstKey();
-    return new ReplicaOperations(at, asked, group, replicated.firstEntry().getValue().heard()).resolve();
+    return new ReplicaOperations(at, asked, group, replicated.firstEntry().getValue().heard())
+        .resolve();
   }
 
   private Outcome resolve() {
     NodeName node = asked.node();
-    if (node != null && heard.reports().keySet().stream().noneMatch(replica -> replica.name().equals(node))) {
-      return new Refused("%s is not heard, or has no replica of %s; `koi status` lists the replicas".formatted(node, group));
+    if (node != null
+        && heard.reports().keySet().stream().noneMatch(replica -> replica.name().equals(node))) {
+      return new Refused(
+          "%s is not heard, or has no replica of %s; `koi status` lists the replicas"
+              .formatted(node, group));
     }
     NodeName master = master();
     String noMaster = group + " has no master; `koi why " + group + "` says why";
@@ -77,7 +89,9 @@ public final class ReplicaOperations {
           master == null
               ? new Refused(noMaster + ". Until then the data of each replica may be needed")
               : master.equals(node) || node == null
-                  ? new Refused("%s is the master of %s, and only a standby can be copied anew".formatted(master, group))
+                  ? new Refused(
+                      "%s is the master of %s, and only a standby can be copied anew"
+                          .formatted(master, group))
                   : on(node);
       case BACKUP -> master == null ? new Refused(noMaster) : on(master);
       case RESTORE -> restore(master);
@@ -89,19 +103,27 @@ public final class ReplicaOperations {
   private Outcome restore(@Nullable NodeName master) {
     NodeName node = asked.node();
     if (master != null && node != null && !master.equals(node)) {
-      return new Refused("a restore runs on the master, which is %s; leave out --node".formatted(master));
+      return new Refused(
+          "a restore runs on the master, which is %s; leave out --node".formatted(master));
     }
     if (master == null && state.holder() != null) {
       return new Refused(group + " is changing its master; try again when `koi status` shows one");
     }
     String objection = "no node that is heard has a replica of " + group;
     for (Replica replica : heard.reports().keySet()) {
-      if (replica.name().equals(master == null ? Objects.requireNonNullElse(node, replica.name()) : master)) {
+      if (replica
+          .name()
+          .equals(master == null ? Objects.requireNonNullElse(node, replica.name()) : master)) {
         objection = objection(replica);
         if (objection == null) {
           Operation.Restore restore = Objects.requireNonNull(asked.restore());
           return new Accepted(
-              new Operation(asked.verb(), null, group, replica.name(), new Operation.Restore(restore.to(), state.epoch(), Operation.Stage.PREPARE)));
+              new Operation(
+                  asked.verb(),
+                  null,
+                  group,
+                  replica.name(),
+                  new Operation.Restore(restore.to(), state.epoch(), Operation.Stage.PREPARE)));
         }
       }
     }
@@ -136,9 +158,12 @@ public final class ReplicaOperations {
     GroupReport report = peer.group(group);
     ReplicaReport replica = report == null ? null : report.replica();
     return switch (operation.verb()) {
-      case REINIT -> List.of("the data of %s on %s is replaced by a copy of the master's".formatted(group, node));
+      case REINIT ->
+          List.of(
+              "the data of %s on %s is replaced by a copy of the master's".formatted(group, node));
       case PRUNE ->
-          (replica == null ? List.<String>of() : replica.facts().setAside()).stream().map(copy -> copy + " on " + node + " is deleted").toList();
+          (replica == null ? List.<String>of() : replica.facts().setAside())
+              .stream().map(copy -> copy + " on " + node + " is deleted").toList();
       case RESTORE ->
           List.of(
               "group %s stops for a moment, and returns to %s on all nodes; later changes are then only in the data that is set aside"

@@ -41,7 +41,8 @@ final class RestoreRollout {
     NodeName chosen = Objects.requireNonNull(operation.node());
     this.name = chosen;
     this.state = turn.at.agreed().group(group);
-    this.node = turn.nodes.stream().filter(each -> each.name().equals(chosen)).findFirst().orElse(null);
+    this.node =
+        turn.nodes.stream().filter(each -> each.name().equals(chosen)).findFirst().orElse(null);
   }
 
   /** Returns whether all is done. */
@@ -57,7 +58,8 @@ final class RestoreRollout {
     if (granted) {
       turn.fail(new RolloutFailure.RestoreOvertaken(group));
     } else if (node == null) {
-      if (restore.stage() == Operation.Stage.PREPARE && record.hasWaited("restore", turn.target.options().ready(), turn.at.now())) {
+      if (restore.stage() == Operation.Stage.PREPARE
+          && record.hasWaited("restore", turn.target.options().ready(), turn.at.now())) {
         turn.fail(new RolloutFailure.NoAnswer(name));
       }
     } else if (!turn.isRunning(group)) {
@@ -74,7 +76,8 @@ final class RestoreRollout {
     if (on.plan().change(group) != null) {
       turn.actions.add(new RolloutAction.Install(on.id(), group, true));
     } else if (turn.holds.of(group) == null) {
-      turn.hold(turn.holds.with(new Holds.Manual(group, on.id(), state.epoch(), turn.target.token())));
+      turn.hold(
+          turn.holds.with(new Holds.Manual(group, on.id(), state.epoch(), turn.target.token())));
     } else if (!state.manual()) {
       turn.steer(group, true, null);
     } else if (state.holder() == null) {
@@ -85,7 +88,9 @@ final class RestoreRollout {
   private void install(RolloutTurn.Node on) {
     ReplicaSet set = state.replicas();
     if (set != null && !set.awaitsRestore()) {
-      turn.actions.add(new RolloutAction.Outdate(new Change.ReplicasChanged(group, state.epoch(), set.beforeRestore())));
+      turn.actions.add(
+          new RolloutAction.Outdate(
+              new Change.ReplicasChanged(group, state.epoch(), set.beforeRestore())));
     } else if (on.plan().change(group) != null) {
       turn.actions.add(new RolloutAction.Install(on.id(), group, false));
     } else {
@@ -108,7 +113,8 @@ final class RestoreRollout {
     GroupHealth found = GroupHealth.of(turn.at, group, on.peer());
     if (found.state() == GroupHealth.State.FAILED) {
       turn.fail(new RolloutFailure.ServiceFailed(name, group, found.why()));
-    } else if (ready && (state.manual() || !on.id().equals(state.target()) || !state.acceptsLoss())) {
+    } else if (ready
+        && (state.manual() || !on.id().equals(state.target()) || !state.acceptsLoss())) {
       turn.actions.add(new RolloutAction.Steer(new Change.Steered(group, false, on.id(), true)));
     }
   }
@@ -116,7 +122,9 @@ final class RestoreRollout {
   private boolean awaitStandbys() {
     ReplicaSet set = state.replicas();
     // Only a grant with consent to a loss of data begins a history anew.
-    if (set != null && !set.master().name().equals(name) && set.history().equals(List.of(new ReplicaSet.Branch(set.epoch(), Position.ZERO)))) {
+    if (set != null
+        && !set.master().name().equals(name)
+        && set.history().equals(List.of(new ReplicaSet.Branch(set.epoch(), Position.ZERO)))) {
       turn.fail(new RolloutFailure.RestoreOvertaken(group));
       return false;
     }

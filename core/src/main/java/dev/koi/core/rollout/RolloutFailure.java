@@ -65,9 +65,14 @@ public sealed interface RolloutFailure {
                + " it")
               .formatted(n.group(), n.node());
       case MoveFailed m -> "%s did not move away from %s".formatted(m.group(), m.master());
-      case BecameMaster b -> "%s has become the master of %s, and keeps its data".formatted(b.node(), b.group());
-      case RestoreOvertaken r -> r.group() + " got another master meanwhile, with the data from before the restore; run the command again";
-      case AfterRestore a -> "the restored data of %s counts, but %s".formatted(a.restored(), a.cause().words());
+      case BecameMaster b ->
+          "%s has become the master of %s, and keeps its data".formatted(b.node(), b.group());
+      case RestoreOvertaken r ->
+          r.group()
+              + " got another master meanwhile, with the data from before the restore; run the"
+              + " command again";
+      case AfterRestore a ->
+          "the restored data of %s counts, but %s".formatted(a.restored(), a.cause().words());
       case QuorumAtRisk q ->
           "%s has to restart its daemon's services, and another elector is not heard"
               .formatted(q.node());

@@ -62,7 +62,11 @@ public record RolloutPreview(
         (id, plan) -> {
           Peer peer = at.heard().peer(id);
           if (operation != null && peer != null) {
-            plan.groups().forEach(change -> interruptions.addAll(ReplicaOperations.consequences(operation, peer, change.group())));
+            plan.groups()
+                .forEach(
+                    change ->
+                        interruptions.addAll(
+                            ReplicaOperations.consequences(operation, peer, change.group())));
           }
         });
     return new RolloutPreview(played.steps(), interruptions, played.obstacle());

@@ -98,7 +98,8 @@ final class RolloutRecord {
       }
       for (GroupChange change : node.plan().groups()) {
         Key key = new Key(node.name(), change.group(), false);
-        all.put(key, all.getOrDefault(key, step(node, change.group())).noting(node.progress().note()));
+        all.put(
+            key, all.getOrDefault(key, step(node, change.group())).noting(node.progress().note()));
       }
     }
     return List.copyOf(all.values());

@@ -33,7 +33,7 @@ public final class RolloutScheduler {
   private final RolloutRecord record = new RolloutRecord();
   private final HealthChecks health;
   private @Nullable RolloutTurn latest;
- private boolean finished;
+  private boolean finished;
 
   public RolloutScheduler(Target target) {
     this(target, new HealthChecks(target.options(), false));
@@ -67,7 +67,7 @@ public final class RolloutScheduler {
     }
     if (turn.actions.isEmpty() && hasAllPlans(turn) && advance(turn) && mayFinish(turn)) {
       finished = true;
- turn.actions.add(new RolloutAction.Finish());
+      turn.actions.add(new RolloutAction.Finish());
     }
     record.endTurn();
     for (RolloutAction action : turn.actions) {
@@ -90,7 +90,9 @@ public final class RolloutScheduler {
     if (latest == null) {
       return List.of();
     }
-    return target.restores() ? new RestoreRollout(latest, record, health).steps(finished) : record.steps(latest);
+    return target.restores()
+        ? new RestoreRollout(latest, record, health).steps(finished)
+        : record.steps(latest);
   }
 
   /** A node without a plan may be in the middle of a step that an earlier leader ordered. */

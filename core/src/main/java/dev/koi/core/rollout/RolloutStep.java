@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param action such as {@code restart nginx}
  * @param note what its script has last reported as its progress; null if nothing
  */
-public record RolloutStep(NodeName node, @Nullable GroupName group, String action, State state, @Nullable String note) {
+public record RolloutStep(
+    NodeName node, @Nullable GroupName group, String action, State state, @Nullable String note) {
   public RolloutStep(NodeName node, @Nullable GroupName group, String action, State state) {
     this(node, group, action, state, null);
   }
@@ -33,10 +34,10 @@ public record RolloutStep(NodeName node, @Nullable GroupName group, String actio
   }
 
   RolloutStep noting(@Nullable String progress) {
- return new RolloutStep(node, group, action, state, progress);
- }
+    return new RolloutStep(node, group, action, state, progress);
+  }
 
- RolloutStep in(State next) {
+  RolloutStep in(State next) {
     return new RolloutStep(node, group, action, next);
   }
 }

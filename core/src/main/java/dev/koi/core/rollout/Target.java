@@ -50,10 +50,10 @@ public record Target(
   }
 
   boolean restores() {
- return operation != null && operation.restore() != null;
- }
+    return operation != null && operation.restore() != null;
+  }
 
- Target with(RolloutOptions other) {
+  Target with(RolloutOptions other) {
     return new Target(mode, token, revision, origin, bundle, pieces, highest, operation, other);
   }
 

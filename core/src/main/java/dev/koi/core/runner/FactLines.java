@@ -32,7 +32,8 @@ public final class FactLines {
   private FactLines() {}
 
   static boolean isFact(String line) {
-    return line.startsWith("KOI_") && KEYWORDS.stream().anyMatch(word -> ScriptLines.text(word, line) != null);
+    return line.startsWith("KOI_")
+        && KEYWORDS.stream().anyMatch(word -> ScriptLines.text(word, line) != null);
   }
 
   static ReplicaFacts read(List<String> lines) {
@@ -62,7 +63,10 @@ public final class FactLines {
   }
 
   private static @Nullable Long number(@Nullable String text) {
-    boolean valid = text != null && text.length() <= MAX_DIGITS && text.chars().allMatch(c -> c >= '0' && c <= '9');
+    boolean valid =
+        text != null
+            && text.length() <= MAX_DIGITS
+            && text.chars().allMatch(c -> c >= '0' && c <= '9');
     return valid ? Long.valueOf(text) : null;
   }
 

@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
  *     time before
  * @param stableAt when these are forgotten unless another follows; null if there was none
  */
-record Findings(List<ServiceProblem> reported, ReplicaFacts facts, int interruptions, @Nullable Moment stableAt) {
+record Findings(
+    List<ServiceProblem> reported,
+    ReplicaFacts facts,
+    int interruptions,
+    @Nullable Moment stableAt) {
 
   static final Findings NONE = new Findings(List.of(), ReplicaFacts.NONE, 0, null);
 
@@ -31,7 +35,9 @@ record Findings(List<ServiceProblem> reported, ReplicaFacts facts, int interrupt
   }
 
   Findings withReported(List<ServiceProblem> next, ReplicaFacts nextFacts) {
-    return next.equals(reported) && nextFacts.equals(facts) ? this : new Findings(next, nextFacts, interruptions, stableAt);
+    return next.equals(reported) && nextFacts.equals(facts)
+        ? this
+        : new Findings(next, nextFacts, interruptions, stableAt);
   }
 
   /** The service has stopped, or left the master's role, without an order. */

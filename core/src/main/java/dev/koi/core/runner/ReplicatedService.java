@@ -12,7 +12,11 @@ import java.util.List;
  * @param facts what its last status said
  */
 public record ReplicatedService(
-    ServiceSpec spec, ServiceOptions.Replicated settings, Stage stage, boolean busy, ReplicaFacts facts) {
+    ServiceSpec spec,
+    ServiceOptions.Replicated settings,
+    Stage stage,
+    boolean busy,
+    ReplicaFacts facts) {
 
   /** Where the service is. */
   public enum Stage {
@@ -38,7 +42,11 @@ public record ReplicatedService(
       if (settings != null && !service.gone() && service.spec().setup().isRunnable()) {
         found.add(
             new ReplicatedService(
-                service.spec(), settings, stage(service), service.running() != null, service.findings().facts()));
+                service.spec(),
+                settings,
+                stage(service),
+                service.running() != null,
+                service.findings().facts()));
       }
     }
     return found;

@@ -25,7 +25,10 @@ public final class ScriptLines {
 
   /** Whether it states a problem, a notice, the advice for one, or a fact. */
   public static boolean isFinding(String line) {
-    return text(PROBLEM, line) != null || text(NOTICE, line) != null || text(ADVICE, line) != null || FactLines.isFact(line);
+    return text(PROBLEM, line) != null
+        || text(NOTICE, line) != null
+        || text(ADVICE, line) != null
+        || FactLines.isFact(line);
   }
 
   /** What follows the keyword; null if the line begins otherwise. */
@@ -47,7 +50,11 @@ public final class ScriptLines {
     collect(all, PROBLEM, Impact.DEGRADED, service, lines);
     String pending = FactLines.last(FactLines.RESTART_PENDING, lines);
     if (pending != null) {
-      all.add(new ServiceProblem(Impact.NOTICE, service + ": restart pending: " + pending, "run `koi restart " + service + "`"));
+      all.add(
+          new ServiceProblem(
+              Impact.NOTICE,
+              service + ": restart pending: " + pending,
+              "run `koi restart " + service + "`"));
     }
     collect(all, NOTICE, Impact.NOTICE, service, lines);
     return List.copyOf(all.subList(0, Math.min(all.size(), MAX_FINDINGS)));

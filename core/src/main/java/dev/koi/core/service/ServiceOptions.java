@@ -73,7 +73,13 @@ public record ServiceOptions(
 
     public Replicated withScripts(List<ReplicaAction> found) {
       return new Replicated(
-          syncReplicas, blockWithoutStandbys, found, promotable, synchronous, maxFailoverLag, backups);
+          syncReplicas,
+          blockWithoutStandbys,
+          found,
+          promotable,
+          synchronous,
+          maxFailoverLag,
+          backups);
     }
 
     /** Whether it asks for something that a leader of level 2 would ignore. */
@@ -115,10 +121,24 @@ public record ServiceOptions(
       int rise,
       @Nullable Replicated replication,
       List<Leftover> leftovers) {
-    this(type, user, environment, role, timeouts, statusInterval, fall, rise, replication, leftovers, Map.of(), null);
+    this(
+        type,
+        user,
+        environment,
+        role,
+        timeouts,
+        statusInterval,
+        fall,
+        rise,
+        replication,
+        leftovers,
+        Map.of(),
+        null);
   }
 
-  /** The variable that carries the settings, a line {@code NAME=VALUE} for each; none without any. */
+  /**
+   * The variable that carries the settings, a line {@code NAME=VALUE} for each; none without any.
+   */
   public Map<String, String> settingsVariable() {
     StringBuilder lines = new StringBuilder();
     settings.forEach((name, value) -> lines.append(name).append('=').append(value).append('\n'));
@@ -133,6 +153,17 @@ public record ServiceOptions(
   /** The same with other replication settings. */
   public ServiceOptions withReplication(@Nullable Replicated other) {
     return new ServiceOptions(
-        type, user, environment, role, timeouts, statusInterval, fall, rise, other, leftovers, settings, standbyOf);
+        type,
+        user,
+        environment,
+        role,
+        timeouts,
+        statusInterval,
+        fall,
+        rise,
+        other,
+        leftovers,
+        settings,
+        standbyOf);
   }
 }

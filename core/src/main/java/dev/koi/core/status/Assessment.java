@@ -177,7 +177,9 @@ public record Assessment(Level level, List<Cause> causes) {
         !agreed.spec().nodeMaintenance().isEmpty()
             || facts.groups().stream().anyMatch(agreed::maintenance);
     boolean asynchronous =
-        facts.groups().stream().map(group -> agreed.group(group).replicas()).anyMatch(set -> set != null && set.lagLimit() != null);
+        facts.groups().stream()
+            .map(group -> agreed.group(group).replicas())
+            .anyMatch(set -> set != null && set.lagLimit() != null);
     return partly ? Level.MAINTENANCE : asynchronous ? Level.OK_ASYNCHRONOUS : Level.OK;
   }
 
@@ -307,7 +309,8 @@ public record Assessment(Level level, List<Cause> causes) {
       if (!facts.agreed().group(group).isHeldBy(peer.id())
           && peer.isFresh(facts.now(), facts.patience())
           && !isExcused(group, peer.id(), facts.agreed())
- && !isExcluded(peer.group(group))) { Fitness fitness =
+          && !isExcluded(peer.group(group))) {
+        Fitness fitness =
             candidates == null
                 ? reportedFitness(peer, group, Groups.timing(facts.agreed(), group, facts.lease()))
                 : candidates.fitness(peer, group);

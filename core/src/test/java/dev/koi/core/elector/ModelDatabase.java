@@ -37,12 +37,12 @@ final class ModelDatabase {
   boolean deaf;
 
   /** Its settings keep it from acknowledging writes. */
- boolean barred;
+  boolean barred;
 
- /** A restore has replaced its data. */
- boolean restored;
+  /** A restore has replaced its data. */
+  boolean restored;
 
- boolean ready = true;
+  boolean ready = true;
   boolean replicated = true;
 
   /**
@@ -144,10 +144,25 @@ final class ModelDatabase {
   }
 
   ReplicaReport report(ReplicationPolicy policy) {
-    var own = new ReplicationPolicy(policy.syncReplicas(), policy.blocks(), policy.hasSyncScript(), !barred, policy.maxLag());
+    var own =
+        new ReplicationPolicy(
+            policy.syncReplicas(),
+            policy.blocks(),
+            policy.hasSyncScript(),
+            !barred,
+            policy.maxLag());
     Long lag = source == null ? null : position().lagBehind(source.position());
     return replicated
-        ? new ReplicaReport(own, state, lineage, position(), log.size() < mark, applied, answer, lag, ReplicaFacts.NONE)
+        ? new ReplicaReport(
+            own,
+            state,
+            lineage,
+            position(),
+            log.size() < mark,
+            applied,
+            answer,
+            lag,
+            ReplicaFacts.NONE)
         : null;
   }
 }

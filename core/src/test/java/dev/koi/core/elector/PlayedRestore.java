@@ -51,7 +51,12 @@ final class PlayedRestore {
       done &= !(concerned && node.down); // a daemon that starts knows nothing of its steps
       List<GroupChange> steps =
           concerned && !done && operation.step() != null
-              ? List.of(new GroupChange(Cast.DB, List.of(new ServiceChange(new ServiceName("db"), operation.step(), ServiceChange.Scope.GROUP))))
+              ? List.of(
+                  new GroupChange(
+                      Cast.DB,
+                      List.of(
+                          new ServiceChange(
+                              new ServiceName("db"), operation.step(), ServiceChange.Scope.GROUP))))
               : List.of();
       if (!node.down && !node.unheard) {
         progress.put(node.replica.id(), NodeProgress.of(NodePlan.of(0, steps)));

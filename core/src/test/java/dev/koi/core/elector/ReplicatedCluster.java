@@ -109,6 +109,7 @@ final class ReplicatedCluster {
 
   /** How many records the master had when the leader last heard it. */
   private int reported;
+
   private String waiting = "";
   private Leadership term = Leadership.begin(agreed, now(), now(), now());
 
@@ -169,8 +170,11 @@ final class ReplicatedCluster {
       }
     }
     policy = new ReplicationPolicy(sync, words.contains("block"), !words.contains("nosync"));
-    words.stream().filter(word -> word.startsWith("lag=")).forEach(word -> limitLag(word.substring("lag=".length())));
-    List<NodeName> runners = words.contains("listed") ? nodes.keySet().stream().map(NodeName::new).toList() : List.of();
+    words.stream()
+        .filter(word -> word.startsWith("lag="))
+        .forEach(word -> limitLag(word.substring("lag=".length())));
+    List<NodeName> runners =
+        words.contains("listed") ? nodes.keySet().stream().map(NodeName::new).toList() : List.of();
     GroupSpec spec =
         new GroupSpec(
             GroupSpec.Type.SCRIPT,
@@ -187,14 +191,17 @@ final class ReplicatedCluster {
   private void limitLag(String limit) {
     Long max = limit.equals("off") ? null : Long.valueOf(limit);
     largestLimit = max == null ? largestLimit : Math.max(largestLimit, max);
- policy = new ReplicationPolicy(max == null ? 1 : 0, false, policy.hasSyncScript(), true, max);
+    policy = new ReplicationPolicy(max == null ? 1 : 0, false, policy.hasSyncScript(), true, max);
   }
 
   private void beginRestore(String[] w) {
     var restore = new Operation.Restore("record " + w[1], Epoch.NONE, Operation.Stage.PREPARE);
-    var asked = new Operation(Operation.Verb.RESTORE, null, null, w.length > 2 ? new NodeName(w[2]) : null, restore);
+    var asked =
+        new Operation(
+            Operation.Verb.RESTORE, null, null, w.length > 2 ? new NodeName(w[2]) : null, restore);
     switch (ReplicaOperations.resolve(asked, situation())) {
-      case ReplicaOperations.Accepted(Operation operation) -> restoring = new PlayedRestore(operation, Integer.parseInt(w[1]));
+      case ReplicaOperations.Accepted(Operation operation) ->
+          restoring = new PlayedRestore(operation, Integer.parseInt(w[1]));
       case ReplicaOperations.Refused(String why) -> said.add("refused: " + why);
     }
   }
@@ -247,7 +254,7 @@ final class ReplicatedCluster {
       case "unready", "ready" -> node.ready = w[1].equals("ready");
       case "plain", "replicated" -> node.replicated = w[1].equals("replicated");
       case "barred" -> node.barred = true;
- case "wipe" -> node.wipe(Integer.parseInt(w[2]));
+      case "wipe" -> node.wipe(Integer.parseInt(w[2]));
       case "has" -> {
         for (int i = 0; i < Integer.parseInt(w[2]); i++) {
           node.log.add(-i - 1);
@@ -358,10 +365,11 @@ final class ReplicatedCluster {
     if (node.promoted != null) {
       reported = node.log.size();
     } else if (set != null && set.master().equals(node.replica)) {
-      reported = Math.min(reported, node.log.size()); // this report replaces the one with its position
+      reported =
+          Math.min(reported, node.log.size()); // this report replaces the one with its position
     }
- String name = node.replica.name().text();
- Duration uptime = Duration.ofSeconds('z' - name.charAt(0)).plusMillis(millis);
+    String name = node.replica.name().text();
+    Duration uptime = Duration.ofSeconds('z' - name.charAt(0)).plusMillis(millis);
     Card card =
         new Card(
             Cast.run(name),
@@ -478,8 +486,8 @@ final class ReplicatedCluster {
         reason instanceof ElectorReason.Waiting w && w.obstacle() instanceof Obstacle.LeaseBefore;
     if (!startUp && !text.equals(waiting)) {
       note(text);
- }
- waiting = waits ? text : "";
+    }
+    waiting = waits ? text : "";
   }
 
   private void show() {

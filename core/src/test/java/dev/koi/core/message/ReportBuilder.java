@@ -76,6 +76,8 @@ public final class ReportBuilder {
         failures,
         problems,
         digests,
-        replica, resources, null);
+        replica,
+        resources,
+        null);
   }
 }

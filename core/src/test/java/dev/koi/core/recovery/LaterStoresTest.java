@@ -97,7 +97,9 @@ class LaterStoresTest {
             List.of(),
             List.of(),
             GroupDigests.NONE,
-            replica, List.of(), null);
+            replica,
+            List.of(),
+            null);
     return heard.report(Cast.node(node), new Report(1, List.of(group), Safeguards.NONE), NOW);
   }
 

@@ -1,6 +1,7 @@
 package dev.koi.core.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.koi.core.replication.ReplicaFacts;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.ReplicatedService;
@@ -23,9 +24,13 @@ class BackupRunnerTest {
 
   private void step(boolean master) {
     var schedule = new BackupSchedule(Duration.ofHours(1), null);
-    var settings = new ServiceOptions.Replicated(1, false, List.of(ReplicaAction.values()), true, true, null, schedule);
+    var settings =
+        new ServiceOptions.Replicated(
+            1, false, List.of(ReplicaAction.values()), true, true, null, schedule);
     var facts = new ReplicaFacts(null, false, null, lastBackup, null, List.of());
-    var service = new ReplicatedService(ReplicaFixture.SPEC, settings, ReplicatedService.Stage.PROMOTED, false, facts);
+    var service =
+        new ReplicatedService(
+            ReplicaFixture.SPEC, settings, ReplicatedService.Stage.PROMOTED, false, facts);
     runner.step(master ? service : null, new ReplicaConditions.WallTime(START + seconds(), 0), now);
   }
 
@@ -47,7 +52,9 @@ class BackupRunnerTest {
   }
 
   private List<String> problems() {
-    return runner.problems(ReplicaFixture.DB).stream().map(p -> p.impact() + " " + p.text()).toList();
+    return runner.problems(ReplicaFixture.DB).stream()
+        .map(p -> p.impact() + " " + p.text())
+        .toList();
   }
 
   @Test
@@ -62,7 +69,11 @@ class BackupRunnerTest {
   void aFailureIsAProblemUntilAnotherBackupExists() {
     awaitLaunch();
     exit(1, "no space");
-    assertThat(problems()).singleElement().asString().startsWith("DEGRADED db/backup failed").endsWith("no space");
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .startsWith("DEGRADED db/backup failed")
+        .endsWith("no space");
     assertThat(awaitLaunch()).isEqualTo(660);
     exit(1);
     lastBackup = START + seconds();

@@ -57,11 +57,14 @@ abstract class ReplicaFixture {
   @Nullable GroupState group;
   Epoch held = Epoch.NONE;
   TreeSet<NodeName> members = new TreeSet<>(List.of(A.name(), B.name(), new NodeName("c")));
-  ServiceOptions.Replicated settings = new ServiceOptions.Replicated(1, false, List.of(ReplicaAction.values()));
- ReplicaFacts facts = ReplicaFacts.NONE;
- /** The time of day when {@link #now} was 0. */
- long seconds;
- boolean diskHangs;
+  ServiceOptions.Replicated settings =
+      new ServiceOptions.Replicated(1, false, List.of(ReplicaAction.values()));
+  ReplicaFacts facts = ReplicaFacts.NONE;
+
+  /** The time of day when {@link #now} was 0. */
+  long seconds;
+
+  boolean diskHangs;
   boolean replicated = true;
   Moment now = Moment.ofMillis(0);
 
@@ -158,14 +161,22 @@ abstract class ReplicaFixture {
 
   /** Steps until nothing changes; saves take no time. */
   void step() {
-    
+
     boolean changed = true;
     while (changed) {
       var service = replicated ? new ReplicatedService(SPEC, settings, stage, false, facts) : null;
       List<ReplicaOutput> fresh =
           runner.step(
               new ReplicaConditions(
-                  service, goal, group, held, durable, Duration.ofSeconds(1), members, new ReplicaConditions.WallTime(seconds + now.since(Moment.ofMillis(0)).toSeconds(), 0)),
+                  service,
+                  goal,
+                  group,
+                  held,
+                  durable,
+                  Duration.ofSeconds(1),
+                  members,
+                  new ReplicaConditions.WallTime(
+                      seconds + now.since(Moment.ofMillis(0)).toSeconds(), 0)),
               now);
       outputs.addAll(fresh);
       for (ReplicaOutput output : fresh) {

@@ -1,6 +1,7 @@
 package dev.koi.core.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.koi.core.message.Message;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
@@ -20,7 +21,8 @@ class StandbyLagTest extends ReplicaFixture {
     while (running == null) {
       awaitWake();
     }
-    assertThat(lastSent().message()).isEqualTo(new Message.PositionRequest(GroupName.DEFAULT, new Epoch(2), 0));
+    assertThat(lastSent().message())
+        .isEqualTo(new Message.PositionRequest(GroupName.DEFAULT, new Epoch(2), 0));
     runner.replied(new Message.PositionReply(GroupName.DEFAULT, 0, Position.of(master)));
     exit(0, lines);
   }
@@ -38,7 +40,8 @@ class StandbyLagTest extends ReplicaFixture {
     monitor(130, "KOI_READABLE 119", "128");
     assertThat(report().lag()).isEqualTo(2);
     assertThat(objection(true)).contains("max_lag");
-    assertThat(runner.standbyState(now).objection(new StandbyOf(GroupName.DEFAULT, null), false)).isNull();
+    assertThat(runner.standbyState(now).objection(new StandbyOf(GroupName.DEFAULT, null), false))
+        .isNull();
   }
 
   @Test
@@ -78,6 +81,7 @@ class StandbyLagTest extends ReplicaFixture {
     runner.requested(B.id(), new Message.PositionRequest(GroupName.DEFAULT, held, 0));
     step();
     assertThat(running).isNull();
-    assertThat(lastSent().message()).isEqualTo(new Message.PositionReply(GroupName.DEFAULT, 0, Position.of(101)));
+    assertThat(lastSent().message())
+        .isEqualTo(new Message.PositionReply(GroupName.DEFAULT, 0, Position.of(101)));
   }
 }

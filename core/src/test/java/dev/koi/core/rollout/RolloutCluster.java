@@ -360,7 +360,7 @@ final class RolloutCluster {
       }
       case RolloutAction.Fail(RolloutFailure why) -> end("FAILS: " + why.words());
       case RolloutAction.Finish _ -> end("done");
- case RolloutAction.Outdate _, RolloutAction.Advance _ -> throw new AssertionError(action);
+      case RolloutAction.Outdate _, RolloutAction.Advance _ -> throw new AssertionError(action);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.koi.core.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.replication.ReplicaFacts;
@@ -12,16 +13,27 @@ class FactLinesTest {
   void eachLineIsRead() {
     ReplicaFacts facts =
         FactLines.read(
-            List.of("KOI_RESTART_PENDING max_connections", "KOI_RESTART_ORDER master-first", "KOI_BACKUP 1700000000",
-                "KOI_ARCHIVER failing", "KOI_SET_ASIDE /a b", "KOI_SET_ASIDE /c", "KOI_REPORT primary"));
-    assertThat(facts).isEqualTo(new ReplicaFacts("max_connections", true, null, 1_700_000_000L, true, List.of("/a b", "/c")));
+            List.of(
+                "KOI_RESTART_PENDING max_connections",
+                "KOI_RESTART_ORDER master-first",
+                "KOI_BACKUP 1700000000",
+                "KOI_ARCHIVER failing",
+                "KOI_SET_ASIDE /a b",
+                "KOI_SET_ASIDE /c",
+                "KOI_REPORT primary"));
+    assertThat(facts)
+        .isEqualTo(
+            new ReplicaFacts(
+                "max_connections", true, null, 1_700_000_000L, true, List.of("/a b", "/c")));
     assertThat(FactLines.read(List.of("KOI_ARCHIVER ok")).archiverFailing()).isFalse();
   }
 
   @Test
   void whatIsNoFactIsLeftOut() {
-    assertThat(FactLines.read(List.of("KOI_BACKUPS 1", "see KOI_BACKUP 1"))).isEqualTo(ReplicaFacts.NONE);
-    assertThat(FactLines.read(List.of("KOI_BACKUP yesterday", "KOI_RESTART_ORDER any"))).isEqualTo(ReplicaFacts.NONE);
+    assertThat(FactLines.read(List.of("KOI_BACKUPS 1", "see KOI_BACKUP 1")))
+        .isEqualTo(ReplicaFacts.NONE);
+    assertThat(FactLines.read(List.of("KOI_BACKUP yesterday", "KOI_RESTART_ORDER any")))
+        .isEqualTo(ReplicaFacts.NONE);
     assertThat(FactLines.read(List.of("KOI_BACKUP " + "9".repeat(30))).lastBackup()).isNull();
   }
 
@@ -35,7 +47,13 @@ class FactLinesTest {
 
   @Test
   void aPendingRestartIsANoticeWithItsCommand() {
-    assertThat(ScriptLines.findings(new ServiceName("db"), List.of("KOI_RESTART_PENDING shared_buffers")))
-        .containsExactly(new ServiceProblem(ServiceProblem.Impact.NOTICE, "db: restart pending: shared_buffers", "run `koi restart db`"));
+    assertThat(
+            ScriptLines.findings(
+                new ServiceName("db"), List.of("KOI_RESTART_PENDING shared_buffers")))
+        .containsExactly(
+            new ServiceProblem(
+                ServiceProblem.Impact.NOTICE,
+                "db: restart pending: shared_buffers",
+                "run `koi restart db`"));
   }
 }

@@ -61,7 +61,10 @@ final class HealthChecks {
   CompletableFuture<HttpAnswer> hasRole(String group, String role, @Nullable String maxLag) {
     Long limit;
     try {
-      limit = maxLag == null || !role.equals(LeaseView.STANDBY) ? null : Long.valueOf(LagAmounts.parse(maxLag));
+      limit =
+          maxLag == null || !role.equals(LeaseView.STANDBY)
+              ? null
+              : Long.valueOf(LagAmounts.parse(maxLag));
     } catch (IllegalArgumentException e) {
       return CompletableFuture.completedFuture(HttpAnswer.text(400, "max_lag: " + e.getMessage()));
     }
@@ -81,7 +84,11 @@ final class HealthChecks {
           if (limit == null || (lag != null && lag <= limit)) {
             return HttpAnswer.text(200, role);
           }
-          return HttpAnswer.text(503, lag == null ? "The lag of this standby is not known." : "The lag of this standby is " + lag + ".");
+          return HttpAnswer.text(
+              503,
+              lag == null
+                  ? "The lag of this standby is not known."
+                  : "The lag of this standby is " + lag + ".");
         });
   }
 

@@ -123,7 +123,8 @@ final class HttpRouter {
     Matcher role = ROLE_CHECK.matcher(call.path());
     if (role.matches()) {
       List<String> maxLag = call.query().getOrDefault("max_lag", List.of());
- return () -> health.hasRole(role.group(1), role.group(2), maxLag.isEmpty() ? null : maxLag.getLast());
+      return () ->
+          health.hasRole(role.group(1), role.group(2), maxLag.isEmpty() ? null : maxLag.getLast());
     }
     return switch (call.path()) {
       case "/health/live" -> health::live;

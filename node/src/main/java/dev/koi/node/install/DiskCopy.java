@@ -65,7 +65,7 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
         ticket,
         node -> {
           if (target.operation() != null) {
- return new Planned(OperationPlan.of(node, target, check), List.of(), null);
+            return new Planned(OperationPlan.of(node, target, check), List.of(), null);
           }
           Definition wanted = open(node, bundle);
           CopyPlan plan = new CopyPlan(node, target, wanted, _ -> true);

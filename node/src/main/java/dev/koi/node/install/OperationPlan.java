@@ -40,9 +40,13 @@ final class OperationPlan {
     OperationPlan plan = new OperationPlan(node, target, operation);
     ServiceChange.Kind kind = operation.step();
     if (kind != null && (operation.node() == null || operation.node().equals(node.name()))) {
-      for (Map.Entry<GroupName, Path> folder : node.folders(node.running().configuration()).entrySet()) {
+      for (Map.Entry<GroupName, Path> folder :
+          node.folders(node.running().configuration()).entrySet()) {
         GroupName group = folder.getKey();
-        InstalledService service = operation.group() == null || operation.group().equals(group) ? plan.find(group, folder.getValue()) : null;
+        InstalledService service =
+            operation.group() == null || operation.group().equals(group)
+                ? plan.find(group, folder.getValue())
+                : null;
         if (service != null) {
           plan.add(group, service, kind, check);
         }
@@ -53,21 +57,27 @@ final class OperationPlan {
 
   private @Nullable InstalledService find(GroupName group, Path folder) throws IOException {
     for (InstalledService service : InstalledService.in(group, folder).values()) {
-      if (operation.service() == null ? service.options().replication() != null : service.name().equals(operation.service())) {
+      if (operation.service() == null
+          ? service.options().replication() != null
+          : service.name().equals(operation.service())) {
         return service;
       }
     }
     return null;
   }
 
-  private void add(GroupName group, InstalledService service, ServiceChange.Kind kind, boolean check) throws IOException {
+  private void add(
+      GroupName group, InstalledService service, ServiceChange.Kind kind, boolean check)
+      throws IOException {
     String place = group + "/" + service.name();
     String script = kind.script();
     String noReload = kind == ServiceChange.Kind.RELOAD ? service.whyNoReload(node) : null;
     if (noReload != null) {
-      errors.add(new NodePlan.Finding(place, noReload + "; use `koi restart " + service.name() + "`"));
+      errors.add(
+          new NodePlan.Finding(place, noReload + "; use `koi restart " + service.name() + "`"));
     } else if (script != null && !Files.isExecutable(service.path().resolve(script))) {
-      errors.add(new NodePlan.Finding(place, "it has no script `" + script + "` (docs/replication.md)"));
+      errors.add(
+          new NodePlan.Finding(place, "it has no script `" + script + "` (docs/replication.md)"));
     } else if (check && kind == ServiceChange.Kind.PREPARE) {
       try {
         notes.addAll(checkRestore(group, service));
@@ -75,17 +85,22 @@ final class OperationPlan {
         errors.add(new NodePlan.Finding(place, String.valueOf(e.getMessage())));
       }
     }
-    ServiceChange change = new ServiceChange(service.name(), kind, InstalledService.scope(service.options()));
+    ServiceChange change =
+        new ServiceChange(service.name(), kind, InstalledService.scope(service.options()));
     groups.add(new GroupChange(group, List.of(change)));
   }
 
   /** Returns what the script says that it would do. */
-  private List<String> checkRestore(GroupName group, InstalledService service) throws TemplateException, IOException {
+  private List<String> checkRestore(GroupName group, InstalledService service)
+      throws TemplateException, IOException {
     ServiceOptions options = service.options();
     Map<String, String> variables =
-        new HashMap<>(node.planner(node.running().configuration()).checkVariables("restore", group.text(), service.name().text(), options.user()));
+        new HashMap<>(
+            node.planner(node.running().configuration())
+                .checkVariables("restore", group.text(), service.name().text(), options.user()));
     variables.putAll(operation.variables(target.token()));
     variables.put("KOI_RESTORE", "check");
-    return new ServiceScript(node, options).run(service.path(), "restore", variables, UnaryOperator.identity());
+    return new ServiceScript(node, options)
+        .run(service.path(), "restore", variables, UnaryOperator.identity());
   }
 }

@@ -96,8 +96,13 @@ final class PlanCheck {
         // The action `check` expects a machine on which the service does not run yet.
         boolean first = newData || service.change().kind() == ServiceChange.Kind.ADD;
         if (first || templated.template().hasData()) {
-          Map<String, String> variables = new HashMap<>(variables(first ? "check" : "change", wanted));
-          wanted.conf().options().environment().forEach((name, value) -> variables.put(name, staged(value, wanted, staged)));
+          Map<String, String> variables =
+              new HashMap<>(variables(first ? "check" : "change", wanted));
+          wanted
+              .conf()
+              .options()
+              .environment()
+              .forEach((name, value) -> variables.put(name, staged(value, wanted, staged)));
           warnings.addAll(ServicePlanner.check(templated.template(), variables));
         }
       }
@@ -129,7 +134,11 @@ final class PlanCheck {
     }
     try {
       return new ServiceScript(plan.node, wanted.conf().options())
-          .run(staged, VALIDATE, variables(VALIDATE, wanted), value -> staged(value, wanted, staged));
+          .run(
+              staged,
+              VALIDATE,
+              variables(VALIDATE, wanted),
+              value -> staged(value, wanted, staged));
     } catch (TemplateException e) {
       if (wanted.conf().options().role() != ServiceRole.MASTER) {
         throw e;
@@ -140,7 +149,8 @@ final class PlanCheck {
 
   private Map<String, String> variables(String action, RenderedService wanted) {
     ServiceDefinition service = wanted.definition();
-    return planner.checkVariables(action, service.group().text(), service.name().text(), wanted.conf().options().user());
+    return planner.checkVariables(
+        action, service.group().text(), service.name().text(), wanted.conf().options().user());
   }
 
   /** Paths into the service's folder lead to the staged files. */

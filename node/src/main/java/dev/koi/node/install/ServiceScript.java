@@ -19,7 +19,8 @@ record ServiceScript(LocalNode node, ServiceOptions options) {
    * @param paths rewrites the values of the service's own variables
    * @throws TemplateException with its output, if it fails
    */
-  List<String> run(Path folder, String script, Map<String, String> variables, UnaryOperator<String> paths)
+  List<String> run(
+      Path folder, String script, Map<String, String> variables, UnaryOperator<String> paths)
       throws TemplateException, IOException {
     String user = options.user();
     Path guard = node.guard();
@@ -27,10 +28,14 @@ record ServiceScript(LocalNode node, ServiceOptions options) {
       throw new TemplateException("user: it needs the program koi-guard, which is not installed");
     }
     String path = folder.resolve(script).toString();
-    List<String> command = user == null ? List.of(path) : List.of(String.valueOf(guard), "as", user, path);
+    List<String> command =
+        user == null ? List.of(path) : List.of(String.valueOf(guard), "as", user, path);
     Map<String, String> all = new HashMap<>(variables);
     all.putAll(options.settingsVariable());
-    options.environment().forEach((name, value) -> all.put((user == null ? "" : "KOI_ENV_") + name, paths.apply(value)));
+    options
+        .environment()
+        .forEach(
+            (name, value) -> all.put((user == null ? "" : "KOI_ENV_") + name, paths.apply(value)));
     return TemplateCheck.run(command, folder, all, "Its script " + script);
   }
 }

@@ -98,20 +98,39 @@ final class StateGauges {
         name);
     Long maxLag = replication.maxFailoverLag();
     if (maxLag != null) {
-      set("group_max_failover_lag", "How much a failover may lose; present if replication is asynchronous.", maxLag, name);
+      set(
+          "group_max_failover_lag",
+          "How much a failover may lose; present if replication is asynchronous.",
+          maxLag,
+          name);
     }
     Long backup = replication.lastBackupMillis();
     if (backup != null) {
-      double age = backup == 0 ? Double.POSITIVE_INFINITY : Math.max(0, now.toEpochMilli() - backup) / 1000.0;
-      set("group_backup_age_seconds", "Time since the last backup ended; infinite if there is none.", age, name);
+      double age =
+          backup == 0
+              ? Double.POSITIVE_INFINITY
+              : Math.max(0, now.toEpochMilli() - backup) / 1000.0;
+      set(
+          "group_backup_age_seconds",
+          "Time since the last backup ended; infinite if there is none.",
+          age,
+          name);
     }
     Boolean failing = replication.archiverFailing();
     if (failing != null) {
-      set("group_archiver_failing", "Whether a replica fails to archive its log.", of(failing), name);
+      set(
+          "group_archiver_failing",
+          "Whether a replica fails to archive its log.",
+          of(failing),
+          name);
     }
     for (ReplicationView.Node replica : replication.replicas()) {
       String[] labels = {"group", group.name(), "replica", replica.node()};
-      set("replica_restart_pending", "Whether a replica needs a restart to apply a change.", of(replica.restartPending() != null), labels);
+      set(
+          "replica_restart_pending",
+          "Whether a replica needs a restart to apply a change.",
+          of(replica.restartPending() != null),
+          labels);
       if (replica.lag() != null) {
         String help =
             "How far a replica is behind, in the unit of its position: bytes for the templates.";

@@ -96,7 +96,7 @@ final class ChangeDraft {
       answer(reply, ChangeAnswer.of(ChangeAnswer.State.UPLOADING, pieces.need(), List.of(), 0));
       return;
     }
-    
+
     waiting = new Waiting(request, envelope, reply, now.plus(LONGEST_ANSWER));
   }
 
@@ -135,7 +135,9 @@ final class ChangeDraft {
     }
   }
 
-  /** Returns false if it has refused the operation. One that has begun is only asked about again. */
+  /**
+   * Returns false if it has refused the operation. One that has begun is only asked about again.
+   */
   private boolean resolveOperation(Situation at) {
     Operation asked = target.operation();
     Rollout known = leader.store().log().rollout();
@@ -147,7 +149,8 @@ final class ChangeDraft {
       return false;
     }
     switch (ReplicaOperations.resolve(asked, at)) {
-      case ReplicaOperations.Accepted(Operation operation) -> target = Target.of(target.token(), operation, target.options());
+      case ReplicaOperations.Accepted(Operation operation) ->
+          target = Target.of(target.token(), operation, target.options());
       case ReplicaOperations.Refused(String why) -> close(Response.refused(Refusal.FAILED, why));
     }
     return waiting != null;
@@ -217,7 +220,8 @@ final class ChangeDraft {
   }
 
   private static String underWay(Rollout rollout) {
-    return rollout.words() + " is under way; `koi config history` shows it, and `koi config rollback` stops it";
+    return rollout.words()
+        + " is under way; `koi config history` shows it, and `koi config rollback` stops it";
   }
 
   /** The content first: a revision that is in the log can always be read. */
@@ -249,14 +253,18 @@ final class ChangeDraft {
             request.summary(),
             null);
     Operation operation = target.operation();
- DefinitionLog next =
+    DefinitionLog next =
         operation == null
             ? log.begin(revision, start, !review.isStoreBehind())
             : log.begin(operation, start);
     String order =
         operation == null
             ? "apply, revision %d (%s)".formatted(number, request.summary())
-            : (operation.service() == null ? "replica " : "") + operation.verb().word() + " " + operation.subject() + (operation.restore() == null ? "" : " --to " + operation.restore().to());
+            : (operation.service() == null ? "replica " : "")
+                + operation.verb().word()
+                + " "
+                + operation.subject()
+                + (operation.restore() == null ? "" : " --to " + operation.restore().to());
     store.replace(
         next,
         () -> leader.diary().note(new NodeReason.Ordered(order, by, caller.envelope().reason())),

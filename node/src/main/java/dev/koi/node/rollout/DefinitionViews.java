@@ -100,7 +100,8 @@ final class DefinitionViews {
                     step.node().text(),
                     step.group() == null ? null : step.group().text(),
                     step.action(),
-                    step.state().word(), step.note()))
+                    step.state().word(),
+                    step.note()))
         .toList();
   }
 

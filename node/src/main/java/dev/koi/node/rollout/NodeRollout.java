@@ -58,7 +58,7 @@ final class NodeRollout {
   private final SortedSet<GroupName> changed = new TreeSet<>();
   private final List<Write> writes = new ArrayList<>();
   private boolean settingsRunning;
- private boolean abandoned;
+  private boolean abandoned;
   private @Nullable Long planning;
   private @Nullable NodePlan plan;
   private @Nullable String failure;
@@ -127,12 +127,13 @@ final class NodeRollout {
     // The group may have failed over to this node since the leader decided.
     if (change != null
         && !running.containsKey(group)
- && (!change.runsScript() || services.hasServices(group))
+        && (!change.runsScript() || services.hasServices(group))
         && (step.onMaster() || !services.holds(group))) {
       diary.info("%s: %s (%s)".formatted(group, change.words(), purpose()));
       running.put(group, Stage.STOPPING);
       Operation operation = target.operation();
- services.begin(change, operation == null ? Map.of() : operation.variables(target.token()), now);
+      services.begin(
+          change, operation == null ? Map.of() : operation.variables(target.token()), now);
     }
   }
 
@@ -251,7 +252,10 @@ final class NodeRollout {
         List.copyOf(running.keySet()),
         List.copyOf(changed),
         failure,
- report,
- running.keySet().stream().flatMap(group -> Stream.ofNullable(services.progress(group).note())).findFirst().orElse(null));
+        report,
+        running.keySet().stream()
+            .flatMap(group -> Stream.ofNullable(services.progress(group).note()))
+            .findFirst()
+            .orElse(null));
   }
 }

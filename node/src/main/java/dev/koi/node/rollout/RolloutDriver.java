@@ -116,8 +116,8 @@ final class RolloutDriver {
       case RolloutAction.Install install -> current.channels.start(install);
       case RolloutAction.Steer(Change.Steered change) -> steer(change, now);
       case RolloutAction.Outdate(Change.ReplicasChanged change) -> steer(change, now);
- case RolloutAction.Advance(Operation next) -> replace(log.with(next), () -> {});
- case RolloutAction.Hold(Holds holds) -> replace(log.with(holds), () -> {});
+      case RolloutAction.Advance(Operation next) -> replace(log.with(next), () -> {});
+      case RolloutAction.Hold(Holds holds) -> replace(log.with(holds), () -> {});
       case RolloutAction.Fail(RolloutFailure why) -> fail(log, why.words());
       case RolloutAction.Finish _ -> {
         if (log.isRollingOut()) {

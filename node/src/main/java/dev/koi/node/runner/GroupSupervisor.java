@@ -82,7 +82,7 @@ public final class GroupSupervisor {
   private final RenewalScheduler renewals = new RenewalScheduler();
   private final GroupReports reports = new GroupReports();
   private final Map<GroupName, StandbyState> standbys = new HashMap<>();
- private final ServiceClaims claims;
+  private final ServiceClaims claims;
 
   private long nextSerial;
   private long evaluations;
@@ -245,8 +245,8 @@ public final class GroupSupervisor {
             diary,
             watchmen,
             members,
- this::standbyState,
- nextSerial++,
+            this::standbyState,
+            nextSerial++,
             assignment,
             before,
             remains,
@@ -454,7 +454,7 @@ public final class GroupSupervisor {
   private void remove(GroupWorker worker, Moment now) {
     worker.close();
     claims.forget(worker.group());
- noteStandby(worker.group(), StandbyState.ABSENT);
+    noteStandby(worker.group(), StandbyState.ABSENT);
     diary.scripts().forget(worker.group());
     workers.remove(worker.group());
     bySerial.remove(worker.serial());

@@ -161,8 +161,8 @@ final class GroupWorker {
       Diary diary,
       Watchmen watchmen,
       ClusterMembers members,
- Function<GroupName, StandbyState> standbys,
- long serial,
+      Function<GroupName, StandbyState> standbys,
+      long serial,
       GroupAssignment assignment,
       Before before,
       Remains remains,
@@ -182,8 +182,9 @@ final class GroupWorker {
     this.launching = new Launching(scripts, ports.guards() != null, guards, group, diary.scripts());
     this.hasGuards = ports.guards() != null;
     this.watchers = new ServiceWatchers(scripts);
-    this.replication = new ReplicaWorker(self, group, post, memory, diary, launching, members, ports.clock());
- this.ties = new ReplicaTies(group, standbys);
+    this.replication =
+        new ReplicaWorker(self, group, post, memory, diary, launching, members, ports.clock());
+    this.ties = new ReplicaTies(group, standbys);
     this.durableData = memory.durableData(group);
     this.earlier = new Inheritance(before, now);
     this.shelf = new Shelf(diary);
@@ -394,7 +395,7 @@ final class GroupWorker {
 
   private void found(List<ServiceSpec> read, Moment now) {
     inFolder = read;
- ties.found(read);
+    ties.found(read);
     secrets = OutputSecrets.of(read);
     List<ServiceSpec> folder = update == null ? read : update.visible(read);
     Folders.Source source = assignment.source();
@@ -427,9 +428,9 @@ final class GroupWorker {
 
   void progressed(long launch, String text, Moment now) {
     replica().progressed(launch, text, now);
- if (update != null) {
- update.scripts().progressed(launch, text, now);
- }
+    if (update != null) {
+      update.scripts().progressed(launch, text, now);
+    }
     feed(new RunnerInput.Progressed(launch, text), now);
   }
 
@@ -498,7 +499,9 @@ final class GroupWorker {
     }
     replicate(now);
     RunnerLease lease = holder.lease();
-    if (lease != null && !maintained && (replica().mustResign(lease.epoch()) || mustLeaveStandby())) {
+    if (lease != null
+        && !maintained
+        && (replica().mustResign(lease.epoch()) || mustLeaveStandby())) {
       keep(holder.resign());
     }
     keep(holder.tick(at, now));
@@ -546,8 +549,8 @@ final class GroupWorker {
     return covered
         && assignment.conflict() == null
         && replication.isAble()
- && (holder.lease() != null || ties.exclusion(false) == null)
- && guards.terms().accept(granted.timing(), now);
+        && (holder.lease() != null || ties.exclusion(false) == null)
+        && guards.terms().accept(granted.timing(), now);
   }
 
   /** Whether only an event or {@link #deadline} can change anything; else it must be polled. */
@@ -717,10 +720,10 @@ final class GroupWorker {
   // Roll-outs.
 
   boolean hasServices() {
- return !inFolder.isEmpty();
- }
+    return !inFolder.isEmpty();
+  }
 
- boolean holdsOrTakes() {
+  boolean holdsOrTakes() {
     return holder.lease() != null || holder.tenure().offer() != null;
   }
 
@@ -729,7 +732,7 @@ final class GroupWorker {
   }
 
   void beginUpdate(GroupChange change, Map<String, String> variables, Moment now) {
- update = new ServiceUpdate(change, variables, launching.scripts());
+    update = new ServiceUpdate(change, variables, launching.scripts());
     if (services.found()) {
       found(inFolder, now);
     }
@@ -742,7 +745,8 @@ final class GroupWorker {
     // In maintenance no script runs, and one that is not found yet may still be cleaned up.
     if (update.phase() == ServiceUpdate.Phase.STOPPING && !maintained && !services.cleaning()) {
       update.checkStopped(services, services.idle() && replica().isIdle());
-      for (ServiceSpec service : update.phase() == ServiceUpdate.Phase.SCRIPTS ? inFolder : List.<ServiceSpec>of()) {
+      for (ServiceSpec service :
+          update.phase() == ServiceUpdate.Phase.SCRIPTS ? inFolder : List.<ServiceSpec>of()) {
         String script = update.scriptOf(service);
         if (script != null && update.failure() == null) {
           launchForStep(update, service, script, now);
@@ -767,7 +771,8 @@ final class GroupWorker {
     variables.put("KOI_IS_PROMOTED", services.isMaster() ? "1" : "0");
     variables.put("KOI_EPOCH", (lease == null ? Epoch.NONE : lease.epoch()).toString());
     variables.put("KOI_MASTER", master == null ? "" : master.text());
-    var context = new StepScripts.Context(runner.settings(), variables, watcherPlace(), ++stepLaunches);
+    var context =
+        new StepScripts.Context(runner.settings(), variables, watcherPlace(), ++stepLaunches);
     step.scripts().launch(service, script, context, now);
   }
 
@@ -785,7 +790,7 @@ final class GroupWorker {
     }
     for (ServiceSpec service : inFolder) {
       if (step.reloads(service, services)) {
- launchForStep(step, service, "reload", now);
+        launchForStep(step, service, "reload", now);
       } else if (step.changedInPlace().contains(service.name())) {
         feed(new RunnerInput.WatcherEnded(service.name()), now);
       }
@@ -942,7 +947,14 @@ final class GroupWorker {
           group.text(), lease.epoch().number(), null, guarded, LeaseView.MASTER, margin);
     }
     StandbyState read = replica().standbyState(now);
- return new LeaseView( group.text(), null, group + reason, guarded, roleUnlessMaster(standing, now), null, read.kind() == StandbyState.Kind.FOLLOWING ? read.lag() : null);
+    return new LeaseView(
+        group.text(),
+        null,
+        group + reason,
+        guarded,
+        roleUnlessMaster(standing, now),
+        null,
+        read.kind() == StandbyState.Kind.FOLLOWING ? read.lag() : null);
   }
 
   /** A master in maintenance keeps its lease, so load balancers must keep sending to it. */
@@ -970,11 +982,15 @@ final class GroupWorker {
     HolderConditions at = conditions(now);
     selfReport.conflict(assignment.conflict() == null ? null : assignment.conflict().problem());
     selfReport.replication(replica().report(now), replication.problems());
- boolean holds = holder.lease() != null;
- selfReport.ties(ties.exclusion(holds), ties.problems());
+    boolean holds = holder.lease() != null;
+    selfReport.ties(ties.exclusion(holds), ties.problems());
     boolean complete = update == null || !update.isIncomplete() || holder.lease() != null;
     boolean willing =
-        stopping == null && assignment.conflict() == null && replication.isAble() && complete && ties.objection(holds) == null;
+        stopping == null
+            && assignment.conflict() == null
+            && replication.isAble()
+            && complete
+            && ties.objection(holds) == null;
     boolean able = willing && at.disk() == Disk.PROMPT && at.guards().able();
     boolean doubtful =
         holder.unconfirmedInherited(at) != null || !guards.isCleared() || earlier.isSuspect();

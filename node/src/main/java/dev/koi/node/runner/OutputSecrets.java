@@ -32,7 +32,7 @@ final class OutputSecrets {
           .environment()
           .forEach((name, value) -> values.add(Entries.value(name, value)));
       service.options().settings().forEach((name, value) -> values.add(Entries.value(name, value)));
- if (service.options().type() instanceof ServiceType.Ocf agent) {
+      if (service.options().type() instanceof ServiceType.Ocf agent) {
         agent.params().forEach((name, value) -> values.add(Entries.value(name, value)));
       }
     }

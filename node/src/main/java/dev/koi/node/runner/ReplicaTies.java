@@ -24,7 +24,10 @@ final class ReplicaTies {
   }
 
   void found(List<ServiceSpec> services) {
-    rules = services.stream().flatMap(service -> Stream.ofNullable(service.options().standbyOf())).toList();
+    rules =
+        services.stream()
+            .flatMap(service -> Stream.ofNullable(service.options().standbyOf()))
+            .toList();
     promotable =
         services.stream()
             .flatMap(service -> Stream.ofNullable(service.options().replication()))
@@ -38,7 +41,10 @@ final class ReplicaTies {
   /** Why the group must not run here, by the state of another group's replica; null if it may. */
   @Nullable String objection(boolean runsHere) {
     for (StandbyOf rule : rules) {
-      String why = rule.group().equals(group) ? null : standbys.apply(rule.group()).objection(rule, runsHere);
+      String why =
+          rule.group().equals(group)
+              ? null
+              : standbys.apply(rule.group()).objection(rule, runsHere);
       if (why != null) {
         return why;
       }
@@ -46,7 +52,10 @@ final class ReplicaTies {
     return null;
   }
 
-  /** Why this node is no candidate; null if it is one. A master that is not promotable stays until it moves. */
+  /**
+   * Why this node is no candidate; null if it is one. A master that is not promotable stays until
+   * it moves.
+   */
   @Nullable String exclusion(boolean runsHere) {
     return promotable ? objection(runsHere) : "it is never promoted (promotable false)";
   }

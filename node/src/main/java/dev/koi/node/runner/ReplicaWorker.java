@@ -50,7 +50,7 @@ final class ReplicaWorker {
   private final Diary diary;
   private final Launching launching;
   private final ClusterMembers members;
- private final Clock clock;
+  private final Clock clock;
   private final ReplicaRunner runner;
 
   private List<ReplicatedService> found = List.of();
@@ -83,9 +83,10 @@ final class ReplicaWorker {
       Memory memory,
       Diary diary,
       Launching launching,
-      ClusterMembers members, Clock clock) {
- this.clock = clock;
- this.members = members;
+      ClusterMembers members,
+      Clock clock) {
+    this.clock = clock;
+    this.members = members;
     this.self = self;
     this.group = group;
     this.post = post;
@@ -126,7 +127,9 @@ final class ReplicaWorker {
             memory.durableData(group),
             Objects.requireNonNullElse(own, at.settings().statusInterval()),
             held(at.tenure()).equals(Epoch.NONE) ? new TreeSet<>() : members.names(),
- service == null || service.settings().backups() == null ? ReplicaConditions.WallTime.UNUSED : wallTime());
+            service == null || service.settings().backups() == null
+                ? ReplicaConditions.WallTime.UNUSED
+                : wallTime());
     RunnerInput input = null;
     List<ReplicaOutput> outputs;
     do {
@@ -145,7 +148,8 @@ final class ReplicaWorker {
 
   private ReplicaConditions.WallTime wallTime() {
     Instant wall = clock.wall();
-    return new ReplicaConditions.WallTime(wall.getEpochSecond(), ZoneId.systemDefault().getRules().getOffset(wall).getTotalSeconds());
+    return new ReplicaConditions.WallTime(
+        wall.getEpochSecond(), ZoneId.systemDefault().getRules().getOffset(wall).getTotalSeconds());
   }
 
   private static Epoch held(Tenure tenure) {
@@ -215,10 +219,14 @@ final class ReplicaWorker {
       return problem(
           text + "a store", "list the electors in cluster.electors of koi.conf, on every node");
     }
-    int needed = found.getFirst().settings().needsLevel3() ? FeatureLevel.DEFINITION : FeatureLevel.GROUPS;
-    String cause = needed == FeatureLevel.GROUPS ? "" : " for promotable, synchronous and max_failover_lag";
+    int needed =
+        found.getFirst().settings().needsLevel3() ? FeatureLevel.DEFINITION : FeatureLevel.GROUPS;
+    String cause =
+        needed == FeatureLevel.GROUPS ? "" : " for promotable, synchronous and max_failover_lag";
     return level < needed
-        ? problem(text + "feature level " + needed + cause, "upgrade every node, then run `koi upgrade finalize`")
+        ? problem(
+            text + "feature level " + needed + cause,
+            "upgrade every node, then run `koi upgrade finalize`")
         : null;
   }
 

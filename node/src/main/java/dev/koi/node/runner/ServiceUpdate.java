@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceUpdate {
 
-
   enum Phase {
     STOPPING,
     /** The scripts of an operation run. */
@@ -36,19 +35,17 @@ final class ServiceUpdate {
     DONE,
   }
 
-  
-
   private final GroupChange change;
   private final Map<String, String> variables;
- private final StepScripts scripts;
+  private final StepScripts scripts;
   private Phase phase = Phase.STOPPING;
   private boolean written;
   private @Nullable String failure;
 
   ServiceUpdate(GroupChange change, Map<String, String> variables, Scripts port) {
- this.change = change;
- this.variables = variables;
- this.scripts = new StepScripts(change.group(), port);
+    this.change = change;
+    this.variables = variables;
+    this.scripts = new StepScripts(change.group(), port);
   }
 
   Phase phase() {
@@ -56,7 +53,7 @@ final class ServiceUpdate {
   }
 
   @Nullable String failure() {
- return failure == null ? scripts.failure() : failure;
+    return failure == null ? scripts.failure() : failure;
   }
 
   private boolean keepsServicesDown() {
@@ -104,8 +101,10 @@ final class ServiceUpdate {
     }
     boolean replacesData = !change.names(kind -> kind.stops() && kind.script() != null).isEmpty();
     if (services.unconfirmed() && replacesData) {
-      failure = "the demotion of " + change.group() + " is not confirmed, so its data is left alone";
-    } else if (services.unconfirmed() && !change.names(kind -> kind == ServiceChange.Kind.REMOVE).isEmpty()) {
+      failure =
+          "the demotion of " + change.group() + " is not confirmed, so its data is left alone";
+    } else if (services.unconfirmed()
+        && !change.names(kind -> kind == ServiceChange.Kind.REMOVE).isEmpty()) {
       failure = "the demotion of " + change.group() + " is not confirmed, so no service is removed";
     }
     phase = Phase.SCRIPTS;

@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceUpdates {
 
   /** How far a step is. */
-  public record Progress(boolean mayWrite, boolean done, @Nullable String failure, @Nullable String note, boolean ranScript) {}
+  public record Progress(
+      boolean mayWrite,
+      boolean done,
+      @Nullable String failure,
+      @Nullable String note,
+      boolean ranScript) {}
 
   private final GroupSupervisor supervisor;
 
@@ -27,7 +32,10 @@ public final class ServiceUpdates {
     return worker != null && worker.holdsOrTakes();
   }
 
-  /** Whether the group's services are known here. A daemon that has just started may not have read them. */
+  /**
+   * Whether the group's services are known here. A daemon that has just started may not have read
+   * them.
+   */
   public boolean hasServices(GroupName group) {
     GroupWorker worker = supervisor.worker(group);
     return worker != null && worker.hasServices();
@@ -52,7 +60,9 @@ public final class ServiceUpdates {
         : new Progress(
             update.phase() == ServiceUpdate.Phase.WRITING,
             update.phase() == ServiceUpdate.Phase.DONE,
-            update.failure(), update.scripts().progress(), update.scripts().hasLaunched());
+            update.failure(),
+            update.scripts().progress(),
+            update.scripts().hasLaunched());
   }
 
   /** Ends what a step runs beside its services, because its operation is over. */

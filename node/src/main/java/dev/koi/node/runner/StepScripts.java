@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The scripts that one step of a roll-out runs beside a service's usual ones, such as {@code reload}. */
+/**
+ * The scripts that one step of a roll-out runs beside a service's usual ones, such as {@code
+ * reload}.
+ */
 final class StepScripts {
   /** Above the launch ids of the services' scripts, and below those of watchers. */
   private static final long FIRST_LAUNCH = 1L << 36;
@@ -30,7 +33,11 @@ final class StepScripts {
    * @param variables those of the group
    * @param number unique for this launch
    */
-  record Context(RunnerSettings settings, Map<String, String> variables, Scripts.@Nullable Place place, long number) {}
+  record Context(
+      RunnerSettings settings,
+      Map<String, String> variables,
+      Scripts.@Nullable Place place,
+      long number) {}
 
   private record Run(ServiceName service, String script, Duration limit, Moment deadline) {}
 
@@ -38,7 +45,7 @@ final class StepScripts {
   private final Scripts scripts;
   private final Map<Long, Run> running = new TreeMap<>();
   private boolean launched;
- private @Nullable String progress;
+  private @Nullable String progress;
   private @Nullable String failure;
 
   StepScripts(GroupName group, Scripts scripts) {
@@ -62,9 +69,11 @@ final class StepScripts {
             ? service.options().timeout(script, COPY_TIMEOUT)
             : service.options().timeout(Action.START.word(), at.settings().timeout(Action.START));
     launched = true;
- long id = FIRST_LAUNCH + at.number();
+    long id = FIRST_LAUNCH + at.number();
     running.put(id, new Run(service.name(), script, limit, now.plus(limit)));
-    scripts.launch(new Scripts.Launch(id, command, service.folder(), environment, service.name() + " " + script, at.place()));
+    scripts.launch(
+        new Scripts.Launch(
+            id, command, service.folder(), environment, service.name() + " " + script, at.place()));
   }
 
   /** The service whose script this launch was; null if it was none. */
@@ -80,7 +89,9 @@ final class StepScripts {
           case Ending.NotBegun(String why) -> "could not be run: " + why;
         };
     if (how != null) {
-      fail(run, how + (report.lastLines().isEmpty() ? "" : ": " + String.join(" ", report.lastLines())));
+      fail(
+          run,
+          how + (report.lastLines().isEmpty() ? "" : ": " + String.join(" ", report.lastLines())));
     }
     progress = null;
     return run.service();
@@ -104,7 +115,8 @@ final class StepScripts {
   }
 
   private void kill(Predicate<Run> which, String why) {
-    for (Map.Entry<Long, Run> entry : running.isEmpty() ? List.<Map.Entry<Long, Run>>of() : new TreeMap<>(running).entrySet()) {
+    for (Map.Entry<Long, Run> entry :
+        running.isEmpty() ? List.<Map.Entry<Long, Run>>of() : new TreeMap<>(running).entrySet()) {
       if (which.test(entry.getValue())) {
         scripts.kill(Set.of(entry.getKey()));
         running.remove(entry.getKey());
@@ -118,10 +130,10 @@ final class StepScripts {
   }
 
   boolean hasLaunched() {
- return launched;
- }
+    return launched;
+  }
 
- boolean isIdle() {
+  boolean isIdle() {
     return running.isEmpty();
   }
 

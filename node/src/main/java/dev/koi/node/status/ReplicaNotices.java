@@ -22,19 +22,27 @@ final class ReplicaNotices {
     List<StatusView.Problem> notices = new ArrayList<>();
     for (GroupName group : facts.groups()) {
       ReplicaSet set = facts.agreed().group(group).replicas();
-      GroupReplicas replicas = set == null ? null : GroupReplicas.of(group, facts.agreed(), facts.heard(), facts.patience(), facts.now());
-      ReplicaReport master = set == null || replicas == null ? null : replicas.heard().report(set.master());
+      GroupReplicas replicas =
+          set == null
+              ? null
+              : GroupReplicas.of(
+                  group, facts.agreed(), facts.heard(), facts.patience(), facts.now());
+      ReplicaReport master =
+          set == null || replicas == null ? null : replicas.heard().report(set.master());
       if (set != null && set.lagLimit() != null) {
         notices.add(asynchronous(group, set.lagLimit()));
       }
       if (set != null && replicas != null && master != null) {
-        replicas.heard().reports().forEach(
-            (node, report) -> {
-              List<String> names = report.facts().settingsOtherThan(master.facts());
-              if (!names.isEmpty()) {
-                notices.add(differing(group, node, set.master(), names));
-              }
-            });
+        replicas
+            .heard()
+            .reports()
+            .forEach(
+                (node, report) -> {
+                  List<String> names = report.facts().settingsOtherThan(master.facts());
+                  if (!names.isEmpty()) {
+                    notices.add(differing(group, node, set.master(), names));
+                  }
+                });
       }
     }
     return notices;
@@ -45,15 +53,22 @@ final class ReplicaNotices {
         "Replication of %s is asynchronous: a failover can lose up to %s of acknowledged writes, and those of the master's last seconds"
             .formatted(group, LagAmounts.format(limit.max())),
         null,
-        "nothing, if that is intended; to lose none, remove sync_replicas and max_failover_lag from the service");
+        "nothing, if that is intended; to lose none, remove sync_replicas and max_failover_lag from"
+            + " the service");
   }
 
-  private static StatusView.Problem differing(GroupName group, Replica node, Replica master, List<String> names) {
+  private static StatusView.Problem differing(
+      GroupName group, Replica node, Replica master, List<String> names) {
     String more = names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "";
     return ProblemList.problem(
         "The replica of %s runs with other settings than the master %s: %s%s"
-            .formatted(group, master, String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES))), more),
+            .formatted(
+                group,
+                master,
+                String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES))),
+                more),
         node.name().text(),
-        "unless that is intended, put them into the service's `settings`, and remove them from the nodes' own files");
+        "unless that is intended, put them into the service's `settings`, and remove them from the"
+            + " nodes' own files");
   }
 }

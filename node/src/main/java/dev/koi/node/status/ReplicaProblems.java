@@ -59,7 +59,8 @@ public final class ReplicaProblems {
               restore);
       case Risk.LagExceeded r ->
           ProblemList.problem(
-              "No standby of %s is known to be within max_failover_lag (%s), so no failover is possible".formatted(group, LagAmounts.format(r.max())),
+              "No standby of %s is known to be within max_failover_lag (%s), so no failover is possible"
+                  .formatted(group, LagAmounts.format(r.max())),
               null,
               restore);
       case Risk.NoFailover r ->
@@ -98,7 +99,10 @@ public final class ReplicaProblems {
       case Blocker.TooFewAnswers _ -> "bring one of these nodes back with its data" + otherwise;
       case Blocker.LagExceeded _ -> "bring the last master back with its data" + otherwise;
       case Blocker.Restoring _ ->
-          "wait while `koi config history` shows the restore. If it has stopped, run `koi replica restore` again, or give it up with `koi promote NODE" + flags + " for a node that was not restored";
+          "wait while `koi config history` shows the restore. If it has stopped, run `koi replica"
+              + " restore` again, or give it up with `koi promote NODE"
+              + flags
+              + " for a node that was not restored";
       case Blocker.FirstGrant _ ->
           "start the service on these nodes, or list only the data nodes in the group's `runners`"
               + otherwise;

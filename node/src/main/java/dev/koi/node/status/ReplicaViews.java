@@ -48,9 +48,10 @@ final class ReplicaViews {
   private ReplicationView view() {
     SortedSet<Replica> nodes = new TreeSet<>(replicas.heard().reports().keySet());
     if (set == null) {
-      return new ReplicationView(null, 0, 0, 0, nodes.stream().map(this::node).toList(), null, null, null);
- }
- nodes.addAll(set.members());
+      return new ReplicationView(
+          null, 0, 0, 0, nodes.stream().map(this::node).toList(), null, null, null);
+    }
+    nodes.addAll(set.members());
     ReplicaReport master = replicas.heard().report(set.master());
     return new ReplicationView(
         master == null ? null : (Integer) master.policy().syncReplicas(),
@@ -59,13 +60,17 @@ final class ReplicaViews {
         set.quorum(),
         nodes.stream().map(this::node).toList(),
         set.lagLimit() == null ? null : Long.valueOf(set.lagLimit().max()),
-        facts(ReplicaFacts::lastBackup).max(Comparator.naturalOrder()).map(TimeUnit.SECONDS::toMillis).orElse(null),
+        facts(ReplicaFacts::lastBackup)
+            .max(Comparator.naturalOrder())
+            .map(TimeUnit.SECONDS::toMillis)
+            .orElse(null),
         facts(ReplicaFacts::archiverFailing).reduce(Boolean::logicalOr).orElse(null));
   }
 
   /** Of the replicas that state it. */
   private <T> Stream<T> facts(Function<ReplicaFacts, @Nullable T> fact) {
-    return replicas.heard().reports().values().stream().flatMap(report -> Stream.ofNullable(fact.apply(report.facts())));
+    return replicas.heard().reports().values().stream()
+        .flatMap(report -> Stream.ofNullable(fact.apply(report.facts())));
   }
 
   private ReplicationView.Node node(Replica node) {
@@ -95,7 +100,10 @@ final class ReplicaViews {
         word,
         set != null && set.members().contains(node),
         set != null && set.sync().count() > 0 && set.sync().standbys().contains(node),
-        position == null ? null : position.toString(), lag, report == null ? null : report.facts().restartPending(), report == null ? null : report.facts().setAside());
+        position == null ? null : position.toString(),
+        lag,
+        report == null ? null : report.facts().restartPending(),
+        report == null ? null : report.facts().setAside());
   }
 
   private boolean isGivenUp() {

@@ -39,8 +39,14 @@ final class OpenApi {
     paths.put("/health/ready", check("This node hears a leader and a quorum.", false));
     paths.put(
         "/groups/{group}/master", check("The group is promoted here under a valid lease.", true));
-    String maxLag = "How far the standby of a replicated service may be behind its master, such as 16MB.";
-    paths.put("/groups/{group}/standby", check("This node is a working standby of the group.", true, parameter("max_lag", "query", false, maxLag)));
+    String maxLag =
+        "How far the standby of a replicated service may be behind its master, such as 16MB.";
+    paths.put(
+        "/groups/{group}/standby",
+        check(
+            "This node is a working standby of the group.",
+            true,
+            parameter("max_lag", "query", false, maxLag)));
     paths.put(
         "/v1/openapi.json",
         object(
@@ -124,7 +130,9 @@ final class OpenApi {
   }
 
   private static Map<String, Object> check(String summary, boolean ofGroup, Object... query) {
- Map<String, Object> get = object( "summary",
+    Map<String, Object> get =
+        object(
+            "summary",
             summary,
             "security",
             List.of(),
@@ -135,7 +143,12 @@ final class OpenApi {
                 "503",
                 object("description", "No; the body says why.")));
     if (ofGroup) {
-      get.put("parameters", Stream.concat(Stream.of(parameter("group", "path", true, "The group's name.")), Stream.of(query)).toList());
+      get.put(
+          "parameters",
+          Stream.concat(
+                  Stream.of(parameter("group", "path", true, "The group's name.")),
+                  Stream.of(query))
+              .toList());
     }
     return object("get", get);
   }

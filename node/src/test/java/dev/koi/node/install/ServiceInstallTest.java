@@ -68,7 +68,11 @@ class ServiceInstallTest {
   @Test
   void aUnitIsReloadedOnlyIfSystemdCan() throws IOException {
     String unit = "service app { type systemd unit app.service file a { text %d } }";
-    var reload = Target.of(1, Operation.of(Operation.Verb.RELOAD, new ServiceName("app"), null, null), RolloutOptions.DEFAULT);
+    var reload =
+        Target.of(
+            1,
+            Operation.of(Operation.Verb.RELOAD, new ServiceName("app"), null, null),
+            RolloutOptions.DEFAULT);
     node.write("bin/systemctl", "#!/bin/sh\necho CanReload=yes\n", "rwx------");
     node.apply(unit.formatted(1));
     assertThat(node.apply(unit.formatted(2))).containsExactly("app RELOAD");

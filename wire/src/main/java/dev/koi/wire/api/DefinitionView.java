@@ -92,7 +92,8 @@ public record DefinitionView(
    * @param progress what its script has last reported; null if nothing
    */
   @Json
-  public record Step(String node, @Nullable String group, String action, String state, @Nullable String progress) {
+  public record Step(
+      String node, @Nullable String group, String action, String state, @Nullable String progress) {
     public Step(String node, @Nullable String group, String action, String state) {
       this(node, group, action, state, null);
     }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     maintenance; {@link #STANDBY} while this node could be promoted; else null
  * @param marginMillis of a master: until it demotes unless its lease is renewed; null in
  *     maintenance
- * @param lag of a standby of a replicated service: how far what its clients read is behind the master; null if that is not known
+ * @param lag of a standby of a replicated service: how far what its clients read is behind the
+ *     master; null if that is not known
  */
 @Json
 public record LeaseView(
@@ -26,7 +27,7 @@ public record LeaseView(
     boolean guarded,
     @Nullable String role,
     @Nullable Long marginMillis,
- @Nullable Long lag) {
+    @Nullable Long lag) {
 
   public static final String MASTER = "master";
   public static final String STANDBY = "standby";
@@ -38,7 +39,13 @@ public record LeaseView(
   }
 
   /** Without a lag. */
-  public LeaseView(String group, @Nullable Long promotedEpoch, @Nullable String reason, boolean guarded, @Nullable String role, @Nullable Long marginMillis) {
+  public LeaseView(
+      String group,
+      @Nullable Long promotedEpoch,
+      @Nullable String reason,
+      boolean guarded,
+      @Nullable String role,
+      @Nullable Long marginMillis) {
     this(group, promotedEpoch, reason, guarded, role, marginMillis, null);
   }
 

@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param quorum how many members must report their position for a failover; 0 before the first
  *     grant
  * @param replicas the members and the other nodes that have the service, by name
- * @param maxFailoverLag how far behind its master a replica may be at a failover; null unless replication is asynchronous
- * @param lastBackupMillis when the last backup ended; 0 if there is none, null if the service does not say
+ * @param maxFailoverLag how far behind its master a replica may be at a failover; null unless
+ *     replication is asynchronous
+ * @param lastBackupMillis when the last backup ended; 0 if there is none, null if the service does
+ *     not say
  * @param archiverFailing whether a replica fails to archive its log; null if none archives it
  */
 @Json
@@ -60,7 +62,10 @@ public record ReplicationView(
     public Node {
       Checks.present(node, "replicas.node");
       Checks.present(state, "replicas.state");
-      setAside = setAside == null || setAside.isEmpty() ? null : Checks.list(setAside, "replicas.setAside");
+      setAside =
+          setAside == null || setAside.isEmpty()
+              ? null
+              : Checks.list(setAside, "replicas.setAside");
     }
   }
 
@@ -71,7 +76,19 @@ public record ReplicationView(
         syncCount,
         required,
         quorum,
-        replicas.stream().map(r -> new Node(r.node, r.state, r.member, r.synchronous, null, null, r.restartPending, r.setAside)).toList(),
+        replicas.stream()
+            .map(
+                r ->
+                    new Node(
+                        r.node,
+                        r.state,
+                        r.member,
+                        r.synchronous,
+                        null,
+                        null,
+                        r.restartPending,
+                        r.setAside))
+            .toList(),
         maxFailoverLag,
         lastBackupMillis,
         archiverFailing);

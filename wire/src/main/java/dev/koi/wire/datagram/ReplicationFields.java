@@ -149,7 +149,13 @@ public final class ReplicationFields {
     var applied = p.getApplied();
     var answer = p.getAnswer();
     return new ReplicaReport(
-        new ReplicationPolicy(p.getSyncReplicas(), p.getBlocks(), p.getHasSyncScript(), !p.getNeverAcknowledges(), p.hasMaxLag() ? Long.valueOf(p.getMaxLag()) : null), state(p.getState()),
+        new ReplicationPolicy(
+            p.getSyncReplicas(),
+            p.getBlocks(),
+            p.getHasSyncScript(),
+            !p.getNeverAcknowledges(),
+            p.hasMaxLag() ? Long.valueOf(p.getMaxLag()) : null),
+        state(p.getState()),
         new Epoch(p.getLineage()),
         p.hasPosition() ? position(p.getPosition()) : null,
         p.getWiped(),
@@ -174,7 +180,14 @@ public final class ReplicationFields {
             .addAllSetAside(facts.setAside());
     if (facts.settings() != null) {
       b.setNamesSettings(true);
-      facts.settings().forEach((name, digest) -> b.addSettings(ReplicationProto.ReplicaFacts.Setting.newBuilder().setName(name).setDigest(digest)));
+      facts
+          .settings()
+          .forEach(
+              (name, digest) ->
+                  b.addSettings(
+                      ReplicationProto.ReplicaFacts.Setting.newBuilder()
+                          .setName(name)
+                          .setDigest(digest)));
     }
     if (facts.lastBackup() != null) {
       b.setLastBackup(facts.lastBackup());

@@ -90,7 +90,8 @@ public final class DefinitionEdits {
         path.add(Entries.section(DefinitionTree.NODE, node, List.of()));
       }
       String[] parts = value.getKey().split("\\.", 2);
-      boolean nested = parts.length == 2 && List.of("environment", "params", "settings").contains(parts[0]);
+      boolean nested =
+          parts.length == 2 && List.of("environment", "params", "settings").contains(parts[0]);
       if (nested) {
         path.add(Entries.section(parts[0], "", List.of()));
       }

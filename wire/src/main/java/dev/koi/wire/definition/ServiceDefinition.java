@@ -82,7 +82,8 @@ public record ServiceDefinition(
   /** Whether it only holds an address, and so runs nothing but koi's own code. */
   public boolean isPlainAddress() {
     boolean vip = "vip".equals(template == null ? Entries.find(keys, "type") : template);
-    List<String> harmless = List.of("address", "interface", "probe_time", "status_interval", "standby_of", "max_lag");
+    List<String> harmless =
+        List.of("address", "interface", "probe_time", "status_interval", "standby_of", "max_lag");
     return vip
         && files.isEmpty()
         && keys.stream()

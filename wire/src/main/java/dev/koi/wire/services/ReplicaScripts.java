@@ -41,9 +41,17 @@ final class ReplicaScripts {
                   Impact.DEGRADED, path + " cannot be run: " + defect.cause(), defect.remedy()));
         }
       } else if (action == ReplicaAction.BACKUP && settings.backups() != null) {
-        problems.add(new ServiceProblem(Impact.DEGRADED, path + " is missing, so no backup is taken", "add the script (docs/replication.md), or remove the schedule from service.conf"));
+        problems.add(
+            new ServiceProblem(
+                Impact.DEGRADED,
+                path + " is missing, so no backup is taken",
+                "add the script (docs/replication.md), or remove the schedule from service.conf"));
       } else if (action == ReplicaAction.SYNC && !settings.synchronous()) {
-        problems.add(new ServiceProblem(Impact.DEGRADED, "`synchronous false` has no effect without the script " + path, "remove that line from service.conf"));
+        problems.add(
+            new ServiceProblem(
+                Impact.DEGRADED,
+                "`synchronous false` has no effect without the script " + path,
+                "remove that line from service.conf"));
       } else if (action == ReplicaAction.POSITION || action == ReplicaAction.FOLLOW) {
         problems.add(
             new ServiceProblem(

@@ -34,7 +34,17 @@ final class ServiceConfParser {
 
   private static final List<String> TIMED_ACTIONS =
       List.of(
-          "start", "stop", "promote", "demote", "status", "failed", "position", "follow", "sync", "backup", "restore");
+          "start",
+          "stop",
+          "promote",
+          "demote",
+          "status",
+          "failed",
+          "position",
+          "follow",
+          "sync",
+          "backup",
+          "restore");
 
   /** The keys that only one type has, with that type. */
   private static final Map<String, String> TYPE_OF_KEY =
@@ -59,7 +69,15 @@ final class ServiceConfParser {
           "sync_replicas",
           "without_standbys",
           "position_timeout",
-          "follow_timeout", "sync_timeout", "backup_timeout", "restore_timeout", "promotable", "synchronous", "max_failover_lag", "backup_interval", "backup_time");
+          "follow_timeout",
+          "sync_timeout",
+          "backup_timeout",
+          "restore_timeout",
+          "promotable",
+          "synchronous",
+          "max_failover_lag",
+          "backup_interval",
+          "backup_time");
 
   static final List<String> KEYS =
       Stream.of(
@@ -113,7 +131,10 @@ final class ServiceConfParser {
             value("status_interval", ServiceValues::duration).orElse(null),
             value("fall", ServiceValues::count).orElse(1),
             value("rise", ServiceValues::count).orElse(1),
-            replication(), leftovers(), settings(), standbyOf());
+            replication(),
+            leftovers(),
+            settings(),
+            standbyOf());
     checkCombinations(options);
     Map<String, Position> positions = new HashMap<>();
     entries.forEach((key, entry) -> positions.put(key, entry.at()));
@@ -227,12 +248,19 @@ final class ServiceConfParser {
     }
     boolean asynchronous = syncReplicas == 0 && maxLag != null;
     if (syncReplicas == 0 && !entries.containsKey("max_failover_lag")) {
-      refuse("sync_replicas", "with 0 a failover can lose acknowledged writes; say how much with max_failover_lag, such as 1MB");
+      refuse(
+          "sync_replicas",
+          "with 0 a failover can lose acknowledged writes; say how much with max_failover_lag, such"
+              + " as 1MB");
     } else if (syncReplicas > 0) {
-      refuse("max_failover_lag", "it needs 'sync_replicas 0', with which a failover can lose acknowledged writes");
+      refuse(
+          "max_failover_lag",
+          "it needs 'sync_replicas 0', with which a failover can lose acknowledged writes");
     }
     if (asynchronous && block) {
-      refuse("without_standbys", "with 'sync_replicas 0' no write waits for a standby; remove this line");
+      refuse(
+          "without_standbys",
+          "with 'sync_replicas 0' no write waits for a standby; remove this line");
     }
     ServiceOptions.Replicated settings =
         new ServiceOptions.Replicated(
@@ -252,7 +280,9 @@ final class ServiceConfParser {
 
   private @Nullable BackupSchedule backups() {
     Duration time = value("backup_time", ServiceValues::timeOfDay).orElse(null);
-    Duration interval = value("backup_interval", ServiceValues::duration).orElse(time == null ? null : Duration.ofDays(1));
+    Duration interval =
+        value("backup_interval", ServiceValues::duration)
+            .orElse(time == null ? null : Duration.ofDays(1));
     if (interval != null && interval.toMinutes() < 1) {
       refuse("backup_interval", "expected at least 1m");
     }
@@ -273,9 +303,13 @@ final class ServiceConfParser {
   private @Nullable StandbyOf standbyOf() {
     Long maxLag = value("max_lag", LagAmounts::parse).orElse(null);
     if (!entries.containsKey("standby_of")) {
-      refuse("max_lag", "it needs 'standby_of GROUP'; the limit of asynchronous replication is max_failover_lag");
+      refuse(
+          "max_lag",
+          "it needs 'standby_of GROUP'; the limit of asynchronous replication is max_failover_lag");
     }
-    return value("standby_of", ServiceValues::group).map(group -> new StandbyOf(group, maxLag)).orElse(null);
+    return value("standby_of", ServiceValues::group)
+        .map(group -> new StandbyOf(group, maxLag))
+        .orElse(null);
   }
 
   private List<Leftover> leftovers() {

@@ -32,7 +32,7 @@ final class ServiceValues {
   private static final Pattern MOUNT = Pattern.compile("(?:/[^/]++)++");
   private static final Pattern AGENT = Pattern.compile("(?:ocf::?)?(\\w[\\w.-]*):(\\w[\\w.-]*)");
   private static final Pattern TIME_OF_DAY = Pattern.compile("([01]?[0-9]|2[0-3]):[0-5][0-9]");
- private static final Duration MAX_DURATION = Duration.ofHours(1000);
+  private static final Duration MAX_DURATION = Duration.ofHours(1000);
   private static final int MAX_COUNT = 1000;
   private static final int MAX_COMMAND_WORDS = 200;
   private static final int MAX_COMMAND_CHARS = 16 * 1024;
@@ -60,7 +60,8 @@ final class ServiceValues {
   static Duration timeOfDay(String text) {
     String time = matching(TIME_OF_DAY, text, "a time of day such as 02:30");
     int colon = time.indexOf(':');
-    return Duration.ofHours(Integer.parseInt(time.substring(0, colon))).plusMinutes(Integer.parseInt(time.substring(colon + 1)));
+    return Duration.ofHours(Integer.parseInt(time.substring(0, colon)))
+        .plusMinutes(Integer.parseInt(time.substring(colon + 1)));
   }
 
   static GroupName group(String text) {

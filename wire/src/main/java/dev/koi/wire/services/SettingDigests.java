@@ -24,7 +24,13 @@ final class SettingDigests {
 
   /** Variables of the templates that may differ between nodes, and that no rule below covers. */
   private static final Set<String> NODE_SPECIFIC =
-      Set.of("DISCARD_UNLOGGED", "NGINX_HOST", "PROXY_MONITOR_PORT", "REDIS_KEEP_ASIDE", "TABLESPACE_FOLDERS", "CLONE_RATE");
+      Set.of(
+          "DISCARD_UNLOGGED",
+          "NGINX_HOST",
+          "PROXY_MONITOR_PORT",
+          "REDIS_KEEP_ASIDE",
+          "TABLESPACE_FOLDERS",
+          "CLONE_RATE");
 
   private static final Pattern LOCAL_NAME =
       Pattern.compile("(?i)(.*_)?(nic|iface|ifname|interface|listen|bind)(_addr(ess(es)?)?|_ip)?");

@@ -63,7 +63,8 @@ public final class TemplateCheck {
     }
   }
 
-  private static List<String> run(List<String> command, Path folder, Map<String, String> environment, String what, Path output)
+  private static List<String> run(
+      List<String> command, Path folder, Map<String, String> environment, String what, Path output)
       throws TemplateException, IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command)

@@ -48,13 +48,29 @@ class ReplicationFieldsTest {
             new ReplicaFacts(null, false, new TreeMap<>(), 0L, false, List.of()),
             new ReplicaFacts("x", true, new TreeMap<>(Map.of("a", -1)), 5L, true, List.of("/b")))) {
       var policy = new ReplicationPolicy(0, false, true, false, 0L);
-      var report = new ReplicaReport(policy, ReplicaReport.State.IDLE, Epoch.NONE, null, false, null, null, 0L, facts);
+      var report =
+          new ReplicaReport(
+              policy, ReplicaReport.State.IDLE, Epoch.NONE, null, false, null, null, 0L, facts);
       assertThat(ReplicationFields.report(ReplicationFields.report(report))).isEqualTo(report);
     }
     Replica a = new Replica(new NodeId(new UUID(0, 1)), new NodeName("a"));
     var alone = new SyncAssignment(1, new TreeSet<>(), 0);
-    var set = new ReplicaSet(1, new Epoch(1), a, Position.ZERO, true, new TreeSet<>(List.of(a)), 0, alone, List.of());
-    for (ReplicaSet other : List.of(set.with(new LagLimit(0, null)), set.with(new LagLimit(9, Position.ZERO)), set.beforeRestore())) {
+    var set =
+        new ReplicaSet(
+            1,
+            new Epoch(1),
+            a,
+            Position.ZERO,
+            true,
+            new TreeSet<>(List.of(a)),
+            0,
+            alone,
+            List.of());
+    for (ReplicaSet other :
+        List.of(
+            set.with(new LagLimit(0, null)),
+            set.with(new LagLimit(9, Position.ZERO)),
+            set.beforeRestore())) {
       assertThat(ReplicationFields.set(ReplicationFields.set(other))).isEqualTo(other);
     }
   }

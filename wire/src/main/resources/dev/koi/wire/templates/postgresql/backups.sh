@@ -8,7 +8,8 @@ REPOSITORY_RETRY_MS=3000
 master_has_stanza() {
   is_attached || return 1
   primary=$(echo 'SHOW primary_conninfo' | sql 5) &&
-    [ "$(echo "SELECT pg_stat_file('$stanza_marker', true) IS DISTINCT FROM NULL" | run_psql 10 "$primary")" = t ]
+    [ "$(echo "SELECT pg_stat_file('$stanza_marker', true) IS DISTINCT FROM NULL" |
+      run_psql 10 "$primary")" = t ]
 }
 
 # Stores STATE LAST-BACKUP LAST-SEGMENT, and a line with the cause if the state is `failing`.

@@ -15,7 +15,7 @@ allow_fetching() {
     done <<EOF
 $master_history
 EOF
-    echo esac
+    echo 'esac'
   } >"$FETCHING"
 }
 

@@ -33,7 +33,8 @@ print_facts() {
         ;;
       unapplied)
         [ -z "${KOI_SETTINGS:-}" ] ||
-          notice "PostgreSQL on $KOI_NODE has not read the service's settings" "run \`koi reload $KOI_SERVICE\`"
+          notice "PostgreSQL on $KOI_NODE has not read the service's settings" \
+            "run \`koi reload $KOI_SERVICE\`"
         ;;
       managed) notice "These settings are ignored, because koi manages them: $value" "remove them" ;;
       logical) name_unsafe_slots "$value" ;;

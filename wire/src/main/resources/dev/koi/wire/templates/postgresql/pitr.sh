@@ -106,7 +106,8 @@ EOF
   number=$((target_timeline + 1))
   while [ "$number" -le "$highest_timeline" ]; do
     file=$(printf %08X "$number").history
-    archived_history "$number" >"$RESTORED/pg_wal/$file" 2>/dev/null || echo '# unknown' >"$RESTORED/pg_wal/$file"
+    archived_history "$number" >"$RESTORED/pg_wal/$file" 2>/dev/null ||
+      echo '# unknown' >"$RESTORED/pg_wal/$file"
     : >"$RESTORED/pg_wal/archive_status/$file.done"
     number=$((number + 1))
   done
@@ -129,7 +130,8 @@ recover_to_target() {
   find_fetch_command "$RESTORED"
   rm -f "$RESTORED/standby.signal"
   : >"$RESTORED/recovery.signal"
-  env -u PGOPTIONS "$POSTGRES" -D "$RESTORED" -c "config_file=$STATE/restore.conf" -c "data_directory=$RESTORED" \
+  env -u PGOPTIONS "$POSTGRES" -D "$RESTORED" -c "config_file=$STATE/restore.conf" \
+    -c "data_directory=$RESTORED" \
     -c "hba_file=$STATE/restore.hba" -c external_pid_file= -c listen_addresses= -c ssl=off \
     -c "unix_socket_directories=@koi-restore-$KOI_RESTORE_ID" -c hot_standby=off -c shared_buffers=128MB \
     -c huge_pages=off -c max_worker_processes=0 -c max_logical_replication_workers=0 -c autovacuum=off \
@@ -158,7 +160,8 @@ check_end_of_archive() {
   [ "$KOI_RESTORE_TO" = latest ] || return 0
   last=$(sed -n 's/.*restored log file "\([0-9A-F]\{24\}\)".*/\1/p' "$RECOVERY_LOG" | sort | tail -n 1)
   # shellcheck disable=SC3012 # dash has it
-  if [ "$last" \< "$archived" ] && [ "${archived%????????????????}" = "$(printf %08X "$target_timeline")" ]; then
+  if [ "$last" \< "$archived" ] &&
+    [ "${archived%????????????????}" = "$(printf %08X "$target_timeline")" ]; then
     fail "The archive has a gap after the segment $last. Give a time before that."
   fi
 }
@@ -174,11 +177,13 @@ fail_recovery() {
 
 # May be repeated after a crash.
 install_restored() {
-  if ! { read -r id <"$PGDATA/koi_restored" && [ "$id" = "$KOI_RESTORE_ID" ]; } 2>/dev/null; then
+  if ! { read -r id <"$PGDATA/koi_restored" &&
+      [ "$id" = "$KOI_RESTORE_ID" ]; } 2>/dev/null; then
     { { read -r id && read -r ended; } <"$RESTORED/koi_restored" && [ "$id" = "$KOI_RESTORE_ID" ]; } 2>/dev/null ||
       fail "The recovered copy in $RESTORED is gone."
     for file in "$RESTORED"/pg_wal/????????.history; do :; done
-    tail -n 1 "$file" | grep -q '^# restored' || echo "# restored at $(date +%s) from timeline $ended" >>"$file"
+    tail -n 1 "$file" | grep -q '^# restored' ||
+      echo "# restored at $(date +%s) from timeline $ended" >>"$file"
     : >"$RESTORED/standby.signal"
     rm -f "$RESTORED/koi_diverged" "$RESTORED/koi_independent" "$RESTORED/koi_room"
     sync "$file" "$RESTORED"

@@ -96,7 +96,10 @@ check_repository() {
     [ -z "$slip" ] || fail "pgbackrest.conf $slip"
   fi
   read_repository
-  case $repository in ok | missing) ;; *) fail "The repository of pgBackRest cannot be read: $repository" ;; esac
+  case $repository in
+    ok | missing) ;;
+    *) fail "The repository of pgBackRest cannot be read: $repository" ;;
+  esac
   if [ "$(repository_option repo-type)" = posix ] && [ -z "$(repository_option repo-host)" ]; then
     folder=$(repository_option repo1-path)
     { [ -d "$folder" ] && [ -w "$folder" ]; } ||
@@ -117,7 +120,8 @@ prepare_stanza() {
   read_version
   if [ "$repository" = missing ]; then
     pgbackrest_work stanza-create || { repository=$tool_error && return 0; }
-  elif [ "$repository" = ok ] && [ "$stanza_id" != "$system_id" ] && [ "$stanza_version" -lt "$version" ]; then
+  elif [ "$repository" = ok ] && [ "$stanza_id" != "$system_id" ] &&
+    [ "$stanza_version" -lt "$version" ]; then
     pgbackrest_work stanza-upgrade || { repository=$tool_error && return 0; }
   else
     return 0
@@ -133,14 +137,17 @@ choose_backup() {
   while read -r label _ time on end bytes; do
     [ -n "$bytes" ] && [ "$time" -lt "${3:-$((time + 1))}" ] || continue
     parse_lsn "$end"
-    if is_in_history $((0x$on)) "$offset" "$1" "$2"; then backup=$label backup_time=$time backup_bytes=$bytes; fi
+    if is_in_history $((0x$on)) "$offset" "$1" "$2"; then
+      backup=$label backup_time=$time backup_bytes=$bytes
+    fi
   done <<EOF
 $backups
 EOF
   [ -n "$backup" ]
 }
 
-# restore_backup FOLDER [OPTION...]: the files of `backup`, without WAL. Never in place, whatever is configured.
+# restore_backup FOLDER [OPTION...]: the files of `backup`, without WAL.
+# Never in place, whatever is configured.
 restore_backup() {
   into=$1
   shift

@@ -94,7 +94,8 @@ launch() {
   env -u PGOPTIONS -u LC_ALL setsid "$POSTGRES" -D "$PGDATA" -c "config_file=$STATE/postgresql.conf" \
     -c "data_directory=$PGDATA" -c "port=$PGPORT" -c "listen_addresses=$LISTEN" -c hot_standby=on \
     -c wal_log_hints=on -c full_page_writes=on -c restart_after_crash=off -c recovery_min_apply_delay=0 \
-    -c "restore_command=${restore_command:-}" -c recovery_target_timeline=latest "$@" </dev/null >>"$LOG" 2>&1 &
+    -c "restore_command=${restore_command:-}" -c recovery_target_timeline=latest "$@" \
+    </dev/null >>"$LOG" 2>&1 &
   launched=$!
   echo "$launched" >"$STATE/pid"
   read_clock
