@@ -87,6 +87,15 @@ class ArchiveTest(BackupCase):
         self.repository.chmod(0o755)
         self.assert_no_hole(self.group()["master"])
 
+    def test_alter_system_that_replaces_the_archive_command_is_a_problem(self):
+        node = self.standbys[0]
+        self.assertEqual("1min", self.everywhere("SHOW archive_timeout"))
+        self.site.psql(node, "ALTER SYSTEM SET archive_command = 'true'")
+        self.await_problem(f"ALTER SYSTEM on {node} overrides the service's settings: archive_command")
+        self.assertEqual("DEGRADED", self.view()["verdict"])
+        self.site.psql(node, "ALTER SYSTEM RESET archive_command")
+        self.await_no_problem("archive_command")
+
     def test_unreachable_repository_and_a_misspelt_option_are_refused(self):
         starts = self.starts()
         missing = self.definition(repository=self.site.folder / "unmounted")
@@ -165,6 +174,7 @@ class RestoreTest(BackupCase):
         early, early_rows = self.mark("t_early")
         self.obeyed(self.site["a"], "promote", self.standbys[0])
         self.await_replicating()
+        self.operate("backup")  # the first restore leaves its timeline
         late, late_rows = self.mark("t_late")
         with self.site.connect() as connection:
             connection.query("DROP TABLE t_early, t_late")

@@ -47,7 +47,7 @@ class PatroniTest(ReplicaCase):
         for name in self.names:
             self.site.execute(name, "install", "-d", "-o", "postgres", FOLDER)
             configuration = patroni_configuration(name, FOLDER, server_programs())
-            configuration["postgresql"]["parameters"]["unix_socket_directories"] = "/run/postgresql"
+            configuration["postgresql"]["parameters"]["unix_socket_directories"] = "..,/run/postgresql"
             configuration["postgresql"]["pg_hba"].insert(0, "local all all peer")
             (self.site[name].folder / "postgresql/lib/patroni/config.yml").write_text(
                 json.dumps(configuration)

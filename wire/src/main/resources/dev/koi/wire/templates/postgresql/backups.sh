@@ -26,7 +26,8 @@ look_at_repository() (
     outcome=ok
     [ -e "$PGDATA/$stanza_marker" ] || : >"$PGDATA/$stanza_marker"
   elif [ "$repository" = ok ]; then
-    outcome=foreign
+    read_version
+    if [ "$stanza_version" -lt "$version" ]; then outcome=older; else outcome=foreign; fi
   elif [ "$repository" = missing ]; then
     outcome=new
     if [ -e "$PGDATA/$stanza_marker" ]; then outcome=lost; elif master_has_stanza; then outcome=unshared; fi
@@ -69,6 +70,10 @@ check_backups() {
     foreign)
       problem "The stanza $STANZA holds the backups of another database" \
         "choose another stanza, or bring that database back with \`koi replica restore --to latest\`"
+      ;;
+    older)
+      problem "The stanza $STANZA holds the backups of an older version of PostgreSQL" \
+        "after pg_upgrade, run \`koi replica backup\`; else use another stanza, or that version"
       ;;
     ok)
       if [ "$last" = 0 ] && [ "$state" = primary ]; then

@@ -59,7 +59,10 @@ install_tablespaces() {
 # install_directory DIRECTORY NAME: see install_tablespaces.
 install_directory() {
   stop_server fast 60000
-  while aside=$PGDATA.old-$(date -u +%Y%m%dT%H%M%SZ) && [ -e "$aside" ]; do sleep 0.2; done
+  # A backup that has never followed a master counts as the oldest, so that KEEP_ASIDE spares the real data.
+  if [ -e "$STATE/from_backup" ]; then year=0000; else year=%Y; fi
+  rm -f "$STATE/from_backup"
+  while aside=$PGDATA.old-$(date -u "+$year%m%dT%H%M%SZ") && [ -e "$aside" ]; do sleep 0.2; done
   if [ -d "$PGDATA" ] && ! is_empty "$PGDATA"; then
     mv -T "$PGDATA" "$aside"
     echo "Moved the previous data directory to $aside. Remove it when you no longer need it."

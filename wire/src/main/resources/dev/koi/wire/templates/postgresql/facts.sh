@@ -5,6 +5,7 @@
 ask_facts() {
   shared=
   [ -z "${KOI_SETTINGS:-}" ] || shared=$(printf %s "$KOI_SETTINGS" | cut -d = -f 1 | paste -sd ,)
+  [ -z "${STANZA:-}" ] || shared=$shared,archive_command,archive_library,archive_mode
   facts=$(sql 5 -f facts.sql -v "shared=$shared" -v "logical_slots=$LOGICAL_SLOTS" \
     -v "local_setting=${STANZA:+archive_command}" 2>/dev/null </dev/null) || return 1
   configuration_error=
@@ -28,7 +29,8 @@ print_facts() {
       order) echo "KOI_RESTART_ORDER $value" ;;
       compare) echo "KOI_COMPARE $value" ;;
       overridden)
-        notice "ALTER SYSTEM on $KOI_NODE overrides the service's settings: $value" \
+        case ${STANZA:+$value} in *archive_[clm]*) report=problem ;; *) report=notice ;; esac
+        "$report" "ALTER SYSTEM on $KOI_NODE overrides the service's settings: $value" \
           "run ALTER SYSTEM RESET for each there, then \`koi reload $KOI_SERVICE\`"
         ;;
       unapplied)

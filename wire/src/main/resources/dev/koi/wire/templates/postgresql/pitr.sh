@@ -159,11 +159,22 @@ recover_to_target() {
 check_end_of_archive() {
   [ "$KOI_RESTORE_TO" = latest ] || return 0
   last=$(sed -n 's/.*restored log file "\([0-9A-F]\{24\}\)".*/\1/p' "$RECOVERY_LOG" | sort | tail -n 1)
-  # shellcheck disable=SC3012 # dash has it
-  if [ "$last" \< "$archived" ] &&
-    [ "${archived%????????????????}" = "$(printf %08X "$target_timeline")" ]; then
-    fail "The archive has a gap after the segment $last. Give a time before that."
+  [ -n "$archived" ] || return 0
+  segment_size=$("$BIN/pg_controldata" -D "$RESTORED" | sed -n 's/^Bytes per WAL segment: *//p')
+  segment_start "$archived"
+  expected=$offset
+  # After a promotion, the archive has the new history file long before the first segment.
+  last_timeline=$((0x${archived%????????????????}))
+  if [ "$last_timeline" != "$target_timeline" ]; then
+    switch=$(printf '%s\n' "$history" | awk -v timeline="$last_timeline" '$1 == timeline { print $2 }')
+    [ -n "$switch" ] || return 0
+    parse_lsn "$switch"
+    offset=$(((offset / segment_size - 1) * segment_size))
+    expected=$((offset < expected ? offset : expected))
   fi
+  segment_start "$last"
+  [ "$offset" -ge "$expected" ] ||
+    fail "The archive has a gap after the segment $last. Give a time before that."
 }
 
 fail_recovery() {
@@ -177,10 +188,9 @@ fail_recovery() {
 
 # May be repeated after a crash.
 install_restored() {
-  if ! { read -r id <"$PGDATA/koi_restored" &&
-      [ "$id" = "$KOI_RESTORE_ID" ]; } 2>/dev/null; then
-    { { read -r id && read -r ended; } <"$RESTORED/koi_restored" && [ "$id" = "$KOI_RESTORE_ID" ]; } 2>/dev/null ||
-      fail "The recovered copy in $RESTORED is gone."
+  if ! { read -r id <"$PGDATA/koi_restored" && [ "$id" = "$KOI_RESTORE_ID" ]; } 2>/dev/null; then
+    { { read -r id && read -r ended; } <"$RESTORED/koi_restored" &&
+      [ "$id" = "$KOI_RESTORE_ID" ]; } 2>/dev/null || fail "The recovered copy in $RESTORED is gone."
     for file in "$RESTORED"/pg_wal/????????.history; do :; done
     tail -n 1 "$file" | grep -q '^# restored' ||
       echo "# restored at $(date +%s) from timeline $ended" >>"$file"

@@ -19,6 +19,7 @@ is_running() {
         read -r _ && read -r _ && read -r phase
     } <"$PGDATA/postmaster.pid"
   } 2>/dev/null || phase=starting
+  case ${server_socket:-} in '' | /* | @*) ;; *) server_socket=$PGDATA/$server_socket ;; esac
   [ -n "$pid" ] && is_server_process "$pid"
 }
 

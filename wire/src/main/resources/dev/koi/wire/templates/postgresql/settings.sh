@@ -24,6 +24,7 @@ print_main_settings() {
   setting wal_sender_timeout 15s
   setting wal_receiver_timeout 15s
   setting wal_retrieve_retry_interval 1s
+  [ -z "${STANZA:-}" ] || setting archive_timeout 60s
   setting include_if_exists "$CONFIG_DIR/postgresql.conf"
   print_cluster_settings
   setting include "$STATE/role.conf"

@@ -55,3 +55,11 @@ EOF
   fi
   echo "$names" >"$STATE/members"
 }
+
+# The state file of a slot has a header of 16 bytes, a name of 64, and then its database, or 0.
+has_logical_slot() {
+  for slot_state in "$PGDATA"/pg_replslot/*/state; do
+    if [ -f "$slot_state" ] && [ "$(od -An -j80 -N4 -tu4 "$slot_state")" -ne 0 ]; then return 0; fi
+  done
+  return 1
+}
