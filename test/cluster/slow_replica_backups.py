@@ -7,7 +7,9 @@ import unittest
 
 from replica_case import ReplicaCase
 
+from harness import conda
 from harness.machines import demo
+from harness.network import run
 
 
 class BackupCase(ReplicaCase):
@@ -50,6 +52,18 @@ class BackupCase(ReplicaCase):
     def switch_wal(self, node, times=1):
         for _ in range(times):
             self.site.psql(node, "SELECT pg_logical_emit_message(true, 'test', '')", "SELECT pg_switch_wal()")
+
+    def hide_segment(self, name):
+        """Takes it out of the archive, once it is there, until the test ends."""
+        (segment,) = self.eventually(
+            lambda: list(self.repository.glob(f"archive/main/*/*/{name}-*")), "it is archived"
+        )
+        hidden = segment.rename(self.repository / name)
+        self.addCleanup(hidden.rename, segment)
+
+    def hide_previous_segment(self):
+        query = "SELECT pg_walfile_name(pg_current_wal_lsn() - 16777216)"
+        self.hide_segment(self.site.psql(self.primary, query))
 
     def set_aside(self):
         return {name: len(replica.get("setAside") or []) for name, replica in self.replicas().items()}
@@ -123,6 +137,45 @@ class ArchiveTest(BackupCase):
         self.assertEqual([], list(self.site.data(node).parent.glob("main.old-*")))
         self.eventually(lambda: not any(self.set_aside().values()), "nothing is listed")
         self.assertFalse(self.operate("prune")["changed"])
+
+    def test_backup_that_lacks_its_wal_gives_way_to_a_clone_and_displaces_no_real_data(self):
+        self.apply(self.definition("keep_aside 1"), "--yes")
+        self.primary = self.await_replicating()
+        node = next(name for name in self.names if name != self.primary)
+        self.operate("backup")
+        label = max(self.repository.glob("archive/main/*/*/*.backup"))
+        self.hide_segment(label.name[:24])
+        self.switch_wal(self.primary, 8)
+        self.site.psql(self.primary, "CHECKPOINT", "CHECKPOINT")
+        (self.site.data(node) / "real").touch()
+        shutil.chown(self.site.data(node) / "real", "postgres")
+        since = len(self.site[node].said())
+        self.operate("reinit", node, "--yes", "--no-wait")
+        self.eventually(lambda: "cloning" in self.site[node].said()[since:], "the master is copied", 180)
+        self.await_replicating()
+        (kept,) = self.site.data(node).parent.glob("main.old-*")
+        self.assertTrue((kept / "real").exists())
+        self.eventually(lambda: not self.is_rolling(), "the order has ended")
+        self.doCleanups()
+
+    @unittest.skipIf(conda.MISSING, conda.MISSING)
+    def test_stanza_of_an_older_version_is_upgraded_only_by_order(self):
+        folder = self.site.folder / "older"
+        folder.mkdir()
+        shutil.chown(folder, "postgres")
+        programs = conda.install_postgresql(self.site.folder / "14", "14")
+        postgres = ("runuser", "-u", "postgres", "--", "env", "-C", folder)
+        run(*postgres, programs / "initdb", "--no-sync", folder / "data")
+        options = (f"--repo1-path={folder}/repository", f"--pg1-path={folder}/data", f"--lock-path={folder}")
+        options += ("--stanza=main", "--no-online", "--no-config", "--log-level-file=off")
+        run(*postgres, "pgbackrest", *options, "stanza-create")
+        self.apply(self.definition(repository=folder / "repository"), "--yes")
+        self.await_problem("holds the backups of an older version of PostgreSQL")
+        self.assertIn('db-version="14"', (folder / "repository/backup/main/backup.info").read_text())
+        self.operate("backup")
+        self.await_no_problem("older version")
+        self.apply(self.definition(), "--yes")
+        self.operate("backup")  # the first repository has missed some WAL
 
     def test_standby_that_was_away_takes_wal_from_the_archive(self):
         node = self.standbys[0]
@@ -206,18 +259,23 @@ class RestoreTest(BackupCase):
     def test_gap_in_the_archive_stops_it_before_the_group(self):
         self.switch_wal(self.primary, 2)
         time, _ = self.mark("t_gap")
-        name = self.site.psql(self.primary, "SELECT pg_walfile_name(pg_current_wal_lsn() - 16777216)")
-        (segment,) = self.eventually(
-            lambda: list(self.repository.glob(f"archive/main/*/*/{name}-*")), "it is there"
-        )
-        hidden = segment.rename(self.repository / "hidden")
-        self.addCleanup(hidden.rename, segment)
+        self.hide_previous_segment()
         starts = self.starts()
         self.assertIn(
             "The archive ends before", self.operate("restore", "--to", time, "--yes", code=1)["message"]
         )
         self.assertIn("has a gap", self.operate("restore", "--to", "latest", "--yes", code=1)["message"])
         self.assertEqual(set(), self.restarted(starts))
+        self.assert_no_row_lost()
+
+    def test_gap_before_a_promotion_is_found_too(self):
+        self.switch_wal(self.primary, 2)
+        self.mark("t_before_the_move")
+        self.hide_previous_segment()
+        self.switch_wal(self.primary, 2)
+        self.obeyed(self.site["a"], "promote", self.standbys[0])
+        self.await_replicating()
+        self.assertIn("has a gap", self.operate("restore", "--to", "latest", "--yes", code=1)["message"])
         self.assert_no_row_lost()
 
     def test_no_other_node_takes_over_while_the_restored_one_is_away(self):

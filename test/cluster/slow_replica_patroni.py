@@ -77,6 +77,19 @@ class PatroniTest(ReplicaCase):
                     return True
         return False
 
+    def assert_refused_without_a_rule_for_koi(self):
+        data = self.site[self.leader].folder / "postgresql/lib/patroni/data"
+        rules = (data / "pg_hba.conf").read_text()
+
+        def load(text):
+            (data / "pg_hba.conf").write_text(text)
+            self.as_postgres(self.leader, server_programs() / "pg_ctl", "reload", "-D", "data").wait()
+
+        load(rules.replace("local all all peer", "local all all reject"))
+        refusal = self.change("apply", self.site.folder / "cluster.conf", "--dry-run", code=1)
+        self.assertIn("Add the rule `local all postgres peer`", refusal["message"])
+        load(rules)
+
     def proxy(self, program, text):
         file = self.site.folder / f"{program}.conf"
         file.write_text(text)
@@ -102,6 +115,7 @@ class PatroniTest(ReplicaCase):
         self.file(definition)
         inodes = {name: self.site.execute(name, "stat", "-c", "%i", f"{FOLDER}/data") for name in self.names}
         self.settle()
+        self.assert_refused_without_a_rule_for_koi()
         run_block(self, self.site["a"], pause)
         for process in self.patronis.values():  # as its unit does
             os.kill(process.pid, signal.SIGTERM)

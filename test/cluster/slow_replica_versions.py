@@ -71,6 +71,14 @@ class VersionsTest(ReplicaCase):
         stranger = self.definition().replace("server.", "stranger.")
         self.assertIn("would not accept it for the name", self.apply(stranger, code=1)["message"])
 
+    @unittest.skipUnless(shutil.which("pgbackrest"), "missing: pgbackrest")
+    def test_1_pgbackrest_that_is_too_old_for_this_version_is_refused(self):
+        if int(run("pgbackrest", "version").split(".")[1]) >= 52:
+            self.skipTest("this pgBackRest supports PostgreSQL 17")
+        keys = ("stanza main", 'secret pgbackrest.conf { text "[global]\\nrepo1-path=/tmp\\n" }')
+        refusal = self.apply(self.definition(*keys), code=1)
+        self.assertIn("PostgreSQL 17 needs pgBackRest 2.52 or newer", refusal["message"])
+
     def test_2_clone_puts_a_tablespace_into_its_own_folder(self):
         for name in self.names:
             self.site.execute(name, "install", "-d", "-o", "postgres", "/var/lib/postgresql/extra")
