@@ -61,9 +61,8 @@ class BackupCase(ReplicaCase):
         hidden = segment.rename(self.repository / name)
         self.addCleanup(hidden.rename, segment)
 
-    def hide_previous_segment(self):
-        query = "SELECT pg_walfile_name(pg_current_wal_lsn() - 16777216)"
-        self.hide_segment(self.site.psql(self.primary, query))
+    def previous_segment(self):
+        return self.site.psql(self.primary, "SELECT pg_walfile_name(pg_current_wal_lsn() - 16777216)")
 
     def set_aside(self):
         return {name: len(replica.get("setAside") or []) for name, replica in self.replicas().items()}
@@ -259,7 +258,7 @@ class RestoreTest(BackupCase):
     def test_gap_in_the_archive_stops_it_before_the_group(self):
         self.switch_wal(self.primary, 2)
         time, _ = self.mark("t_gap")
-        self.hide_previous_segment()
+        self.hide_segment(self.previous_segment())
         starts = self.starts()
         self.assertIn(
             "The archive ends before", self.operate("restore", "--to", time, "--yes", code=1)["message"]
@@ -271,10 +270,13 @@ class RestoreTest(BackupCase):
     def test_gap_before_a_promotion_is_found_too(self):
         self.switch_wal(self.primary, 2)
         self.mark("t_before_the_move")
-        self.hide_previous_segment()
+        segment = self.previous_segment()
         self.switch_wal(self.primary, 2)
         self.obeyed(self.site["a"], "promote", self.standbys[0])
-        self.await_replicating()
+        pending = "SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'"
+        master = self.await_replicating()
+        self.eventually(lambda: self.site.psql(master, pending) == "0", "it would not close the gap")
+        self.hide_segment(segment)
         self.assertIn("has a gap", self.operate("restore", "--to", "latest", "--yes", code=1)["message"])
         self.assert_no_row_lost()
 
