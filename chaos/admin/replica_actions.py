@@ -15,7 +15,7 @@ from .run import RECOVERY_SECONDS, NotApplied, Run
 
 ASYNCHRONOUS_OK = "OK (ASYNC)"
 # SAFETY D7: how much older than the failure the master's last known position can be.
-POSITION_AGE_SECONDS = 7
+POSITION_AGE_SECONDS = 5
 # Longer than a failover, so that one which must not happen would have.
 NO_FAILOVER_SECONDS = 30
 

@@ -131,6 +131,9 @@ class AsynchronousTest(ReplicaCase):
         self.eventually(lag, "the failover names the lag")
 
     def test_beyond_the_limit_it_waits_for_the_master(self):
+        if self.view()["leader"] == self.primary:  # only the leader knows the position of the last second
+            self.obeyed(self.site["a"], "promote", self.standbys[0])
+            self.primary = self.await_replicating()
         self.cut_replication()
         self.site.psql(self.primary, BULK)
         self.await_problem("is known to be within max_failover_lag (1MB)")

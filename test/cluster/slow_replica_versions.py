@@ -116,6 +116,7 @@ class VersionsTest(ReplicaCase):
         self.site.await_writes()
         self.site.power_on()
         master = self.await_replicating()
+        self.assertNotIn("promote has been running for more than", self.site[master].said())
         self.eventually(lambda: is_everywhere(master), "the former master has it too", 120)
         self.obeyed(self.site["a"], "promote", self.primary)
         self.await_replicating()
@@ -126,7 +127,10 @@ class VersionsTest(ReplicaCase):
 
     def test_4_minor_upgrade(self):
         promotions = self.promotions()
-        conda.install_postgresql(self.programs.parent, "17.10")
+        newer = conda.install_postgresql(self.site.folder / "17.10", "17.10")
+        for program in newer.iterdir():  # as dpkg does: none is missing at any moment
+            shutil.copy(program, self.programs / "new")
+            (self.programs / "new").replace(self.programs / program.name)
         self.await_problem("restart pending: its program was replaced")
         run_block(self, self.site["a"], *blocks(UPGRADES, "A minor version"))
         self.assertEqual("170010", self.everywhere("SHOW server_version_num"))

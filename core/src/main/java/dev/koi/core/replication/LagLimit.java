@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LagLimit(long max, @Nullable Position master) {
   /** How often the master's position is committed. */
-  public static final Duration RECORD_INTERVAL = Duration.ofSeconds(5);
+  public static final Duration RECORD_INTERVAL = Duration.ofSeconds(1);
 
   /** The same with a further position that the master is known to have reached. */
   public LagLimit atLeast(@Nullable Position reached) {

@@ -148,6 +148,8 @@ stop_receiver() {
   if find_server_process walreceiver; then
     kill -TERM "$process" 2>/dev/null || : # AWAIT_NO_RECEIVER confirms it
   fi
+  # A promotion waits for this worker, which may wait for the lost master until TCP gives up.
+  if find_server_process slotsync; then kill -TERM "$process" 2>/dev/null || :; fi
 }
 
 AWAIT_NO_RECEIVER="
