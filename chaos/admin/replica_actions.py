@@ -70,6 +70,22 @@ def limits(run: Run) -> list[str]:
     return [machine.attempt(command)[1].strip() for machine in run.site.machines]
 
 
+def unit_restart(run: Run) -> None:
+    """Debian's systemctl restart postgresql."""
+    database, started = postgresql(run), "SELECT pg_postmaster_start_time()"
+    ensure_adopted(run)
+    run.settle()
+    machine = run.any_machine()
+    run.log(f"systemctl restart postgresql on {run.describe(machine)}")
+    before = database.sql(machine, started)
+    machine.run("systemctl reset-failed && systemctl restart postgresql")
+    run.settle()
+    if database.sql(machine, started) == before:
+        raise Violation(f"`systemctl restart postgresql` on {machine} has restarted nothing")
+    if failed := machine.run("systemctl list-units --no-legend --failed 'postgresql*'").strip():
+        raise Violation(f"`systemctl restart postgresql` on {machine} has left: {failed}")
+
+
 def never_promoted(run: Run) -> None:
     """A standby gets promotable false, and the master dies."""
     ensure_adopted(run)
@@ -147,5 +163,5 @@ def restore(run: Run) -> None:
 
 
 COMMON = [Action(reinit)]
-POSTGRESQL = [Action(perform) for perform in (limit, never_promoted, asynchronous)]
+POSTGRESQL = [Action(perform) for perform in (limit, unit_restart, never_promoted, asynchronous)]
 PGBACKREST = [Action(perform) for perform in (backup, restore)]

@@ -1,8 +1,10 @@
 """pgBackRest under koi: the archive, backups, clones from them, and recovery to a point in time."""
 
 import contextlib
+import os
 import re
 import shutil
+import signal
 import unittest
 
 from replica_case import ReplicaCase
@@ -10,6 +12,7 @@ from replica_case import ReplicaCase
 from harness import conda
 from harness.machines import demo
 from harness.network import run
+from harness.pgclient import server_programs
 
 
 class BackupCase(ReplicaCase):
@@ -168,13 +171,12 @@ class ArchiveTest(BackupCase):
         options = (f"--repo1-path={folder}/repository", f"--pg1-path={folder}/data", f"--lock-path={folder}")
         options += ("--stanza=main", "--no-online", "--no-config", "--log-level-file=off")
         run(*postgres, "pgbackrest", *options, "stanza-create")
-        self.apply(self.definition(repository=folder / "repository"), "--yes")
-        self.await_problem("holds the backups of an older version of PostgreSQL")
-        self.assertIn('db-version="14"', (folder / "repository/backup/main/backup.info").read_text())
+        self.repository.rename(folder / "former")
+        (folder / "repository").rename(self.repository)
+        self.await_problem("holds the backups of an older version of PostgreSQL", 120)
+        self.assertIn('db-version="14"', (self.repository / "backup/main/backup.info").read_text())
         self.operate("backup")
         self.await_no_problem("older version")
-        self.apply(self.definition(), "--yes")
-        self.operate("backup")  # the first repository has missed some WAL
 
     def test_standby_that_was_away_takes_wal_from_the_archive(self):
         node = self.standbys[0]
@@ -300,5 +302,53 @@ class RestoreTest(BackupCase):
         self.eventually(lambda: self.rollout().get("state") == "done", "the restore is done", 180)
         self.assert_restored(rows, {"t_kept"}, {"t_undone"})
 
+    def test_rollback_before_the_group_stops_changes_nothing(self):
+        time, _ = self.mark("t_stays")
+        archiver = self.site.psql(self.primary, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'")
+        os.kill(int(archiver), signal.SIGSTOP)  # the restore waits for it
+        self.addCleanup(os.kill, int(archiver), signal.SIGCONT)
+        self.operate("restore", "--to", time, "--yes", "--no-wait")
+        self.assertIn("no data is changed", self.change("config", "rollback")["message"])
+        self.assert_no_row_lost()
+
     def is_blocked(self):
         return "a restore of its data has begun" in self.problems() or "could lose" in self.problems()
+
+
+class LostClusterTest(BackupCase):
+    """All nodes are new, and only the repository is left."""
+
+    def setUp(self):
+        folder = self.site.folder / "lost"
+        folder.mkdir()
+        shutil.chown(folder, "postgres")
+        postgres = ("runuser", "-u", "postgres", "--", "env", "-C", folder)
+        pgbackrest = f"pgbackrest --no-config --stanza=main --repo1-path={self.repository}"
+        pgbackrest += f" --pg1-path={folder}/data --log-level-file=off"
+        run(*postgres, server_programs() / "initdb", "--no-sync", "--locale=C.UTF-8", "-k", "data")
+        settings = f"listen_addresses = ''\nunix_socket_directories = '{folder}'\narchive_mode = on\n"
+        settings += f"archive_command = '{pgbackrest} archive-push %p'\n"
+        file = folder / "data/postgresql.conf"
+        file.write_text(settings)
+        pg_ctl = (*postgres, server_programs() / "pg_ctl", "-D", "data", "-l", "log")
+        run(*pg_ctl, "start")
+        try:
+            online = (*postgres, *pgbackrest.split(), f"--pg1-socket-path={folder}", f"--lock-path={folder}")
+            run(*online, "stanza-create")
+            run(*online, "--start-fast", "backup")
+            run(*postgres, "psql", "-h", folder, "-c", "CREATE TABLE saved AS SELECT 7 AS id")
+        finally:
+            run(*pg_ctl, "stop")
+
+    def tearDown(self):
+        """There is no writer."""
+
+    def test_new_cluster_takes_the_definition_and_then_the_data(self):
+        self.site.install(self.times, services=False)
+        self.settle()
+        self.apply(self.definition())
+        self.await_problem("holds the backups of another database")
+        self.operate("restore", "--to", "latest", "--yes")
+        self.await_replicating()
+        self.assertEqual("7", self.everywhere("SELECT id FROM saved"))
+        self.await_no_problem("another database")

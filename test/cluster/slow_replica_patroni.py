@@ -30,9 +30,8 @@ class PatroniTest(ReplicaCase):
         super().setUpClass()
 
     def spawn(self, command):
-        process = subprocess.Popen(
-            command, env=self.site["a"].environment(), stdout=subprocess.DEVNULL, stderr=subprocess.STDOUT
-        )
+        with open(self.site.folder / "others.log", "a") as log:
+            process = subprocess.Popen(command, env=self.site["a"].environment(), stdout=log, stderr=log)
         self.addCleanup(lambda: (process.kill(), process.wait()))
         return process
 
@@ -47,7 +46,7 @@ class PatroniTest(ReplicaCase):
         for name in self.names:
             self.site.execute(name, "install", "-d", "-o", "postgres", FOLDER)
             configuration = patroni_configuration(name, FOLDER, server_programs())
-            configuration["postgresql"]["parameters"]["unix_socket_directories"] = "..,/run/postgresql"
+            configuration["postgresql"]["parameters"]["unix_socket_directories"] += ",/run/postgresql"
             configuration["postgresql"]["pg_hba"].insert(0, "local all all peer")
             (self.site[name].folder / "postgresql/lib/patroni/config.yml").write_text(
                 json.dumps(configuration)
@@ -105,9 +104,8 @@ class PatroniTest(ReplicaCase):
             return c.query("SELECT pg_is_in_recovery()")[0][0]
 
     def await_proxies(self):
-        self.eventually(
-            lambda: [self.in_recovery(port) for port in (5000, 5001, 6432)] == ["f", "t", "f"], "all work"
-        )
+        for port, wanted in {5000: "f", 5001: "t", 6432: "f"}.items():
+            self.eventually(lambda p=port, w=wanted: self.in_recovery(p) == w, f"port {port} works")
 
     def test_switch_with_the_data_in_place_and_then_proxies_follow_a_failover(self):
         replaced = {"/etc/patroni/config.yml": f"{FOLDER}/config.yml"}
@@ -117,6 +115,8 @@ class PatroniTest(ReplicaCase):
         self.settle()
         self.assert_refused_without_a_rule_for_koi()
         run_block(self, self.site["a"], pause)
+        refusal = self.change("apply", self.site.folder / "cluster.conf", code=1)
+        self.assertIn("Patroni still manages", refusal["message"])
         for process in self.patronis.values():  # as its unit does
             os.kill(process.pid, signal.SIGTERM)
             process.wait(60)
@@ -127,6 +127,13 @@ class PatroniTest(ReplicaCase):
             self.assertEqual(inodes[name], self.site.execute(name, "stat", "-c", "%i", f"{FOLDER}/data"))
         self.assertEqual("", self.everywhere("SELECT 1 FROM pg_replication_slots WHERE slot_name !~ '^koi_'"))
         self.assert_no_row_lost()
+
+        returned = self.as_postgres(master, "patroni", "config.yml")
+        self.await_problem(f"Patroni runs on {master}")
+        returned.terminate()
+        returned.wait(60)
+        self.await_no_problem("Patroni")
+        master = self.await_replicating()
 
         self.set_keys("settings.max_connections=80")
         self.await_problem("restart pending: max_connections")

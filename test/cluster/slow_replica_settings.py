@@ -43,7 +43,9 @@ class SettingsTest(ReplicaCase):
             ('file pg_hba.conf { text "host all all 10.0.0.0/8 scram\\n" }', "host all all 10.0.0.0/8 scram"),
         ):
             with self.subTest(keys):
-                self.assertIn(cause, self.apply(self.definition(keys), code=1)["message"])
+                lines = self.apply(self.definition(keys), code=1)["message"].splitlines()
+                self.assertIn(cause, "\n".join(lines))
+                self.assertEqual([], [line for line in lines if "a, a" in line])
         self.assertEqual(revision, self.history()["revision"])
 
     def test_rules_of_the_service_replace_the_default(self):
@@ -84,6 +86,7 @@ class SettingsTest(ReplicaCase):
     def test_replaced_program_is_a_pending_restart(self):
         copy = self.site.folder / "programs" / self.site.version
         shutil.copytree(server_programs(), copy / "bin")
+        (copy / "lib").symlink_to(server_programs().parent / "lib")
         program = copy / "bin/postgres"
         self.set_keys(f"postgres={program}", f"data=/var/lib/postgresql/{self.site.version}/main")
         shutil.copy(program, copy / "new")

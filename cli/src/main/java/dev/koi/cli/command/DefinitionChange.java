@@ -262,6 +262,10 @@ final class DefinitionChange {
           request.operation() == null ? "It would be revision " + answer.revision() + ". " : "";
       return report.end(ExitCode.DONE, "planned", true, what + "Nothing is changed.", List.of());
     }
+    Operation operation = request.operation();
+    if (operation != null && operation.restore() != null) {
+      report.say("Ctrl-C does not stop the restore; `koi config rollback` does.");
+    }
     return new RolloutFollower(client, report, options).follow(id, false);
   }
 

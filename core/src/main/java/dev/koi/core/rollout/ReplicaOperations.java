@@ -1,5 +1,6 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.Situation;
@@ -150,6 +151,24 @@ public final class ReplicaOperations {
 
   private Outcome on(@Nullable NodeName node) {
     return new Accepted(new Operation(asked.verb(), null, group, node, null));
+  }
+
+  /** Continues "it was stopped" by what that means for the data; empty unless it is a restore. */
+  public static String resultOfStopping(@Nullable Operation operation, Agreed agreed) {
+    Operation.Restore restore = operation == null ? null : operation.restore();
+    if (operation == null || restore == null) {
+      return "";
+    }
+    GroupState state = agreed.group(Objects.requireNonNull(operation.group()));
+    if (restore.stage() == Operation.Stage.PREPARE) {
+      return ", and no data is changed";
+    }
+    if (restore.stage() == Operation.Stage.PROMOTE && !state.epoch().equals(restore.epoch())) {
+      return ", but too late: the restored data counts, and the former data is set aside. For"
+          + " another time, restore again";
+    }
+    return ", after the group had stopped: %s may have the restored data. `koi status` says how to go on"
+        .formatted(operation.node());
   }
 
   /** What the user must agree to before one node's step. */

@@ -42,6 +42,9 @@ final class ChangeDraft {
   /** Longer than a node's slowest check. */
   private static final Duration LONGEST_CHECK = Duration.ofMinutes(5);
 
+  /** A node that is silent for less is waited for, and not left out of the check. */
+  private static final Duration LONGEST_SILENCE = Duration.ofSeconds(2);
+
   /** What a draft needs of the leader. */
   record Leader(
       DefinitionStore store,
@@ -177,7 +180,7 @@ final class ChangeDraft {
     if (refusal != null) {
       return Response.refused(Refusal.FAILED, refusal);
     }
-    if (!checking.isEmpty()) {
+    if (!checking.isEmpty() || hasJustFallenSilent(at)) {
       return null;
     }
     ChangeReview review = new ChangeReview(at, log, request, plans);
@@ -196,6 +199,11 @@ final class ChangeDraft {
       commit(caller, review, !answer.interruptions().isEmpty(), at.wallMillis());
     }
     return null;
+  }
+
+  private static boolean hasJustFallenSilent(Situation at) {
+    return at.heard().fresh(at.now(), LONGEST_SILENCE).size()
+        > at.heard().fresh(at.now(), at.settings().patience()).size();
   }
 
   private @Nullable String refusal(

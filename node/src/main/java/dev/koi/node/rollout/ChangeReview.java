@@ -136,7 +136,7 @@ final class ChangeReview {
     Operation operation = request.operation();
     if (operation == null || operation.service() == null) {
       if (operation != null && empty) {
-        error("the nodes that it concerns run an older koi, or do not have the service");
+        error("the nodes that it concerns are not heard, run an older koi, or lack the service");
       }
       return;
     }
@@ -231,7 +231,7 @@ final class ChangeReview {
         .map(
             note ->
                 new ChangeAnswer.Note(
-                    note.getValue().stream().sorted().toList(),
+                    note.getValue().stream().distinct().sorted().toList(),
                     note.getKey().getFirst(),
                     note.getKey().getLast()))
         .toList();

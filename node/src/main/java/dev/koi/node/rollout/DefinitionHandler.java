@@ -6,6 +6,7 @@ import dev.koi.core.elector.Situation;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.ReplicaOperations;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.Target;
@@ -168,14 +169,15 @@ public final class DefinitionHandler implements RequestHandler {
   }
 
   /** The caller asks again until it hears that the roll-out is no longer running. */
-  private static void cancel(Term current, long id, @Nullable String by, Reply reply, Moment now) {
+  private void cancel(Term current, long id, @Nullable String by, Reply reply, Moment now) {
     DefinitionStore store = current.leader().store();
     DefinitionLog log = store.log();
     Rollout rollout = log.rollout();
     boolean runs =
         rollout != null && rollout.id() == id && rollout.phase() == Rollout.Phase.RUNNING;
     if (runs && store.isFree(now)) {
-      current.driver().fail(log, "it was stopped" + (by == null ? "" : " by " + by));
+      String result = ReplicaOperations.resultOfStopping(rollout.operation(), cluster.agreed());
+      current.driver().fail(log, "it was stopped" + (by == null ? "" : " by " + by) + result);
     }
     ChangeAnswer.State answer = runs ? ChangeAnswer.State.CHECKING : ChangeAnswer.State.STARTED;
     reply.with(

@@ -68,7 +68,9 @@ check_backups() {
         "give all nodes the same repository, such as one on NFS or S3"
       ;;
     foreign)
-      problem "The stanza $STANZA holds the backups of another database" \
+      # An empty database has nothing to archive, and must pass the roll-out that comes before a restore.
+      if has_user_data; then report=problem; else report=notice repository_state=unrestored; fi
+      "$report" "The stanza $STANZA holds the backups of another database" \
         "choose another stanza, or bring that database back with \`koi replica restore --to latest\`"
       ;;
     older)
@@ -77,7 +79,7 @@ check_backups() {
       ;;
     ok)
       if [ "$last" = 0 ] && [ "$state" = primary ]; then
-        notice "There is no backup yet" "run \`koi replica backup\`, or set backup_time"
+        notice "There is no backup yet" "unless one is in progress, run \`koi replica backup\`"
       fi
       ;;
   esac

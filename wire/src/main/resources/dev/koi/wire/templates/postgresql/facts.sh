@@ -7,7 +7,8 @@ ask_facts() {
   [ -z "${KOI_SETTINGS:-}" ] || shared=$(printf %s "$KOI_SETTINGS" | cut -d = -f 1 | paste -sd ,)
   [ -z "${STANZA:-}" ] || shared=$shared,archive_command,archive_library,archive_mode
   facts=$(sql 5 -f facts.sql -v "shared=$shared" -v "logical_slots=$LOGICAL_SLOTS" \
-    -v "local_setting=${STANZA:+archive_command}" 2>/dev/null </dev/null) || return 1
+    -v "patroni_runs=$PATRONI_RUNS" -v "local_setting=${STANZA:+archive_command}" \
+    2>/dev/null </dev/null) || return 1
   configuration_error=
   case $facts in 'hba '*) configuration_error=${facts%%"$NEWLINE"*} ;; esac
   configuration_error=${configuration_error#hba }
@@ -29,9 +30,10 @@ print_facts() {
       order) echo "KOI_RESTART_ORDER $value" ;;
       compare) echo "KOI_COMPARE $value" ;;
       overridden)
-        case ${STANZA:+$value} in *archive_[clm]*) report=problem ;; *) report=notice ;; esac
+        report=notice also=
+        case ${STANZA:+$value} in *archive_[clm]*) report=problem also=", and take a backup" ;; esac
         "$report" "ALTER SYSTEM on $KOI_NODE overrides the service's settings: $value" \
-          "run ALTER SYSTEM RESET for each there, then \`koi reload $KOI_SERVICE\`"
+          "run ALTER SYSTEM RESET for each there, then \`koi reload $KOI_SERVICE\`$also"
         ;;
       unapplied)
         [ -z "${KOI_SETTINGS:-}" ] ||
@@ -40,6 +42,9 @@ print_facts() {
         ;;
       managed) notice "These settings are ignored, because koi manages them: $value" "remove them" ;;
       logical) name_unsafe_slots "$value" ;;
+      patroni)
+        problem "Patroni runs on $KOI_NODE, and may stop or promote its server" "stop and disable it there"
+        ;;
     esac
   done <"$STATE/facts"
   [ -z "$pending" ] || echo "KOI_RESTART_PENDING $pending"

@@ -31,3 +31,5 @@ SELECT 'logical ' || string_agg(slot_name, ', ' ORDER BY slot_name) FROM pg_repl
     THEN temporary AND to_jsonb(slot) ->> 'synced' = 'true'
     ELSE NOT temporary AND slot_name !~ '^pg_\d+_sync_'
       AND NOT (:logical_slots AND to_jsonb(slot) ->> 'failover' = 'true') END;
+
+SELECT 'patroni' WHERE :patroni_runs;

@@ -73,6 +73,10 @@ is_archiver_failing() {
 
 # The statistics miss an archive_command that hangs or is not found, so the oldest file is watched too.
 check_archiver() {
+  if [ "$repository_state" = unrestored ]; then
+    echo 'KOI_ARCHIVER failing'
+    return 0
+  fi
   # Until koi has created the stanza, every call fails.
   if [ "$repository_state" = new ] && [ "$archiver" = failing ]; then archiver=on; fi
   if [ "$archiver" = failing ] && find_waiting_history; then

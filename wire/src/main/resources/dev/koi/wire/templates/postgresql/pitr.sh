@@ -180,7 +180,7 @@ check_end_of_archive() {
 fail_recovery() {
   if grep -q 'recovery ended before configured recovery target was reached' "$RECOVERY_LOG"; then
     last=$(sed -n 's/.*last completed transaction was at log time //p' "$RECOVERY_LOG" | tail -n 1)
-    fail "The archive ends before $KOI_RESTORE_TO.${last:+ Its last commit is of $last.}"
+    fail "The archive ends before $KOI_RESTORE_TO, or has a gap.${last:+ Its last commit is of $last.}"
   fi
   cause=$(sed -nE 's/.*(FATAL|PANIC):  //p' "$RECOVERY_LOG" | head -n 1)
   fail "The recovery failed${cause:+: $cause}. See $RECOVERY_LOG."

@@ -60,6 +60,10 @@ find_server_process() {
   return 1
 }
 
+# Patroni keeps a session open, also while it is paused.
+PATRONI_RUNS="EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'client backend'
+  AND application_name IN ('Patroni', 'Patroni heartbeat'))"
+
 # sql SECONDS [OPTION...]: as run_psql, on the server that is_running found.
 sql() {
   sql_seconds=$1
