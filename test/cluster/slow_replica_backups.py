@@ -304,7 +304,9 @@ class RestoreTest(BackupCase):
 
     def test_rollback_before_the_group_stops_changes_nothing(self):
         time, _ = self.mark("t_stays")
-        archiver = self.site.psql(self.primary, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'")
+        archiver = self.site.psql(
+            self.primary, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'"
+        )
         os.kill(int(archiver), signal.SIGSTOP)  # the restore waits for it
         self.addCleanup(os.kill, int(archiver), signal.SIGCONT)
         self.operate("restore", "--to", time, "--yes", "--no-wait")

@@ -12,7 +12,8 @@ class ReplicaOperationsTest {
   private static String stopped(Operation.Stage stage, Epoch began) {
     Operation.Restore restore = new Operation.Restore("latest", began, stage);
     return ReplicaOperations.resultOfStopping(
-        new Operation(Operation.Verb.RESTORE, null, new GroupName("db"), new NodeName("a"), restore),
+        new Operation(
+            Operation.Verb.RESTORE, null, new GroupName("db"), new NodeName("a"), restore),
         Agreed.EMPTY);
   }
 

@@ -173,14 +173,19 @@ check_end_of_archive() {
     expected=$((offset < expected ? offset : expected))
   fi
   segment_start "$last"
-  [ "$offset" -ge "$expected" ] ||
-    fail "The archive has a gap after the segment $last. Give a time before that."
+  [ "$offset" -lt "$expected" ] || return 0
+  read_last_commit
+  fail "The archive has a gap after the segment $last. Give a time before ${last_commit:-that}."
+}
+
+read_last_commit() {
+  last_commit=$(sed -n 's/.*last completed transaction was at log time //p' "$RECOVERY_LOG" | tail -n 1)
 }
 
 fail_recovery() {
   if grep -q 'recovery ended before configured recovery target was reached' "$RECOVERY_LOG"; then
-    last=$(sed -n 's/.*last completed transaction was at log time //p' "$RECOVERY_LOG" | tail -n 1)
-    fail "The archive ends before $KOI_RESTORE_TO, or has a gap.${last:+ Its last commit is of $last.}"
+    read_last_commit
+    fail "The archive ends before $KOI_RESTORE_TO, or has a gap.${last_commit:+ It reaches $last_commit.}"
   fi
   cause=$(sed -nE 's/.*(FATAL|PANIC):  //p' "$RECOVERY_LOG" | head -n 1)
   fail "The recovery failed${cause:+: $cause}. See $RECOVERY_LOG."
