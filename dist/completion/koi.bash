@@ -39,6 +39,7 @@ _koi_value() {
     --settle) echo 'nothing' ;;
     --since) echo 'nothing' ;;
     --timeout) echo 'nothing' ;;
+    --to) echo 'nothing' ;;
     --ttl) echo 'nothing' ;;
     --wait) echo 'nothing' ;;
     --without) echo 'nothing' ;;
@@ -62,6 +63,7 @@ _koi_argument() {
     'koi move:0') echo 'groups' ;;
     'koi move:1') echo 'nodes' ;;
     'koi promote:0') echo 'nodes' ;;
+    'koi replica reinit:0') echo 'nodes' ;;
     'koi replica forget:0') echo 'groups' ;;
     'koi replica forget:1') echo 'nodes' ;;
     'koi apply:0') echo 'files' ;;
@@ -155,6 +157,11 @@ _koi_options() {
     'koi demote') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi elect') echo '--accept-data-loss -c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi replica') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi replica list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi replica reinit') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --ready --reason --secret -t --timeout --yes' ;;
+    'koi replica prune') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait --node -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi replica backup') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi replica restore') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait --node -o --output -p --port --ready --reason --secret -t --timeout --to --yes' ;;
     'koi replica forget') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi apply') echo '-c --color -d --debug --dry-run -f --file --force -h --help -H --host --id --in-place -C --no-color --no-wait -o --output -p --port --ready --reason --secret --settle -t --timeout --yes' ;;
     'koi export') echo '-c --color -d --debug -f --file --force -h --help -H --host --id --local -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
@@ -236,7 +243,7 @@ _koi_words() {
   case $1 in
     'koi:0') echo 'status tree local failures events why failovers simulate group move promote demote elect replica apply export restart reload start stop recover drain undrain maintenance reconfigure confirm-dead kv noop member package handover upgrade doctor exec backup restore force-new-cluster rejoin init join join-token service config key token version help' ;;
     'koi group:0') echo 'list show' ;;
-    'koi replica:0') echo 'forget' ;;
+    'koi replica:0') echo 'list reinit prune backup restore forget' ;;
     'koi kv:0') echo 'get list set unset if cas watch export import' ;;
     'koi member:0') echo 'list add remove promote transfer' ;;
     'koi package:0') echo 'init run start stop status check remove' ;;
@@ -262,7 +269,7 @@ _koi() {
       continue
     fi
     case "$place $word" in
-      'koi status' | 'koi tree' | 'koi local' | 'koi failures' | 'koi events' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi replica' | 'koi replica forget' | 'koi apply' | 'koi export' | 'koi restart' | 'koi reload' | 'koi start' | 'koi stop' | 'koi recover' | 'koi drain' | 'koi undrain' | 'koi maintenance' | 'koi reconfigure' | 'koi confirm-dead' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi noop' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi exec' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi init' | 'koi join' | 'koi join-token' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service set' | 'koi service remove' | 'koi service list' | 'koi service refresh' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi config history' | 'koi config rollback' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi version')
+      'koi status' | 'koi tree' | 'koi local' | 'koi failures' | 'koi events' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi replica' | 'koi replica list' | 'koi replica reinit' | 'koi replica prune' | 'koi replica backup' | 'koi replica restore' | 'koi replica forget' | 'koi apply' | 'koi export' | 'koi restart' | 'koi reload' | 'koi start' | 'koi stop' | 'koi recover' | 'koi drain' | 'koi undrain' | 'koi maintenance' | 'koi reconfigure' | 'koi confirm-dead' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi noop' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi exec' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi init' | 'koi join' | 'koi join-token' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service set' | 'koi service remove' | 'koi service list' | 'koi service refresh' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi config history' | 'koi config rollback' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi version')
         place="$place $word"
         continue
         ;;
