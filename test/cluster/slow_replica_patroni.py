@@ -30,8 +30,9 @@ class PatroniTest(ReplicaCase):
         super().setUpClass()
 
     def spawn(self, command):
+        environment = self.site["a"].environment() | {"KOI_DEMO_NODE": "others"}  # they outlive a's power
         with open(self.site.folder / "others.log", "a") as log:
-            process = subprocess.Popen(command, env=self.site["a"].environment(), stdout=log, stderr=log)
+            process = subprocess.Popen(command, env=environment, stdout=log, stderr=log)
         self.addCleanup(lambda: (process.kill(), process.wait()))
         return process
 
