@@ -48,12 +48,16 @@ class PatroniTest(ReplicaCase):
             self.site.execute(name, "install", "-d", "-o", "postgres", FOLDER)
             configuration = patroni_configuration(name, FOLDER, server_programs())
             configuration["postgresql"]["parameters"]["unix_socket_directories"] += ",/run/postgresql"
+            configuration["bootstrap"]["dcs"].update(ttl=120, retry_timeout=50)  # for a busy machine
             configuration["postgresql"]["pg_hba"].insert(0, "local all all peer")
             (self.site[name].folder / "postgresql/lib/patroni/config.yml").write_text(
                 json.dumps(configuration)
             )
-            self.as_postgres(name, *etcd_command(name))
-        demo.await_that(self.start_patroni, PATIENCE, "Patroni has a leader and two standbys", 1)
+            self.as_postgres(name, *etcd_command(name), "--heartbeat-interval=200", "--election-timeout=3000")
+        try:
+            demo.await_that(self.start_patroni, PATIENCE, "Patroni has a leader and two standbys", 1)
+        except demo.Failure as failure:
+            self.fail(f"{failure}\n{(self.site.folder / 'others.log').read_text()[-8000:]}")
         self.site.psql(
             self.leader, "CREATE ROLE app LOGIN PASSWORD 'app-secret'", "CREATE DATABASE app OWNER app"
         )
