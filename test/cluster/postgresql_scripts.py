@@ -75,8 +75,10 @@ class Replica:
         return {"KOI_MASTER": self.name, "KOI_MASTER_ADDRESS": self.address}
 
     def status(self, master, code=None, **variables):
+        """What it prints, without the digests of the settings."""
         code = code or (90 if master is self else 91)
-        return self.run("./status", code=code, KOI_MASTER=master.name, **variables)
+        output = self.run("./status", code=code, KOI_MASTER=master.name, **variables)
+        return re.sub("KOI_COMPARE .*\n", "", output)
 
     def await_problem(self, master, text, **variables):
         def found():

@@ -73,7 +73,7 @@ class EtcdTest(DefinitionCase):
         self.begin_with(version(1))
         (self.site.folder / "large").write_bytes(self.noise(200_000))
         since = now()
-        self.apply(witness("file large { }"))
+        self.apply(witness("file large { }"), "--timeout", "4m")
         self.settle()
         self.assertEqual(1, len(self.actions(since, "promote")))
         for machine in self.site.running():
