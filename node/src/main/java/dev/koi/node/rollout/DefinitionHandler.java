@@ -175,7 +175,7 @@ public final class DefinitionHandler implements RequestHandler {
     Rollout rollout = log.rollout();
     boolean runs =
         rollout != null && rollout.id() == id && rollout.phase() == Rollout.Phase.RUNNING;
-    if (runs && store.isFree(now)) {
+    if (rollout != null && runs && store.isFree(now)) {
       String result = ReplicaOperations.resultOfStopping(rollout.operation(), cluster.agreed());
       current.driver().fail(log, "it was stopped" + (by == null ? "" : " by " + by) + result);
     }
