@@ -29,11 +29,13 @@ class ReplicaKeysTest {
   void theyAreRead() {
     assertThat(
             options(
-                    "replicated true\n"
-                        + "sync_replicas 0\n"
-                        + "max_failover_lag 1MB\n"
-                        + "promotable false\n"
-                        + "backup_time 2:30")
+                    """
+                    replicated true
+                    sync_replicas 0
+                    max_failover_lag 1MB
+                    promotable false
+                    backup_time 2:30
+                    """)
                 .replication())
         .isEqualTo(
             new ServiceOptions.Replicated(
