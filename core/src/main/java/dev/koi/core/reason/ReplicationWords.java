@@ -63,7 +63,8 @@ public final class ReplicationWords {
       case Blocker.LagExceeded b ->
           (b.limit().master() == null
                   ? "the last position of the master is not known; "
-                  : "no replica that is ready is within max_failover_lag (%d) of the master's last known position %s; "
+                  : ("no replica that is ready is within max_failover_lag (%d)"
+                          + " of the master's last known position %s; ")
                       .formatted(b.limit().max(), b.limit().master()))
               + of(b.replicas());
       case Blocker.Unverified b ->
@@ -95,7 +96,8 @@ public final class ReplicationWords {
 
   /** What an asynchronous failover has lost, as a sentence. */
   public static String loss(long lag) {
-    return "Replication is asynchronous: the last known lag was %d, and later writes of the old master may be lost too."
+    return ("Replication is asynchronous: the last known lag was %d,"
+            + " and later writes of the old master may be lost too.")
         .formatted(lag);
   }
 

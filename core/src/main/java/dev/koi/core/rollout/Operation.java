@@ -7,6 +7,7 @@ import dev.koi.core.name.ServiceName;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,17 +87,14 @@ public record Operation(
 
   /** What its script gets beside the usual variables; {@code id} names this operation. */
   public Map<String, String> variables(long id) {
-    return restore == null
-        ? Map.of("KOI_ORDERED", "1")
-        : Map.of(
-            "KOI_ORDERED",
-            "1",
-            "KOI_RESTORE",
-            restore.stage().name().toLowerCase(Locale.ROOT),
-            "KOI_RESTORE_TO",
-            restore.to(),
-            "KOI_RESTORE_ID",
-            Long.toString(id));
+    Map<String, String> variables = new TreeMap<>();
+    variables.put("KOI_ORDERED", "1");
+    if (restore != null) {
+      variables.put("KOI_RESTORE", restore.stage().name().toLowerCase(Locale.ROOT));
+      variables.put("KOI_RESTORE_TO", restore.to());
+      variables.put("KOI_RESTORE_ID", Long.toString(id));
+    }
+    return variables;
   }
 
   /** The service's name, or else the group's. */

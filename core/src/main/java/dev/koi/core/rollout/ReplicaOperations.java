@@ -185,7 +185,8 @@ public final class ReplicaOperations {
               .stream().map(copy -> copy + " on " + node + " is deleted").toList();
       case RESTORE ->
           List.of(
-              "group %s stops for a moment, and returns to %s on all nodes; later changes are then only in the data that is set aside"
+              ("group %s stops for a moment, and returns to %s on all nodes;"
+                      + " later changes are then only in the data that is set aside")
                   .formatted(group, RestoreRollout.goal(operation)));
       case RESTART, RELOAD, BACKUP -> List.of();
     };

@@ -50,7 +50,8 @@ final class ReplicaNotices {
 
   private static StatusView.Problem asynchronous(GroupName group, LagLimit limit) {
     return ProblemList.problem(
-        "Replication of %s is asynchronous: a failover can lose up to %s of acknowledged writes, and those of the master's last seconds"
+        ("Replication of %s is asynchronous: a failover can lose up to %s"
+                + " of acknowledged writes, and those of the master's last seconds")
             .formatted(group, LagAmounts.format(limit.max())),
         null,
         "nothing, if that is intended; to lose none, remove sync_replicas and max_failover_lag from"
