@@ -81,7 +81,8 @@ def unit_restart(run: Run) -> None:
     machine.run("systemctl reset-failed && systemctl restart postgresql")
     run.settle()
     if database.sql(machine, started) == before:
-        raise Violation(f"`systemctl restart postgresql` on {machine} has restarted nothing")
+        said = machine.run("journalctl -u postgresql -n 20")
+        raise Violation(f"`systemctl restart postgresql` on {machine} has restarted nothing:\n{said}")
     if failed := machine.run("systemctl list-units --no-legend --failed 'postgresql*'").strip():
         raise Violation(f"`systemctl restart postgresql` on {machine} has left: {failed}")
 
