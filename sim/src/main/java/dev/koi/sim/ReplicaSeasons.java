@@ -264,8 +264,12 @@ final class ReplicaSeasons implements Play {
       return "no writes are acknowledged";
     }
     for (SimReplica replica : data.replicas()) {
+      // A copy counts only when its follow has ended; the next fault would be a second loss.
       boolean follows =
-          replica.upstream() == master && replica.streams() && data.isComplete(replica);
+          replica.upstream() == master
+              && replica.hasFollowed()
+              && replica.streams()
+              && data.isComplete(replica);
       if (replica != master && !(follows && master.counts(replica))) {
         return replica.name() + " is no standby";
       }

@@ -131,6 +131,7 @@ final class SimReplica {
   void wipe() {
     log.clear();
     upstream = null;
+    followed = 0;
   }
 
   // Scripts.
