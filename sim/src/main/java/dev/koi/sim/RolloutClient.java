@@ -7,6 +7,7 @@ import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DefinitionJson;
+import dev.koi.wire.api.DefinitionView;
 import dev.koi.wire.api.KvRequest;
 import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Refusal;
@@ -43,13 +44,19 @@ final class RolloutClient {
   private final Stage stage;
   private final Chance chance;
   private final Map<Long, Consumer<Response>> open = new TreeMap<>();
+  private List<SimNode> asked;
   private long connection = FIRST_CONNECTION;
   private int unanswered;
 
   RolloutClient(Stage stage, Chance chance) {
     this.stage = stage;
     this.chance = chance;
+    asked = stage.nodes();
     stage.nodes().forEach(node -> node.clients = this::answered);
+  }
+
+  void askOnly(SimNode node) {
+    asked = List.of(node);
   }
 
   boolean isIdle() {
@@ -66,6 +73,12 @@ final class RolloutClient {
                     : read(
                         DefinitionLog.class,
                         Objects.requireNonNull(response.kv(), response::toString).value())));
+  }
+
+  void readHistory(Consumer<DefinitionView> then) {
+    ask(
+        Request.of(Command.CONFIG_HISTORY),
+        response -> then.accept(Objects.requireNonNull(response.definition(), response::toString)));
   }
 
   /** Sends the change and its pieces. A refusal of the leader is an answer of that state. */
@@ -95,7 +108,7 @@ final class RolloutClient {
   }
 
   private void send(Request request, Consumer<Response> then) {
-    SimNode node = chance.pick(stage.nodes());
+    SimNode node = chance.pick(asked);
     long id = ++connection;
     open.put(
         id,

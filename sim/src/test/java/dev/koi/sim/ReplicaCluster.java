@@ -22,6 +22,7 @@ final class ReplicaCluster {
 
   private static final long PATIENCE = Duration.ofMinutes(1).toNanos();
 
+  final Scene scene;
   final Stage stage;
   final SimReplication data;
 
@@ -44,7 +45,7 @@ final class ReplicaCluster {
     Chance chance = new Chance(1);
     etcd = onEtcd ? new SimEtcd(timeline, new Chance(7)) : null;
     Shape shape = ReplicaShape.of(dataNodes, 3, replication, Set.of(), chance);
-    Scene scene = new Scene(shape, timeline, new Trace(timeline, null), new Tally(), oracle);
+    scene = new Scene(shape, timeline, new Trace(timeline, null), new Tally(), oracle);
     List<SimNode> nodes = new ArrayList<>();
     SimNetwork network = new SimNetwork(scene, chance.fork(), nodes::get);
     Program.Maker maker = Program::daemon;

@@ -33,6 +33,10 @@ public record RolloutStep(
     }
   }
 
+  public boolean hasEnded() {
+    return state == State.DONE || state == State.FAILED;
+  }
+
   RolloutStep noting(@Nullable String progress) {
     return new RolloutStep(node, group, action, state, progress);
   }

@@ -166,8 +166,14 @@ final class RolloutDriver {
     return work != null && work.channels.answered(answer);
   }
 
+  /** Of a roll-out that has stopped, only those that have ended: the others never will. */
   List<RolloutStep> steps(Rollout rollout) {
-    return rollout.id() == stepsOf ? steps : List.of();
+    if (rollout.id() != stepsOf) {
+      return List.of();
+    }
+    return rollout.phase() == Rollout.Phase.FAILED
+        ? steps.stream().filter(RolloutStep::hasEnded).toList()
+        : steps;
   }
 
   /** How far each node is with the current revision; empty during a user's operation. */
