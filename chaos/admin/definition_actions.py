@@ -42,14 +42,16 @@ def change(run: Run, words: str, expected: str) -> dict[str, Any]:
     return result
 
 
-def await_rollout(run: Run) -> None:
-    def has_ended() -> bool:
-        with contextlib.suppress(KoiError):  # there is no leader for now
-            rollout = client_of(run.master).definition_history()["rollout"]
-            return rollout is None or rollout["state"] not in UNDER_WAY
-        return False
+def is_under_way(run: Run) -> bool | None:
+    """Whether a roll-out is; None while there is no leader to ask."""
+    with contextlib.suppress(KoiError):
+        rollout = client_of(run.master).definition_history()["rollout"]
+        return rollout is not None and rollout["state"] in UNDER_WAY
+    return None
 
-    if not run.wait(has_ended, RECOVERY_SECONDS):
+
+def await_rollout(run: Run) -> None:
+    if not run.wait(lambda: is_under_way(run) is False, RECOVERY_SECONDS):
         raise Violation(f"a roll-out has not ended after {RECOVERY_SECONDS} s: {run.status_text()}")
 
 

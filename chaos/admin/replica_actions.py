@@ -1,4 +1,4 @@
-"""The commands for a database's replicas. Each is interrupted by a lost node in half of the draws."""
+"""The commands for a database's replicas, and the loss of a node while they run."""
 
 import contextlib
 import time
@@ -7,7 +7,7 @@ from typing import Any
 
 from .checks import Violation
 from .deck import Action
-from .definition_actions import await_rollout, change, ensure_adopted
+from .definition_actions import await_rollout, change, ensure_adopted, is_under_way
 from .machines import VIP
 from .monitor import client_of
 from .postgresql_actions import postgresql
@@ -18,19 +18,29 @@ ASYNCHRONOUS_OK = "OK (ASYNC)"
 POSITION_AGE_SECONDS = 5
 # Longer than a failover, so that one which must not happen would have.
 NO_FAILOVER_SECONDS = 30
+# Less than the shortest command takes, a backup.
+FIRST_LOSS_SECONDS = 2
 
 
 def operate(run: Run, words: str) -> dict[str, Any]:
-    """Returns the roll-out as it has ended. Undisturbed, it must succeed."""
+    """Returns the roll-out as it has ended. Undisturbed, it must succeed.
+
+    A node is lost in each call until that has interrupted the command once, and then in half of the draws.
+    """
     ensure_adopted(run)
     run.settle()
-    if run.random.random() < 0.5:
+    command = " ".join(words.split()[:2])
+    if command in run.interrupted and run.random.random() < 0.5:
         change(run, f"{words} --yes", "done")
     else:
         change(run, f"{words} --yes --no-wait", "running")
-        run.pause(run.random.uniform(0, 10))
+        run.pause(run.random.uniform(0, 10 if command in run.interrupted else FIRST_LOSS_SECONDS))
         machine = run.any_machine()
-        run.log(f"{run.describe(machine)} is off")
+        if is_under_way(run):
+            run.interrupted.add(command)
+            run.log(f"{run.describe(machine)} is off during `koi {command}`")
+        else:
+            run.log(f"{run.describe(machine)} is off")
         machine.power_off()
         run.pause(run.random.choice([1, 15]))
         machine.power_on()

@@ -40,6 +40,7 @@ class Run:
         self.writer = Writer(database)
         self.unprotected: list[Span] = []
         self.probes = 0
+        self.interrupted: set[str] = set()  # the commands during which a node was lost
         self._advice_seen: dict[tuple[str, str], float] = {}
         self._next_check = 0.0
 

@@ -61,10 +61,11 @@ class AdminChaosTest(unittest.TestCase):
                 self.assertRegex(output, r"PASSED: seed 1: \d+ steps with all 3 actions")
 
     def test_backups_and_restores_pass_with_pgbackrest(self):
-        output = self.finish(
-            self.start("--database", "pgbackrest", "--only", "restore,reinit,power-master"), 0
-        )
-        self.assertRegex(output, r"PASSED: seed 1: \d+ steps with all 3 actions")
+        actions = "restore,reinit,backup,limit"
+        output = self.finish(self.start("--database", "pgbackrest", "--only", actions), 0)
+        self.assertRegex(output, r"PASSED: seed 1: \d+ steps with all 4 actions")
+        for command in ("replica restore", "replica reinit", "replica backup", "restart postgresql"):
+            self.assertIn(f"is off during `koi {command}`", output)
 
     def test_each_reverted_fix_is_found_and_reported(self):
         for name, revert in REVERTS.items():
