@@ -70,6 +70,13 @@ record InstalledService(
         : "it has no script `reload`";
   }
 
+  /** Whether a reload that succeeds shows that changed files are in force. */
+  boolean appliesFilesByReload(LocalNode node) throws IOException {
+    return options().type() instanceof ServiceType.Systemd systemd
+        ? ServiceChecks.confirmsReload(systemd.unit(), node.environment())
+        : whyNoReload(node) == null;
+  }
+
   /** What stops with a service that has these options. */
   static ServiceChange.Scope scope(ServiceOptions options) {
     return options.replication() != null || !NestedMounts.of(options).isEmpty()

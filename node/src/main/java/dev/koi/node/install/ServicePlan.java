@@ -198,7 +198,7 @@ record ServicePlan(
             (file != null && file.isCode(name)) || !(hash.isEmpty() || hash.startsWith("data"));
       }
     }
-    if (restart || (data && installed.whyNoReload(node) != null)) {
+    if (restart || (data && !installed.appliesFilesByReload(node))) {
       return ServiceChange.Kind.RESTART;
     }
     return data

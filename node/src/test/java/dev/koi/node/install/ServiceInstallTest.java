@@ -66,16 +66,20 @@ class ServiceInstallTest {
   }
 
   @Test
-  void aUnitIsReloadedOnlyIfSystemdCan() throws IOException {
+  void aUnitIsReloadedOnlyIfSystemdCanAndForChangedFilesOnlyIfItConfirmsThat() throws IOException {
     String unit = "service app { type systemd unit app.service file a { text %d } }";
     var reload =
         Target.of(
             1,
             Operation.of(Operation.Verb.RELOAD, new ServiceName("app"), null, null),
             RolloutOptions.DEFAULT);
-    node.write("bin/systemctl", "#!/bin/sh\necho CanReload=yes\n", "rwx------");
-    node.apply(unit.formatted(1));
-    assertThat(node.apply(unit.formatted(2))).containsExactly("app RELOAD");
+    node.write(
+        "bin/systemctl", "#!/bin/sh\necho CanReload=yes\necho Type=notify-reload\n", "rwx------");
+    node.apply(unit.formatted(0));
+    assertThat(node.apply(unit.formatted(1))).containsExactly("app RELOAD");
+
+    node.write("bin/systemctl", "#!/bin/sh\necho CanReload=yes\necho Type=forking\n", "rwx------");
+    assertThat(node.apply(unit.formatted(2))).containsExactly("app RESTART");
     assertThat(OperationPlan.of(node.local(), reload, true).errors()).isEmpty();
 
     node.write("bin/systemctl", "#!/bin/sh\necho CanReload=no\n", "rwx------");

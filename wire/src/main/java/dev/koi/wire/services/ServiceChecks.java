@@ -219,13 +219,27 @@ public final class ServiceChecks {
    */
   public static boolean canReloadUnit(String unit, Map<String, String> environment)
       throws IOException {
+    return hasProperty(unit, "CanReload", "yes", environment);
+  }
+
+  /**
+   * Whether the unit tells systemd when it has reloaded. Any other {@code ExecReload=} may only
+   * send a signal, and succeed although the program keeps its old configuration.
+   */
+  public static boolean confirmsReload(String unit, Map<String, String> environment)
+      throws IOException {
+    return hasProperty(unit, "Type", "notify-reload", environment);
+  }
+
+  private static boolean hasProperty(
+      String unit, String name, String value, Map<String, String> environment) throws IOException {
     List<String> command =
-        List.of("/usr/bin/env", "systemctl", "show", "--property=CanReload", "--", unit);
+        List.of("/usr/bin/env", "systemctl", "show", "--property=" + name, "--", unit);
     CommandOutput shown = CommandOutput.of(command, environment);
     if (shown.exitCode() != 0) {
       throw new IOException("systemctl cannot show " + unit + ": " + shown.cause());
     }
-    return shown.out().lines().anyMatch("CanReload=yes"::equals);
+    return shown.out().lines().anyMatch((name + "=" + value)::equals);
   }
 
   private static Stream<String> unitError(String unit) {
