@@ -1,5 +1,6 @@
 """Alerts as the real Alertmanager gets them, messages as a mock of Slack does, and failures in koi doctor."""
 
+import contextlib
 import http.server
 import json
 import shutil
@@ -115,6 +116,27 @@ class ReceiversTest(HttpCase):
         with urllib.request.urlopen(f"{url}/api/v2/alerts", timeout=PATIENCE) as active:
             self.assertEqual([], json.load(active))
         self.assertEqual([], self.findings(master))
+
+    @unittest.skipUnless(ALERTMANAGER, "prometheus-alertmanager is missing")
+    def test_a_start_resolves_only_the_alerts_that_fire(self):
+        """Another resolution would delay the next page by Alertmanager's group_interval."""
+        master, _ = self.settle()
+        url = f"http://127.0.0.1:{(port := free_port())}"
+        self.start_alertmanager(port, self.recorder())
+
+        def get(path):
+            with contextlib.suppress(OSError), urllib.request.urlopen(url + path, timeout=PATIENCE) as answer:
+                return answer.read().decode()
+            return None  # it is starting
+
+        self.eventually(lambda: get("/api/v2/alerts"), "Alertmanager answers")
+        labels = {"alertname": "KoiNoQuorum", "severity": "critical", "cluster": "prod", "node": master.name}
+        body, headers = json.dumps([{"labels": labels}]).encode(), {"Content-Type": "application/json"}
+        urllib.request.urlopen(urllib.request.Request(f"{url}/api/v2/alerts", body, headers)).close()
+        self.notify(master, f'alertmanager "{url}" cluster_name prod')
+        self.addCleanup(self.notify, master, "")
+        self.eventually(lambda: json.loads(get("/api/v2/alerts")) == [], "the earlier alert is resolved")
+        self.assertIn('alerts_received_total{status="resolved",version="v2"} 1\n', get("/metrics"))
 
     def test_slack_gets_escaped_text_and_its_url_stays_secret(self):
         master, (observer, _) = self.settle()

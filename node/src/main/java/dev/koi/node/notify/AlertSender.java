@@ -3,15 +3,18 @@ package dev.koi.node.notify;
 import dev.koi.node.port.Journal;
 import dev.koi.node.real.BackgroundThreads;
 import dev.koi.wire.api.JsonObjects;
+import dev.koi.wire.api.MalformedRequest;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class AlertSender implements Destination, AutoCloseable {
 
   private static final String PATH = "/api/v2/alerts";
+  private static final String KOI_ALERTS = "filter=alertname%3D~%22Koi.*%22";
+  private static final int MAX_LIST_BYTES = 1 << 20;
   private static final Duration RESEND = Duration.ofSeconds(30);
 
   /** All alerts of a cluster at one time. */
@@ -91,7 +96,8 @@ final class AlertSender implements Destination, AutoCloseable {
 
   private void send(Batch batch) {
     try {
-      JsonPost.send(url, json(batch, Instant.now()), Map.of(), batch.timeout()).check();
+      JsonPost.send(url, json(withoutKnownEnds(batch), Instant.now()), Map.of(), batch.timeout())
+          .check();
     } catch (IOException e) {
       String cause = JsonPost.cause(e);
       if (!cause.equals(failure)) {
@@ -113,18 +119,61 @@ final class AlertSender implements Destination, AutoCloseable {
     deliveredAt = System.nanoTime();
   }
 
+  /**
+   * Leaves out the resolution of an alert that does not fire there. It would open that alert's
+   * group, and the next notification would wait for {@code group_interval} instead of {@code
+   * group_wait}.
+   */
+  private Batch withoutKnownEnds(Batch batch) throws IOException {
+    if (batch.alerts().stream().allMatch(alert -> alert.resolvedAt() == null)) {
+      return batch;
+    }
+    URI list = URI.create(url + (url.getRawQuery() == null ? "?" : "&") + KOI_ALERTS);
+    Set<Object> firing = labelSets(JsonPost.get(list, MAX_LIST_BYTES, batch.timeout()));
+    if (firing == null) {
+      return batch;
+    }
+    List<Alert> needed = new ArrayList<>(batch.alerts());
+    needed.removeIf(alert -> alert.resolvedAt() != null && !firing.contains(labels(batch, alert)));
+    return new Batch(batch.cluster(), needed, batch.timeout());
+  }
+
+  /** The labels of each alert in an answer; null if it is no list, as from a proxy for posts. */
+  static @Nullable Set<Object> labelSets(@Nullable String answer) {
+    Object parsed;
+    try {
+      parsed = JsonObjects.read("{\"alerts\":" + answer + "}").get("alerts");
+    } catch (MalformedRequest _) {
+      return null;
+    }
+    if (!(parsed instanceof List<?> alerts)) {
+      return null;
+    }
+    Set<Object> found = new HashSet<>();
+    for (Object alert : alerts) {
+      if (alert instanceof Map<?, ?> fields && fields.get("labels") instanceof Map<?, ?> labels) {
+        found.add(labels);
+      }
+    }
+    return found;
+  }
+
+  private static Map<String, String> labels(Batch batch, Alert alert) {
+    Map<String, String> labels = new TreeMap<>(alert.id().labels());
+    labels.put("alertname", alert.id().rule().alertName());
+    labels.put("severity", alert.id().rule().severity());
+    labels.put("cluster", batch.cluster());
+    return labels;
+  }
+
   private static byte[] json(Batch batch, Instant now) {
     List<String> objects = new ArrayList<>();
     for (Alert alert : batch.alerts()) {
       AlertRule rule = alert.id().rule();
-      Map<String, String> labels = new TreeMap<>(alert.id().labels());
-      labels.put("alertname", rule.alertName());
-      labels.put("severity", rule.severity());
-      labels.put("cluster", batch.cluster());
       Instant end = Objects.requireNonNullElse(alert.resolvedAt(), now.plus(rule.lifetime()));
       Map<String, Object> object =
           Map.of(
-              "labels", labels,
+              "labels", labels(batch, alert),
               "annotations",
                   Map.of(
                       "summary", alert.text().summary(), "description", alert.text().description()),

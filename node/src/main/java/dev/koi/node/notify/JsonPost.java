@@ -12,8 +12,9 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
+import org.jspecify.annotations.Nullable;
 
-/** Posts JSON to a URL. A user and password in it are sent as basic authentication. */
+/** Posts JSON to a URL, or gets it. A user and password in it are sent as basic authentication. */
 final class JsonPost {
 
   private static final int MAX_ERROR_BYTES = 64;
@@ -47,23 +48,10 @@ final class JsonPost {
 
   static Answer send(URI url, byte[] body, Map<String, String> headers, Duration timeout)
       throws IOException {
-    HttpURLConnection post = (HttpURLConnection) url.toURL().openConnection();
+    HttpURLConnection post = open(url, headers, timeout);
     try {
-      if (post instanceof HttpsURLConnection secure) {
-        secure.setSSLSocketFactory(HttpsSockets.current());
-      }
       post.setRequestMethod("POST");
-      post.setInstanceFollowRedirects(false);
-      post.setConnectTimeout((int) timeout.toMillis());
-      post.setReadTimeout((int) timeout.toMillis());
       post.setRequestProperty("Content-Type", "application/json");
-      post.setRequestProperty("User-Agent", "koi/" + Program.VERSION);
-      headers.forEach(post::setRequestProperty);
-      if (url.getUserInfo() != null) {
-        byte[] credentials = url.getUserInfo().getBytes(StandardCharsets.UTF_8);
-        post.setRequestProperty(
-            "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
-      }
       post.setDoOutput(true);
       post.setFixedLengthStreamingMode(body.length);
       try (OutputStream out = post.getOutputStream()) {
@@ -74,6 +62,37 @@ final class JsonPost {
     } finally {
       post.disconnect();
     }
+  }
+
+  /** At most {@code limit} bytes of the answer; null unless its status is 200. */
+  static @Nullable String get(URI url, int limit, Duration timeout) throws IOException {
+    HttpURLConnection get = open(url, Map.of(), timeout);
+    try {
+      return get.getResponseCode() == HttpURLConnection.HTTP_OK
+          ? new String(get.getInputStream().readNBytes(limit), StandardCharsets.UTF_8)
+          : null;
+    } finally {
+      get.disconnect();
+    }
+  }
+
+  private static HttpURLConnection open(URI url, Map<String, String> headers, Duration timeout)
+      throws IOException {
+    HttpURLConnection request = (HttpURLConnection) url.toURL().openConnection();
+    if (request instanceof HttpsURLConnection secure) {
+      secure.setSSLSocketFactory(HttpsSockets.current());
+    }
+    request.setInstanceFollowRedirects(false);
+    request.setConnectTimeout((int) timeout.toMillis());
+    request.setReadTimeout((int) timeout.toMillis());
+    request.setRequestProperty("User-Agent", "koi/" + Program.VERSION);
+    headers.forEach(request::setRequestProperty);
+    if (url.getUserInfo() != null) {
+      byte[] credentials = url.getUserInfo().getBytes(StandardCharsets.UTF_8);
+      request.setRequestProperty(
+          "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
+    }
+    return request;
   }
 
   private static String errorWord(HttpURLConnection post, URI url) {

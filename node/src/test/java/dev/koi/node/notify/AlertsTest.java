@@ -9,7 +9,9 @@ import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
 import java.net.URI;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Node b sends the alerts. Each test changes the status that it gets from the leader a. */
@@ -125,6 +127,16 @@ class AlertsTest {
     assertThat(at(305)).containsExactly("KoiDegraded fires");
     verdict = Verdict.NO_MASTER;
     assertThat(at(310)).containsExactly("KoiDegraded fires");
+  }
+
+  @Test
+  void onlyAWholeListSaysWhichAlertsFire() {
+    String list = "[{\"labels\": {\"node\": \"a\"}, \"receivers\": [{\"name\": \"pager\"}]}]\n";
+    assertThat(AlertSender.labelSets(list)).containsExactly(Map.of("node", "a"));
+    assertThat(AlertSender.labelSets("[]")).isEmpty();
+    for (String other : Arrays.asList(null, "", "ok", "{}", list.substring(0, 30))) {
+      assertThat(AlertSender.labelSets(other)).isNull();
+    }
   }
 
   @Test
