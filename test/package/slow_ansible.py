@@ -133,6 +133,8 @@ class AutomationTest(unittest.TestCase):
         self.check_empty_machines()
         self.check_first_and_second_run()
         self.check_changed_definition()
+        self.check_link()
+        self.check_upgrade()
         self.check_reinstalled_first_host()
         self.check_shell_script()
         self.failed = False
@@ -163,6 +165,33 @@ class AutomationTest(unittest.TestCase):
         self.assertEqual({"Run koi apply": "a"}, self.changes("-e", "koi_apply_yes=true"))
         self.assertEqual({"20000"}, self.workers())
         self.assertEqual("", self.nodes["a"].run("find /tmp -name 'koi-definition.*'"))
+
+    def check_link(self):
+        folder = self.folder / "definition/linked"
+        folder.mkdir()
+        (folder / "service.conf").write_text('type run\ncommand "/bin/sleep 999"\n')
+        (folder / "text").write_text("text\n")
+        (folder / "link").symlink_to("text")
+        text = definition(20000) + "service linked {\n  from linked\n}\n"
+        (self.folder / "definition/cluster.conf").write_text(text)
+        self.assertEqual({"Run koi apply": "a"}, self.changes())
+        self.assertEqual("text\n", self.nodes["b"].run("readlink /etc/koi/services/*linked/link"))
+
+    def check_upgrade(self):
+        def upgraded():
+            return [name for name, node in self.nodes.items() if "+next" in node.run("dpkg-query -W koi")]
+
+        tree = self.folder / "next"
+        run("dpkg-deb", "--raw-extract", self.folder / "koi.deb", tree)
+        run("sed", "-i", "s/^Version: .*/&+next/", tree / "DEBIAN/control")
+        run("dpkg-deb", "-Znone", "--build", tree, self.folder / "koi.deb")
+        self.nodes["a"].run("cp /bin/false /usr/sbin/policy-rc.d")  # forbids the handover
+        self.assertIn("the old koinode still runs", self.play(succeeds=False))
+        self.assertEqual(["a"], upgraded())
+        self.nodes["a"].run("rm /usr/sbin/policy-rc.d && koi handover")
+        self.play()
+        self.assertEqual(["a", "b", "c"], upgraded())
+        self.assertEqual({}, self.changes())
 
     def check_reinstalled_first_host(self):
         witness = json.dumps({"koi_node_options": ["--no-runner"], "koi_deb": ""})

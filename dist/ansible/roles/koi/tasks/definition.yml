@@ -11,6 +11,8 @@
 - name: Apply it from one member
   run_once: true
   delegate_to: "{{ koi_source }}"
+  vars:
+    koi_definition_path: "{{ lookup('ansible.builtin.first_found', koi_definition) | realpath }}"
   block:
     - name: Make a private folder
       ansible.builtin.tempfile:
@@ -22,16 +24,17 @@
 
     - name: Copy the definition
       ansible.builtin.copy:
-        src: "{{ koi_definition | regex_replace('/+$', '') }}"
+        src: "{{ koi_definition_path }}"
         dest: "{{ koi_folder.path }}/"
         mode: preserve
+        local_follow: false # a link is part of a service, as for `koi apply` by hand
       check_mode: false
       changed_when: false
       diff: false
 
     - name: See whether it is a folder
       ansible.builtin.stat:
-        path: "{{ koi_folder.path }}/{{ koi_definition | regex_replace('/+$', '') | basename }}"
+        path: "{{ koi_folder.path }}/{{ koi_definition_path | basename }}"
       register: koi_copied
 
     - name: Run koi apply
