@@ -100,6 +100,7 @@ class RedisDefinitionTest(DefinitionCase):
         runs = self.info("run_id")
         self.assertIn("maxmemory plenty", self.set_keys("settings.maxmemory=plenty", code=1)["message"])
         self.assertIn("koi manages appendonly", self.set_keys("settings.appendonly=no", code=1)["message"])
+        self.assertEqual("planned", self.set_keys("settings.tls-port=6390", "--dry-run")["state"])
         self.assertEqual(set(), self.restarted(runs))
         self.set_keys("settings.maxmemory=60000000")
         self.assertEqual({"60000000"}, set(self.info("maxmemory").values()))
