@@ -230,6 +230,31 @@ class ScriptsTest(ScriptsCase):
         self.assertIn("is not a replica", b.follow(a, code=1))
         self.assertEqual("2", b.rows())
 
+    def adopt_with_the_standby_as_master(self, settings):
+        a, b = self.a, self.b
+        a.run(PROGRAMS / "initdb", "--no-sync")
+        with open(a.data / "postgresql.conf", "a") as conf:
+            conf.write(settings)
+        a.start_by_hand()
+        b.run(PROGRAMS / "pg_basebackup", "-h", a.address, "-D", b.data, "-R", "-c", "fast", "--no-sync")
+        b.start_by_hand()
+        a.sql("CREATE TABLE t AS SELECT 1 AS id")
+        b.await_answer("SELECT to_regclass('t')", "t")
+        for replica in (a, b):
+            replica.run("./start")
+        self.assertEqual(a.position(), b.position())
+        b.promote(1)
+        a.follow(b)
+        b.sql("INSERT INTO t VALUES (2)")
+        self.await_rows(a, "1 2")
+        self.assertEqual([], a.set_aside())
+
+    def test_adopted_primary_follows_its_standby_that_has_all_its_wal(self):
+        self.adopt_with_the_standby_as_master("")
+
+    def test_adopted_primary_that_archives_follows_its_standby_too(self):
+        self.adopt_with_the_standby_as_master("archive_mode=on\narchive_command=true\nwal_keep_size=128MB\n")
+
     def test_standby_whose_wal_is_gone_is_cloned(self):
         a, b = self.a, self.b
         self.form(b)

@@ -49,6 +49,28 @@ note_foreign_primary() {
   fi
 }
 
+# master_has_same_bytes END: compares the segment that ends at or after END, up to there. Needs read_control.
+master_has_same_bytes() {
+  segment_name "$timeline" $(($1 - 1))
+  length=$((($1 - 1) % segment_size + 1))
+  [ -f "$PGDATA/pg_wal/$segment" ] || return 1
+  digest=$(head -c "$length" "$PGDATA/pg_wal/$segment" | sha256sum)
+  set -- -v "number=${segment#????????}" -v "length=$length" -v "digest=${digest%% *}"
+  [ "$(
+    run_psql 60 "$conninfo" "$@" <<'EOF'
+SELECT bool_or(encode(sha256(pg_read_binary_file('pg_wal/' || name, 0, :length, true)), 'hex') = :'digest')
+  FROM pg_ls_waldir() WHERE substr(name, 9, 16) = :'number';
+EOF
+  )" = t ]
+}
+
+# Whether the master was a standby of this former primary, and has all its WAL. Needs find_fork.
+# With archiving, a shutdown begins a new segment, whose one record says too little.
+is_source_of_master() {
+  [ "$lsn" = "$fork" ] && master_has_same_bytes "$lsn" || return 1
+  [ "$length" -gt 8192 ] || master_has_same_bytes $((lsn - length))
+}
+
 is_diverged() {
   [ -s "$PGDATA/koi_diverged" ]
 }
