@@ -119,6 +119,8 @@ class PatroniTest(ReplicaCase):
         inodes = {name: self.site.execute(name, "stat", "-c", "%i", f"{FOLDER}/data") for name in self.names}
         self.settle()
         self.assert_refused_without_a_rule_for_koi()
+        added = self.site[self.leader].run("koi", "service", "add", "postgresql", f"data={FOLDER}/data")
+        self.assertEqual((1, True), (added.returncode, "Patroni still manages" in added.stdout), added.stdout)
         run_block(self, self.site["a"], pause)
         refusal = self.change("apply", self.site.folder / "cluster.conf", code=1)
         self.assertIn("Patroni still manages", refusal["message"])

@@ -71,6 +71,7 @@ public final class ServicePlanner {
     refuseTakenData(request.template(), options);
     Map<String, String> environment = new HashMap<>(options.environment());
     environment.putAll(checkVariables("check", service.group(), service.name(), options.user()));
+    environment.put("KOI_LOCAL", "true");
     List<String> warnings = new ArrayList<>(check(request.template(), environment));
     warnings.addAll(closedFolders(service.folder(), options.user()));
     return service.with(service.serviceConf(), options.user(), warnings);
