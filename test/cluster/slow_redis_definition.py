@@ -187,3 +187,17 @@ class RedisDefinitionTest(DefinitionCase):
         self.obeyed(stale, "promote", stale.name)
         self.add_again("apply", self.file(self.redis() + ADDRESS))
         self.assertNotEqual(stale.name, self.settle())
+
+
+class AddedDatabaseTest(DefinitionCase):
+    programs = ("redis-server",)
+
+    def test_failure_of_the_change_that_adds_it_leaves_it_running(self):
+        nodes = "".join(f'  node {name} {{ data "{self.site[name].folder}/redis" }}\n' for name in self.names)
+        redis = f"service redis {{\n  template redis\n  user nobody\n{nodes}}}\n"
+        failing = 'service app {\n  priority 90\n  script promote { text "#!/bin/sh\\nexit 1\\n" }\n}\n'
+        self.begin_with("group default { }")
+        self.assertEqual("failed", self.apply(redis + failing, "--ready", "20s", code=1)["state"])
+        self.assert_everywhere(f"{FOLDER}/service.conf", "replicated")
+        self.apply(redis, "--yes")
+        self.assertTrue(self.pids(self.settle(), "redis-server"))

@@ -63,6 +63,16 @@ public record NodePlan(
     return settings == Reload.NONE && groups.isEmpty();
   }
 
+  /** Only the addition of a replicated service concerns all nodes at once. */
+  public boolean addsReplicatedService() {
+    return groups.stream()
+        .flatMap(group -> group.services().stream())
+        .anyMatch(
+            service ->
+                service.kind() == ServiceChange.Kind.ADD
+                    && service.scope() == ServiceChange.Scope.ALL_NODES);
+  }
+
   public @Nullable GroupChange change(GroupName group) {
     return groups.stream().filter(change -> change.group().equals(group)).findFirst().orElse(null);
   }

@@ -263,7 +263,7 @@ final class ChangeDraft {
     Operation operation = target.operation();
     DefinitionLog next =
         operation == null
-            ? log.begin(revision, start, !review.isStoreBehind())
+            ? log.begin(revision, start, review.isTakenBackOnFailure())
             : log.begin(operation, start);
     String order =
         operation == null

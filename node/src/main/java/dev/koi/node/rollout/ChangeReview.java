@@ -49,8 +49,16 @@ final class ChangeReview {
     this.plans = plans;
   }
 
+  /**
+   * Whether a failure restores the former revision. Without a new replicated service, that would
+   * stop a database that was adopted or has taken writes.
+   */
+  boolean isTakenBackOnFailure() {
+    return !isStoreBehind() && plans.values().stream().noneMatch(NodePlan::addsReplicatedService);
+  }
+
   /** Whether a node has a revision that the store has lost, so that none is known to go back to. */
-  boolean isStoreBehind() {
+  private boolean isStoreBehind() {
     return highestOfNodes() > log.highest();
   }
 
