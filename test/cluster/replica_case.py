@@ -70,6 +70,11 @@ class ReplicaCase(PostgresqlCase, DefinitionCase):
     def set_keys(self, *words, code=0):
         return self.change("service", "set", "postgresql", *words, "--cluster", code=code)
 
+    def metrics(self):
+        """Of the master, once the definition has an API."""
+        self.apply(self.definition() + 'api { listen "127.0.0.1:4280" }\n', "--yes")
+        return self.site.execute(self.await_replicating(), "curl", "-s", "http://127.0.0.1:4280/metrics")
+
     def operate(self, *words, code=0):
         """The JSON of `koi replica …`."""
         done = self.site.running()[0].run("koi", "replica", *words, "-o", "json", seconds=300)

@@ -91,6 +91,19 @@ class ArchiveTest(BackupCase):
         (new,) = set(self.backups()) - set(before)
         self.assertTrue(new.endswith("I"), new)
         self.assertRegex(self.site["a"].koi("status").stdout, r"LAST BACKUP +ARCHIVER\ndefault +.* ago +ok")
+        metrics = self.metrics()
+        self.assertRegex(metrics, r'\nkoi_group_backup_age_seconds\{group="default"\} \d')
+        self.assertIn('\nkoi_group_archiver_failing{group="default"} 0', metrics)
+
+    def test_new_master_takes_no_backup_on_what_it_saw_as_a_standby(self):
+        before, node = self.backups(), self.standbys[0]
+        seen = self.site.data(node).with_name("main.koi") / "repository"
+        self.eventually(lambda: seen.read_text().startswith("ok 1"), "the standby has looked", 120)
+        seen.write_text("ok 0 \nok\n")  # as before the first backup
+        self.obeyed(self.site["a"], "promote", node)
+        self.await_replicating()
+        self.assertNotIn("Running postgresql/backup", self.site[node].said().rpartition(": promoting")[2])
+        self.assertEqual(before, self.backups())
 
     def test_new_master_archives_what_the_lost_one_could_not(self):
         self.repository.chmod(0o000)

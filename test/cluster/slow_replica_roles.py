@@ -118,6 +118,7 @@ class AsynchronousTest(ReplicaCase):
     def test_failover_within_the_limit_reports_its_lag(self):
         self.assertIn("a failover can lose up to 1MB", self.problems())
         self.assertEqual(0, self.site["a"].koi("status").returncode)
+        self.assertRegex(self.metrics(), r'\nkoi_group_max_failover_lag\{group="default"\} 1\.?048576')
         self.cut_replication()
         self.site.await_writes(15)
         self.site.power_off(self.primary)
