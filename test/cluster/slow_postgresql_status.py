@@ -131,6 +131,9 @@ class HealthTest(ScriptsCase):
                 self.assertIn(text, a.status(a))
                 if "synchronous_commit" in change:
                     self.assertNotIn("KOI_PROBLEM", a.status(a, ALLOW_ASYNC_COMMITS="true"))
+                    (a.service / ".cluster").touch()
+                    self.assertIn("allow_async_commits in the cluster definition", a.status(a))
+                    (a.service / ".cluster").unlink()
             self.alter(a, change.partition(" = ")[0].replace(" SET ", " RESET "))
         self.alter(a, "DATABASE postgres SET synchronous_commit = 'remote_apply'")
         self.assertEqual("KOI_REPORT primary, 0 streaming, commits wait for no standby\n", a.status(a))

@@ -165,7 +165,7 @@ final class ServiceEdits {
 
     @Override
     String locally() {
-      return "remove its folder";
+      return "run `koi stop NODE`, remove its folder, and run `koi start NODE`";
     }
 
     @Override

@@ -40,8 +40,10 @@ check_durability() {
   [ -n "$async_commits" ] || return 0
   [ "$state" = primary ] || async_commits="$async_commits on $KOI_NODE"
   if [ "${ALLOW_ASYNC_COMMITS:-false}" = true ]; then report=notice; else report=problem; fi
+  allow='add ALLOW_ASYNC_COMMITS true to the environment in service.conf'
+  [ ! -e .cluster ] || allow="set the service's parameter allow_async_commits in the cluster definition"
   "$report" "synchronous_commit is $async_commits: a failover can lose acknowledged commits" \
-    "set it to on; if that is intended, add ALLOW_ASYNC_COMMITS true to the environment in service.conf"
+    "set it to on; if that is intended, $allow"
 }
 
 check_writability() {
