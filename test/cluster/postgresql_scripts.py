@@ -163,6 +163,8 @@ class ScriptsCase(unittest.TestCase):
             standby.follow(self.a)
         self.a.sync(*standbys)
         self.a.sql("CREATE TABLE t (id int); INSERT INTO t VALUES (1)")
+        delayed = "SELECT count(*) FROM pg_stat_activity WHERE query IN ('SELECT pg_sleep(1)', 'CHECKPOINT')"
+        self.a.await_answer(delayed, "0")  # `promote` has ordered a checkpoint
 
     def await_rows(self, replica, rows):
         demo.await_that(lambda: replica.rows() == rows, 60, f"{replica.name} has the rows {rows}", 0.1)

@@ -219,6 +219,7 @@ class AddressTest(TypesCase):
             target = self.site.others(master)[0]
             self.eventually(lambda: target.koi("promote", target.name).returncode == 0, "the group moves")
             self.assertEqual(([], [target.name]), (self.having("10.9.0.93"), self.having("10.9.0.94")))
+        self.eventually(lambda: not self.having("10.9.0.94"), "the new address is gone with its service")
 
 
 class SharedAddressTest(TypesCase):

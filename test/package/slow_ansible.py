@@ -176,6 +176,8 @@ class AutomationTest(unittest.TestCase):
         (self.folder / "definition/cluster.conf").write_text(text)
         self.assertEqual({"Run koi apply": "a"}, self.changes())
         self.assertEqual("text\n", self.nodes["b"].run("readlink /etc/koi/services/*linked/link"))
+        (self.folder / "definition/cluster.conf").write_text(definition(20000))
+        self.play("-e", "koi_apply_yes=true")
 
     def check_upgrade(self):
         def upgraded():

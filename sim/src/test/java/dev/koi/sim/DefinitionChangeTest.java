@@ -83,7 +83,7 @@ class DefinitionChangeTest {
             .orElseThrow();
     client.askOnly(leader);
     silent.pause();
-    cluster.pass(Duration.ofMillis(1_000));
+    cluster.pass(Duration.ofSeconds(1));
     cluster.stage.after(800 * Stage.MILLI, silent::resume);
 
     ChangeAnswer plan = answer(then -> send(ChangeRequest.Intent.PREVIEW, then));
