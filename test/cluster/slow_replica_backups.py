@@ -105,6 +105,22 @@ class ArchiveTest(BackupCase):
         self.assertNotIn("Running postgresql/backup", self.site[node].said().rpartition(": promoting")[2])
         self.assertEqual(before, self.backups())
 
+    def test_backup_before_the_first_checkpoint_of_a_new_master_succeeds(self):
+        node = self.standbys[0]
+        query = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"
+        checkpointer = int(self.site.psql(node, query))
+        os.kill(checkpointer, signal.SIGSTOP)
+        try:
+            self.obeyed(self.site["a"], "promote", node)
+            self.await_replicating()
+            self.operate("backup", "--no-wait")
+            query = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'CheckpointStart'"
+            self.eventually(lambda: self.site.psql(node, query) == "2", "the promotion and the backup wait")
+        finally:
+            os.kill(checkpointer, signal.SIGCONT)
+        self.eventually(lambda: not self.is_rolling(), "the backup ends", 120)
+        self.assertEqual(("done", None), (self.rollout()["state"], self.rollout()["failure"]))
+
     def test_new_master_archives_what_the_lost_one_could_not(self):
         self.repository.chmod(0o000)
         self.addCleanup(self.repository.chmod, 0o755)
