@@ -73,7 +73,8 @@ class ReplicaCase(PostgresqlCase, DefinitionCase):
     def metrics(self):
         """Of the master, once the definition has an API."""
         self.apply(self.definition() + 'api { listen "127.0.0.1:4280" }\n', "--yes")
-        return self.site.execute(self.await_replicating(), "curl", "-s", "http://127.0.0.1:4280/metrics")
+        curl = ("curl", "-s", "--retry", "60", "--retry-delay", "1", "--retry-connrefused")
+        return self.site.execute(self.await_replicating(), *curl, "http://127.0.0.1:4280/metrics")
 
     def operate(self, *words, code=0):
         """The JSON of `koi replica …`."""

@@ -19,6 +19,7 @@ SHIPPED = ROOT / "dist/monitoring"
 # Only a failed or a replicated service has these, or trouble with etcd.
 NOT_HERE = {"koi_service_failed", "koi_replica_lag", "koi_group_sync_standbys", "koi_store_trouble"}
 NOT_HERE |= {"koi_group_max_failover_lag", "koi_group_backup_age_seconds", "koi_group_archiver_failing"}
+NOT_HERE |= {"koi_replica_restart_pending"}
 
 
 class Webhook(http.server.BaseHTTPRequestHandler):

@@ -90,10 +90,12 @@ class ArchiveTest(BackupCase):
         self.operate("backup")
         (new,) = set(self.backups()) - set(before)
         self.assertTrue(new.endswith("I"), new)
+        self.eventually(lambda: self.group()["replication"].get("lastBackupMillis"), "status has a backup")
         self.assertRegex(self.site["a"].koi("status").stdout, r"LAST BACKUP +ARCHIVER\ndefault +.* ago +ok")
         metrics = self.metrics()
         self.assertRegex(metrics, r'\nkoi_group_backup_age_seconds\{group="default"\} \d')
         self.assertIn('\nkoi_group_archiver_failing{group="default"} 0', metrics)
+        self.assertIn('\nkoi_replica_restart_pending{group="default",replica="a"} 0', metrics)
 
     def test_new_master_takes_no_backup_on_what_it_saw_as_a_standby(self):
         before, node = self.backups(), self.standbys[0]
@@ -102,6 +104,7 @@ class ArchiveTest(BackupCase):
         seen.write_text("ok 0 \nok\n")  # as before the first backup
         self.obeyed(self.site["a"], "promote", node)
         self.await_replicating()
+        self.eventually(lambda: self.group()["replication"].get("lastBackupMillis"), "it looks again")
         self.assertNotIn("Running postgresql/backup", self.site[node].said().rpartition(": promoting")[2])
         self.assertEqual(before, self.backups())
 

@@ -56,8 +56,8 @@ check_backups() {
       look_at_repository
     ) &
   fi
-  # Another node may have taken a backup since a new master looked as a standby.
-  if [ "$state" = primary ] && [ "$STATE/repository" -ot "$PGDATA/standby.signal" ]; then last=-; fi
+  # What a node has seen before its promotion may be outdated, and would make a backup due.
+  if [ "$state" != primary ] || [ "$STATE/repository" -ot "$PGDATA/standby.signal" ]; then last=-; fi
   [ "$last" = - ] || echo "KOI_BACKUP $last"
   case $repository_state in
     failing) problem "The repository of pgBackRest fails on $KOI_NODE: $cause" "make it reachable" ;;
