@@ -23,9 +23,11 @@ import java.lang.constant.MethodTypeDesc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -62,25 +64,42 @@ public final class Desugar implements ClassTransform {
 
   /** The arguments are the jars. {@code -Dstrip=true} also drops the names of local variables. */
   public static void main(String[] jars) throws IOException {
-    boolean strip = Boolean.getBoolean("strip");
     for (String name : jars) {
       Path jar = Path.of(name);
       Path fresh = Path.of(name + ".new");
       try (ZipFile in = new ZipFile(jar.toFile());
           ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(fresh))) {
-        for (ZipEntry entry : Collections.list(in.entries())) {
-          byte[] bytes = in.getInputStream(entry).readAllBytes();
-          ZipEntry copy = new ZipEntry(entry.getName());
-          copy.setTimeLocal(entry.getTimeLocal());
-          out.putNextEntry(copy);
-          if (entry.getName().endsWith(".class")) {
-            bytes = strip ? strip(rewrite(bytes)) : rewrite(bytes);
-          }
-          out.write(bytes);
-        }
+        rewriteJar(in, out, jar.toFile().getName().startsWith("cli-"));
       }
       Files.move(fresh, jar, StandardCopyOption.ATOMIC_MOVE);
     }
+  }
+
+  /** Only the CLI gets {@link LambdaClasses}: the lambdas of the daemon are in its AOT cache. */
+  private static void rewriteJar(ZipFile in, ZipOutputStream out, boolean isCli)
+      throws IOException {
+    boolean strip = Boolean.getBoolean("strip");
+    LambdaClasses lambdas = new LambdaClasses();
+    List<? extends ZipEntry> entries = Collections.list(in.entries());
+    for (ZipEntry entry : entries) {
+      byte[] bytes = in.getInputStream(entry).readAllBytes();
+      if (entry.getName().endsWith(".class")) {
+        bytes = rewrite(isCli ? verified(lambdas.rewrite(bytes)) : bytes);
+        bytes = strip ? strip(bytes) : bytes;
+      }
+      write(out, entry.getName(), entry.getTimeLocal(), bytes);
+    }
+    for (Map.Entry<String, byte[]> file : lambdas.classFiles().entrySet()) {
+      write(out, file.getKey(), entries.getFirst().getTimeLocal(), verified(file.getValue()));
+    }
+  }
+
+  private static void write(ZipOutputStream out, String name, LocalDateTime time, byte[] bytes)
+      throws IOException {
+    ZipEntry entry = new ZipEntry(name);
+    entry.setTimeLocal(time);
+    out.putNextEntry(entry);
+    out.write(bytes);
   }
 
   private static byte[] rewrite(byte[] bytes) {

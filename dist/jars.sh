@@ -17,11 +17,11 @@ jars_of() {
 copy_jars() { jars_of "$1" | xargs -d '\n' cp -t "$2"; }
 
 # desugar FOLDER [STRIP]: rewrites our own jars there, so that a failover generates no code
-# (dist/Desugar.java).
+# and a command little (dist/Desugar.java).
 desugar() {
   "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dstrip="${2:-false}" \
     -cp "$1/*" dist/Desugar.java \
-    "$1"/core-[0-9]*.jar "$1"/wire-[0-9]*.jar "$1"/node-[0-9]*.jar
+    "$1"/core-[0-9]*.jar "$1"/wire-[0-9]*.jar "$1"/node-[0-9]*.jar "$1"/cli-[0-9]*.jar
 }
 
 # class_path MODULES FOLDER: the same jars where they were copied to.
@@ -34,6 +34,6 @@ build_id() {
   {
     jars_of "$1" | xargs -d '\n' cat
     shift
-    cat build/koi-guard "$JAVA_HOME/release" dist/*.sh dist/Desugar.java "$@"
+    cat build/koi-guard "$JAVA_HOME/release" dist/*.sh dist/*.java "$@"
   } | sha256sum | cut -c 1-16
 }

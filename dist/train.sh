@@ -23,9 +23,9 @@ train() {
 }
 
 # koinode --train is two clusters, in a folder below java.io.tmpdir, whose masters move. Then it says
-# "trained", and goes on until its standard input ends. Meanwhile koi asks for a status: trained on that it is
-# twice as fast as trained on its help. Commands that need picocli are left out: its classes are too old to be
-# cached, and JDK 25.0.3 crashes while it links their users.
+# "trained", and goes on until its standard input ends. Meanwhile koi gives an order and asks for a status:
+# trained on these it is twice as fast as trained on its help. Commands that need picocli are left out: its
+# classes are too old to be cached, and JDK 25.0.3 crashes while it links their users.
 train_both() {
   say "training the AOT caches"
   work=$(mktemp -d)
@@ -38,7 +38,7 @@ train_both() {
   until grep -qsx trained "$daemon_log" || ! kill -0 "$daemon" 2>/dev/null; do sleep 0.05; done
   grep -qsx trained "$daemon_log" ||
     say "the training of koinode failed, its first failover is slower; see $daemon_log"
-  train koi "$flags_koi" cli dev.koi.cli.Koi -f "$work"/koi-train*/a/koi.conf status
+  train koi "$flags_koi" cli dev.koi.cli.Training "$work"/koi-train*/a/koi.conf
   exec 8>&-
   wait "$daemon"
   rm -rf "$work"

@@ -71,35 +71,95 @@ public class Sample {
 }
 """
 
+LAMBDAS = """
+import java.util.*;
+import java.util.function.*;
+
+public class Sample {
+  interface Named {
+    Supplier<String> CONSTANT = () -> "in an interface";
+    static String twice(String text) { return text + text; }
+  }
+  record Point(int x) { private String hidden() { return "x=" + x; } }
+  interface Failing { void run(long wide, String text) throws java.io.IOException; }
+
+  static Runnable nothing() { return () -> {}; }
+
+  /** These lambdas are not rewritten, so they run only on request. */
+  static List<Object> kept(String captured) {
+    Function<String, Integer> boxes = String::length;
+    Consumer<String> discards = String::strip;
+    IntFunction<Point> constructs = Point::new;
+    Supplier<String> captures = () -> captured;
+    discards.accept("");
+    return List.of(boxes.apply("ab"), constructs.apply(3).x(), captures.get());
+  }
+
+  public static void main(String[] arguments) {
+    if (arguments.length > 0) {
+      System.out.print(kept(arguments[0]));
+      return;
+    }
+    List<Function<String, String>> all = List.of(String::strip, Named::twice, text -> text + "!");
+    for (var each : all) System.out.println(each.andThen(String::toUpperCase).apply(" a "));
+    Function<Point, String> ofNestmate = Point::hidden;
+    ToIntFunction<List<String>> ofInterface = List::size;
+    DoubleBinaryOperator wide = (a, b) -> a - b;
+    Supplier<Supplier<String>> nested = () -> () -> "nested";
+    System.out.println(List.of(ofNestmate.apply(new Point(1)), ofInterface.applyAsInt(List.of("")),
+        wide.applyAsDouble(5, 2), nested.get().get(), Named.CONSTANT.get(), nothing() == nothing()));
+    Failing failing = (number, text) -> { throw new java.io.IOException(text + number); };
+    try {
+      failing.run(1L << 40, "thrown ");
+    } catch (java.io.IOException e) {
+      System.out.println(e.getMessage());
+    }
+  }
+}
+"""
+
 
 def run(*command):
     return subprocess.run(command, cwd=ROOT, check=True, text=True, stdout=subprocess.PIPE).stdout
 
 
 class DesugarTest(unittest.TestCase):
-    def test_switches_equals_and_hash_codes_stay_the_same(self):
-        tools = Path(run("sh", "-c", '. dist/jdk.sh && use_jdk_25 && echo "$JAVA_HOME"').strip()) / "bin"
-        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        jar = folder / "sample.jar"
-        (folder / "Sample.java").write_text(SAMPLE, encoding="utf-8")
-        run(tools / "javac", "-g", folder / "Sample.java")
-        with zipfile.ZipFile(jar, "w") as archive:
-            for file in folder.glob("*.class"):
+    def setUp(self):
+        self.tools = Path(run("sh", "-c", '. dist/jdk.sh && use_jdk_25 && echo "$JAVA_HOME"').strip()) / "bin"
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.jar = self.folder / "cli-sample.jar"
+
+    def java(self, *arguments):
+        return run(self.tools / "java", "-cp", self.jar, *arguments)
+
+    def results_and_classes(self):
+        log = self.folder / "classes.log"
+        printed = self.java(f"-Xlog:class+load:file={log}::filecount=0", "Sample")
+        return printed, log.read_text(encoding="utf-8")
+
+    def assert_same_results_without(self, source, *classes):
+        (self.folder / "Sample.java").write_text(source, encoding="utf-8")
+        run(self.tools / "javac", "-g", self.folder / "Sample.java")
+        with zipfile.ZipFile(self.jar, "w") as archive:
+            for file in self.folder.glob("*.class"):
                 archive.write(file, file.name)
-
-        def results_and_classes():
-            log = folder / "classes.log"
-            printed = run(tools / "java", f"-Xlog:class+load:file={log}::filecount=0", "-cp", jar, "Sample")
-            return printed, log.read_text(encoding="utf-8")
-
-        before, loaded_before = results_and_classes()
-        run(tools / "java", "-Dstrip=true", "-cp", jar, "dist/Desugar.java", jar)
-        after, loaded_after = results_and_classes()
+        before, loaded_before = self.results_and_classes()
+        self.java("-Dstrip=true", "dist/Desugar.java", self.jar)
+        after, loaded_after = self.results_and_classes()
         self.assertEqual(before, after)
-        self.assertEqual(run(tools / "java", "-cp", jar, "Sample", "constants"), "[11, 22, 33]")
-        for bootstrap in ("java.lang.runtime.SwitchBootstraps", "java.lang.runtime.ObjectMethods"):
-            self.assertIn(bootstrap, loaded_before)
-            self.assertNotIn(bootstrap, loaded_after)
-        listing = run(tools / "javap", "-l", "-c", "-p", "-cp", jar, "Sample")
+        for name in classes:
+            self.assertIn(name, loaded_before)
+            self.assertNotIn(name, loaded_after)
+
+    def test_switches_equals_and_hash_codes_stay_the_same(self):
+        self.assert_same_results_without(
+            SAMPLE, "java.lang.runtime.SwitchBootstraps", "java.lang.runtime.ObjectMethods"
+        )
+        self.assertEqual(self.java("Sample", "constants"), "[11, 22, 33]")
+        listing = run(self.tools / "javap", "-l", "-c", "-p", "-cp", self.jar, "Sample")
         self.assertIn("LineNumberTable", listing)
         self.assertNotIn("LocalVariableTable", listing)
+
+    def test_lambdas_stay_the_same(self):
+        self.assert_same_results_without(LAMBDAS, "Sample$$Lambda", "Sample$Named$$Lambda")
+        self.assertEqual(self.java("Sample", "captured"), "[2, 3, captured]")
