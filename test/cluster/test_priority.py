@@ -6,6 +6,7 @@ import subprocess
 import sys
 import time
 import unittest
+from pathlib import Path
 
 from harness.machines import now
 from test_daemon import FAST, alone
@@ -57,6 +58,17 @@ class PriorityTest(ScriptsCase):
             self.assertEqual(os.SCHED_RR | os.SCHED_RESET_ON_FORK, os.sched_getscheduler(pid))
             self.assertGreater(os.sched_getparam(pid).sched_priority,
                                os.sched_getparam(self.machine.process.pid).sched_priority)
+
+    @unittest.skipUnless(may_go_ahead(), "real-time priority is not allowed here")
+    def test_the_event_loop_preempts_the_jit_compiler(self):
+        self.foreground()
+        priorities = {}
+        for task in Path(f"/proc/{self.machine.process.pid}/task").iterdir():
+            with contextlib.suppress(ProcessLookupError, FileNotFoundError):  # it has just ended
+                priority = os.sched_getparam(int(task.name)).sched_priority
+                priorities.setdefault((task / "comm").read_text().strip(), set()).add(priority)
+        self.assertEqual({2}, priorities["java"])
+        self.assertEqual({1}, priorities["C1 CompilerThre"])
 
     def test_it_does_not_when_it_shall_not(self):
         self.addCleanup(os.environ.pop, "KOI_PRIORITY")

@@ -28,6 +28,8 @@ public final class Post {
   private final Queue<Message> toSelf = new ArrayDeque<>();
   private final RenewalBatcher batcher = new RenewalBatcher();
   private final PulseCarrier carrier = new PulseCarrier();
+  private @Nullable Message lastEncoded;
+  private byte[] lastBytes = new byte[0];
 
   public Post(NodeId self, Links links, Datagrams datagrams) {
     this.self = self;
@@ -80,8 +82,18 @@ public final class Post {
     if (node.equals(self)) {
       toSelf.add(message);
     } else {
-      send(links.send(node, MessageCodec.encode(message), now));
+      send(links.send(node, encode(message), now));
     }
+  }
+
+  /** A message that goes to several nodes in a row, such as a report, is encoded once. */
+  @SuppressWarnings("ReferenceEquality") // comparing the contents would cost what it saves
+  private byte[] encode(Message message) {
+    if (message != lastEncoded) {
+      lastBytes = MessageCodec.encode(message);
+      lastEncoded = message;
+    }
+    return lastBytes;
   }
 
   /**
@@ -90,7 +102,7 @@ public final class Post {
    */
   public void toBehindLeases(NodeId node, Message message, Moment now) {
     flush(now);
-    send(links.send(node, MessageCodec.encode(message), Priority.BULK, now));
+    send(links.send(node, encode(message), Priority.BULK, now));
   }
 
   /** As {@link #toOthers}, and to polled peers too. */

@@ -102,6 +102,9 @@ public final class ReportLog {
    * default.
    */
   Report ofDefault() {
+    if (!hasNamedGroups()) {
+      return latest;
+    }
     GroupReport group = latest.group(GroupName.DEFAULT);
     return new Report(
         latest.sequence(),
