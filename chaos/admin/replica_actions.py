@@ -8,7 +8,7 @@ from typing import Any
 from .checks import Violation
 from .deck import Action
 from .definition_actions import await_rollout, change, ensure_adopted, is_under_way
-from .machines import VIP
+from .machines import VIP, Machine
 from .monitor import client_of
 from .postgresql_actions import postgresql
 from .run import RECOVERY_SECONDS, NotApplied, Run
@@ -44,11 +44,29 @@ def operate(run: Run, words: str) -> dict[str, Any]:
         machine.power_off()
         run.pause(run.random.choice([1, 15]))
         machine.power_on()
+        if run.database.name == "redis" and command == "replica reinit" and machine is run.master:
+            await_redis_master(run, copied=run.site[words.split()[-1]])
         await_rollout(run)
     run.settle()
     rollout: dict[str, Any] = dict(client_of(run.master).definition_history()["rollout"] or {})
     run.log(f"{rollout['state']}: {rollout['failure'] or words}")
     return rollout
+
+
+def await_redis_master(run: Run, copied: Machine) -> None:
+    """A crashed master and an emptied replica prove nothing, so koi may ask for consent (SAFETY D2).
+
+    The third node has followed all the time. The administrator consents, and no lost write is excused.
+    """
+    (third,) = (standby for standby in run.standbys if standby is not copied)
+    booted = time.monotonic()
+
+    def takes_writes() -> bool:
+        run.follow_advice(third)
+        return run.writer.acknowledged_since(booted) > 0
+
+    if not run.wait(takes_writes, RECOVERY_SECONDS):
+        raise Violation(f"there is no way to a master while {copied} is copied anew: {run.status_text()}")
 
 
 def set_keys(run: Run, words: str) -> None:
