@@ -44,6 +44,9 @@ public final class ThreadScheduling {
    * @throws IOException if the kernel does not show the threads
    */
   public static void lowerCompilerPriority() throws IOException {
+    if (Runtime.getRuntime().availableProcessors() == 1) {
+      return; // the JVM waits for some locks with sched_yield, which never runs a lower priority
+    }
     try (DirectoryStream<Path> threads = Files.newDirectoryStream(THREADS)) {
       for (Path thread : threads) {
         try {
