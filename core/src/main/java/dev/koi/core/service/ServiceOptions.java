@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param leftovers those that the file names
  * @param settings of the program that it runs; its scripts apply them
  * @param standbyOf null unless it may only run beside a standby of another group
+ * @param ranksOnly {@code on_failure rank}: a failing status only ranks the node lower
  */
 public record ServiceOptions(
     ServiceType type,
@@ -35,7 +36,8 @@ public record ServiceOptions(
     @Nullable Replicated replication,
     List<Leftover> leftovers,
     Map<String, String> settings,
-    @Nullable StandbyOf standbyOf) {
+    @Nullable StandbyOf standbyOf,
+    boolean ranksOnly) {
 
   /** Of a service without a service.conf. */
   public static final ServiceOptions DEFAULT =
@@ -133,7 +135,8 @@ public record ServiceOptions(
         replication,
         leftovers,
         Map.of(),
-        null);
+        null,
+        false);
   }
 
   /**
@@ -164,6 +167,7 @@ public record ServiceOptions(
         other,
         leftovers,
         settings,
-        standbyOf);
+        standbyOf,
+        ranksOnly);
   }
 }

@@ -19,6 +19,7 @@ public final class ServiceConfText {
           "status_interval",
           "fall",
           "rise",
+          "on_failure",
           "replicated",
           "sync_replicas",
           "without_standbys",

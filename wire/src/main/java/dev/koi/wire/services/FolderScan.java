@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -134,6 +135,9 @@ public final class FolderScan {
 
   /** Why a script is of no use with these settings; null if it is run. */
   private static @Nullable String whyUnused(Action action, ServiceOptions options) {
+    if (options.ranksOnly() && action == Action.FAILED) {
+      return "with on_failure rank the service never counts as failed";
+    }
     if (!(options.type() instanceof ServiceType.Scripts)) {
       return action == Action.FAILED ? null : "the service has type " + options.type().word();
     }
@@ -207,6 +211,7 @@ public final class FolderScan {
       boolean disabled = !single && attributes(entry.resolve("disabled")) != null;
       conf.warnings().forEach(warning -> notes.add(warning.toString()));
       conf = ReplicaScripts.inspect(entry, checkRole(conf, scripts), problems);
+      conf = conf.checkedAgainst(file -> Files.exists(entry.resolve(file), LinkOption.NOFOLLOW_LINKS));
       List<Mistake> slips = List.of();
       if (!single) {
         ServiceSlips finder = new ServiceSlips(entry, scripts);

@@ -14,6 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -119,6 +120,13 @@ public record ServiceConf(
     return new ServiceConf(options, applies, all, warnings, positions, slips);
   }
 
+  /** The same, with an error if it says {@code on_failure rank} and the scripts do more than check. */
+  public ServiceConf checkedAgainst(Predicate<String> hasFile) {
+    return RankingChecks.objection(this, hasFile)
+        .map(why -> withErrors(List.of(mistake("on_failure", why))))
+        .orElse(this);
+  }
+
   /** The same with further slips. */
   ServiceConf withSlips(List<Mistake> more) {
     List<Mistake> all = Stream.concat(slips.stream(), more.stream()).toList();
@@ -142,6 +150,7 @@ public record ServiceConf(
       if (ServiceConfParser.KEYS.contains(entry.key()) && !value.startsWith("=")) {
         known++;
         if (entry.key().equals("replicated")
+            || (entry.key().equals("on_failure") && value.equals("rank"))
             || (entry.key().equals("type") && ServiceConfParser.TYPES.contains(value))) {
           return true;
         }

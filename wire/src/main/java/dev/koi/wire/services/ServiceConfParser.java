@@ -85,6 +85,7 @@ final class ServiceConfParser {
               Stream.of("replicated", "sync_replicas", "without_standbys", "leftover"),
               Stream.of("settings", "promotable", "synchronous", "max_failover_lag"),
               Stream.of("backup_interval", "backup_time", "standby_of", "max_lag"),
+              Stream.of("on_failure"),
               TIMED_ACTIONS.stream().map(action -> action + "_timeout"),
               TYPE_OF_KEY.keySet().stream().sorted())
           .flatMap(keys -> keys)
@@ -134,8 +135,12 @@ final class ServiceConfParser {
             replication(),
             leftovers(),
             settings(),
-            standbyOf());
+            standbyOf(),
+            choice("on_failure", List.of("fail", "rank")).orElse("fail").equals("rank"));
     checkCombinations(options);
+    if (options.ranksOnly()) {
+      RankingChecks.objection(options).ifPresent(why -> refuse("on_failure", why));
+    }
     Map<String, Position> positions = new HashMap<>();
     entries.forEach((key, entry) -> positions.put(key, entry.at()));
     errors.sort(Comparator.comparingInt(error -> error.at().line()));

@@ -83,6 +83,7 @@ final class SettingDigests {
     add("status_interval", options.statusInterval());
     add("fall", options.fall() == 1 ? null : options.fall());
     add("rise", options.rise() == 1 ? null : options.rise());
+    add("on_failure", options.ranksOnly() ? "rank" : null);
     List<String> leftovers =
         options.leftovers().stream()
             .map(one -> one.kind() == Leftover.Kind.MOUNT ? "a mount" : one.key())
