@@ -118,7 +118,8 @@ public final class Calm {
         .map(
             s ->
                 new StatusView.Service(
-                    s.group(), s.name(), s.state(), unlessStatus(s.action()), s.failed(), s.message()))
+                    s.group(), s.name(), s.state(), unlessStatus(s.action()), s.failed(), s.message(),
+                    s.ranking()))
         .toList();
   }
 

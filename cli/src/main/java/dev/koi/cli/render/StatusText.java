@@ -255,7 +255,8 @@ public final class StatusText {
     Table table = new Table(List.of("NODE", "SERVICE", "STATE", "RUNS", "MESSAGE"));
     for (StatusView.Node node : view.nodes()) {
       for (StatusView.Service service : node.services()) {
-        if (look.wide() || service.failed() || (view.nodes().size() == 1 && !brief)) {
+        boolean faulty = service.failed() || service.ranksLower();
+        if (look.wide() || faulty || (view.nodes().size() == 1 && !brief)) {
           String message = service.message();
           table.row(
               List.of(
@@ -398,6 +399,9 @@ public final class StatusText {
   private static Ink ink(StatusView.Node node, StatusView.Service service) {
     if (service.failed()) {
       return Ink.BAD;
+    }
+    if (service.ranksLower()) {
+      return Ink.DOUBTFUL;
     }
     boolean heard = node.state() != NodeState.DISCONNECTED;
     return heard && service.state() == ServiceState.PROMOTED ? Ink.GOOD : Ink.PLAIN;

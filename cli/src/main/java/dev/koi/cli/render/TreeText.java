@@ -27,13 +27,15 @@ public final class TreeText {
       for (StatusView.Service service : node.services()) {
         String action = service.action();
         String state = state(node, service);
-        boolean idle = !service.failed() && (action == null || action.equals("status"));
+        boolean well = !service.failed() && !service.ranksLower();
+        boolean idle = well && (action == null || action.equals("status"));
         if (brief && idle && !service.group().equals(GroupName.DEFAULT.text())) {
           counted.merge(state, 1, Integer::sum);
           continue;
         }
         String runs = action == null ? "" : " (executing: " + Words.oneLine(action) + ")";
         String end = " : " + state + runs + (service.failed() ? " [FAILED]" : "");
+        end += service.ranksLower() ? " [RANKS LOWER]" : "";
         line(out, "    ", name(service), end, look);
       }
       counted.forEach(

@@ -16,16 +16,18 @@ import java.util.SortedMap;
  * @param reasons one for each change, and one for each group that waits
  * @param fitSince new values of {@link Leadership#fitSince(GroupName)}
  * @param replicaTimers the timers of replicated groups that have changed
+ * @param rankingTimers likewise, of groups with ranking checks
  */
 public record Decision(
     List<Change> changes,
     List<ElectorReason> reasons,
     SortedMap<GroupName, SortedMap<NodeId, Moment>> fitSince,
-    SortedMap<GroupName, ReplicaTimers> replicaTimers) {
+    SortedMap<GroupName, ReplicaTimers> replicaTimers,
+    SortedMap<GroupName, RankingTimers> rankingTimers) {
 
   /** One that starts and stops no timer. */
   public Decision(List<Change> changes, List<ElectorReason> reasons) {
-    this(changes, reasons, PersistentMap.empty(), PersistentMap.empty());
+    this(changes, reasons, PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
   }
 
   public Decision {
@@ -33,5 +35,6 @@ public record Decision(
     reasons = List.copyOf(reasons);
     fitSince = PersistentMap.from(fitSince);
     replicaTimers = PersistentMap.from(replicaTimers);
+    rankingTimers = PersistentMap.from(rankingTimers);
   }
 }

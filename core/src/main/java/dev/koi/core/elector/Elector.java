@@ -49,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  *       lapses;
  *   <li>a person wants another holder, or none, or the holder's guards are late and those of others are
  *       not, or the holder does not begin to promote and another could: it is asked to give it up. So it
- *       is when the group was removed or changed, the node is drained, or a failback is due;
+ *       is when the group was removed or changed, the node is drained, fewer ranking checks fail on
+ *       another node, or a failback is due;
  *   <li>it is declared, nobody holds it, and nothing stands in the way: the best candidate is granted
  *       the next epoch.
  * </ol>
@@ -77,6 +78,7 @@ public final class Elector {
   private final List<ElectorReason> reasons = new ArrayList<>();
   private final SortedMap<GroupName, SortedMap<NodeId, Moment>> fitSince = new TreeMap<>();
   private final SortedMap<GroupName, ReplicaTimers> replicaTimers = new TreeMap<>();
+  private final SortedMap<GroupName, RankingTimers> rankingTimers = new TreeMap<>();
   private final Placement placement;
   private final ResourceLocks locks;
 
@@ -113,7 +115,7 @@ public final class Elector {
   }
 
   Decision decision() {
-    return new Decision(changes, reasons, fitSince, replicaTimers);
+    return new Decision(changes, reasons, fitSince, replicaTimers, rankingTimers);
   }
 
   /** Why a group has no holder; null if it has one, or is about to be granted. */
@@ -433,6 +435,9 @@ public final class Elector {
     } else if (node.equals(group.target())) {
       if (desk.confirmed() && !isBeginning(name, desk)) {
         steer(name, new ElectorReason.TargetReached(name, node));
+        if (RankingMove.isOutranked(at, name, node)) {
+          noteTimers(name, at.leadership().rankingTimers(name).orderedAt(at.now()));
+        }
       }
     } else if (group.target() != null) {
       Peer target = at.heard().peer(group.target());
@@ -473,7 +478,7 @@ public final class Elector {
         : new Relocation.NotARunner();
   }
 
-  /** Moves that nobody ordered: away from late guards (G6), and back to a preferred node. */
+  /** Moves that nobody ordered: away from late guards (G6) or failing checks, and back to a preferred node. */
   private void improve(GroupName name, GroupState group, Desk desk) {
     Peer holder = at.heard().peer(desk.holder());
     if (holder == null) {
@@ -492,6 +497,9 @@ public final class Elector {
         recheckAt(candidates().nextRecovery(name));
       }
     }
+    if (movesByRanking(name, group, holder)) {
+      return;
+    }
     if (delay == null || placement.preference(name, holder) == 0) {
       noteFitSince(name, PersistentMap.empty());
       return;
@@ -506,6 +514,29 @@ public final class Elector {
       recheckAt(failback.due());
     }
     recheckAt(candidates().nextRecovery(name));
+  }
+
+  /** Whether the holder is recalled because fewer ranking checks fail on another node. */
+  private boolean movesByRanking(GroupName name, GroupState group, Peer holder) {
+    RankingMove move = RankingMove.of(at, placement, name, holder);
+    if (move.to() == null || move.due() == null || at.now().isBefore(move.due())) {
+      recheckAt(move.due());
+    } else if (!isContested(name, holder.id())) {
+      noteTimers(name, move.timers().recalling());
+      relocate(name, group, holder.id(), new Relocation.Outranked(move.failing(), move.to()));
+      return true;
+    }
+    noteTimers(name, move.timers());
+    if (!move.failing().isEmpty()) {
+      recheckAt(candidates().nextRecovery(name));
+    }
+    return false;
+  }
+
+  private void noteTimers(GroupName name, RankingTimers timers) {
+    if (!timers.equals(at.leadership().rankingTimers(name))) {
+      rankingTimers.put(name, timers);
+    }
   }
 
   /** The next grant would have to wait, so the group would lose its master for nothing. */
@@ -705,13 +736,15 @@ public final class Elector {
 
   /**
    * A new group starts on all its runners at once. Its first grant waits briefly for a better node, or
-   * the fastest starter would get every group whatever {@code prefer} says. No failover waits for this.
+   * the fastest starter would get every group whatever {@code prefer} and the ranking checks say. No failover
+   * waits for this.
    */
   private Duration waitForBetter(GroupName name, GroupState group, Placement.Choice choice) {
-    if (!group.epoch().equals(Epoch.NONE)
-        || at.agreed().spec().group(name) == null
-        || choice.because() == ElectorReason.Preference.NAMED
-        || !placement.isBetterStarting(name, choice.runner())) {
+    if (!group.epoch().equals(Epoch.NONE) || choice.because() == ElectorReason.Preference.NAMED) {
+      return Duration.ZERO;
+    }
+    boolean declared = at.agreed().spec().group(name) != null;
+    if (!(declared && placement.isBetterStarting(name, choice.runner())) && !placement.awaitsChecks(name)) {
       return Duration.ZERO;
     }
     Moment first = at.leadership().fitSince(name).values().stream().findFirst().orElse(null);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of {@code failback after D} for one held group. The delay begins again whenever a node
- * is not fit, and with each grant and each leader.
+ * is not fit or is worse by the ranking checks, and with each grant and each leader.
  *
  * @param fitSince the fit nodes that are preferred to the holder, and since when each has been fit
  * @param to the most preferred of them, which a new grant would choose; null if there is none
@@ -25,12 +25,15 @@ record Failback(SortedMap<NodeId, Moment> fitSince, @Nullable NodeId to, @Nullab
     SortedMap<NodeId, Moment> fitSince = new TreeMap<>();
     Candidates candidates = new Candidates(at);
     int current = placement.preference(name, holder);
+    int penalty = lowestPenalty(at, candidates, name, holder);
     int best = current;
     NodeId to = null;
     Moment due = null;
     for (Peer peer : at.heard().reporting(name)) {
       int preference = placement.preference(name, peer);
-      if (preference < current && candidates.fitness(peer, name) instanceof Fitness.Fit) {
+      if (preference < current
+          && RankingResults.of(peer, name).penalty() <= penalty
+          && candidates.fitness(peer, name) instanceof Fitness.Fit) {
         Moment since = at.leadership().fitSince(name).getOrDefault(peer.id(), at.now());
         fitSince.put(peer.id(), since);
         if (preference < best) {
@@ -41,5 +44,18 @@ record Failback(SortedMap<NodeId, Moment> fitSince, @Nullable NodeId to, @Nullab
       }
     }
     return new Failback(fitSince, to, due);
+  }
+
+  /** With more failing checks than this, a preferred node would not get the grant. */
+  private static int lowestPenalty(
+      Situation at, Candidates candidates, GroupName name, Peer holder) {
+    int lowest = RankingResults.of(holder, name).failing().size();
+    for (Peer peer : at.heard().reporting(name)) {
+      int penalty = RankingResults.of(peer, name).penalty();
+      if (penalty < lowest && candidates.fitness(peer, name) instanceof Fitness.Fit) {
+        lowest = penalty;
+      }
+    }
+    return lowest;
   }
 }

@@ -196,7 +196,10 @@ public final class Forecast {
         name,
         new ReplicaTimers(at.now().minus(Succession.WAIT_FOR_MOVE), PersistentMap.empty(), null));
     Leadership next =
-        at.leadership().decided(new Decision(List.of(), List.of(), PersistentMap.empty(), timers));
+        at.leadership()
+            .decided(
+                new Decision(
+                    List.of(), List.of(), PersistentMap.empty(), timers, PersistentMap.empty()));
     at =
         new Situation(
             at.settings(), at.agreed(), at.heard(), next, at.everyone(), at.now(), at.wallMillis());

@@ -201,7 +201,8 @@ public final class GroupScheduler {
           Decision full = elector.decision();
           if (!full.changes().isEmpty()
               || !full.fitSince().isEmpty()
-              || !full.replicaTimers().isEmpty()) {
+              || !full.replicaTimers().isEmpty()
+              || !full.rankingTimers().isEmpty()) {
             missed.add(name);
           }
         }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     promote, and when that ended: whatever they say of themselves, the next grant is better for others
  * @param fitSince see {@link #fitSince(GroupName)}
  * @param timers of the replicated groups
+ * @param ranking of the groups whose ranking checks have failed
  */
 public record Leadership(
     Moment began,
@@ -35,7 +36,8 @@ public record Leadership(
     PersistentMap<Long, Moment> pulses,
     PersistentMap<GroupName, PersistentMap<NodeId, Moment>> untaken,
     PersistentMap<GroupName, SortedMap<NodeId, Moment>> fitSince,
-    PersistentMap<GroupName, ReplicaTimers> timers) {
+    PersistentMap<GroupName, ReplicaTimers> timers,
+    PersistentMap<GroupName, RankingTimers> ranking) {
 
   /**
    * Takes over what is agreed.
@@ -61,6 +63,7 @@ public record Leadership(
         PersistentMap.empty(),
         PersistentMap.empty(),
         PersistentMap.empty(),
+        PersistentMap.empty(),
         PersistentMap.empty());
   }
 
@@ -73,7 +76,8 @@ public record Leadership(
           closed(a.group(), false, now).with(a.group(), Desk.inherited(a.epoch(), a.holder().node(), now));
       case Change.Released r -> {
         Desk over = desks.get(r.group());
-        yield new Leadership(began, since, desks, freed.with(r.group(), r), pulses, untaken, fitSince, timers)
+        yield new Leadership(
+                began, since, desks, freed.with(r.group(), r), pulses, untaken, fitSince, timers, ranking)
             .closed(r.group(), over != null && over.idle(), now);
       }
       case Change.Recalled r when r.why() == Recall.IDLE -> {
@@ -96,9 +100,10 @@ public record Leadership(
     Desk over = desks.get(group);
     var next =
         missed && over != null ? untaken.with(group, untaken(group).with(over.holder(), now)) : untaken;
+    RankingTimers checks = ranking.get(group);
     return new Leadership(
         began, since, desks.without(group), freed, pulses, next, fitSince.without(group),
-        timers.without(group));
+        timers.without(group), checks == null ? ranking : ranking.with(group, checks.closed(now)));
   }
 
   /** The nodes that did not take their last grant of the group, and when it was withdrawn. */
@@ -118,6 +123,10 @@ public record Leadership(
     return timers.getOrDefault(group, ReplicaTimers.NONE);
   }
 
+  RankingTimers rankingTimers(GroupName group) {
+    return ranking.getOrDefault(group, RankingTimers.NONE);
+  }
+
   /** Keeps the timers that a decision started or stopped. Call it before its changes are replayed. */
   public Leadership decided(Decision decision) {
     var next = fitSince;
@@ -128,12 +137,16 @@ public record Leadership(
     for (var entry : decision.replicaTimers().entrySet()) {
       nextTimers = nextTimers.with(entry.getKey(), entry.getValue());
     }
-    return new Leadership(began, since, desks, freed, pulses, untaken, next, nextTimers);
+    var nextRanking = ranking;
+    for (var entry : decision.rankingTimers().entrySet()) {
+      nextRanking = nextRanking.with(entry.getKey(), entry.getValue());
+    }
+    return new Leadership(began, since, desks, freed, pulses, untaken, next, nextTimers, nextRanking);
   }
 
   /** Too few follow now. */
   Leadership countedFrom(Moment now) {
-    return new Leadership(began, now, desks, freed, pulses, untaken, fitSince, timers);
+    return new Leadership(began, now, desks, freed, pulses, untaken, fitSince, timers, ranking);
   }
 
   /** A RENEW of exactly the granted epoch and holder arrived. */
@@ -146,7 +159,8 @@ public record Leadership(
     var others =
         missed.containsKey(desk.holder()) ? untaken.with(group, missed.without(desk.holder())) : untaken;
     return new Leadership(
-        began, since, desks.with(group, desk.heardRenew(now)), freed, pulses, others, fitSince, timers);
+        began, since, desks.with(group, desk.heardRenew(now)), freed, pulses, others, fitSince, timers,
+        ranking);
   }
 
   /**
@@ -169,7 +183,8 @@ public record Leadership(
       }
       next = next.without(sent.getKey());
     }
-    return new Leadership(began, since, desks, freed, next.with(pulse, now), untaken, fitSince, timers);
+    return new Leadership(
+        began, since, desks, freed, next.with(pulse, now), untaken, fitSince, timers, ranking);
   }
 
   /** Whether this promise ends as soon as its elector is asked: the ask names the release. */
@@ -195,6 +210,7 @@ public record Leadership(
   }
 
   private Leadership with(GroupName group, Desk desk) {
-    return new Leadership(began, since, desks.with(group, desk), freed, pulses, untaken, fitSince, timers);
+    return new Leadership(
+        began, since, desks.with(group, desk), freed, pulses, untaken, fitSince, timers, ranking);
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the next holder of a group: the node that an administrator named; otherwise by health,
- * then by {@code prefer}, then by the fewest groups held, then by the longest uptime. One instance
+ * then by the ranking checks, then by {@code prefer}, then by the fewest groups held, then by the longest uptime. One instance
  * serves one decision, and counts the grants of that decision and the pending ones as held.
  */
 final class Placement {
@@ -40,7 +40,8 @@ final class Placement {
   /** A runner and why it was chosen. */
   record Choice(Peer runner, Preference because) {}
 
-  private record Ranked(Peer peer, int health, boolean failedLately, int preference, int masters) {}
+  private record Ranked(
+      Peer peer, int health, boolean failedLately, int checks, int preference, int masters) {}
 
   private final Situation at;
   private final PendingChanges pending;
@@ -74,7 +75,9 @@ final class Placement {
       int health = health(candidates.fitnessApartFromData(peer, group));
       if (health < HEALTH.size()) {
         boolean failed = candidates.failedLately(peer, group) != null;
-        ranked.add(new Ranked(peer, health, failed, preference(group, peer), masters(peer.id())));
+        int checks = RankingResults.of(peer, group).penalty();
+        ranked.add(
+            new Ranked(peer, health, failed, checks, preference(group, peer), masters(peer.id())));
       }
     }
     // At each level of health a recent failure comes last: else two failing nodes take turns for
@@ -82,6 +85,7 @@ final class Placement {
     ranked.sort(
         Comparator.comparingInt(Ranked::health)
             .thenComparing(Ranked::failedLately)
+            .thenComparingInt(Ranked::checks)
             .thenComparingInt(Ranked::preference)
             .thenComparingInt(Ranked::masters)
             .thenComparing(r -> r.peer().uptime(at.now()), Comparator.reverseOrder())
@@ -103,10 +107,16 @@ final class Placement {
     if (best.health() > 0) {
       return HEALTH.get(best.health()).because();
     }
+    List<Ranked> healthy = ranked.stream().filter(r -> r.health() == 0).toList();
+    List<Ranked> equal = healthy.stream().filter(r -> r.checks() == best.checks()).toList();
+    if ((equal.size() == 1 && healthy.size() > 1)
+        || healthy.stream().anyMatch(r -> r.preference() < best.preference())) {
+      return Preference.FEWEST_FAILING_CHECKS;
+    }
     if (best.preference() != Integer.MAX_VALUE) {
       return Preference.PREFERRED;
     }
-    boolean byLoad = ranked.stream().anyMatch(r -> r.health() == 0 && r.masters() > best.masters());
+    boolean byLoad = equal.stream().anyMatch(r -> r.masters() > best.masters());
     return byLoad ? Preference.FEWEST_MASTERS : Preference.LONGEST_UP;
   }
 
@@ -131,6 +141,15 @@ final class Placement {
       }
     }
     return false;
+  }
+
+  /** Whether a ranking check of a candidate has no result yet. */
+  boolean awaitsChecks(GroupName group) {
+    return at.heard().reporting(group).stream()
+        .anyMatch(
+            peer ->
+                !RankingResults.of(peer, group).pending().isEmpty()
+                    && Candidates.mayServe(candidates.fitness(peer, group)));
   }
 
   /** Counts a grant of this decision. */

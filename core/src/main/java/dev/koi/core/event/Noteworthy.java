@@ -188,6 +188,8 @@ public final class Noteworthy {
       case RunnerReason.StoppedByItself r -> of(What.SERVICE, group, r.service());
       case RunnerReason.NotPromotable r -> of(What.SERVICE, group, r.service());
       case RunnerReason.CheckFailed r -> of(What.SERVICE, group, r.service());
+      case RunnerReason.RankingCheckFailed r -> of(What.RANKING_CHECK, group, r.service());
+      case RunnerReason.RankingCheckPasses r -> of(What.RANKING_CHECK, group, r.service());
       case RunnerReason.SettingsChanged r -> of(What.SERVICE, group, r.service());
       case RunnerReason.Promotable r -> of(What.SERVICE, group, r.service());
       case RunnerReason.Vanished r -> of(What.SERVICE, group, r.service());

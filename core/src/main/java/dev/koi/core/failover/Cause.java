@@ -10,6 +10,7 @@ public enum Cause {
       "lease-lost", false, "%s demoted itself because no quorum confirmed its lease in time"),
   SERVICE_FAILED("service-failed", false, "A service failed on %s"),
   GUARDS_LATE("guards-late", false, "The guards on %s ran late, and those of another node did not"),
+  RANKING_CHECK("ranking-check", false, "Another node was better than %s"),
   UNKNOWN("unknown", false, "%s gave the group up; its log says why"),
   MOVE("move", true, "The group was moved away from %s by an order"),
   DRAIN("drain", true, "%s was drained"),

@@ -6,6 +6,7 @@ import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Relocation;
 import dev.koi.core.reason.HolderReason;
 import dev.koi.core.reason.NodeReason;
+import dev.koi.core.reason.RankingWords;
 import dev.koi.core.reason.Reason;
 import dev.koi.core.reason.ReplicationWords;
 import java.time.Duration;
@@ -35,6 +36,11 @@ public final class EventDetails {
       return new EventDetail(
           REPLICA, Duration.ZERO, null, ReplicationWords.loss(granted.lag()), List.of());
     }
+    if (reason instanceof ElectorReason.Relocated relocated
+        && relocated.why() instanceof Relocation.Outranked outranked) {
+      return new EventDetail(
+          code(reason), Duration.ZERO, null, RankingWords.failing(outranked.failing()), List.of());
+    }
     return EventDetail.of(code(reason), Duration.ZERO);
   }
 
@@ -51,6 +57,7 @@ public final class EventDetails {
         case Relocation.Removed _ -> REMOVED;
         case Relocation.Drained _ -> Cause.DRAIN.word();
         case Relocation.Failback _ -> Cause.FAILBACK.word();
+        case Relocation.Outranked _ -> Cause.RANKING_CHECK.word();
         case Relocation.ScopeChanged _, Relocation.Replicated _, Relocation.NotARunner _ ->
             Cause.SETTINGS.word();
       };

@@ -196,6 +196,7 @@ public final class FailoverAssembly {
     String why =
         cause.sentence(from)
             + (cause == Cause.SERVICE_FAILED && fault != null ? ": " + textOf(fault) : "")
+            + (cause == Cause.RANKING_CHECK ? failingChecks() : "")
             + (order == null ? "" : " (koi " + ordered.code() + ")")
             + (ending.coded(Cause.LEASE_LOST.word()).first() != null && cause == Cause.NODE_LOST
                 ? ". It was running, but reached no quorum and demoted itself."
@@ -229,6 +230,12 @@ public final class FailoverAssembly {
         all,
         evidence,
         !isStartObserved(fault));
+  }
+
+  private String failingChecks() {
+    Told recalled = ending.coded(Cause.RANKING_CHECK.word()).first();
+    String checks = recalled == null ? null : recalled.happening().detail().reason();
+    return checks == null ? "" : ", where " + checks;
   }
 
   /**
@@ -367,6 +374,7 @@ public final class FailoverAssembly {
           LEASE_LOST,
           SERVICE_FAILED,
           GUARDS_LATE,
+          RANKING_CHECK,
           UNKNOWN ->
           false;
     };

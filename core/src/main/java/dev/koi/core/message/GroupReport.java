@@ -4,6 +4,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.replication.ReplicaReport;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -160,6 +161,7 @@ public record GroupReport(
       same =
           service.state() == its.state()
               && service.failed() == its.failed()
+              && Objects.equals(service.ranking(), its.ranking())
               && service.name().equals(its.name());
     }
     return same;
@@ -172,10 +174,19 @@ public record GroupReport(
         problems, digests, replica, resources, exclusion);
   }
 
-  /** The same without what only people read: the services, the digests and the monitored position. */
+  /**
+   * The same without what only people read: the services but for the results of ranking checks, the digests
+   * and the monitored position.
+   */
   public GroupReport withoutDetails() {
+    List<ServiceReport> checks = new ArrayList<>();
+    for (ServiceReport s : services) {
+      if (s.ranking() != null) {
+        checks.add(new ServiceReport(s.name(), s.state(), null, s.failed(), null, s.ranking()));
+      }
+    }
     return new GroupReport(
-        group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, List.of(), failures,
+        group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, checks, failures,
         problems, GroupDigests.NONE, decisiveReplica(), resources, exclusion);
   }
 

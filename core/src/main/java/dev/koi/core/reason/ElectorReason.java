@@ -115,6 +115,9 @@ public sealed interface ElectorReason extends Reason {
 
     /** A node that comes earlier in {@code prefer} has been fit for the failback delay. */
     record Failback(NodeId to, Duration delay) implements Relocation {}
+
+    /** These ranking checks fail on the holder, and fewer on that node. */
+    record Outranked(List<ServiceName> failing, NodeId by) implements Relocation {}
   }
 
   /** Why this runner and no other. */
@@ -127,6 +130,8 @@ public sealed interface ElectorReason extends Reason {
     PREFERRED,
     /** Of the ready runners it holds the fewest groups. */
     FEWEST_MASTERS,
+    /** Of the ready runners it has the fewest ranking checks that fail. */
+    FEWEST_FAILING_CHECKS,
     /** It failed lately, but nobody else is left. */
     NOBODY_ELSE,
     /** It did not take what it was granted last, or did not begin, but nobody else is left. */

@@ -249,6 +249,8 @@ public final class English {
       case Relocation.Drained _ -> "the node is drained";
       case Relocation.Failback f ->
           "failback to preferred node " + name(f.to()) + ", which has been ready for " + millis(f.delay());
+      case Relocation.Outranked o ->
+          RankingWords.failing(o.failing()) + " there, and " + name(o.by()) + " is better";
     };
   }
 
@@ -258,6 +260,7 @@ public final class English {
       case LONGEST_UP -> "ready, and up the longest";
       case PREFERRED -> "ready, and preferred";
       case FEWEST_MASTERS -> "ready, and master of the fewest groups";
+      case FEWEST_FAILING_CHECKS -> "ready, and best by the ranking checks";
       case NOBODY_ELSE -> "it failed recently, but is the only candidate";
       case NOBODY_TAKES -> "it did not take its last grant, but is the only candidate";
       case ALL_LATE -> "its guards are late, but so are those of all others";

@@ -53,6 +53,14 @@ public sealed interface RunnerReason extends Reason {
       ServiceName service, ScriptOutcome outcome, @Nullable String lastLine, int failures, int fall)
       implements RunnerReason {}
 
+  /** A status with {@code on_failure rank} failed; it counts once {@code failures} is {@code fall}. */
+  record RankingCheckFailed(
+      ServiceName service, ScriptOutcome outcome, @Nullable String lastLine, int failures, int fall)
+      implements RunnerReason {}
+
+  /** A ranking check that failed has passed {@code rise} times in a row. */
+  record RankingCheckPasses(ServiceName service) implements RunnerReason {}
+
   /** It is stopped and started again, because its service.conf has changed. */
   record SettingsChanged(ServiceName service) implements RunnerReason {}
 

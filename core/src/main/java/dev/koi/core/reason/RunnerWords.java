@@ -42,6 +42,12 @@ public final class RunnerWords {
       case RunnerReason.CheckFailed r ->
           "%s/status failed (%s in a row; the service fails at %s): %s"
               .formatted(r.service(), r.failures(), r.fall(), withLine(say(r.outcome()), r.lastLine()));
+      case RunnerReason.RankingCheckFailed r when r.failures() < r.fall() ->
+          "%s/status failed (%s in a row; the node ranks lower at %s): %s"
+              .formatted(r.service(), r.failures(), r.fall(), withLine(say(r.outcome()), r.lastLine()));
+      case RunnerReason.RankingCheckFailed r ->
+          "the ranking check " + r.service() + " fails: " + withLine(say(r.outcome()), r.lastLine());
+      case RunnerReason.RankingCheckPasses r -> "the ranking check " + r.service() + " passes again";
       case RunnerReason.SettingsChanged r -> "Restarting " + r.service() + ": its service.conf has changed";
       case RunnerReason.Promotable r -> r.service() + " can be promoted";
       case RunnerReason.GivesUp r -> "epoch " + r.epoch() + " is given up because of " + r.service();

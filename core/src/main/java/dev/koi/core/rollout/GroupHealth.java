@@ -9,11 +9,13 @@ import dev.koi.core.message.Action;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
 import dev.koi.core.message.NodeState;
+import dev.koi.core.message.RankingCheck;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.message.ServiceState;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.replication.ReplicaReport;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,16 +63,25 @@ record GroupHealth(State state, String why) {
       return new GroupHealth(State.WORKING, "a script is running");
     }
     String missing = missing(at, report, peer);
-    String problem =
-        report.problems().stream()
-            .filter(each -> each.impact() != ServiceProblem.Impact.NOTICE)
-            .map(ServiceProblem::text)
-            .findFirst()
-            .orElse(null);
+    String problem = problem(report);
     if (missing != null) {
       return new GroupHealth(State.UNHEALTHY, problem == null ? missing : problem);
     }
     return problem == null ? HEALTHY : new GroupHealth(State.IMPAIRED, problem);
+  }
+
+  /** Its first problem; null if none. {@link HealthChecks} judges ranking checks by themselves. */
+  static @Nullable String problem(GroupReport report) {
+    List<ServiceProblem> ofChecks =
+        report.services().stream()
+            .filter(service -> service.is(RankingCheck.Result.FAILING))
+            .map(service -> RankingCheck.problem(service.name()))
+            .toList();
+    return report.problems().stream()
+        .filter(each -> each.impact() != ServiceProblem.Impact.NOTICE && !ofChecks.contains(each))
+        .map(ServiceProblem::text)
+        .findFirst()
+        .orElse(null);
   }
 
   private static boolean isWorking(GroupReport report) {

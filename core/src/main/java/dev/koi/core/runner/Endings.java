@@ -35,7 +35,9 @@ final class Endings {
       case Phase.Started _, Phase.Promoted _ -> {
         List<ServiceProblem> reported = ScriptLines.findings(said.name(), report.lastLines());
         Findings found = said.findings().withReported(reported, FactLines.read(report.lastLines()));
-        yield StatusRule.answered(turn, said.with(found), end);
+        yield said.ranksOnly()
+            ? RankingRule.answered(turn, said.with(found), end)
+            : StatusRule.answered(turn, said.with(found), end);
       }
       case Phase.Promoting _ -> promoted(turn, said, end);
       case Phase.Failing failing -> told(turn, said, failing, end);

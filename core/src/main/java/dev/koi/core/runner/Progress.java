@@ -46,7 +46,9 @@ final class Progress {
   private static ServiceRun advance(Turn turn, ServiceRun service) {
     Running running = service.running();
     if (running != null) {
-      return interrupted(turn, service, running);
+      return service.ranksOnly() && running.action() == Action.STATUS && service.phase().isUp()
+          ? besideCheck(turn, service, running)
+          : interrupted(turn, service, running);
     }
     if (turn.isHeld(service)) {
       return service;
@@ -63,6 +65,17 @@ final class Progress {
       case Phase.Stopping _ -> stop(turn, service);
       case Phase.Failed _ -> SettingsChange.applied(service);
     };
+  }
+
+  /** A ranking check has nothing to promote or demote, so neither waits for it, however long it hangs. */
+  private static ServiceRun besideCheck(Turn turn, ServiceRun service, Running check) {
+    if (turn.mustDemote(service)) {
+      return demote(turn, service);
+    }
+    Epoch epoch = service.promotion() == null ? turn.promotableUnder(service) : null;
+    return epoch != null && Order.mayPromote(turn, service)
+        ? service.withPromotion(Promotion.begun(epoch, service.spec())).with(new Phase.Promoted())
+        : interrupted(turn, service, check);
   }
 
   /** A stop or a demote does not wait for a start, a promote or a status. */

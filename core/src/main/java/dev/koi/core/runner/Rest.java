@@ -45,7 +45,9 @@ final class Rest {
           if (rests && promotable && service.promotion() == null && service.running() == null) {
             return service.with(new Phase.Asked(phase));
           }
-          return phase.isUp() ? service.with(ServiceRun.Health.RESTED) : service;
+          // A ranking check cannot have been promoted, so no grant waits for its answer.
+          var unasked = service.ranksOnly() ? ServiceRun.Health.UNKNOWN : ServiceRun.Health.RESTED;
+          return phase.isUp() ? service.with(unasked) : service;
         });
   }
 }

@@ -68,7 +68,7 @@ public final class RunnerHandover {
     if (running != null && running.action() != Action.STATUS) {
       return HandoverObstacle.busy("`" + running.action().word() + "` of " + name + " is running");
     }
-    if (service.health().failures() > 0
+    if ((service.health().failures() > 0 && !service.ranksOnly())
         || (running != null && running.fate() == Running.Fate.OVERDUE)) {
       return HandoverObstacle.busy("the last status of " + name + " has failed");
     }
@@ -83,7 +83,7 @@ public final class RunnerHandover {
   }
 
   private static ServiceSnapshot.@Nullable State stateOf(ServiceRun service) {
-    Phase.Answer answer = service.health().answer();
+    Phase.Answer answer = service.ranksOnly() ? Phase.Answer.READY : service.health().answer();
     if (service.promotion() != null) {
       boolean promoted = service.phase() instanceof Phase.Promoted && answer == Phase.Answer.READY;
       return promoted ? ServiceSnapshot.State.PROMOTED : null;
@@ -195,8 +195,10 @@ public final class RunnerHandover {
         adopted);
   }
 
+  /** The result of a ranking check is not handed over: the successor finds its own. */
   private static ServiceRun up(ServiceRun service, Phase phase, Phase.Answer answer) {
-    return service.with(phase).with(new ServiceRun.Health(answer, null));
+    Phase.Answer known = service.ranksOnly() ? Phase.Answer.UNKNOWN : answer;
+    return service.with(phase).with(new ServiceRun.Health(known, null));
   }
 
   private static Set<Long> adopt(List<Session> sessions, SortedMap<Long, Session> adopted) {

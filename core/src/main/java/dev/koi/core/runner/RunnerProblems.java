@@ -1,6 +1,7 @@
 package dev.koi.core.runner;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.message.RankingCheck;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceProblem.Impact;
 import dev.koi.core.time.Moment;
@@ -61,7 +62,9 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
       }
       if (service.phase().isUp() && !(state.goal() instanceof Goal.Rest)) {
         problems.addAll(service.findings().reported());
-        if (service.health().failures() >= FAILING_FROM) {
+        if (RankingRule.isFailing(service, state.goal())) {
+          problems.add(RankingCheck.problem(service.name()));
+        } else if (service.health().failures() >= FAILING_FROM && !service.ranksOnly()) {
           problems.add(failing(service));
         }
       }
@@ -121,8 +124,11 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
         Impact.DEGRADED,
         "%s/status hangs: it has not answered for more than %s s, so a failure would go unnoticed"
             .formatted(service.name(), limit.toSeconds()),
-        "see what %s waits for; after service.status_timeout (%s s) the service counts as failed"
-            .formatted(check.script().path(), check.given().toSeconds()));
+        "see what %s waits for; after service.status_timeout (%s s) the %s counts as failed"
+            .formatted(
+                check.script().path(),
+                check.given().toSeconds(),
+                service.ranksOnly() ? "check" : "service"));
   }
 
   private static ServiceProblem outdated(ServiceRun service) {

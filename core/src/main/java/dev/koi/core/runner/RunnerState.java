@@ -199,6 +199,13 @@ public record RunnerState(
     return services.values().stream().map(ServiceRun::report).toList();
   }
 
+  /** The same with the results of the ranking checks. */
+  public List<ServiceReport> report(RunnerSettings settings) {
+    return services.values().stream()
+        .map(service -> service.report().with(RankingRule.report(service, goal, settings)))
+        .toList();
+  }
+
   /** Time since a service of the group failed, null if none did since the failures were forgotten. */
   public @Nullable Duration sinceFailure(Moment now) {
     Moment last = failures.last();

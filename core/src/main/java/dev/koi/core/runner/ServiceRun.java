@@ -77,7 +77,19 @@ record ServiceRun(
   }
 
   boolean isReady() {
-    return phase.isUp() && health.answer() == Phase.Answer.READY;
+    return phase.isUp() && (health.answer() == Phase.Answer.READY || ranksOnly());
+  }
+
+  /**
+   * Whether {@link RankingRule} reads its status. Not while it may be promoted by scripts that it had before
+   * its settings changed: that status is needed for safety.
+   */
+  boolean ranksOnly() {
+    return spec.options().ranksOnly()
+        && spec.setup().isRunnable()
+        && (promotion == null || promotion.bare())
+        && !spec.scripts().containsKey(Action.PROMOTE)
+        && !spec.scripts().containsKey(Action.DEMOTE);
   }
 
   /** Whether somebody else promoted it, or may have. */

@@ -25,11 +25,15 @@ import dev.koi.core.message.Held;
 import dev.koi.core.message.Message.Heartbeat;
 import dev.koi.core.message.Message.Report;
 import dev.koi.core.message.NodeState;
+import dev.koi.core.message.RankingCheck;
 import dev.koi.core.message.Seat;
+import dev.koi.core.message.ServiceReport;
+import dev.koi.core.message.ServiceState;
 import dev.koi.core.name.Cast;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.English;
 import dev.koi.core.recovery.Recovery;
@@ -65,13 +69,13 @@ import java.util.TreeSet;
  *   restored             the state is as after `koi restore` on a, which begins to lead
  *   elected              a begins to lead again, and has not heard the silent nodes
  *   b db vip             a service of db on b has the address ip1, or no longer has
+ *   b db check dns pending|passing|suspect|failing   a ranking check with an interval of 200 ms
+ *   long MS              from now on a step takes so long
  *   hold db | commit db  the log keeps the group's changes pending, or goes on
  *   show | why db | +MS | date MS (sets the leader's wall clock so far ahead)
  * </pre>
  */
 final class GroupCluster {
-
-  private static final long STEP_MILLIS = 20;
 
   /** One group on one node. */
   private static final class Worker {
@@ -80,6 +84,7 @@ final class GroupCluster {
     boolean stuck;
     boolean stray;
     boolean vip;
+    final SortedMap<ServiceName, ServiceReport> checks = new TreeMap<>();
     Held held;
     Moment failed;
   }
@@ -115,6 +120,7 @@ final class GroupCluster {
   private final Map<GroupName, Class<?>> waits = new TreeMap<>();
   private final List<String> said = new ArrayList<>();
   private final MaintenanceTimers timers = new MaintenanceTimers();
+  private long stepMillis = 20;
   private long dateOffset;
   private Heard heard = Heard.NOBODY;
   private long millis;
@@ -161,6 +167,7 @@ final class GroupCluster {
         agreed = Recovery.vacated(agreed);
         elect();
       }
+      case "long" -> stepMillis = Long.parseLong(w[1]);
       case "date" -> dateOffset = Long.parseLong(w[1]);
       case "hold" -> heldBack.add(group(w[1]));
       case "commit" -> heldBack.remove(group(w[1]));
@@ -226,6 +233,11 @@ final class GroupCluster {
       case "ready", "unready" -> worker.ready = how.equals("ready");
       case "stray", "tame" -> worker.stray = how.equals("stray");
       case "vip" -> worker.vip = !worker.vip;
+      case "pending", "passing", "suspect", "failing" -> {
+        var result = RankingCheck.Result.valueOf(how.toUpperCase(Locale.ROOT));
+        var service = new ServiceReport(new ServiceName(w[3]), ServiceState.STARTED, null, false, null);
+        worker.checks.put(service.name(), service.with(new RankingCheck(result, Duration.ofMillis(200))));
+      }
       case "failed" -> worker.failed = now();
       case "deaf" -> worker.deaf = !worker.deaf;
       case "stuck" -> worker.stuck = !worker.stuck;
@@ -234,7 +246,7 @@ final class GroupCluster {
   }
 
   private void step() {
-    millis += STEP_MILLIS;
+    millis += stepMillis;
     for (Change change : List.copyOf(log)) {
       GroupName group = PendingChanges.groupOf(change);
       if (group == null || !heldBack.contains(group)) {
@@ -314,7 +326,7 @@ final class GroupCluster {
             worker.stray,
             false,
             worker.failed == null ? null : now().since(worker.failed),
-            List.of(),
+            List.copyOf(worker.checks.values()),
             List.of())
         .withResources(worker.vip ? List.of("ip1") : List.of());
   }

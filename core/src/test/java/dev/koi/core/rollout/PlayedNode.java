@@ -8,6 +8,7 @@ import dev.koi.core.message.Card;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
 import dev.koi.core.message.NodeState;
+import dev.koi.core.message.RankingCheck;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.message.ServiceState;
@@ -63,6 +64,10 @@ final class PlayedNode {
     DETACHED,
     /** A replica that is not ready. */
     RECOVERING,
+    /** Web is a ranking check that passes. */
+    RANKED,
+    /** Web is a ranking check that fails. */
+    OUTRANKED,
   }
 
   final String name;
@@ -174,6 +179,8 @@ final class PlayedNode {
               STARTING,
               JOINING,
               FOLLOWING,
+              RANKED,
+              OUTRANKED,
               DETACHED ->
               holds ? NodeState.MASTER : NodeState.SLAVE;
         };
@@ -185,6 +192,14 @@ final class PlayedNode {
                 .get(condition),
             condition == Condition.FAILED,
             condition == Condition.FAILED ? "start exited with 1" : null);
+    RankingCheck.Result result =
+        Map.of(
+                Condition.RANKED, RankingCheck.Result.PASSING,
+                Condition.OUTRANKED, RankingCheck.Result.FAILING)
+            .get(condition);
+    service = service.with(result == null ? null : new RankingCheck(result, Duration.ofMinutes(1)));
+    List<ServiceProblem> ofCheck =
+        condition == Condition.OUTRANKED ? List.of(RankingCheck.problem(WEB)) : List.of();
     ServiceProblem.Impact impact =
         Map.of(
                 Condition.IMPAIRED, ServiceProblem.Impact.DEGRADED,
@@ -214,7 +229,7 @@ final class PlayedNode {
                 .subList(
                     0, Map.of(Condition.EMPTY, 0, Condition.ALONE, 1).getOrDefault(condition, 2)),
             List.of(),
-            impact == null ? List.of() : List.of(new ServiceProblem(impact, "web is slow", "")))
+            impact == null ? ofCheck : List.of(new ServiceProblem(impact, "web is slow", "")))
         .with(
             replica == null
                 ? null

@@ -8,6 +8,7 @@ import dev.koi.core.handover.HandoverObstacle;
 import dev.koi.core.handover.Session;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.message.Action;
+import dev.koi.core.message.RankingCheck;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
@@ -84,6 +85,29 @@ class RunnerHandoverTest {
         .isEqualTo(
             HandoverObstacle.lasting(
                 "service s of default has failed", "fix it and run `koi recover`"));
+  }
+
+  @Test
+  void aFailingRankingCheckIsNoObstacleAndTheSuccessorFindsItsOwnResult() {
+    ServiceSpec spec = SPEC.withScripts(Map.of(Action.STATUS, DEMOTE)).with(Stage.ranking(1, 1));
+    ServiceRun failing =
+        ServiceRun.found(spec)
+            .with(new Phase.Promoted())
+            .with(new ServiceRun.Health(Phase.Answer.LIVE, NOW, 1, 0))
+            .withPromotion(Promotion.begun(EPOCH, spec));
+    assertThat(obstacle(failing)).isNull();
+
+    GroupSnapshot group =
+        new GroupSnapshot(
+            GroupName.DEFAULT,
+            snapshot().folder(),
+            snapshot().lease(),
+            RunnerHandover.snapshot(state(failing), _ -> null),
+            List.of(),
+            null);
+    RunnerState resumed = RunnerHandover.resume(group, List.of(spec)).state();
+    assertThat(resumed.isMaster()).isTrue();
+    assertThat(resumed.report(Stage.SETTINGS).getFirst().is(RankingCheck.Result.PENDING)).isTrue();
   }
 
   @Test

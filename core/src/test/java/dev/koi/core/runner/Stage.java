@@ -3,6 +3,8 @@ package dev.koi.core.runner;
 import dev.koi.core.message.Action;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,6 +80,12 @@ final class Stage {
       }
     }
     return null;
+  }
+
+  static ServiceOptions ranking(int fall, int rise) {
+    return new ServiceOptions(
+        new ServiceType.Scripts(), null, Map.of(), null, Map.of(), null, fall, rise, null, List.of(),
+        Map.of(), null, true);
   }
 
   static ServiceSpec spec(

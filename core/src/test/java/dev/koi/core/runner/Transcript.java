@@ -6,6 +6,7 @@ import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.reason.RunnerReason;
 import dev.koi.core.reason.RunnerWords;
+import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
  * <pre>
  *   services db@10: start stop; web: status'; x: disabled    what the folder holds: name@priority and
  *                                                            scripts; ' marks another file of that name
+ *   services dns: status rank/2/3                            on_failure rank, with fall 2 and rise 3
  *   goal up | up urgent 800 | down | master 7 | master 7 wait | cut 400
  *   ok db start            the script ends with 0
  *   end db status 90 text  it ends with another code and says something
@@ -102,19 +104,23 @@ final class Transcript {
       String[] name = halves[0].split("@", 2);
       Map<Action, String> versions = new EnumMap<>(Action.class);
       boolean disabled = false;
+      ServiceOptions options = ServiceOptions.DEFAULT;
       for (String word : halves[1].trim().split(" ", -1)) {
         if (word.isEmpty()) {
           continue;
         }
         if (word.equals("disabled")) {
           disabled = true;
+        } else if (word.startsWith("rank/")) {
+          String[] counts = word.split("/", -1);
+          options = Stage.ranking(Integer.parseInt(counts[1]), Integer.parseInt(counts[2]));
         } else {
           Action action = Action.valueOf(word.replace("'", "").toUpperCase(Locale.ROOT));
           versions.put(action, word.endsWith("'") ? "changed" : "original");
         }
       }
       Integer priority = name.length < 2 ? null : Integer.valueOf(name[1]);
-      specs.add(Stage.spec(name[0], priority, versions, disabled));
+      specs.add(Stage.spec(name[0], priority, versions, disabled).with(options));
     }
     return specs;
   }
@@ -192,11 +198,12 @@ final class Transcript {
     Moment wake = state.nextWake(stage.now());
     words.add(wake == null ? "no wake" : "wake in " + wake.since(stage.now()).toMillis());
     lines.add("  = " + String.join(", ", words));
-    for (ServiceReport report : state.report()) {
+    for (ServiceReport report : state.report(Stage.SETTINGS)) {
       Action action = report.action();
       lines.add(
           "  = " + report.name() + " " + report.state().word()
               + (action == null ? "" : ", runs " + action.word())
+              + (report.ranking() == null ? "" : ", " + report.ranking().result().word())
               + (report.failed() ? ", failed" : "")
               + (report.message() == null ? "" : ", " + report.message()));
     }

@@ -50,8 +50,8 @@ final class LogLevels {
           Level.WARN;
       case RunnerReason.CutNow _, RunnerReason.HandsOff _, RunnerReason.CleansUp _ -> Level.WARN;
       case RunnerReason.RecoversLater _, RunnerReason.Vanished _ -> Level.WARN;
-      case RunnerReason.CheckFailed _ -> Level.WARN;
-      case RunnerReason.SettingsChanged _ -> Level.INFO;
+      case RunnerReason.CheckFailed _, RunnerReason.RankingCheckFailed _ -> Level.WARN;
+      case RunnerReason.SettingsChanged _, RunnerReason.RankingCheckPasses _ -> Level.INFO;
       case RunnerReason.Runs _,
           RunnerReason.Interrupted _,
           RunnerReason.NotPromotable _,
@@ -91,6 +91,8 @@ final class LogLevels {
           Level.WARN;
       case ElectorReason.NeverTaken _, ElectorReason.NeverConfirmed _ -> Level.WARN;
       case ElectorReason.TargetUnfit _ -> Level.WARN;
+      case ElectorReason.Relocated r when r.why() instanceof ElectorReason.Relocation.Outranked ->
+          Level.WARN;
       case ElectorReason.LossAccepted _, ElectorReason.MoveUndone _ -> Level.WARN;
       case ElectorReason.ReplicasChanged c ->
           c.after().required() < c.before().required() ? Level.WARN : Level.INFO;

@@ -185,6 +185,8 @@ record ServicePlan(
             || !before.environment().equals(after.environment())
             || before.role() != after.role()
             || (before.replication() == null) != (after.replication() == null);
+    // A ranking check starts nothing, so its next run is all that new files need.
+    boolean checksOnly = !restart && before.ranksOnly() && after.ranksOnly();
     boolean data = !before.settings().equals(after.settings());
     Set<String> names = new TreeSet<>(marker.files().keySet());
     names.addAll(wanted.files().keySet());
@@ -197,6 +199,9 @@ record ServicePlan(
         restart |=
             (file != null && file.isCode(name)) || !(hash.isEmpty() || hash.startsWith("data"));
       }
+    }
+    if (checksOnly && data) {
+      return ServiceChange.Kind.UPDATE;
     }
     if (restart || (data && !installed.appliesFilesByReload(node))) {
       return ServiceChange.Kind.RESTART;

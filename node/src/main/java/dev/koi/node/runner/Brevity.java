@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a report within what one message can carry (64 KiB), however many services a node has: first
  * what those that are well said last is left out, then what the others said is cut, then services are
- * left out, those that are well before those that failed; the last that is told says how many.
+ * left out, those that are well before those that failed and ranking checks; the last that is told
+ * says how many.
  */
 final class Brevity {
 
@@ -20,6 +21,8 @@ final class Brevity {
 
   /** State, action, flags and lengths, generously. */
   private static final int EACH = 24;
+
+  private static final int RANKING_BYTES = 16;
 
   private static final int SHORTEST = 40;
 
@@ -85,7 +88,7 @@ final class Brevity {
     for (boolean failed : new boolean[] {true, false}) {
       for (ServiceReport service : services) {
         int bytes = bytes(service);
-        if (service.failed() == failed && bytes <= left) {
+        if ((service.failed() || service.ranking() != null) == failed && bytes <= left) {
           left -= bytes;
           kept.add(service);
         }
@@ -102,7 +105,8 @@ final class Brevity {
   }
 
   private static int bytes(ServiceReport service) {
-    return EACH + bytes(service.name().text()) + bytes(service.message());
+    int ranking = service.ranking() == null ? 0 : RANKING_BYTES;
+    return EACH + ranking + bytes(service.name().text()) + bytes(service.message());
   }
 
   private static int bytes(@Nullable String text) {
@@ -116,6 +120,6 @@ final class Brevity {
   }
 
   private static ServiceReport with(ServiceReport s, @Nullable String message) {
-    return new ServiceReport(s.name(), s.state(), s.action(), s.failed(), message);
+    return new ServiceReport(s.name(), s.state(), s.action(), s.failed(), message, s.ranking());
   }
 }

@@ -128,7 +128,10 @@ final class SelfReport {
       update(RunnerProblems.of(services, settings, self.settings().name().text(), now));
       latest =
           self.isRunner()
-              ? runner(next, now).with(replica).withResources(resources(services)).withExclusion(exclusion)
+              ? runner(next, settings, now)
+                  .with(replica)
+                  .withResources(resources(services))
+                  .withExclusion(exclusion)
               : ofElector(group, tenure.marks().highest(), dead);
     } else if (self.isRunner() && !Objects.equals(failed, latest.sinceFailure())) {
       latest = latest.since(failed); // this grows by itself
@@ -152,7 +155,7 @@ final class SelfReport {
     scriptProblems = next;
   }
 
-  private GroupReport runner(Basis b, Moment now) {
+  private GroupReport runner(Basis b, RunnerSettings settings, Moment now) {
     RunnerState services = b.services();
     return new GroupReport(
         group,
@@ -167,7 +170,7 @@ final class SelfReport {
             : b.held().phase() == Held.Phase.UNCONFIRMED,
         services.inheritsPromotion() || (b.held() == null && b.haunted()),
         services.sinceFailure(now),
-        Brevity.of(services.report()),
+        Brevity.of(services.report(settings)),
         failures(services, now),
         Brevity.ofProblems(scriptProblems.list(), setupProblems()));
   }

@@ -164,7 +164,8 @@ final class GroupViews {
         service.state(),
         service.action() == null ? null : service.action().word(),
         service.failed(),
-        service.message());
+        service.message(),
+        service.ranking() == null ? null : service.ranking().result().word());
   }
 
   private static StatusView.Candidate candidate(
@@ -180,6 +181,9 @@ final class GroupViews {
     String node = peer.card().name().text();
     String reason =
         !holds ? English.of(fitness, node, group.text()) : heard ? held : "not heard; " + held;
+    if (heard && (holds || Candidates.mayServe(fitness))) {
+      reason += RankingProblems.against(peer, group);
+    }
     String sentence = reason.substring(0, 1).toUpperCase(Locale.ROOT) + reason.substring(1);
     return new StatusView.Candidate(node, eligible, sentence);
   }

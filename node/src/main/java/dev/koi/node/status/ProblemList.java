@@ -65,6 +65,7 @@ final class ProblemList {
     problems.addAll(GroupProblems.ofNodes(cluster));
     problems.addAll(GroupProblems.of(cluster, groups, now));
     problems.addAll(DifferenceProblems.of(cluster, groups, now));
+    problems.addAll(RankingProblems.of(cluster, groups, now));
     return problems;
   }
 
@@ -76,6 +77,7 @@ final class ProblemList {
     new ServiceProblems(cluster).list(problems, groups, now);
     problems.addAll(GroupProblems.of(cluster, groups, now));
     problems.addAll(DifferenceProblems.of(cluster, groups, now));
+    problems.addAll(RankingProblems.of(cluster, groups, now));
     return problems;
   }
 

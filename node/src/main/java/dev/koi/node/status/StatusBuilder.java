@@ -9,6 +9,7 @@ import dev.koi.core.message.Claim;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.NodeState;
+import dev.koi.core.message.RankingCheck;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
@@ -291,7 +292,8 @@ public final class StatusBuilder {
     List<StatusView.Service> services = new ArrayList<>();
     for (GroupReport group : reports) {
       for (ServiceReport s : group.services()) {
-        if (!summary || s.failed() || (s.action() != null && s.action() != Action.STATUS)) {
+        boolean faulty = s.failed() || s.is(RankingCheck.Result.FAILING);
+        if (!summary || faulty || (s.action() != null && s.action() != Action.STATUS)) {
           services.add(GroupViews.service(group.group(), s));
         }
       }

@@ -6,6 +6,7 @@ import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Candidates;
 import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.GroupReplicas;
+import dev.koi.core.elector.RankingResults;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
@@ -204,15 +205,16 @@ public final class WhyBuilder {
       Fitness fitness = candidates.fitness(peer, name);
       if (state.isHeldBy(peer.id()) && phase != null) {
         boolean master = phase == Held.Phase.PROMOTED;
-        nodes.add(
-            new WhyView.Node(node, master, master ? "it is the master" : "it holds the lease"));
+        String role = master ? "it is the master" : "it holds the lease";
+        nodes.add(new WhyView.Node(node, master, role + RankingProblems.against(peer, name)));
       } else if (fitness instanceof Fitness.NoReport
           && !Groups.isStarting(at.agreed(), peer, at.now())) {
         nodes.add(new WhyView.Node(node, false, "it does not have this group"));
       } else {
         String more =
             state.holder() != null && Candidates.mayServe(fitness) ? standby(name, spec, peer) : "";
-        String reason = English.of(fitness, node, name.text()) + more;
+        String checks = Candidates.mayServe(fitness) ? RankingProblems.against(peer, name) : "";
+        String reason = English.of(fitness, node, name.text()) + checks + more;
         nodes.add(new WhyView.Node(node, Candidates.mayServe(fitness), reason));
       }
     }
@@ -242,6 +244,13 @@ public final class WhyBuilder {
   /** Why an eligible node is not the master. */
   private String standby(GroupName name, @Nullable GroupSpec spec, Peer peer) {
     Holder holder = cluster.agreed().group(name).holder();
+    Peer master = holder == null ? null : cluster.heard().peer(holder.node());
+    int failing = master == null ? 0 : RankingResults.of(master, name).failing().size();
+    int penalty = RankingResults.of(peer, name).penalty();
+    if (penalty != failing) {
+      return "; by the ranking checks it is %s than the master"
+          .formatted(penalty < failing ? "better" : "no better");
+    }
     int own = spec == null ? -1 : spec.prefer().indexOf(peer.card().name());
     int ofHolder =
         spec == null || holder == null ? -1 : spec.prefer().indexOf(cluster.nameOf(holder.node()));

@@ -66,6 +66,16 @@ class ServiceInstallTest {
   }
 
   @Test
+  void aRankingCheckGetsANewScriptWithoutARestart() throws IOException {
+    String check = "service app { script status { text %s } on_failure %s }";
+    node.apply(check.formatted("old", "fail"));
+    assertThat(node.apply(check.formatted("old", "rank"))).containsExactly("app UPDATE");
+    assertThat(node.apply(check.formatted("new", "rank"))).containsExactly("app UPDATE");
+    assertThat(node.tree(APP).get("status")).endsWith(" new");
+    assertThat(node.apply(check.formatted("old", "fail"))).containsExactly("app RESTART");
+  }
+
+  @Test
   void aUnitIsReloadedOnlyIfSystemdCanAndForChangedFilesOnlyIfItConfirmsThat() throws IOException {
     String unit = "service app { type systemd unit app.service file a { text %d } }";
     var reload =

@@ -322,6 +322,8 @@ public record StatusView(
    * @param action the script that runs now ({@code start}, {@code promote} ...), null if none
    * @param failed whether its failure keeps the group down here
    * @param message what went wrong or was said last, null if nothing
+   * @param ranking of a service with {@code on_failure rank}: {@code pending} (no result yet), {@code
+   *     passing}, {@code suspect} (it failed fewer than {@code fall} times) or {@code failing}; else null
    */
   @Json
   public record Service(
@@ -330,12 +332,29 @@ public record StatusView(
       ServiceState state,
       @Nullable String action,
       boolean failed,
-      @Nullable String message) {
+      @Nullable String message,
+      @Nullable String ranking) {
 
     public Service {
       Checks.present(group, "services.group");
       Checks.present(name, "services.name");
       Checks.present(state, "services.state");
+    }
+
+    /** One that is no ranking check. */
+    public Service(
+        String group,
+        String name,
+        ServiceState state,
+        @Nullable String action,
+        boolean failed,
+        @Nullable String message) {
+      this(group, name, state, action, failed, message, null);
+    }
+
+    /** Whether it is a ranking check that fails. */
+    public boolean ranksLower() {
+      return "failing".equals(ranking);
     }
   }
 }

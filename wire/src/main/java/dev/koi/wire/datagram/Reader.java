@@ -306,6 +306,7 @@ final class Reader {
         Words.serviceState(p.getState()),
         p.hasAction() ? Words.action(p.getAction()) : null,
         p.getFailed(),
-        p.hasMessage() ? p.getMessage() : null);
+        p.hasMessage() ? p.getMessage() : null,
+        p.hasRanking() ? RankingFields.read(p.getRanking()) : null);
   }
 }

@@ -150,7 +150,7 @@ final class Words {
     };
   }
 
-  private static IllegalArgumentException unknown(String what) {
+  static IllegalArgumentException unknown(String what) {
     return new IllegalArgumentException("a " + what + " that this version does not know");
   }
 }

@@ -366,6 +366,9 @@ final class Writer {
     if (service.message() != null) {
       b.setMessage(service.message());
     }
+    if (service.ranking() != null) {
+      b.setRanking(RankingFields.write(service.ranking()));
+    }
     return b.build();
   }
 }

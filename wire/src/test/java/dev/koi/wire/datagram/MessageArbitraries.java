@@ -22,6 +22,7 @@ import dev.koi.core.message.Held;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.Promise;
+import dev.koi.core.message.RankingCheck;
 import dev.koi.core.message.Seat;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
@@ -198,7 +199,10 @@ final class MessageArbitraries {
                 Arbitraries.of(ServiceState.class),
                 Arbitraries.of(Action.class).injectNull(0.3),
                 EITHER,
-                TEXTS.injectNull(0.3))
+                TEXTS.injectNull(0.3),
+                combine(Arbitraries.of(RankingCheck.Result.class), DURATIONS)
+                    .as(RankingCheck::new)
+                    .injectNull(0.5))
             .as(ServiceReport::new);
     return combine(
             GROUPS,

@@ -6,6 +6,8 @@ import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Candidates;
 import dev.koi.core.elector.GroupReplicas;
+import dev.koi.core.elector.RankingMove;
+import dev.koi.core.elector.RankingResults;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
@@ -159,6 +161,7 @@ final class MasterOrders implements OrderType {
       return Response.done(
           masterIs(cluster, group, target)
               + failback(group, cluster.nameOf(target))
+              + outranked(group, target, now)
               + problemsOf(group, target));
     }
     GroupState state = cluster.agreed().group(group);
@@ -180,6 +183,14 @@ final class MasterOrders implements OrderType {
     return blocked(group, now);
   }
 
+  private String outranked(GroupName group, NodeId master, Moment now) {
+    Situation at = cluster.situation(now);
+    return at != null && RankingMove.isOutranked(at, group, master)
+        ? "\nMore ranking checks fail there than on another node. If that lasts, they move the"
+            + " group again in %d min.".formatted(RankingMove.PAUSE.toMinutes())
+        : "";
+  }
+
   /** An administrator may choose a node whose services report a problem, and should know of it. */
   private String problemsOf(GroupName group, NodeId master) {
     Peer peer = cluster.heard().peer(master);
@@ -199,8 +210,14 @@ final class MasterOrders implements OrderType {
         || spec.prefer().getFirst().equals(master)) {
       return "";
     }
-    return "\nThe group prefers %s and has `failback after %s`, so it will move back."
-        .formatted(spec.prefer().getFirst(), Durations.text(delay));
+    boolean ranksLower =
+        cluster.heard().called(spec.prefer().getFirst()).stream()
+            .anyMatch(peer -> RankingResults.of(peer, group).penalty() > 0);
+    return "\nThe group prefers %s and has `failback after %s`, so it will move back%s."
+        .formatted(
+            spec.prefer().getFirst(),
+            Durations.text(delay),
+            ranksLower ? " once the ranking checks allow it" : "");
   }
 
   static String masterIs(ClusterView cluster, GroupName group, NodeId master) {

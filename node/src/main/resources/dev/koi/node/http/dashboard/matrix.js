@@ -12,7 +12,7 @@ export const NARROW = matchMedia("(max-width: 44rem)");
 /** @type {Record<string, string>} */
 const SYMBOLS = { master: "M", standby: "S", failed: "!", busy: "…", unheard: "?", idle: "○" };
 
-/** @typedef {{kind: string, label: string, lag: number | null}} Cell */
+/** @typedef {{kind: string, label: string, lag: number | null, checks: string[]}} Cell */
 /** @typedef {{group: (name: string) => void, node: (name: string) => void}} Openers */
 /**
  * @typedef {object} Row
@@ -33,8 +33,14 @@ const SYMBOLS = { master: "M", standby: "S", failed: "!", busy: "…", unheard: 
  */
 function cell(group, node, services) {
   const replica = group.replication?.replicas.find((each) => each.node === node.name);
+  const failing = (services ?? []).filter((service) => service.ranking === "failing");
   /** @param {string} kind @param {string} label */
-  const as = (kind, label) => ({ kind, label, lag: kind === "standby" ? (replica?.lag ?? null) : null });
+  const as = (kind, label) => ({
+    kind,
+    label,
+    lag: kind === "standby" ? (replica?.lag ?? null) : null,
+    checks: kind === "unheard" ? [] : failing.map((service) => service.name),
+  });
   const holds = (group.master ?? group.lastHolder) === node.name;
   if (!holds && !replica && !services) return as("absent", "");
   if (node.state === "Disconnected") return as("unheard", "Not heard");
@@ -50,7 +56,7 @@ function cell(group, node, services) {
 /** Groups without a master come first, then those that have a fault. @param {Group} group @param {Cell[]} cells */
 function urgency(group, cells) {
   if (group.phase !== "Promoted") return 0;
-  return cells.some((each) => each.kind === "failed") || group.standbys === 0 ? 1 : 2;
+  return cells.some((each) => each.kind === "failed" || each.checks.length > 0) || group.standbys === 0 ? 1 : 2;
 }
 
 /**
@@ -149,7 +155,8 @@ function card(row, nodes, open) {
     .filter(({ state }) => state.kind !== "absent")
     .sort((a, b) => Number(b.state.kind === "master") - Number(a.state.kind === "master"));
   const listed = placed.filter(
-    ({ state }) => placed.length <= MAX_WIDE_NODES || state.kind !== "standby" || state.lag,
+    ({ state }) =>
+      placed.length <= MAX_WIDE_NODES || state.kind !== "standby" || state.lag || state.checks.length > 0,
   );
   const others = placed.length - listed.length;
   return element(
@@ -169,11 +176,13 @@ function card(row, nodes, open) {
 /** @param {Cell} state @param {boolean} compact */
 function chip(state, compact) {
   const lag = state.lag === null ? "" : `lag ${COMPACT.format(state.lag)}`;
-  const label = `${state.label} ${lag}`.trim();
-  const attributes = { class: `chip ${state.kind}${state.lag ? " lagging" : ""}` };
+  const checks = state.checks.length === 0 ? "" : `fails ${state.checks.join(", ")}`;
+  const note = [lag, checks].filter(Boolean).join(", ");
+  const label = `${state.label} ${note}`.trim();
+  const attributes = { class: `chip ${state.kind}${state.lag ? " lagging" : ""}${checks && " ranked"}` };
   return compact
     ? element("span", { ...attributes, role: "img", "aria-label": label, title: label }, SYMBOLS[state.kind])
-    : element("span", attributes, state.label, lag && element("small", {}, ` ${lag}`));
+    : element("span", attributes, state.label, note && element("small", {}, ` ${note}`));
 }
 
 /** @param {ClusterNode} node @param {Status} status */

@@ -13,6 +13,7 @@ interface Service {
   action: string | null;
   failed: boolean;
   message: string | null;
+  ranking?: string | null;
 }
 interface Replica {
   node: string;
