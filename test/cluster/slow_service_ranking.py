@@ -90,7 +90,7 @@ class RankingTest(unittest.TestCase):
         def shown():
             nodes = (self.nodes["a"].status() or {"nodes": []})["nodes"]
             found = {n["name"]: s["ranking"] for n in nodes for s in n["services"] if s["ranking"]}
-            return found == dict(zip(self.nodes, results))
+            return found == dict(zip(self.nodes, results, strict=True))
 
         self.eventually(shown, f"the check is {results}")
 

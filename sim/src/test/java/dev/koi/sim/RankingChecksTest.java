@@ -128,7 +128,8 @@ class RankingChecksTest {
     List<String> before = cluster.masters("default");
     String advice =
         cluster.status().problems().stream()
-            .filter(problem -> problem.text().endsWith("3 times in a row, so these moves are paused"))
+            .filter(
+                problem -> problem.text().endsWith("3 times in a row, so these moves are paused"))
             .findFirst()
             .orElseThrow()
             .next();

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the next holder of a group: the node that an administrator named; otherwise by health,
- * then by the ranking checks, then by {@code prefer}, then by the fewest groups held, then by the longest uptime. One instance
- * serves one decision, and counts the grants of that decision and the pending ones as held.
+ * then by the ranking checks, then by {@code prefer}, then by the fewest groups held, then by the
+ * longest uptime. One instance serves one decision, and counts the grants of that decision and the
+ * pending ones as held.
  */
 final class Placement {
 

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * What the leader remembers for the {@link RankingMove} of one group. A new leader starts without.
  *
  * @param betterSince since when each of these candidates has been better than the holder
- * @param calmSince since when none has been; null while one is, and while there is nothing to forget
+ * @param calmSince since when none has been; null while one is, and while there is nothing to
+ *     forget
  * @param ordered when an order made a worse node the holder; null if none did
  * @param recalled whether the holder is asked to give the group up because of its checks
  * @param moves how often the checks have moved the group since that was last forgotten

@@ -3,6 +3,7 @@ package dev.koi.core.rollout;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.RankingCheck;
 import dev.koi.core.message.ServiceReport;
@@ -99,7 +100,8 @@ final class HealthChecks {
   }
 
   private static Stream<ServiceReport> services(Peer peer, GroupName group) {
-    return Stream.ofNullable(peer.group(group)).flatMap(report -> report.services().stream());
+    GroupReport report = peer.group(group);
+    return report == null ? Stream.empty() : report.services().stream();
   }
 
   /** Checks by the node's report, if that has this number or a later one. */

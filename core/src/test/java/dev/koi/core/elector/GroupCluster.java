@@ -235,8 +235,10 @@ final class GroupCluster {
       case "vip" -> worker.vip = !worker.vip;
       case "pending", "passing", "suspect", "failing" -> {
         var result = RankingCheck.Result.valueOf(how.toUpperCase(Locale.ROOT));
-        var service = new ServiceReport(new ServiceName(w[3]), ServiceState.STARTED, null, false, null);
-        worker.checks.put(service.name(), service.with(new RankingCheck(result, Duration.ofMillis(200))));
+        var service =
+            new ServiceReport(new ServiceName(w[3]), ServiceState.STARTED, null, false, null);
+        worker.checks.put(
+            service.name(), service.with(new RankingCheck(result, Duration.ofMillis(200))));
       }
       case "failed" -> worker.failed = now();
       case "deaf" -> worker.deaf = !worker.deaf;

@@ -195,7 +195,7 @@ final class ServiceParser {
     } else if (misspelt != null) {
       error(misspelt.at(), "unknown key '" + misspelt.key() + "'; did you mean template?");
     } else if (!keys.isEmpty() && complete) {
-      ServiceConf conf = ServiceConf.of(keys).checkedAgainst(files::contains);
+      ServiceConf conf = ServiceConf.of(keys).checkedAgainst(name -> files.contains(name));
       // A reference says nothing of the value that it stands for.
       Stream.concat(conf.errors().stream(), conf.slips().stream())
           .filter(mistake -> !Secrets.REFERENCE.matcher(mistake.text()).find())

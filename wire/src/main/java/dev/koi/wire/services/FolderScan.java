@@ -211,7 +211,8 @@ public final class FolderScan {
       boolean disabled = !single && attributes(entry.resolve("disabled")) != null;
       conf.warnings().forEach(warning -> notes.add(warning.toString()));
       conf = ReplicaScripts.inspect(entry, checkRole(conf, scripts), problems);
-      conf = conf.checkedAgainst(file -> Files.exists(entry.resolve(file), LinkOption.NOFOLLOW_LINKS));
+      conf =
+          conf.checkedAgainst(file -> Files.exists(entry.resolve(file), LinkOption.NOFOLLOW_LINKS));
       List<Mistake> slips = List.of();
       if (!single) {
         ServiceSlips finder = new ServiceSlips(entry, scripts);

@@ -120,7 +120,9 @@ public record ServiceConf(
     return new ServiceConf(options, applies, all, warnings, positions, slips);
   }
 
-  /** The same, with an error if it says {@code on_failure rank} and the scripts do more than check. */
+  /**
+   * The same, with an error if it says {@code on_failure rank} and the scripts do more than check.
+   */
   public ServiceConf checkedAgainst(Predicate<String> hasFile) {
     return RankingChecks.objection(this, hasFile)
         .map(why -> withErrors(List.of(mistake("on_failure", why))))

@@ -83,7 +83,8 @@ class RankingChecksTest {
 
   @Test
   void theDefinitionTakesItUnderTheSameRules() {
-    String text = "group web {\n service uplink {\n on_failure rank\n script %s { text true }\n}\n}";
+    String text =
+        "group web {\n service uplink {\n on_failure rank\n script %s { text true }\n}\n}";
     assertThat(DefinitionParser.parse("c.conf", text.formatted("status")).mistakes()).isEmpty();
     assertThat(DefinitionParser.parse("c.conf", text.formatted("demote")).mistakes().toString())
         .contains("c.conf:3", "this one has demote");

@@ -56,7 +56,9 @@ function cell(group, node, services) {
 /** Groups without a master come first, then those that have a fault. @param {Group} group @param {Cell[]} cells */
 function urgency(group, cells) {
   if (group.phase !== "Promoted") return 0;
-  return cells.some((each) => each.kind === "failed" || each.checks.length > 0) || group.standbys === 0 ? 1 : 2;
+  return cells.some((each) => each.kind === "failed" || each.checks.length > 0) || group.standbys === 0
+    ? 1
+    : 2;
 }
 
 /**
