@@ -478,7 +478,7 @@ public final class Elector {
         : new Relocation.NotARunner();
   }
 
-  /** Moves that nobody ordered: away from late guards (G6) or failing checks, and back to a preferred node. */
+  /** Moves that nobody ordered: away from late guards (G6) or failing checks, and the failback. */
   private void improve(GroupName name, GroupState group, Desk desk) {
     Peer holder = at.heard().peer(desk.holder());
     if (holder == null) {
