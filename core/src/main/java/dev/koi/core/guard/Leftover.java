@@ -15,6 +15,7 @@ public record Leftover(Kind kind, String name) {
   /** What it is. */
   public enum Kind {
     ADDRESS,
+    ROUTE,
     UNIT,
     MOUNT
   }
@@ -22,15 +23,25 @@ public record Leftover(Kind kind, String name) {
   /** Before an address that only goes if koi has added it: that of a service of type vip. */
   private static final String VIP = "vip:";
 
+  private static final String ROUTE = "route:";
+
   /** The address of a service of type vip. */
   public static Leftover vip(String address) {
     return new Leftover(Kind.ADDRESS, VIP + address);
+  }
+
+  /** A route of a service of type vip. It only goes if koi has added it. */
+  public static Leftover route(String route) {
+    return new Leftover(Kind.ROUTE, ROUTE + route);
   }
 
   /** The one of this name, which a configuration has accepted. */
   public static Leftover named(String name) {
     if (name.startsWith("/")) {
       return new Leftover(Kind.MOUNT, name);
+    }
+    if (name.startsWith(ROUTE) && name.contains("/")) { // the name of a unit has no slash
+      return new Leftover(Kind.ROUTE, name);
     }
     return new Leftover(name.matches("(vip:)?[0-9A-Fa-f.:]+") ? Kind.ADDRESS : Kind.UNIT, name);
   }
@@ -41,10 +52,15 @@ public record Leftover(Kind kind, String name) {
    */
   public int rank() {
     return switch (kind) {
-      case ADDRESS -> 0;
+      case ADDRESS, ROUTE -> 0;
       case UNIT -> 1;
       case MOUNT -> name.startsWith("/dev/") ? 3 : 2;
     };
+  }
+
+  /** Whether it is an address or a route of a service of type vip. */
+  public boolean isOfVip() {
+    return kind == Kind.ROUTE || (kind == Kind.ADDRESS && name.startsWith(VIP));
   }
 
   /** The same text for all spellings of one address, to compare by. */

@@ -8,6 +8,7 @@ import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.runner.TypeAdapter;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
+import dev.koi.core.service.VipAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -70,8 +71,12 @@ public record ServiceSnapshot(
     List<String> words = new ArrayList<>(List.of(options.type().word()));
     switch (options.type()) {
       case ServiceType.Scripts _ -> {}
-      case ServiceType.Vip vip ->
-          words.addAll(List.of(vip.cidr(), Objects.toString(vip.device(), "")));
+      case ServiceType.Vip vip when vip.isOnePlainAddress() -> {
+        VipAddress only = vip.addresses().getFirst();
+        words.addAll(List.of(only.cidr(), Objects.toString(only.device(), "")));
+      }
+      case ServiceType.Vip vip -> words.addAll(vip.lines());
+      case ServiceType.Link link -> words.addAll(link.lines());
       case ServiceType.Run run -> words.addAll(run.command());
       case ServiceType.Systemd systemd -> words.add(systemd.unit());
       case ServiceType.Ocf ocf -> {

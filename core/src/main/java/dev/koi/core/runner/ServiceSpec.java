@@ -8,6 +8,7 @@ import dev.koi.core.service.ImpliedLeftovers;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
+import dev.koi.core.service.VipRoute;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -122,15 +123,22 @@ public record ServiceSpec(
   /** What its promote leaves on the machine. */
   public List<Leftover> leftovers() {
     List<Leftover> implied = setup.isRunnable() ? ImpliedLeftovers.of(options) : List.of();
-    return Stream.concat(resources().stream(), implied.stream()).distinct().toList();
+    Stream<Leftover> routes = routes().stream().map(VipRoute::leftover);
+    return Stream.concat(Stream.concat(resources().stream(), routes), implied.stream()).distinct().toList();
   }
 
-  /** The leftovers that no other group may have: what its service.conf names, and its address or unit. */
+  /** The routes that its promote adds. They are no resources, because every node has its own tables. */
+  public List<VipRoute> routes() {
+    boolean runs = setup.adapter() != null;
+    return runs && options.type() instanceof ServiceType.Vip vip ? vip.routes() : List.of();
+  }
+
+  /** The leftovers that no other group may have: what its service.conf names, its addresses, its unit. */
   public List<Leftover> resources() {
     List<Leftover> all = new ArrayList<>(setup.isRunnable() ? options.leftovers() : List.of());
     TypeAdapter types = setup.adapter();
     if (types != null && options.type() instanceof ServiceType.Vip vip) {
-      all.add(Leftover.vip(vip.address()));
+      vip.addresses().forEach(address -> all.add(address.leftover()));
     } else if (types != null
         && types.role() == ServiceRole.MASTER
         && options.type() instanceof ServiceType.Systemd systemd) {

@@ -1,9 +1,11 @@
 package dev.koi.core.runner;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.service.NetworkArguments;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
+import dev.koi.core.service.VipAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,9 +58,10 @@ public record TypeAdapter(
       String target,
       Map<Action, Duration> advised) {
     boolean scripts = options.type() instanceof ServiceType.Scripts;
+    boolean everywhere = scripts || promotableAgent || options.type() instanceof ServiceType.Link;
     ServiceRole role =
         Objects.requireNonNullElse(
-            options.role(), scripts || promotableAgent ? ServiceRole.ANY : ServiceRole.MASTER);
+            options.role(), everywhere ? ServiceRole.ANY : ServiceRole.MASTER);
     if (scripts && role == ServiceRole.ANY) {
       return null;
     }
@@ -95,7 +99,9 @@ public record TypeAdapter(
     return role.word()
         + switch (type) {
           case ServiceType.Scripts _ -> "";
-          case ServiceType.Vip vip -> vip.cidr();
+          case ServiceType.Vip vip ->
+              String.join(" ", vip.addresses().stream().map(VipAddress::cidr).sorted().toList());
+          case ServiceType.Link link -> link.word();
           case ServiceType.Run run -> run.command().getFirst();
           case ServiceType.Systemd systemd -> systemd.unit();
           case ServiceType.Ocf ocf -> ocf.provider() + ":" + ocf.agent();
@@ -104,6 +110,9 @@ public record TypeAdapter(
 
   /** What the service does for an action of the runner. */
   private List<Action> steps(ServiceType type, Action action) {
+    if (type instanceof ServiceType.Link) {
+      return action == Action.STATUS || action == Action.FAILED ? List.of(action) : List.of();
+    }
     boolean scripts = type instanceof ServiceType.Scripts;
     return switch (action) {
       case START -> role == ServiceRole.MASTER ? List.of() : List.of(action);
@@ -155,7 +164,13 @@ public record TypeAdapter(
       Duration timeout) {
     ServiceType type = spec.options().type();
     if (type instanceof ServiceType.Vip vip) {
-      return vip(vip, action.word());
+      // The master needs all addresses and routes. Anywhere else, one of them means promoted (SAFETY R5).
+      boolean needsAll =
+          action == Action.STATUS && node == PackageAdapter.Role.OWNER && !vip.isOnePlainAddress();
+      return guard(NetworkArguments.of(vip, needsAll ? "monitor" : action.word()));
+    }
+    if (type instanceof ServiceType.Link link) {
+      return action == Action.STATUS ? guard(NetworkArguments.of(link, "status")) : exit(0);
     }
     boolean scripts = type instanceof ServiceType.Scripts;
     List<Action> steps =
@@ -229,7 +244,9 @@ public record TypeAdapter(
   /** A command that ends when the service may have failed; null if its type has none. */
   @Nullable List<String> watch(ServiceSpec spec) {
     return switch (spec.options().type()) {
-      case ServiceType.Vip vip -> vip(vip, "watch");
+      case ServiceType.Vip vip -> guard(NetworkArguments.of(vip, "watch"));
+      case ServiceType.Link link ->
+          link.interfaces().isEmpty() ? null : guard(NetworkArguments.of(link, "watch"));
       case ServiceType.Run _ -> service(spec, "watch", Duration.ZERO, NONE, List.of());
       case ServiceType.Scripts _, ServiceType.Systemd _, ServiceType.Ocf _ -> null;
     };
@@ -279,17 +296,14 @@ public record TypeAdapter(
       }
       case ServiceType.Systemd systemd -> command.add(systemd.unit());
       case ServiceType.Ocf _ -> command.add(target);
-      case ServiceType.Vip _ ->
-          throw new IllegalArgumentException("an address has commands of its own");
+      case ServiceType.Vip _, ServiceType.Link _ ->
+          throw new IllegalArgumentException("type " + type.word() + " has commands of its own");
     }
     return command;
   }
 
-  private static List<String> vip(ServiceType.Vip vip, String verb) {
-    String device = vip.device();
-    return device == null
-        ? List.of(GUARD, "vip", verb, vip.cidr())
-        : List.of(GUARD, "vip", verb, vip.cidr(), device);
+  private static List<String> guard(List<String> arguments) {
+    return Stream.concat(Stream.of(GUARD), arguments.stream()).toList();
   }
 
   private static List<String> exit(int code) {

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What carries out the actions of a service. */
@@ -22,20 +23,27 @@ public sealed interface ServiceType {
   }
 
   /**
-   * A virtual IP address.
+   * Virtual IP addresses, and the routes that follow them.
    *
-   * @param address without the prefix length
-   * @param prefix null: that of the interface's subnet
-   * @param device the interface; null: the one whose subnet holds the address
-   * @param probeTime how long to listen for another host with the address; null: koi-guard's
-   *     default
+   * @param addresses at least one
+   * @param probeTime how long to listen for another host with one of the addresses; null:
+   *     koi-guard's default
    */
-  record Vip(
-      String address,
-      @Nullable Integer prefix,
-      @Nullable String device,
-      @Nullable Duration probeTime)
+  record Vip(List<VipAddress> addresses, List<VipRoute> routes, @Nullable Duration probeTime)
       implements ServiceType {
+    public Vip {
+      addresses = List.copyOf(addresses);
+      routes = List.copyOf(routes);
+    }
+
+    public Vip(
+        String address,
+        @Nullable Integer prefix,
+        @Nullable String device,
+        @Nullable Duration probeTime) {
+      this(List.of(new VipAddress(address, prefix, device, null)), List.of(), probeTime);
+    }
+
     public Vip(String address, @Nullable Integer prefix, @Nullable String device) {
       this(address, prefix, device, null);
     }
@@ -45,9 +53,41 @@ public sealed interface ServiceType {
       return "vip";
     }
 
-    /** The address with its prefix length, if it has one. */
-    public String cidr() {
-      return prefix == null ? address : address + "/" + prefix;
+    /** Whether earlier releases know such a service, so that its digests must stay as they are. */
+    public boolean isOnePlainAddress() {
+      return addresses.size() == 1 && addresses.getFirst().label() == null && routes.isEmpty();
+    }
+
+    /** A key and a value for each address and route. */
+    public List<String> lines() {
+      return Stream.concat(
+              addresses.stream().map(address -> "address " + address.text()),
+              routes.stream().map(route -> "route " + route.text()))
+          .toList();
+    }
+  }
+
+  /**
+   * A check of network interfaces and of a gateway. It starts and promotes nothing.
+   *
+   * @param gateway null: only the interfaces are checked
+   */
+  record Link(List<String> interfaces, @Nullable String gateway) implements ServiceType {
+    public Link {
+      interfaces = List.copyOf(interfaces);
+    }
+
+    @Override
+    public String word() {
+      return "link";
+    }
+
+    /** A key and a value for each interface and the gateway. */
+    public List<String> lines() {
+      return Stream.concat(
+              interfaces.stream().map(name -> "interface " + name),
+              Stream.ofNullable(gateway).map(address -> "gateway " + address))
+          .toList();
     }
   }
 

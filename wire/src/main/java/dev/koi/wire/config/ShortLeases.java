@@ -69,6 +69,7 @@ public final class ShortLeases {
     Timing lease = section == null ? configuration.time().lease() : section.lease();
     if (!isShort(lease)
         || type instanceof ServiceType.Vip
+        || type instanceof ServiceType.Link
         || lease.kind() == GroupClass.CRASH_ONLY) {
       return null;
     }

@@ -108,7 +108,7 @@ public final class LeaseGaps {
                   .formatted(ocf.provider(), ocf.agent(), RESET));
         }
       }
-      case ServiceType.Scripts _, ServiceType.Vip _, ServiceType.Run _ -> {}
+      case ServiceType.Scripts _, ServiceType.Vip _, ServiceType.Link _, ServiceType.Run _ -> {}
       case ServiceType.Systemd _, ServiceType.Ocf _ -> {}
     }
     leftovers.stream().distinct().flatMap(this::ofLeftover).forEach(gaps::add);
@@ -117,7 +117,7 @@ public final class LeaseGaps {
 
   private Stream<String> ofLeftover(Leftover leftover) {
     return switch (leftover.kind()) {
-      case ADDRESS -> Stream.empty();
+      case ADDRESS, ROUTE -> Stream.empty();
       case MOUNT ->
           withoutReset("unmounting " + leftover + " writes to its disk, and can outlast the lease");
       case UNIT -> ofUnit(leftover.name(), new HashSet<>());

@@ -1,8 +1,11 @@
 package dev.koi.wire.services;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.service.NetworkArguments;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
+import dev.koi.core.service.VipAddress;
+import dev.koi.core.service.VipRoute;
 import dev.koi.wire.config.Closest;
 import dev.koi.wire.info.Mistake;
 import java.io.IOException;
@@ -105,9 +108,38 @@ public final class ServiceChecks {
     if (type instanceof ServiceType.Systemd systemd) {
       return unitError(systemd.unit()).map(text -> conf.mistake("unit", text)).toList();
     }
-    return type instanceof ServiceType.Vip vip
-        ? addressError(vip).map(text -> conf.mistake("address", text)).toList()
-        : List.of();
+    return switch (type) {
+      case ServiceType.Vip vip ->
+          networkError(NetworkArguments.of(vip, "check")).map(t -> locate(conf, vip, t)).toList();
+      case ServiceType.Link link ->
+          networkError(NetworkArguments.of(link, "check")).map(t -> locate(conf, link, t)).toList();
+      default -> List.of();
+    };
+  }
+
+  /** koi-guard begins its message with the address or route that it is about. */
+  private static Mistake locate(ServiceConf conf, ServiceType.Vip vip, String text) {
+    for (VipAddress address : vip.addresses()) {
+      if (text.startsWith(address.cidr() + ": ")) {
+        return conf.mistake("address", address.key(), text);
+      }
+    }
+    for (VipRoute route : vip.routes()) {
+      if (text.startsWith("route " + route.text() + ": ")) {
+        return conf.mistake("route", route.key(), text.substring("route ".length()));
+      }
+    }
+    return conf.mistake("address", text);
+  }
+
+  private static Mistake locate(ServiceConf conf, ServiceType.Link link, String text) {
+    for (String line : link.lines()) {
+      if (text.startsWith(line + ": ")) {
+        String[] words = line.split(" ", 2);
+        return conf.mistake(words[0], words[1], text.substring(words[0].length() + 1));
+      }
+    }
+    return conf.mistake("type", text);
   }
 
   /** Whether this machine has the user. */
@@ -269,12 +301,11 @@ public final class ServiceChecks {
     }
   }
 
-  private Stream<String> addressError(ServiceType.Vip vip) {
+  private Stream<String> networkError(List<String> arguments) {
     if (guard == null) {
       return Stream.empty();
     }
-    List<String> command = new ArrayList<>(List.of(guard.toString(), "vip", "check", vip.cidr()));
-    Stream.ofNullable(vip.device()).forEach(command::add);
+    List<String> command = Stream.concat(Stream.of(guard.toString()), arguments.stream()).toList();
     try {
       CommandOutput checked = CommandOutput.of(command, Map.of());
       return checked.exitCode() == 0 ? Stream.empty() : Stream.of(checked.cause());

@@ -1,6 +1,7 @@
 package dev.koi.wire.services;
 
 import dev.koi.core.service.ServiceOptions;
+import dev.koi.wire.config.Closest;
 import dev.koi.wire.info.Entry;
 import dev.koi.wire.info.InfoText;
 import dev.koi.wire.info.Mistake;
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
  *
  * @param options complete only if there are no errors
  * @param applies false if there is no such file, or if it is another program's
- * @param positions where each key is written
+ * @param positions where each key is first written; as {@code KEY ITEM}, each address, route and
+ *     interface
  * @param slips what its author cannot have meant, but earlier releases ran with
  */
 public record ServiceConf(
@@ -34,6 +36,14 @@ public record ServiceConf(
 
   /** The name of the file in a service's folder. */
   public static final String FILE_NAME = "service.conf";
+
+  /** The keys that may have several lines; {@code interface} only with type link. */
+  public static final List<String> REPEATABLE_KEYS =
+      List.of("leftover", "address", "route", "interface");
+
+  /** Another program's file that earlier releases ignored may well have a route or a gateway. */
+  private static final List<String> DISTINCTIVE_KEYS =
+      keys().stream().filter(key -> !List.of("route", "gateway").contains(key)).toList();
 
   /** Of a service that has no such file. */
   public static final ServiceConf NONE = ignored(List.of());
@@ -113,6 +123,16 @@ public record ServiceConf(
     return new Mistake(Objects.requireNonNull(positions.get(key), key), key + ": " + text);
   }
 
+  /**
+   * A mistake at one of the lines of a repeated key.
+   *
+   * @param item the key of the address or route, or the name of the interface
+   */
+  Mistake mistake(String key, String item, String text) {
+    Position at = positions.get(key + " " + item);
+    return at == null ? mistake(key, text) : new Mistake(at, key + ": " + text);
+  }
+
   /** The same with further errors. */
   public ServiceConf withErrors(List<Mistake> more) {
     List<Mistake> all = Stream.concat(errors.stream(), more.stream()).toList();
@@ -139,13 +159,13 @@ public record ServiceConf(
     int foreign = 0;
     for (Entry entry : entries) {
       String value = String.valueOf(entry.value());
-      if (ServiceConfParser.KEYS.contains(entry.key()) && !value.startsWith("=")) {
+      if (DISTINCTIVE_KEYS.contains(entry.key()) && !value.startsWith("=")) {
         known++;
         if (entry.key().equals("replicated")
             || (entry.key().equals("type") && ServiceConfParser.TYPES.contains(value))) {
           return true;
         }
-      } else if (ServiceConfParser.closestKey(entry.key()).isEmpty()) {
+      } else if (Closest.to(entry.key(), DISTINCTIVE_KEYS.stream()).isEmpty()) {
         foreign++;
       }
     }

@@ -6,8 +6,11 @@ import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.service.StandbyOf;
+import dev.koi.core.service.VipAddress;
+import dev.koi.core.service.VipRoute;
 import dev.koi.wire.config.Closest;
 import dev.koi.wire.config.DurationSlips;
+import dev.koi.wire.info.Entries;
 import dev.koi.wire.info.Entry;
 import dev.koi.wire.info.Mistake;
 import dev.koi.wire.info.Parsed;
@@ -30,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Turns the entries of a service.conf into options, and collects every error. */
 final class ServiceConfParser {
 
-  static final List<String> TYPES = List.of("script", "vip", "run", "systemd", "ocf");
+  static final List<String> TYPES = List.of("script", "vip", "link", "run", "systemd", "ocf");
 
   private static final List<String> TIMED_ACTIONS =
       List.of(
@@ -46,23 +49,18 @@ final class ServiceConfParser {
           "backup",
           "restore");
 
-  /** The keys that only one type has, with that type. */
-  private static final Map<String, String> TYPE_OF_KEY =
+  /** The keys that only some types have, with those types. */
+  private static final Map<String, List<String>> TYPES_OF_KEY =
       Map.of(
-          "address",
-          "vip",
-          "interface",
-          "vip",
-          "probe_time",
-          "vip",
-          "command",
-          "run",
-          "unit",
-          "systemd",
-          "agent",
-          "ocf",
-          "params",
-          "ocf");
+          "address", List.of("vip"),
+          "route", List.of("vip"),
+          "interface", List.of("vip", "link"),
+          "probe_time", List.of("vip"),
+          "gateway", List.of("link"),
+          "command", List.of("run"),
+          "unit", List.of("systemd"),
+          "agent", List.of("ocf"),
+          "params", List.of("ocf"));
 
   private static final List<String> REPLICATION_KEYS =
       List.of(
@@ -86,7 +84,7 @@ final class ServiceConfParser {
               Stream.of("settings", "promotable", "synchronous", "max_failover_lag"),
               Stream.of("backup_interval", "backup_time", "standby_of", "max_lag"),
               TIMED_ACTIONS.stream().map(action -> action + "_timeout"),
-              TYPE_OF_KEY.keySet().stream().sorted())
+              TYPES_OF_KEY.keySet().stream().sorted())
           .flatMap(keys -> keys)
           .toList();
 
@@ -98,7 +96,11 @@ final class ServiceConfParser {
 
   private static final int MAX_SECTION_CHARS = 16 * 1024;
 
+  /** Of addresses, of routes and of interfaces. Every report of the node names each address. */
+  private static final int MAX_REPEATS = 128;
+
   private final Parsed parsed;
+  private final Map<String, Position> positions = new HashMap<>();
   private final Map<String, Entry> entries = new LinkedHashMap<>();
   private final List<Mistake> errors;
 
@@ -136,7 +138,6 @@ final class ServiceConfParser {
             settings(),
             standbyOf());
     checkCombinations(options);
-    Map<String, Position> positions = new HashMap<>();
     entries.forEach((key, entry) -> positions.put(key, entry.at()));
     errors.sort(Comparator.comparingInt(error -> error.at().line()));
     return new ServiceConf(options, true, errors, parsed.warnings(), positions, slips());
@@ -163,14 +164,19 @@ final class ServiceConfParser {
         } else if (KEYS.contains(previous.key())) {
           error(entry.at(), previous.key() + ": " + extraWord(previous, entry));
         }
-      } else if (entries.containsKey(entry.key()) && !entry.key().equals("leftover")) {
+      } else if (entries.containsKey(entry.key()) && !mayRepeat(entry.key())) {
         int first = entries.get(entry.key()).at().line();
         error(entry.at(), entry.key() + " is set twice, first on line " + first);
       } else {
-        entries.put(entry.key(), entry);
+        entries.putIfAbsent(entry.key(), entry);
       }
       previous = entry;
     }
+  }
+
+  private boolean mayRepeat(String key) {
+    return ServiceConf.REPEATABLE_KEYS.contains(key)
+        && (!key.equals("interface") || "link".equals(Entries.find(parsed.entries(), "type")));
   }
 
   private static boolean sameLine(Entry first, Entry second) {
@@ -201,18 +207,16 @@ final class ServiceConfParser {
     String word = chosen.orElse("script");
     entries.forEach(
         (key, entry) -> {
-          String owner = TYPE_OF_KEY.getOrDefault(key, word);
-          if (!owner.equals(word)) {
-            error(entry.at(), key + " needs 'type " + owner + "', but the type is " + word);
+          List<String> owners = TYPES_OF_KEY.getOrDefault(key, List.of(word));
+          if (!owners.contains(word)) {
+            String needed = "'type " + String.join("' or 'type ", owners) + "'";
+            error(entry.at(), key + " needs " + needed + ", but the type is " + word);
           }
         });
     Optional<? extends ServiceType> type =
         switch (word) {
-          case "vip" -> {
-            String device = value("interface", ServiceValues::device).orElse(null);
-            Duration probeTime = value("probe_time", ServiceValues::probeTime).orElse(null);
-            yield required("address", text -> ServiceValues.vip(text, device, probeTime));
-          }
+          case "vip" -> vip();
+          case "link" -> link();
           case "run" -> required("command", ServiceValues::run);
           case "systemd" -> required("unit", ServiceValues::systemd);
           case "ocf" -> {
@@ -222,6 +226,62 @@ final class ServiceConfParser {
           default -> Optional.empty();
         };
     return type.isPresent() ? type.get() : new ServiceType.Scripts();
+  }
+
+  private Optional<ServiceType.Vip> vip() {
+    String device = value("interface", NetworkValues::device).orElse(null);
+    Duration probeTime = value("probe_time", ServiceValues::probeTime).orElse(null);
+    require("address");
+    List<VipAddress> addresses =
+        distinctValues("address", text -> NetworkValues.address(text, device), VipAddress::key);
+    boolean ipv6 = !addresses.isEmpty() && addresses.stream().allMatch(VipAddress::isIpv6);
+    List<VipRoute> routes =
+        distinctValues("route", text -> NetworkValues.route(text, ipv6), VipRoute::key);
+    return addresses.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new ServiceType.Vip(addresses, routes, probeTime));
+  }
+
+  private Optional<ServiceType.Link> link() {
+    List<String> interfaces = distinctValues("interface", NetworkValues::device, name -> name);
+    String gateway = value("gateway", NetworkValues::gateway).orElse(null);
+    if (!entries.containsKey("interface")) {
+      if (!entries.containsKey("gateway")) {
+        refuse("type", "link needs the key 'interface' or 'gateway'");
+      } else if (gateway != null && NetworkValues.isLinkLocalIpv6(gateway)) {
+        refuse("gateway", "a link-local address needs the key 'interface'");
+      }
+    }
+    return Optional.of(new ServiceType.Link(interfaces, gateway));
+  }
+
+  /**
+   * The values of a key that may be repeated.
+   *
+   * @param identity equal for two values that must not both be there
+   */
+  private <T> List<T> distinctValues(
+      String key, Function<String, T> reader, Function<T, String> identity) {
+    List<Entry> lines = parsed.entries().stream().filter(each -> each.key().equals(key)).toList();
+    if (lines.size() > MAX_REPEATS) {
+      error(lines.get(MAX_REPEATS).at(), key + ": at most " + MAX_REPEATS + " in one service");
+    }
+    List<T> values = new ArrayList<>();
+    for (Entry entry : lines) {
+      T value = value(entry, reader).orElse(null);
+      if (value == null) {
+        continue;
+      }
+      Position first = positions.putIfAbsent(key + " " + identity.apply(value), entry.at());
+      if (first == null) {
+        values.add(value);
+      } else {
+        String hint = key.equals("route") ? "; give one of them another metric or table" : "";
+        String what = entry.value() + " repeats the " + key + " on line " + first.line();
+        error(entry.at(), key + ": " + what + hint);
+      }
+    }
+    return values;
   }
 
   private Map<String, String> environment() {
@@ -341,6 +401,12 @@ final class ServiceConfParser {
         refuse("role", "an address can be on one node only, so its role is master");
       }
     }
+    if (type instanceof ServiceType.Link) {
+      refuse("user", "koi checks the links itself; remove this line");
+      if (options.role() != null && options.role() != ServiceRole.ANY) {
+        refuse("role", "links are checked on every node; remove this line");
+      }
+    }
     if (type instanceof ServiceType.Systemd) {
       refuse("user", "systemd starts the unit; set User= in the unit");
       refuse("environment", "systemd starts the unit; set Environment= in the unit");
@@ -369,11 +435,15 @@ final class ServiceConfParser {
   }
 
   private <T> Optional<T> required(String key, Function<String, T> reader) {
+    require(key);
+    return value(key, reader);
+  }
+
+  private void require(String key) {
     Entry type = entries.get("type");
     if (type != null && !entries.containsKey(key)) {
       error(type.at(), "type " + type.value() + " needs the key '" + key + "'");
     }
-    return value(key, reader);
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.koi.wire.services;
 
-import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.service.ServiceType;
 import dev.koi.wire.config.Configuration;
@@ -9,10 +8,23 @@ import dev.koi.wire.info.Mistake;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Finds what two services must not both have. */
 public final class ServiceConflicts {
+
+  /**
+   * Something that a service has for itself.
+   *
+   * @param key of service.conf
+   * @param item the same text for all its spellings
+   */
+  private record Claim(String key, String item) {
+    Mistake mistake(ServiceConf conf, String text) {
+      return conf.mistake(key, item, text);
+    }
+  }
 
   private ServiceConflicts() {}
 
@@ -36,27 +48,30 @@ public final class ServiceConflicts {
   }
 
   /**
-   * The errors of a service whose address or unit one of the others has too, in whichever group.
+   * The errors of a service whose address, route or unit one of the others has too, in whichever
+   * group.
    */
   public static List<Mistake> sharedResources(ServiceConf conf, Map<String, ServiceConf> others) {
-    String resource = resource(conf);
-    return others.entrySet().stream()
-        .filter(other -> resource != null && resource.equals(resource(other.getValue())))
-        .map(
-            other ->
-                mistake(
-                    conf, other.getKey() + " has it too, and it can belong to one service only"))
-        .toList();
+    List<Claim> own = claims(conf);
+    List<Mistake> errors = new ArrayList<>();
+    others.forEach(
+        (name, other) -> {
+          Set<Claim> theirs = own.isEmpty() ? Set.of() : Set.copyOf(claims(other));
+          String text = name + " has it too, and it can belong to one service only";
+          own.stream().filter(theirs::contains).forEach(c -> errors.add(c.mistake(conf, text)));
+        });
+    return errors;
   }
 
   /** The errors of a service that contradicts koi.conf. */
   public static List<Mistake> withConfiguration(
       ServiceConf conf, GroupName group, Configuration configuration) {
     List<Mistake> errors = new ArrayList<>();
-    String resource = resource(conf);
-    String use = resource == null ? null : ResourceOwners.otherUse(configuration, group, resource);
-    if (use != null) {
-      errors.add(mistake(conf, "it " + use));
+    for (Claim claim : claims(conf)) {
+      String use = ResourceOwners.otherUse(configuration, group, claim.item());
+      if (use != null) {
+        errors.add(claim.mistake(conf, "it " + use));
+      }
     }
     if (conf.options().replication() != null && !configuration.cluster().hasStore()) {
       errors.add(
@@ -66,18 +81,16 @@ public final class ServiceConflicts {
     return errors;
   }
 
-  /** Its address or unit, as {@link Leftover#key} spells it; null if it has none. */
-  public static @Nullable String resource(ServiceConf conf) {
+  private static List<Claim> claims(ServiceConf conf) {
     return switch (conf.options().type()) {
-      case ServiceType.Vip vip -> Leftover.vip(vip.address()).key();
-      case ServiceType.Systemd systemd -> systemd.unit();
-      case ServiceType.Scripts _, ServiceType.Run _, ServiceType.Ocf _ -> null;
+      case ServiceType.Vip vip ->
+          Stream.concat(
+                  vip.addresses().stream().map(address -> new Claim("address", address.key())),
+                  vip.routes().stream().map(route -> new Claim("route", route.key())))
+              .toList();
+      case ServiceType.Systemd systemd -> List.of(new Claim("unit", systemd.unit()));
+      case ServiceType.Scripts _, ServiceType.Link _, ServiceType.Run _, ServiceType.Ocf _ ->
+          List.of();
     };
-  }
-
-  /** A mistake at the line of its address or unit. */
-  public static Mistake mistake(ServiceConf conf, String text) {
-    return conf.mistake(
-        conf.options().type() instanceof ServiceType.Vip ? "address" : "unit", text);
   }
 }

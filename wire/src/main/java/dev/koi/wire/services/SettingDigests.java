@@ -7,6 +7,9 @@ import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.service.StandbyOf;
+import dev.koi.core.service.VipAddress;
+import dev.koi.core.service.VipRoute;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -55,11 +58,8 @@ final class SettingDigests {
     add("type", type instanceof ServiceType.Scripts ? null : type.word());
     switch (type) {
       case ServiceType.Scripts _ -> {}
-      case ServiceType.Vip vip -> {
-        add("address", Leftover.vip(vip.address()).key());
-        // Without one it is that of the node's subnet, which may well be the same.
-        addUnless(vip.prefix() == null, "prefix length", vip.prefix());
-      }
+      case ServiceType.Vip vip -> addVip(vip);
+      case ServiceType.Link link -> add("gateway", spelling(link.gateway()));
       case ServiceType.Run run -> add("command", command(run.command()));
       case ServiceType.Systemd systemd -> add("unit", systemd.unit());
       case ServiceType.Ocf ocf -> {
@@ -69,11 +69,36 @@ final class SettingDigests {
     }
   }
 
+  private void addVip(ServiceType.Vip vip) {
+    List<VipAddress> addresses =
+        vip.addresses().stream().sorted(Comparator.comparing(VipAddress::key)).toList();
+    List<String> keys = addresses.stream().map(VipAddress::key).toList();
+    add("address", String.join(" ", keys));
+    // Without one it is that of the node's subnet, which may well be the same.
+    addUnless(
+        addresses.stream().anyMatch(address -> address.prefix() == null),
+        "prefix length",
+        addresses.stream().map(each -> "" + each.prefix()).collect(Collectors.joining(" ")));
+    List<String> routes = vip.routes().stream().map(each -> route(each, keys)).sorted().toList();
+    add("route", routes.isEmpty() ? null : routes);
+  }
+
+  /** A source that is not among the service's addresses is the node's own, and differs. */
+  private static String route(VipRoute route, List<String> addresses) {
+    String source = spelling(route.source());
+    boolean shared = source != null && addresses.contains(source);
+    return route.key() + " via " + spelling(route.gateway()) + (shared ? " src " + source : "");
+  }
+
+  private static @Nullable String spelling(@Nullable String address) {
+    return address == null ? null : Leftover.named(address).key();
+  }
+
   private void addCommon(ServiceOptions options) {
     add("user", options.user());
     ServiceRole usualRole =
         switch (options.type()) {
-          case ServiceType.Scripts _ -> ServiceRole.ANY;
+          case ServiceType.Scripts _, ServiceType.Link _ -> ServiceRole.ANY;
           case ServiceType.Ocf _ -> null; // it depends on the agent
           case ServiceType.Vip _, ServiceType.Run _, ServiceType.Systemd _ -> ServiceRole.MASTER;
         };
