@@ -9,7 +9,8 @@
  *   as        becomes a service's script, as the service's user (service/user.c)
  *   exec      becomes the command of `koi exec`, in the tree of a promoted epoch (service/leased.c)
  *   remove    takes away what outlives the services' processes (net/remove.c)
- *   vip       adds, removes and watches a virtual IP (net/vip.c)
+ *   vip       adds, removes and watches virtual IPs and their routes (net/vip.c)
+ *   link      checks interfaces and a gateway (net/link_check.c)
  *   delay-stop  keeps a unit running at shutdown until koinode stops it (systemd/delay.c)
  *
  * Each of these folders uses common/ and none of the others.
@@ -24,6 +25,7 @@
 
 #include "common/scripts.h"
 #include "launcher/launcher.h"
+#include "net/link_check.h"
 #include "net/remove.h"
 #include "net/vip.h"
 #include "service/leased.h"
@@ -54,10 +56,9 @@ int main(int count, char **arguments) {
   if (strcmp(use, "daemon") == 0) return become_daemon(arguments + 2);
   if (count == 3 && strcmp(use, "launcher") == 0) return live(arguments[2]);
   if (count == 3 && strcmp(use, "hold") == 0) return hold();
-  if (count == 3 && strcmp(use, "remove") == 0) return remove_leftover(arguments[2]);
-  if ((count == 4 || count == 5) && strcmp(use, "vip") == 0) {
-    return run_vip(arguments[2], arguments[3], arguments[4]);
-  }
+  if (strcmp(use, "remove") == 0) return remove_leftovers(count - 2, arguments + 2);
+  if (count > 3 && strcmp(use, "vip") == 0) return run_vip(arguments[2], count - 3, arguments + 3);
+  if (count > 3 && strcmp(use, "link") == 0) return run_link_check(arguments[2], count - 3, arguments + 3);
   if (count > 3 && strcmp(use, "package") == 0) return adapt_package(count - 2, arguments + 2);
   if (count > 3 && strcmp(use, "service") == 0) return adapt_service(count - 2, arguments + 2);
   if (count > 3 && strcmp(use, "as") == 0) exec_as(arguments[2], arguments + 3);
@@ -82,6 +83,8 @@ int main(int count, char **arguments) {
                   "       koi-guard as USER COMMAND... (runs a script as a user for koinode)\n"
                   "       koi-guard exec RUN_DIR GROUP EPOCH COMMAND... (started by koi exec)\n"
                   "       koi-guard vip promote|demote|stop|status|watch|check ADDRESS[/PREFIX] [INTERFACE]\n"
+                  "       koi-guard vip VERB 'address ...'... ['route ...']...\n"
+                  "       koi-guard link status|watch|check ['interface NAME']... ['gateway ADDRESS']\n"
                   "       koi-guard delay-stop PID UNIT (started by koinode under systemd)\n"
                   "       koi-guard remove ADDRESS|MOUNT|UNIT (ends with 0 when it is gone)\n");
   return 2;

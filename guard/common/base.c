@@ -26,6 +26,12 @@ void *memory(size_t size) {
   return p == MAP_FAILED ? NULL : p;
 }
 
+void *new_array(size_t count, size_t size) {
+  void *array = calloc(count + 1, size);
+  if (array == NULL) die("allocate memory");
+  return array;
+}
+
 uint32_t number(const void *big_endian) {
   uint32_t n;
   memcpy(&n, big_endian, 4);

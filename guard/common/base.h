@@ -17,6 +17,10 @@ struct moment { uint64_t boot, raw; };
 _Noreturn void die(const char *what);
 int must(int result, const char *what);
 void *memory(size_t size);
+
+/* A zeroed array for free(3), which may be empty. It ends the program if there is no memory. */
+void *new_array(size_t count, size_t size);
+
 uint32_t number(const void *big_endian);
 uint64_t long_number(const void *big_endian);
 bool write_text(const char *path, const char *text);

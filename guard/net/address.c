@@ -4,13 +4,13 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/file.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "../common/base.h"
-#include "link.h"
 #include "netlink.h"
 
 /* Marks a virtual IP: "koi" in ASCII. Unlike a label it works for IPv6, and unlike IFA_PROTO before Linux
@@ -27,13 +27,17 @@ struct dump { struct addresses *list; int family; size_t capacity; };
 static void receive_address(const struct nlmsghdr *reply, void *to) {
   struct dump *dump = to;
   const struct ifaddrmsg *info = NLMSG_DATA(reply);
-  if (info->ifa_family != dump->family) return; /* a kernel without this family dumps all others */
+  int family = info->ifa_family;
+  /* A kernel without the wanted family dumps all others. */
+  if (dump->family == AF_UNSPEC ? family != AF_INET && family != AF_INET6 : family != dump->family) return;
   struct attribute all = attributes_of(reply, sizeof *info);
-  struct address address = {.peer.family = dump->family, .prefix = info->ifa_prefixlen,
+  struct address address = {.peer.family = family, .prefix = info->ifa_prefixlen,
       .link = (int) info->ifa_index, .secondary = (info->ifa_flags & IFA_F_SECONDARY) != 0};
   read_attribute(find_attribute(all, IFA_ADDRESS), 0, address.peer.bytes, ip_size(&address.peer));
   address.ip = address.peer; /* IPv6 has IFA_LOCAL only with a peer */
   read_attribute(find_attribute(all, IFA_LOCAL), 0, address.ip.bytes, ip_size(&address.ip));
+  struct attribute label = find_attribute(all, IFA_LABEL);
+  if (label.size <= sizeof address.label) read_attribute(label, 0, address.label, label.size);
   uint32_t metric = 0;
   read_attribute(find_attribute(all, IFA_RT_PRIORITY), 0, &metric, sizeof metric);
   address.is_vip = metric == VIP_METRIC;
@@ -99,7 +103,8 @@ static void receive_route(const struct nlmsghdr *reply, void *local) {
 }
 
 /* The kernel adds the local route of an IPv6 address from a work queue, and drops its packets until then. */
-static void await_local_route(const struct ip *ip, int link) {
+void await_usable(const struct ip *ip, int link) {
+  if (ip->family != AF_INET6) return;
   struct request request;
   struct rtmsg route = {.rtm_family = AF_INET6, .rtm_dst_len = 128};
   start_request(&request, RTM_GETROUTE, 0, &route, sizeof route);
@@ -112,7 +117,7 @@ static void await_local_route(const struct ip *ip, int link) {
   }
 }
 
-bool add_vip(const struct ip *ip, int prefix, int link, bool with_route) {
+bool add_vip(const struct ip *ip, int prefix, int link, const char *label, bool with_route) {
   struct request request;
   struct address address = {.ip = *ip, .peer = *ip, .prefix = prefix, .link = link};
   start_change(&request, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, &address);
@@ -122,12 +127,12 @@ bool add_vip(const struct ip *ip, int prefix, int link, bool with_route) {
     struct ifa_cacheinfo deprecated = {.ifa_prefered = 0, .ifa_valid = UINT32_MAX}; /* not a source address */
     add_attribute(&request, IFA_CACHEINFO, &deprecated, sizeof deprecated);
   }
+  if (label != NULL) add_attribute(&request, IFA_LABEL, label, strlen(label) + 1);
   add_attribute(&request, IFA_FLAGS, &flags, sizeof flags);
   add_attribute(&request, IFA_RT_PRIORITY, &(uint32_t){VIP_METRIC}, sizeof(uint32_t));
   int lock = lock_addresses(ADD_WAIT_MS);
   bool added = send_request(&request, NULL, NULL);
   unlock_addresses(lock);
-  if (added && ip->family == AF_INET6) await_local_route(ip, link);
   return added;
 }
 
@@ -161,25 +166,62 @@ static bool delete_alone(const struct addresses *list, const struct address *add
   return deleted;
 }
 
-static bool delete_all(struct addresses *list, const struct ip *ip, bool only_vip, bool locked) {
-  for (int misses = 0; misses < DUMP_TRIES && list_addresses(ip->family, list);) {
-    const struct address *address = find_address(list, ip, true);
-    if (address == NULL && !only_vip) address = find_address(list, ip, false);
-    if (address == NULL) return true;
-    if (delete_alone(list, address, locked)) continue;
-    if (errno != EADDRNOTAVAIL && errno != ENODEV && errno != ENXIO) return false;
-    misses++; /* the address or its interface went meanwhile */
+struct removal {
+  const struct ip *ips;
+  size_t count;
+  bool only_vip, locked;
+  size_t failed; /* the index of an address that could not be deleted, and why */
+  int error;
+  int misses; /* how often an address or its interface went between list and deletion */
+};
+
+/*
+ * Deletes the listed addresses that have secondary ones, or those that have none. Returns whether the list is
+ * outdated now. Deleting a primary address makes another one primary, and without the lock so can another
+ * process: in both cases the list is good for one deletion only.
+ */
+static bool delete_listed(const struct addresses *list, struct removal *removal, bool with_secondaries) {
+  bool outdated = false;
+  for (size_t i = 0; i < removal->count; i++) {
+    const struct address *address = find_address(list, &removal->ips[i], true);
+    if (address == NULL && !removal->only_vip) address = find_address(list, &removal->ips[i], false);
+    if (address == NULL || has_secondaries(list, address) != with_secondaries) continue;
+    if (!delete_alone(list, address, removal->locked)) {
+      bool missed = errno == EADDRNOTAVAIL || errno == ENODEV || errno == ENXIO;
+      if (!missed || ++removal->misses > DUMP_TRIES + (int) removal->count) {
+        removal->failed = i;
+        removal->error = errno;
+        continue;
+      }
+    }
+    outdated = true;
+    if (address->ip.family == AF_INET && (with_secondaries || !removal->locked)) break;
+  }
+  return outdated;
+}
+
+static bool delete_all(struct addresses *list, int family, struct removal *removal) {
+  while (list_addresses(family, list)) {
+    removal->error = 0;
+    if (delete_listed(list, removal, false) || delete_listed(list, removal, true)) continue;
+    errno = removal->error;
+    return removal->error == 0;
   }
   return false;
 }
 
-bool remove_address(const struct ip *ip, bool only_vip) {
+bool remove_addresses(const struct ip *ips, size_t count, bool only_vip, size_t *failed) {
+  if (count == 0) return true;
+  int family = ips[0].family;
+  for (size_t i = 1; i < count; i++) family = common_family(family, &ips[i]);
   struct addresses list = {0};
-  int lock = ip->family == AF_INET ? lock_addresses(REMOVE_WAIT_MS) : -1;
-  bool gone = delete_all(&list, ip, only_vip, lock >= 0);
+  int lock = family != AF_INET6 ? lock_addresses(REMOVE_WAIT_MS) : -1;
+  struct removal removal = {.ips = ips, .count = count, .only_vip = only_vip, .locked = lock >= 0};
+  bool gone = delete_all(&list, family, &removal);
   int error = errno;
   free(list.items);
   unlock_addresses(lock);
+  *failed = removal.failed;
   errno = error;
   return gone;
 }

@@ -12,13 +12,19 @@ bool parse_ip(const char *text, struct ip *ip) {
   return inet_pton(ip->family, text, ip->bytes) == 1;
 }
 
+bool is_link_local(const struct ip *ip) {
+  return ip->family == AF_INET6 && ip->bytes[0] == 0xfe && ip->bytes[1] >> 6 == 2;
+}
+
+int common_family(int family, const struct ip *ip) { return ip->family == family ? family : AF_UNSPEC; }
+
 static bool is_routable_unicast(const struct ip *ip) {
   if (ip->family == AF_INET) {
     bool multicast = ip->bytes[0] >> 4 == 0xe;
     return ip->bytes[0] != 0 && ip->bytes[0] != 127 && !multicast && number(ip->bytes) != UINT32_MAX;
   }
-  bool link_local = ip->bytes[0] == 0xfe && ip->bytes[1] >> 6 == 2;
-  return long_number(ip->bytes) != 0 && ip->bytes[0] != 0xff && !link_local; /* 0: ::, ::1, mapped IPv4 */
+  /* 0: ::, ::1, mapped IPv4 */
+  return long_number(ip->bytes) != 0 && ip->bytes[0] != 0xff && !is_link_local(ip);
 }
 
 const char *parse_virtual_ip(const char *text, struct ip *ip, int *prefix) {

@@ -17,6 +17,11 @@ bool parse_ip(const char *text, struct ip *ip);
 /* ADDRESS[/PREFIX]; the prefix is 0 if there is none. Returns NULL, or why this cannot be a virtual IP. */
 const char *parse_virtual_ip(const char *text, struct ip *ip, int *prefix);
 
+bool is_link_local(const struct ip *ip); /* IPv6 only */
+
+/* `family` if the address has it too, else AF_UNSPEC. */
+int common_family(int family, const struct ip *ip);
+
 size_t ip_size(const struct ip *ip);
 bool same_ip(const struct ip *a, const struct ip *b);
 bool same_subnet(const struct ip *a, const struct ip *b, int prefix);

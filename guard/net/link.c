@@ -26,6 +26,7 @@ static void receive_link(const struct nlmsghdr *reply, void *to) {
   struct attribute all = attributes_of(reply, sizeof *info), name = find_attribute(all, IFLA_IFNAME);
   link->index = info->ifi_index;
   if (name.size <= sizeof link->name) read_attribute(name, 0, link->name, name.size);
+  link->enabled = (info->ifi_flags & IFF_UP) != 0;
   /* Not IFF_RUNNING, which follows the carrier up to a second late. */
   link->up = (info->ifi_flags & (IFF_UP | IFF_LOWER_UP | IFF_DORMANT)) == (IFF_UP | IFF_LOWER_UP);
   link->has_neighbours = info->ifi_type == ARPHRD_ETHER && (info->ifi_flags & IFF_NOARP) == 0

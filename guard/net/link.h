@@ -7,11 +7,13 @@
 #include <stdbool.h>
 
 enum { LINK_NAME_SIZE = 16, MAC_SIZE = 6 };
+enum { LINK_POLL_MS = 250 }; /* the kernel may hold back the news of a lost carrier for a second */
 
 struct link {
   int index;
   char name[LINK_NAME_SIZE];
   unsigned char mac[MAC_SIZE];
+  bool enabled;        /* `ip link set up` */
   bool up;             /* enabled, and with a carrier */
   bool has_neighbours; /* Ethernet with ARP and neighbour discovery */
   bool forwards_ipv6, promotes_secondaries;

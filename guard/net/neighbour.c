@@ -16,10 +16,11 @@
 #include "../common/base.h"
 
 enum { PROBES = 3 };
+enum { MOST_LATE_PACKETS = 256 }; /* read after the time is over, by a process that was kept waiting */
 
 static const unsigned char broadcast[MAC_SIZE] = {0xff, 0xff, 0xff, 0xff, 0xff, 0xff};
 
-/* A neighbour solicitation or advertisement; only the latter has the option. */
+/* A neighbour solicitation or advertisement; one without a sender has no option. */
 struct discovery {
   struct ip6_hdr ip;
   struct icmp6_hdr icmp;
@@ -27,9 +28,9 @@ struct discovery {
   struct { unsigned char type, length, mac[MAC_SIZE]; } option;
 };
 
-static struct sockaddr_ll link_address(const struct link *link, const struct ip *ip) {
-  return (struct sockaddr_ll){.sll_family = AF_PACKET, .sll_ifindex = link->index, .sll_halen = MAC_SIZE,
-      .sll_protocol = htons(ip->family == AF_INET ? ETH_P_ARP : ETH_P_IPV6)};
+static struct sockaddr_ll link_address(int link, int family) {
+  return (struct sockaddr_ll){.sll_family = AF_PACKET, .sll_ifindex = link, .sll_halen = MAC_SIZE,
+      .sll_protocol = htons(family == AF_INET ? ETH_P_ARP : ETH_P_IPV6)};
 }
 
 /* Otherwise the other IPv6 traffic of a busy node would crowd the answer out of the socket's buffer. */
@@ -46,16 +47,27 @@ static bool accept_only_advertisements(int file) {
   return setsockopt(file, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program) == 0;
 }
 
-int open_neighbour_socket(const struct link *link, const struct ip *ip) {
-  int file = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0); /* 0: deaf until it is bound */
-  if (file < 0) return -1;
-  struct sockaddr_ll here = link_address(link, ip);
-  bool filtered = ip->family == AF_INET || accept_only_advertisements(file);
-  if (filtered && bind(file, (struct sockaddr *) &here, sizeof here) == 0) return file;
-  int error = errno;
-  close(file);
-  errno = error;
-  return -1;
+/* It listens on the link of this family's targets, or on all links if they have several. */
+static bool open_socket(struct targets targets, int family, int *file) {
+  int link = -1;
+  for (const struct target *target = targets.items; target < targets.items + targets.count; target++) {
+    if (target->ip.family == family) link = link < 0 || link == target->link->index ? target->link->index : 0;
+  }
+  if (link < 0) return true;
+  *file = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0); /* 0: deaf until it is bound */
+  struct sockaddr_ll here = link_address(link, family);
+  return *file >= 0 && (family == AF_INET || accept_only_advertisements(*file))
+      && bind(*file, (struct sockaddr *) &here, sizeof here) == 0;
+}
+
+bool open_neighbour_sockets(struct targets targets, struct neighbour_sockets *sockets) {
+  *sockets = (struct neighbour_sockets){-1, -1};
+  return open_socket(targets, AF_INET, &sockets->ipv4) && open_socket(targets, AF_INET6, &sockets->ipv6);
+}
+
+void close_neighbour_sockets(struct neighbour_sockets sockets) {
+  if (sockets.ipv4 >= 0) close(sockets.ipv4);
+  if (sockets.ipv6 >= 0) close(sockets.ipv6);
 }
 
 /* A packet that a full queue drops counts as sent, like one that is lost on the wire: both are repeated. */
@@ -66,14 +78,13 @@ static bool send_packet(int file, struct sockaddr_ll to, const unsigned char *ma
   return errno == ENOBUFS || errno == EAGAIN;
 }
 
-/* A probe has no sender address, so it changes nobody's cache. */
-static bool send_arp(int file, const struct link *link, const struct ip *ip, bool announce) {
+static bool send_arp(int file, const struct target *target, bool announce) {
   struct ether_arp arp = {
       .ea_hdr = {htons(ARPHRD_ETHER), htons(ETH_P_IP), MAC_SIZE, 4, htons(ARPOP_REQUEST)}};
-  memcpy(arp.arp_sha, link->mac, MAC_SIZE);
-  if (announce) memcpy(arp.arp_spa, ip->bytes, 4);
-  memcpy(arp.arp_tpa, ip->bytes, 4);
-  return send_packet(file, link_address(link, ip), broadcast, &arp, sizeof arp);
+  memcpy(arp.arp_sha, target->link->mac, MAC_SIZE);
+  memcpy(arp.arp_spa, announce ? target->ip.bytes : target->sender.bytes, 4);
+  memcpy(arp.arp_tpa, target->ip.bytes, 4);
+  return send_packet(file, link_address(target->link->index, AF_INET), broadcast, &arp, sizeof arp);
 }
 
 /* Over the pseudo-header and the message; the two addresses directly precede the message. */
@@ -87,21 +98,23 @@ static uint16_t icmp_checksum(const struct discovery *packet, size_t size) {
   return htons((uint16_t) ~sum);
 }
 
-static bool send_discovery(int file, const struct link *link, const struct ip *ip, bool announce) {
-  struct discovery packet = {0};
-  size_t size = announce ? sizeof packet : offsetof(struct discovery, option);
+static bool send_discovery(int file, const struct target *target, bool announce) {
+  const struct link *link = target->link;
+  const struct ip *ip = &target->ip, *sender = announce ? ip : &target->sender;
+  struct discovery packet = {.option.length = 1};
+  size_t size = sender->family != 0 ? sizeof packet : offsetof(struct discovery, option);
   unsigned char to[16] = {0xff, 0x02, [15] = 1}; /* all nodes */
   memcpy(packet.target, ip->bytes, 16);
+  memcpy(&packet.ip.ip6_src, sender->bytes, 16);
+  memcpy(packet.option.mac, link->mac, MAC_SIZE);
   if (announce) {
-    memcpy(&packet.ip.ip6_src, ip->bytes, 16);
     packet.icmp.icmp6_type = ND_NEIGHBOR_ADVERT;
     /* Without the router flag, hosts would drop a default route through this address. */
     packet.icmp.icmp6_data32[0] = ND_NA_FLAG_OVERRIDE | (link->forwards_ipv6 ? ND_NA_FLAG_ROUTER : 0);
     packet.option.type = ND_OPT_TARGET_LINKADDR;
-    packet.option.length = 1;
-    memcpy(packet.option.mac, link->mac, MAC_SIZE);
   } else {
     packet.icmp.icmp6_type = ND_NEIGHBOR_SOLICIT;
+    packet.option.type = ND_OPT_SOURCE_LINKADDR;
     memcpy(to + 11, (unsigned char[]){1, 0xff, ip->bytes[13], ip->bytes[14], ip->bytes[15]}, 5);
   }
   memcpy(&packet.ip.ip6_dst, to, 16);
@@ -111,43 +124,60 @@ static bool send_discovery(int file, const struct link *link, const struct ip *i
   packet.ip.ip6_hlim = 255;
   packet.icmp.icmp6_cksum = icmp_checksum(&packet, size);
   unsigned char mac[MAC_SIZE] = {0x33, 0x33, to[12], to[13], to[14], to[15]};
-  return send_packet(file, link_address(link, ip), mac, &packet, size);
+  return send_packet(file, link_address(link->index, AF_INET6), mac, &packet, size);
 }
 
-static bool send_message(int file, const struct link *link, const struct ip *ip, bool announce) {
-  return (ip->family == AF_INET ? send_arp : send_discovery)(file, link, ip, announce);
+static bool send_message(struct neighbour_sockets sockets, const struct target *target, bool announce) {
+  if (target->ip.family == AF_INET) return send_arp(sockets.ipv4, target, announce);
+  return send_discovery(sockets.ipv6, target, announce);
 }
 
-/* Reads one packet. True: its sender, `mac`, says that it has the address. */
-static bool receive_claim(int file, const struct ip *ip, unsigned char mac[MAC_SIZE]) {
+/* Reads one packet. Returns the target that its sender, `mac`, says it has, or NULL. */
+static const struct target *receive_claim(int file, int family, struct targets targets, unsigned char *mac) {
   union { struct ether_arp arp; struct discovery discovery; } packet = {0};
   struct sockaddr_ll from = {0};
   ssize_t size = recvfrom(file, &packet, sizeof packet, 0, (struct sockaddr *) &from,
       &(socklen_t){sizeof from});
-  if (size < 0 || from.sll_pkttype == PACKET_OTHERHOST) return false; /* also: tagged for another VLAN */
+  if (size < 0 || from.sll_pkttype == PACKET_OTHERHOST) return NULL; /* also: tagged for another VLAN */
+  if ((size_t) size < (family == AF_INET ? sizeof packet.arp : offsetof(struct discovery, option))) return NULL;
+  struct ip claimed = {.family = family};
+  memcpy(claimed.bytes, family == AF_INET ? packet.arp.arp_spa : packet.discovery.target, ip_size(&claimed));
   memcpy(mac, from.sll_addr, MAC_SIZE);
-  if (ip->family == AF_INET) {
-    return (size_t) size >= sizeof packet.arp && memcmp(packet.arp.arp_spa, ip->bytes, 4) == 0;
+  for (const struct target *target = targets.items; target < targets.items + targets.count; target++) {
+    if (target->link->index == from.sll_ifindex && same_ip(&target->ip, &claimed)) return target;
   }
-  return (size_t) size >= offsetof(struct discovery, option)
-      && memcmp(packet.discovery.target, ip->bytes, 16) == 0;
+  return NULL;
 }
 
-enum probe probe_address(int file, const struct link *link, const struct ip *ip, uint64_t nanos,
-    unsigned char mac[MAC_SIZE]) {
-  for (int i = 0; i < PROBES; i++) {
-    if (!send_message(file, link, ip, false)) return PROBE_FAILED;
-    uint64_t time = read_clock(CLOCK_MONOTONIC), end = time + nanos / PROBES;
-    for (; time < end; time = read_clock(CLOCK_MONOTONIC)) {
-      struct timespec left = {0, (long) (end - time)};
-      int ready = ppoll(&(struct pollfd){file, POLLIN, 0}, 1, &left, NULL);
-      if (ready < 0 && errno != EINTR) return PROBE_FAILED;
-      if (ready > 0 && receive_claim(file, ip, mac)) return PROBE_IN_USE;
+static struct probe await_claim(struct neighbour_sockets sockets, struct targets targets, uint64_t end) {
+  struct probe probe = {.result = PROBE_ANSWERED};
+  for (int late = 0; late < MOST_LATE_PACKETS;) {
+    uint64_t time = read_clock(CLOCK_MONOTONIC), left = time < end ? end - time : 0;
+    struct pollfd files[] = {{sockets.ipv4, POLLIN, 0}, {sockets.ipv6, POLLIN, 0}};
+    int ready = ppoll(files, 2, &(struct timespec){(time_t) (left / SECOND), (long) (left % SECOND)}, NULL);
+    if (ready < 0 && errno != EINTR) return (struct probe){.result = PROBE_FAILED, .target = targets.items};
+    if (ready == 0) break;
+    for (int i = 0; i < 2; i++) {
+      if (files[i].revents == 0) continue;
+      probe.target = receive_claim(files[i].fd, i == 0 ? AF_INET : AF_INET6, targets, probe.mac);
+      if (probe.target != NULL) return probe;
     }
+    late += left == 0;
   }
-  return PROBE_FREE;
+  return (struct probe){.result = PROBE_UNANSWERED};
 }
 
-bool announce_address(int file, const struct link *link, const struct ip *ip) {
-  return send_message(file, link, ip, true);
+struct probe probe_targets(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos) {
+  struct probe probe = {.result = PROBE_UNANSWERED};
+  for (int i = 0; i < PROBES && probe.result == PROBE_UNANSWERED; i++) {
+    for (const struct target *target = targets.items; target < targets.items + targets.count; target++) {
+      if (!send_message(sockets, target, false)) return (struct probe){.result = PROBE_FAILED, .target = target};
+    }
+    probe = await_claim(sockets, targets, read_clock(CLOCK_MONOTONIC) + nanos / PROBES);
+  }
+  return probe;
+}
+
+bool announce_target(struct neighbour_sockets sockets, const struct target *target) {
+  return send_message(sockets, target, true);
 }

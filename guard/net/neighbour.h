@@ -1,5 +1,5 @@
 /*
- * ARP (RFC 5227) and IPv6 neighbour discovery (RFC 4861, 4862) on an Ethernet link, through a packet socket.
+ * ARP (RFC 5227) and IPv6 neighbour discovery (RFC 4861, 4862) on Ethernet links, through packet sockets.
  */
 #ifndef KOI_NET_NEIGHBOUR_H
 #define KOI_NET_NEIGHBOUR_H
@@ -9,15 +9,32 @@
 #include "ip.h"
 #include "link.h"
 
-/* A socket for the functions below, or -1 with errno. Closing it takes the kernel several milliseconds. */
-int open_neighbour_socket(const struct link *link, const struct ip *ip);
+/* An address to ask for, or to announce. */
+struct target {
+  const char *name; /* for the caller's messages */
+  const struct link *link;
+  struct ip ip;
+  struct ip sender; /* of a request. Family 0: none, so that it changes nobody's cache */
+};
+struct targets { struct target *items; size_t count; };
 
-/* Asks whether another host has the address. */
-enum probe { PROBE_FREE, PROBE_IN_USE /* by `mac` */, PROBE_FAILED /* see errno */ };
-enum probe probe_address(int file, const struct link *link, const struct ip *ip, uint64_t nanos,
-    unsigned char mac[MAC_SIZE]);
+/* One socket for each family, or -1. All links share it, because closing one takes several milliseconds. */
+struct neighbour_sockets { int ipv4, ipv6; };
+
+/* False: see errno. The caller closes them, also after a failure. */
+bool open_neighbour_sockets(struct targets targets, struct neighbour_sockets *sockets);
+void close_neighbour_sockets(struct neighbour_sockets sockets);
+
+struct probe {
+  enum { PROBE_UNANSWERED, PROBE_ANSWERED, PROBE_FAILED /* see errno */ } result;
+  const struct target *target; /* that was answered, or failed */
+  unsigned char mac[MAC_SIZE]; /* of the host that answered */
+};
+
+/* Asks for all addresses at once, three times within `nanos`, until a host says that it has one of them. */
+struct probe probe_targets(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos);
 
 /* Sends a gratuitous ARP or an unsolicited neighbour advertisement. False: see errno. */
-bool announce_address(int file, const struct link *link, const struct ip *ip);
+bool announce_target(struct neighbour_sockets sockets, const struct target *target);
 
 #endif

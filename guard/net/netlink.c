@@ -2,9 +2,12 @@
 #include "netlink.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+enum { MOST_CHANGES_AT_ONCE = 1000 }; /* so that a busy routing daemon does not keep a watcher from looking */
 
 void start_request(struct request *request, int type, int flags, const void *body, size_t size) {
   memset(request, 0, sizeof *request);
@@ -28,10 +31,10 @@ void end_nest(const struct request *request, struct rtattr *nest) {
 }
 
 /* Returns 0 or an errno. A dump ends with NLMSG_DONE, anything else with NLMSG_ERROR; both carry a code. */
-static int read_replies(int file, void (*receive)(const struct nlmsghdr *, void *), void *to) {
+static int read_replies(int file, size_t most, void (*receive)(const struct nlmsghdr *, void *), void *to) {
   _Alignas(struct nlmsghdr) char bytes[32 * 1024];
   bool interrupted = false;
-  for (;;) {
+  for (size_t count = 0;;) {
     ssize_t left = recv(file, bytes, sizeof bytes, MSG_TRUNC);
     if (left < 0) return errno;
     if (left == 0 || left > (ssize_t) sizeof bytes) return EMSGSIZE;
@@ -40,6 +43,7 @@ static int read_replies(int file, void (*receive)(const struct nlmsghdr *, void 
       if (reply->nlmsg_type == NLMSG_DONE || reply->nlmsg_type == NLMSG_ERROR) {
         return interrupted ? EAGAIN : -*(const int *) NLMSG_DATA(reply);
       }
+      if (most != 0 && ++count > most) return E2BIG;
       if (receive != NULL) receive(reply, to);
     }
   }
@@ -48,7 +52,10 @@ static int read_replies(int file, void (*receive)(const struct nlmsghdr *, void 
 bool send_request(const struct request *request, void (*receive)(const struct nlmsghdr *, void *), void *to) {
   int file = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
   if (file < 0) return false;
-  int error = send(file, request, request->head.nlmsg_len, 0) < 0 ? errno : read_replies(file, receive, to);
+  /* If this fails the dump is only longer: the receivers filter too. */
+  if (request->filters) setsockopt(file, SOL_NETLINK, NETLINK_GET_STRICT_CHK, &(int){1}, sizeof(int));
+  bool sent = send(file, request, request->head.nlmsg_len, 0) >= 0;
+  int error = sent ? read_replies(file, request->most_replies, receive, to) : errno;
   close(file);
   errno = error;
   return error == 0;
@@ -74,11 +81,25 @@ bool read_attribute(struct attribute attribute, size_t offset, void *to, size_t 
   return true;
 }
 
-int subscribe_to_changes(void) {
+int subscribe_to_changes(bool routes) {
   struct sockaddr_nl groups = {
       .nl_family = AF_NETLINK, .nl_groups = RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR};
+  if (routes) groups.nl_groups |= RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE;
   int file = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_ROUTE);
   if (file < 0 || bind(file, (struct sockaddr *) &groups, sizeof groups) == 0) return file;
   close(file);
   return -1;
+}
+
+/* The caller reads the present state instead of what changed, so an overflow (ENOBUFS) loses nothing. */
+bool await_change(int changes, int protocol, int millis) {
+  if (poll(&(struct pollfd){changes, POLLIN, 0}, 1, millis) == 0) return false;
+  bool changed = false;
+  struct { struct nlmsghdr head; struct rtmsg route; } start = {0};
+  for (int i = 0; i < MOST_CHANGES_AT_ONCE; i++) {
+    if (recv(changes, &start, sizeof start, 0) < 0) return changed || errno != EAGAIN;
+    bool is_route = start.head.nlmsg_type == RTM_NEWROUTE || start.head.nlmsg_type == RTM_DELROUTE;
+    changed |= !is_route || start.route.rtm_protocol == protocol;
+  }
+  return changed;
 }

@@ -11,6 +11,8 @@
 struct request {
   struct nlmsghdr head;
   char body[240];
+  bool filters;        /* the kernel leaves out of a dump what differs from the fields of the request */
+  size_t most_replies; /* with more, the request fails with E2BIG; 0: no limit */
 };
 
 void start_request(struct request *request, int type, int flags, const void *body, size_t size);
@@ -32,7 +34,10 @@ struct attribute find_attribute(struct attribute list, int type);
 /* Copies `size` bytes from `offset`. False: the attribute is missing or too short. */
 bool read_attribute(struct attribute attribute, size_t offset, void *to, size_t size);
 
-/* A non-blocking socket that becomes readable when a link or an address changes, or -1. */
-int subscribe_to_changes(void);
+/* A non-blocking socket that becomes readable when a link, an address or (`routes`) a route changes, or -1. */
+int subscribe_to_changes(bool routes);
+
+/* Waits on that socket. True: a link, an address or a route of this protocol may have changed. */
+bool await_change(int changes, int protocol, int millis);
 
 #endif

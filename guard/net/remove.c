@@ -11,17 +11,17 @@
 #include "unit.h"
 #include "unmount.h"
 #include "vip.h"
+#include "vip_config.h"
 
-int remove_leftover(const char *what) {
+int remove_leftovers(int count, char **names) {
+  if (count > 1 || is_vip_leftover(names[0])) return remove_vip_leftovers(count, names);
+  const char *what = names[0];
   struct ip ip;
-  int prefix;
-  if (strncmp(what, "vip:", 4) == 0 && parse_virtual_ip(what + 4, &ip, &prefix) == NULL) {
-    return run_vip("demote", what + 4, NULL);
-  }
+  size_t failed;
   const char *cut = getenv("KOI_CUT_MS");
   if (what[0] == '/') return remove_mounts(what, cut != NULL) ? 0 : 1;
   if (!parse_ip(what, &ip)) return remove_unit(what, cut != NULL, cut ? strtoull(cut, NULL, 10) * MILLI : 0);
-  if (remove_address(&ip, false)) return 0;
+  if (remove_addresses(&ip, 1, false, &failed)) return 0;
   fprintf(stderr, "cannot remove %s: %s\n", what, strerror(errno));
   return 1;
 }

@@ -5,7 +5,8 @@
 #ifndef KOI_NET_REMOVE_H
 #define KOI_NET_REMOVE_H
 
-/* 0: it is gone. In a cut, which KOI_CUT_MS announces, what keeps a unit or a disk in use is killed. */
-int remove_leftover(const char *what);
+/* 0: it is gone. In a cut, which KOI_CUT_MS announces, what keeps a unit or a disk in use is killed.
+   Several names at once only if they are addresses and routes of type vip. */
+int remove_leftovers(int count, char **names);
 
 #endif

@@ -2,9 +2,6 @@
 #include "vip.h"
 
 #include <errno.h>
-#include <poll.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -12,9 +9,10 @@
 #include <unistd.h>
 
 #include "../common/base.h"
-#include "address.h"
 #include "neighbour.h"
 #include "netlink.h"
+#include "report.h"
+#include "vip_placement.h"
 
 enum { DONE = 0, FAILED = 1, USAGE = 2, MASTER = 90, STANDBY = 91, NOT_READY = 93 };
 
@@ -23,245 +21,312 @@ enum {
   LONGEST_PROBE_MS = 1000,
   FIRST_REPEAT_MS = 125, /* of the announcement; the interval doubles */
   LAST_REPEAT_MS = 32 * 1000,
-  LINK_POLL_MS = 250, /* the kernel may hold back the news of a lost carrier for a second */
 };
 
-struct vip {
-  const char *text;      /* the address as it was given */
-  const char *interface; /* NULL: that of the subnet */
-  struct ip ip;
-  int prefix;            /* 0: that of the subnet */
-  struct addresses node; /* all addresses of this family on the node */
-};
-
-struct placement {
-  struct link link;
-  int prefix;
-  bool with_route;
-};
-
-/* Prints why something failed, and returns false. */
-__attribute__((format(printf, 2, 3))) static bool report(const struct vip *vip, const char *format, ...) {
-  va_list values;
-  va_start(values, format);
-  fprintf(stderr, "%s: ", vip->text);
-  vfprintf(stderr, format, values);
-  fputc('\n', stderr);
-  va_end(values);
-  return false;
+static bool remove_all_addresses(const struct vip_config *config) {
+  struct ip *ips = new_array(config->address_count, sizeof *ips);
+  for (size_t i = 0; i < config->address_count; i++) ips[i] = config->addresses[i].ip;
+  size_t failed;
+  bool gone = remove_addresses(ips, config->address_count, true, &failed)
+      || report_errno(config->addresses[failed].text, "remove the address");
+  free(ips);
+  return gone;
 }
 
-static bool report_errno(const struct vip *vip, const char *action) {
-  if (errno != EPERM) return report(vip, "cannot %s: %s", action, strerror(errno));
-  return report(vip, "cannot %s: this needs root, or CAP_NET_ADMIN and CAP_NET_RAW", action);
+static bool remove_all_routes(const struct vip_config *config) {
+  struct route *routes = new_array(config->route_count, sizeof *routes);
+  for (size_t i = 0; i < config->route_count; i++) routes[i] = config->routes[i].route;
+  size_t failed;
+  bool gone = remove_routes(routes, config->route_count, &failed)
+      || report_errno(config->routes[failed].text, "remove the route");
+  free(routes);
+  return gone;
 }
 
-static bool read_addresses(struct vip *vip) {
-  return list_addresses(vip->ip.family, &vip->node) || report_errno(vip, "list the node's addresses");
+/* The addresses go first, because only they can clash with the next master. */
+static bool remove_all(const struct vip_config *config) {
+  bool addresses_gone = remove_all_addresses(config);
+  return remove_all_routes(config) && addresses_gone;
 }
 
-static const struct address *held(const struct vip *vip) { return find_address(&vip->node, &vip->ip, true); }
-
-static bool load_link(const struct vip *vip, int index, struct link *link) {
-  if (read_link(index, link)) return true;
-  return errno == ENODEV ? report(vip, "its interface was removed") : report_errno(vip, "read its interface");
+/* Whether the node holds the address just as it is placed. */
+static bool is_in_place(const struct vip *vip, size_t i) {
+  const struct vip_address *address = &vip->config->addresses[i];
+  const struct address *present = held_address(vip, address);
+  const struct placement *at = &vip->placements[i];
+  return present != NULL && present->link == at->link.index && present->prefix == at->prefix
+      && (address->label == NULL || strcmp(present->label, address->label) == 0);
 }
 
-static bool require_up(const struct vip *vip, const struct link *link) {
-  return link->up || report(vip, "the link of %s is down", link->name);
-}
-
-static bool require_not_own(const struct vip *vip) {
-  const struct address *own = find_address(&vip->node, &vip->ip, false);
-  struct link link;
-  if (own == NULL) return true;
-  return load_link(vip, own->link, &link) && report(vip, "this is the node's own address on %s: koi did not "
-      "add it. Choose an unused address, or remove this one with `ip address del`", link.name);
-}
-
-/* The node's own address with the longest prefix that holds the virtual IP, on one link or (0) on any.
-   `rival` is another interface with the same subnet, or 0. */
-static const struct address *find_subnet(const struct vip *vip, int link, int *rival) {
-  const struct address *best = NULL;
-  *rival = 0;
-  for (size_t i = 0; i < vip->node.count; i++) {
-    const struct address *own = &vip->node.items[i];
-    if (own->is_vip || (link != 0 && own->link != link)) continue;
-    if (own->prefix == 0 || !same_subnet(&own->peer, &vip->ip, own->prefix)) continue;
-    if (best == NULL || own->prefix > best->prefix) {
-      best = own;
-      *rival = 0;
-    } else if (own->prefix == best->prefix && own->link != best->link) {
-      *rival = own->link;
-    }
+/* The placed addresses on links with neighbours. The caller frees `items`. */
+static struct targets targets_of(const struct vip *vip, bool only_missing) {
+  const struct vip_config *config = vip->config;
+  struct targets targets = {.items = new_array(config->address_count, sizeof *targets.items)};
+  for (size_t i = 0; i < config->address_count; i++) {
+    const struct link *link = &vip->placements[i].link;
+    if (!link->has_neighbours || (only_missing && is_in_place(vip, i))) continue;
+    targets.items[targets.count++] =
+        (struct target){.name = config->addresses[i].text, .link = link, .ip = config->addresses[i].ip};
   }
-  return best;
+  return targets;
 }
 
-static bool find_named_link(const struct vip *vip, struct link *link) {
-  if (find_link(vip->interface, link)) return true;
-  if (errno != ENODEV) return report_errno(vip, "read its interface");
-  return report(vip, "there is no interface '%s'; `ip link` lists them", vip->interface);
-}
-
-/* Where the address belongs on this node. */
-static bool place(const struct vip *vip, struct placement *at) {
-  *at = (struct placement){0};
-  if (!require_not_own(vip) || (vip->interface != NULL && !find_named_link(vip, &at->link))) return false;
-  int rival;
-  const struct address *subnet = find_subnet(vip, at->link.index, &rival);
-  if (vip->interface == NULL) {
-    if (subnet == NULL) {
-      return report(vip, "no interface is in its subnet. Check the address and the link, or give a prefix "
-          "length and an interface");
-    }
-    struct link other;
-    if (!load_link(vip, subnet->link, &at->link)) return false;
-    if (rival != 0) {
-      return load_link(vip, rival, &other)
-          && report(vip, "both %s and %s are in its subnet; name the interface", at->link.name, other.name);
-    }
-  }
-  if (subnet == NULL && vip->prefix == 0) {
-    /* A link that is switched off has lost its IPv6 addresses. */
-    return require_up(vip, &at->link)
-        && report(vip, "%s is not in its subnet. Check the address, or give a prefix length", at->link.name);
-  }
-  at->prefix = vip->prefix != 0 ? vip->prefix : subnet->prefix;
-  at->with_route = subnet == NULL || at->prefix < subnet->prefix;
-  if (is_reserved_in_subnet(&vip->ip, at->prefix)) {
-    return report(vip, "this is the network or broadcast address of its /%d subnet", at->prefix);
-  }
-  return true;
-}
-
-static bool require_unused(const struct vip *vip, int file, const struct link *link) {
+static bool probe_for_duplicates(struct neighbour_sockets sockets, struct targets targets) {
   const char *setting = getenv("KOI_VIP_PROBE_MS");
   char *end = "";
   long millis = setting == NULL ? PROBE_MS : strtol(setting, &end, 10);
   if (*end != 0 || millis < 1 || millis > LONGEST_PROBE_MS) {
-    return report(vip, "KOI_VIP_PROBE_MS is '%s': expected 1 to %d", setting, LONGEST_PROBE_MS);
+    return report(targets.items[0].name, "KOI_VIP_PROBE_MS is '%s': expected 1 to %d", setting,
+        LONGEST_PROBE_MS);
   }
-  unsigned char m[MAC_SIZE] = {0};
-  enum probe result = probe_address(file, link, &vip->ip, (uint64_t) millis * MILLI, m);
-  if (result == PROBE_FAILED) return report_errno(vip, "probe for duplicates");
-  return result == PROBE_FREE || report(vip, "already in use on %s by the host with MAC address "
-      "%02x:%02x:%02x:%02x:%02x:%02x", link->name, m[0], m[1], m[2], m[3], m[4], m[5]);
+  struct probe probe = probe_targets(sockets, targets, (uint64_t) millis * MILLI);
+  if (probe.result == PROBE_FAILED) return report_errno(probe.target->name, "probe for duplicates");
+  const unsigned char *m = probe.mac;
+  return probe.result == PROBE_UNANSWERED
+      || report(probe.target->name, "already in use on %s by the host with MAC address "
+          "%02x:%02x:%02x:%02x:%02x:%02x", probe.target->link->name, m[0], m[1], m[2], m[3], m[4], m[5]);
 }
 
-static bool remove_vip(const struct vip *vip) {
-  return remove_address(&vip->ip, true) || report_errno(vip, "remove the address");
+static bool require_unused(const struct vip *vip, struct neighbour_sockets sockets) {
+  struct targets missing = targets_of(vip, true);
+  bool unused = missing.count == 0 || probe_for_duplicates(sockets, missing);
+  free(missing.items);
+  return unused;
 }
 
-/* `file` is -1 on a link without neighbours. */
-static bool take(const struct vip *vip, const struct placement *at, int file) {
-  const struct address *present = held(vip);
-  if (present != NULL && present->link == at->link.index && present->prefix == at->prefix) return true;
-  if (present != NULL && !remove_vip(vip)) return false;
-  if (file >= 0 && !require_unused(vip, file, &at->link)) return false;
-  if (add_vip(&vip->ip, at->prefix, at->link.index, at->with_route)) return true;
-  if (errno == EACCES && vip->ip.family == AF_INET6) return report(vip, "IPv6 is off on %s", at->link.name);
-  return report_errno(vip, "add the address");
-}
-
-static int promote(struct vip *vip) {
-  struct placement at;
-  if (!read_addresses(vip) || !place(vip, &at) || !require_up(vip, &at.link)) return FAILED;
-  if (!at.link.has_neighbours) return take(vip, &at, -1) ? DONE : FAILED;
-  int file = open_neighbour_socket(&at.link, &vip->ip);
-  bool done = (file >= 0 || report_errno(vip, "probe for duplicates")) && take(vip, &at, file)
-      && (announce_address(file, &at.link, &vip->ip) || report_errno(vip, "announce the address"));
-  if (file >= 0) close(file);
-  return done ? DONE : FAILED;
-}
-
-static int demote(struct vip *vip) { return remove_vip(vip) ? DONE : FAILED; }
-
-static int check(struct vip *vip) {
-  struct placement at;
-  return read_addresses(vip) && place(vip, &at) ? DONE : FAILED;
-}
-
-static int status(struct vip *vip) {
-  struct placement at;
-  if (!read_addresses(vip)) return FAILED;
-  const struct address *present = held(vip);
-  if (present == NULL) return place(vip, &at) && require_up(vip, &at.link) ? STANDBY : NOT_READY;
-  return load_link(vip, present->link, &at.link) && require_up(vip, &at.link) ? MASTER : FAILED;
-}
-
-/* The link is the first suspect: switching it off or deleting it also removes addresses. */
-static bool still_serves(struct vip *vip, struct link *link, bool addresses_changed) {
-  if (addresses_changed && !read_addresses(vip)) return false;
-  if (!load_link(vip, link->index, link) || !require_up(vip, link)) return false;
-  return held(vip) != NULL || report(vip, "the address was removed from %s", link->name);
-}
-
-/* True: a link or an address changed. What changed is not read, so an overflow (ENOBUFS) loses nothing. */
-static bool await_change(int changes, int millis) {
-  if (poll(&(struct pollfd){changes, POLLIN, 0}, 1, millis) == 0) return false;
-  char ignored;
-  while (recv(changes, &ignored, 1, 0) >= 0) continue;
+static bool remove_misplaced(const struct vip *vip) {
+  for (size_t i = 0; i < vip->config->address_count; i++) {
+    const struct vip_address *address = &vip->config->addresses[i];
+    if (held_address(vip, address) == NULL || is_in_place(vip, i)) continue;
+    size_t failed;
+    if (!remove_addresses(&address->ip, 1, true, &failed)) {
+      return report_errno(address->text, "remove the address");
+    }
+  }
   return true;
 }
 
-/* Returns when the address or its link has gone. */
-static void keep_watching(struct vip *vip, struct link *link, int changes) {
+static bool add_addresses(const struct vip *vip, bool *changed) {
+  const struct vip_config *config = vip->config;
+  for (size_t i = 0; i < config->address_count; i++) {
+    const struct vip_address *address = &config->addresses[i];
+    const struct placement *at = &vip->placements[i];
+    if (is_in_place(vip, i)) continue;
+    if (add_vip(&address->ip, at->prefix, at->link.index, address->label, at->with_route)) {
+      *changed = true;
+    } else if (errno == EACCES && address->ip.family == AF_INET6) {
+      return report(address->text, "IPv6 is off on %s", at->link.name);
+    } else {
+      return report_errno(address->text, "add the address");
+    }
+  }
+  for (size_t i = 0; i < config->address_count; i++) {
+    if (!is_in_place(vip, i)) await_usable(&config->addresses[i].ip, vip->placements[i].link.index);
+  }
+  return true;
+}
+
+static bool install_route(struct vip *vip, size_t i, bool *changed) {
+  const struct vip_route *wanted = &vip->config->routes[i];
+  if (held_route(vip, wanted) != NULL) return true;
+  *changed = true;
+  /* The kernel keeps an IPv6 route whose source address was deleted, without that source. */
+  const struct route *outdated = find_route(&vip->table, &wanted->route, true);
+  size_t failed;
+  if (outdated != NULL && !remove_routes(outdated, 1, &failed)) {
+    return report_errno(wanted->text, "remove the route");
+  }
+  struct route route = wanted->route;
+  if (wanted->interface != NULL || route.gateway.family == 0) route.link = vip->route_links[i].index;
+  if (add_route(&route)) return true;
+  if (errno != EEXIST) return report_errno(wanted->text, "add the route");
+  return report(wanted->text, "the node has another route with this destination and metric");
+}
+
+/* Routes without a gateway go first, because one of them may lead to the gateway of another. */
+static bool add_routes(struct vip *vip, bool *changed) {
+  const struct vip_config *config = vip->config;
+  if (config->route_count == 0) return true;
+  if (!read_node(vip, false)) return false; /* an address that was moved took its routes with it */
+  for (int with_gateway = 0; with_gateway <= 1; with_gateway++) {
+    for (size_t i = 0; i < config->route_count; i++) {
+      bool is_due = (config->routes[i].route.gateway.family != 0) == with_gateway;
+      if (is_due && !install_route(vip, i, changed)) return false;
+    }
+  }
+  return true;
+}
+
+static bool announce(struct neighbour_sockets sockets, struct targets targets, const char *action) {
+  bool all = true;
+  for (const struct target *target = targets.items; target < targets.items + targets.count; target++) {
+    if (!announce_target(sockets, target)) all = report_errno(target->name, action);
+  }
+  return all;
+}
+
+/* Clients are told last, so that a failure before that has misdirected nobody. */
+static int promote(struct vip *vip) {
+  if (!read_node(vip, true) || !place_all(vip, true)) return FAILED;
+  struct targets targets = targets_of(vip, false);
+  struct neighbour_sockets sockets;
+  bool changed = false;
+  bool done =
+      (open_neighbour_sockets(targets, &sockets) || report_errno(targets.items[0].name, "probe for duplicates"))
+      && remove_misplaced(vip) && require_unused(vip, sockets) && add_addresses(vip, &changed)
+      && add_routes(vip, &changed) && announce(sockets, targets, "announce the address");
+  if (!done && changed) remove_all(vip->config);
+  close_neighbour_sockets(sockets);
+  free(targets.items);
+  return done ? DONE : FAILED;
+}
+
+static int demote(struct vip *vip) { return remove_all(vip->config) ? DONE : FAILED; }
+
+static int check(struct vip *vip) { return read_node(vip, true) && place_all(vip, false) ? DONE : FAILED; }
+
+struct holdings { bool any, all; };
+
+/* False: the link of something that the node holds is down. */
+static bool find_holdings(struct vip *vip, struct holdings *held) {
+  const struct vip_config *config = vip->config;
+  struct link link;
+  *held = (struct holdings){.all = true};
+  for (size_t i = 0; i < config->address_count; i++) {
+    const struct address *present = held_address(vip, &config->addresses[i]);
+    held->any |= present != NULL;
+    held->all &= present != NULL;
+    if (present != NULL && !require_link(vip, config->addresses[i].text, present->link, &link)) return false;
+  }
+  for (size_t i = 0; i < config->route_count; i++) {
+    const struct route *present = held_route(vip, &config->routes[i]);
+    held->any |= find_removable_route(&vip->table, &config->routes[i].route) != NULL;
+    held->all &= present != NULL;
+    if (present != NULL && !require_link(vip, config->routes[i].text, present->link, &link)) return false;
+  }
+  return true;
+}
+
+/* `needs_all`: a master that lacks something says STANDBY, so that it is promoted again. */
+static int state_of(struct vip *vip, bool needs_all) {
+  struct holdings held;
+  if (!read_node(vip, true) || !find_holdings(vip, &held)) return FAILED;
+  if (needs_all ? held.all : held.any) return MASTER;
+  return place_all(vip, true) ? STANDBY : held.any ? FAILED : NOT_READY;
+}
+
+static int status(struct vip *vip) { return state_of(vip, false); }
+
+static int monitor(struct vip *vip) { return state_of(vip, true); }
+
+/* The link is the first suspect: switching it off or deleting it also removes addresses and routes. */
+static bool still_serves(struct vip *vip, bool changed) {
+  const struct vip_config *config = vip->config;
+  if (changed && !read_node(vip, false)) return false;
+  vip->last_link = (struct link){0};
+  for (size_t i = 0; i < config->address_count; i++) {
+    const struct vip_address *address = &config->addresses[i];
+    struct link *link = &vip->placements[i].link;
+    if (!require_link(vip, address->text, link->index, link)) return false;
+    if (held_address(vip, address) == NULL) {
+      return report(address->text, "the address was removed from %s", link->name);
+    }
+  }
+  for (size_t i = 0; i < config->route_count; i++) {
+    const struct vip_route *route = &config->routes[i];
+    struct link *link = &vip->route_links[i];
+    if (!require_link(vip, route->text, link->index, link)) return false;
+    if (held_route(vip, route) == NULL) return report(route->text, "the route was removed");
+  }
+  return true;
+}
+
+/* False: the service has failed meanwhile. An announcement that fails is only reported. */
+static bool repeat_announcement(struct vip *vip) {
+  struct targets targets = targets_of(vip, false);
+  struct neighbour_sockets sockets;
+  bool serves = true;
+  if (open_neighbour_sockets(targets, &sockets)) {
+    serves = still_serves(vip, true); /* again: a late announcement would misdirect clients */
+    if (serves) announce(sockets, targets, "repeat the announcement");
+  } else {
+    report_errno(targets.items[0].name, "repeat the announcement");
+  }
+  close_neighbour_sockets(sockets);
+  free(targets.items);
+  return serves;
+}
+
+/* Returns when an address, a route or a link has gone. */
+static void keep_watching(struct vip *vip, int changes) {
   uint64_t interval = FIRST_REPEAT_MS * MILLI, due = read_clock(CLOCK_MONOTONIC) + interval;
-  for (bool changed = false; still_serves(vip, link, changed);) {
+  for (bool changed = false; still_serves(vip, changed);) {
     uint64_t time = read_clock(CLOCK_MONOTONIC);
     if (time < due) {
       uint64_t millis = (due - time) / MILLI + 1;
-      changed = await_change(changes, millis < LINK_POLL_MS ? (int) millis : LINK_POLL_MS);
+      changed = await_change(changes, ROUTE_PROTOCOL, millis < LINK_POLL_MS ? (int) millis : LINK_POLL_MS);
       continue;
     }
     if (interval < LAST_REPEAT_MS * MILLI) interval *= 2;
     due = time + interval;
-    if (!link->has_neighbours) continue;
-    int file = open_neighbour_socket(link, &vip->ip);
-    if (file < 0) {
-      report_errno(vip, "repeat the announcement"); /* the address still serves */
-      continue;
-    }
-    bool serves = still_serves(vip, link, true); /* again: a late announcement would misdirect clients */
-    if (serves && !announce_address(file, link, &vip->ip)) report_errno(vip, "repeat the announcement");
-    close(file);
-    if (!serves) return;
+    if (!repeat_announcement(vip)) return;
   }
 }
 
+static bool remember_links(struct vip *vip) {
+  const struct vip_config *config = vip->config;
+  for (size_t i = 0; i < config->address_count; i++) {
+    const struct address *present = held_address(vip, &config->addresses[i]);
+    if (present == NULL) return report(config->addresses[i].text, "the address is not on this node");
+    vip->placements[i].link.index = present->link;
+  }
+  for (size_t i = 0; i < config->route_count; i++) {
+    const struct route *present = held_route(vip, &config->routes[i]);
+    if (present == NULL) return report(config->routes[i].text, "the route is not on this node");
+    vip->route_links[i].index = present->link;
+  }
+  return true;
+}
+
 static int watch(struct vip *vip) {
-  int changes = subscribe_to_changes(); /* before the first look, so that no change is missed */
+  /* Before the first look, so that no change is missed. */
+  int changes = subscribe_to_changes(vip->config->route_count > 0);
   if (changes < 0) {
-    report_errno(vip, "watch the addresses");
+    report_errno(vip->config->addresses[0].text, "watch the addresses");
     return FAILED;
   }
-  if (read_addresses(vip)) {
-    const struct address *present = held(vip);
-    if (present != NULL) keep_watching(vip, &(struct link){.index = present->link}, changes);
-    else report(vip, "the address is not on this node");
-  }
+  if (read_node(vip, false) && remember_links(vip)) keep_watching(vip, changes);
   close(changes);
   return FAILED;
 }
 
-int run_vip(const char *verb, const char *address, const char *interface) {
+static int run_verb(const char *verb, const struct vip_config *config) {
   static const struct { const char *name; int (*run)(struct vip *); } verbs[] = {
-      {"promote", promote}, {"demote", demote}, {"stop", demote},
-      {"status", status},   {"watch", watch},   {"check", check},
+      {"promote", promote}, {"demote", demote}, {"stop", demote}, {"status", status},
+      {"monitor", monitor}, {"watch", watch},   {"check", check},
   };
-  struct vip vip = {.text = address, .interface = interface};
-  const char *trouble = parse_virtual_ip(address, &vip.ip, &vip.prefix);
-  if (trouble != NULL) {
-    report(&vip, "cannot be a virtual IP: %s", trouble);
-    return USAGE;
-  }
   for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++) {
     if (strcmp(verb, verbs[i].name) != 0) continue;
+    struct vip vip = new_vip(config);
     int code = verbs[i].run(&vip);
-    free(vip.node.items);
+    free_vip(&vip);
     return code;
   }
-  report(&vip, "unknown action '%s': expected promote, demote, stop, status, watch or check", verb);
+  report(config->addresses[0].text,
+      "unknown action '%s': expected promote, demote, stop, status, monitor, watch or check", verb);
   return USAGE;
+}
+
+int run_vip(const char *verb, int count, char **arguments) {
+  struct vip_config config;
+  int code = parse_vip_arguments(count, arguments, &config) ? run_verb(verb, &config) : USAGE;
+  free_vip_config(&config);
+  return code;
+}
+
+int remove_vip_leftovers(int count, char **names) {
+  struct vip_config config;
+  int code = !parse_vip_leftovers(count, names, &config) ? USAGE : remove_all(&config) ? DONE : FAILED;
+  free_vip_config(&config);
+  return code;
 }

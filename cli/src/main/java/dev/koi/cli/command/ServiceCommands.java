@@ -292,7 +292,7 @@ final class ServiceCommands {
 
     private Definition addTo(Definition definition) {
       try {
-        Map<String, String> values =
+        Map<String, List<String>> values =
             ServicePlanner.parameters(TemplateCatalog.named(template), arguments);
         return new DefinitionEdits(
                 definition,

@@ -10,6 +10,7 @@ import dev.koi.cli.definition.World;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.definition.Definition;
 import dev.koi.wire.definition.DefinitionEdits;
+import dev.koi.wire.services.ServiceConf;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -123,15 +124,16 @@ final class ServiceEdits {
 
     @Override
     Definition edit(DefinitionEdits edits) {
-      Map<String, String> values = new LinkedHashMap<>();
+      Map<String, List<String>> values = new LinkedHashMap<>();
       for (String argument : arguments) {
         String[] pair = argument.split("=", 2);
         if (pair.length < 2 || !pair[0].matches("[A-Za-z][A-Za-z0-9_.-]*")) {
           throw new IllegalArgumentException("expected KEY=VALUE, found '" + argument + "'");
         }
-        if (values.put(pair[0], pair[1]) != null) {
+        if (values.containsKey(pair[0]) && !ServiceConf.REPEATABLE_KEYS.contains(pair[0])) {
           throw new IllegalArgumentException(pair[0] + " is given twice");
         }
+        values.computeIfAbsent(pair[0], _ -> new ArrayList<>()).add(pair[1]);
       }
       return edits.set(values, node);
     }

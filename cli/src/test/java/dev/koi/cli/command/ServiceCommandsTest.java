@@ -95,7 +95,9 @@ class ServiceCommandsTest {
           vip 192.0.2.255/24                       | address: expected the address of one host
           vip 127.0.0.9/8 interface=eth99          | there is no interface 'eth99'
           vip adress=127.0.0.9/8                   | no parameter 'adress'. Did you mean address?
-          vip 127.0.0.9/8 127.0.0.10/8             | address is given twice
+          vip 127.0.0.9/8 127.0.0.9/8              | repeats the address
+          vip 127.0.0.9/8 interface=lo interface=lo | interface is given twice
+          link                                     | needs the key 'interface' or 'gateway'
           vip 127.0.0.9/8 --group web              | koi config set group.web.type script
           vip 127.0.0.9/8 --group elsewhere        | not among the runners
           vip 127.0.0.9/8 --name ../x              | --name: expected

@@ -2,6 +2,7 @@ package dev.koi.core.guard;
 
 import dev.koi.core.time.Moment;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ public record Removal(
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
+  /** A command has at most 1,024 arguments. */
+  private static final int MAX_BATCH = 512;
+
   public static final Removal DONE = new Removal(List.of(), null, null, null);
 
   public Removal {
@@ -34,6 +38,38 @@ public record Removal(
   public static Removal of(List<Leftover> all) {
     return new Removal(
         all.stream().sorted(Comparator.comparingInt(Leftover::rank)).toList(), null, null, null);
+  }
+
+  /**
+   * What each run of the removing program takes. The addresses and routes of type vip share one: a process
+   * for each of a hundred would outlast a short lease.
+   */
+  public static List<List<Leftover>> batches(List<Leftover> all) {
+    List<List<Leftover>> batches = new ArrayList<>();
+    List<Leftover> shared = null;
+    for (Leftover each : all) {
+      if (!each.isOfVip()) {
+        batches.add(List.of(each));
+        continue;
+      }
+      if (shared == null || shared.size() == MAX_BATCH) {
+        shared = new ArrayList<>();
+        batches.add(shared);
+      }
+      shared.add(each);
+    }
+    return batches;
+  }
+
+  /** What is removed together with {@link #next}, which is the first of them. */
+  public List<Leftover> batch() {
+    return batches(left).getFirst();
+  }
+
+  /** What to call that batch. */
+  public String batchName() {
+    int more = batch().size() - 1;
+    return left.getFirst() + (more == 0 ? "" : " and " + more + " more");
   }
 
   public boolean isDone() {
@@ -55,14 +91,16 @@ public record Removal(
     return begun != null && now.since(begun).compareTo(patience) > 0;
   }
 
-  /** The one under way is gone. */
+  /** The batch under way is gone. */
   public Removal gone() {
-    return new Removal(left.subList(1, left.size()), null, failure, null);
+    List<Leftover> rest = new ArrayList<>(left);
+    batch().forEach(rest::remove);
+    return new Removal(rest, null, failure, null);
   }
 
   /** It is not. */
   public Removal failed(String why, Moment now) {
     Duration pause = failure == null ? FIRST_PAUSE : PAUSE;
-    return new Removal(left, null, left.getFirst() + ": " + why, now.plus(pause));
+    return new Removal(left, null, batchName() + ": " + why, now.plus(pause));
   }
 }

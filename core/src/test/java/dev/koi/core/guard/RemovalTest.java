@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.time.Moment;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +36,20 @@ class RemovalTest {
     assertThat(failed.next(NOW)).isNull();
     assertThat(failed.next(NOW.plus(Duration.ofSeconds(1)))).isEqualTo(VIP);
     assertThat(failed.begun(NOW).gone().isDone()).isFalse();
+  }
+
+  @Test
+  void theAddressesAndRoutesOfTypeVipGoTogether() {
+    Leftover one = Leftover.vip("10.0.0.1");
+    Leftover two = Leftover.vip("fd00::1");
+    Leftover route = Leftover.route("0.0.0.0/0 via 10.0.0.254");
+    assertThat(Leftover.named(route.name())).isEqualTo(route);
+    assertThat(Leftover.named("route:a.service").kind()).isEqualTo(Leftover.Kind.UNIT);
+    Removal removal = Removal.of(List.of(DATA, one, VIP, route, two)).begun(NOW);
+    assertThat(removal.batch()).containsExactly(one, route, two);
+    assertThat(removal.failed("exit code 1", NOW).failure()).isEqualTo("vip:10.0.0.1 and 2 more: exit code 1");
+    assertThat(removal.gone().left()).containsExactly(VIP, DATA);
+    assertThat(Removal.batches(Collections.nCopies(1025, one))).map(List::size).containsExactly(512, 512, 1);
   }
 
   @Test

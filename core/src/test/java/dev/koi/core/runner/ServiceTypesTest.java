@@ -9,6 +9,8 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
+import dev.koi.core.service.VipAddress;
+import dev.koi.core.service.VipRoute;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -255,6 +257,40 @@ class ServiceTypesTest {
     go(MASTER);
     assertThat(launch().environment()).containsEntry("KOI_VIP_PROBE_MS", "6");
     assertThat(end(0)).isEqualTo("vip promote 192.0.2.1");
+  }
+
+  @Test
+  void theMasterNeedsAllAddressesAndADemotionMustLeaveNone() {
+    var type =
+        new ServiceType.Vip(
+            List.of(new VipAddress("192.0.2.1", 24, "a", "a:1"), new VipAddress("::2", null, null, null)),
+            List.of(new VipRoute("0.0.0.0", 0, "192.0.2.9", "a", "192.0.2.1", 5, 254)),
+            null);
+    ServiceSpec spec = spec(options(type, null));
+    assertThat(spec.resources()).map(Leftover::name).containsExactly("vip:192.0.2.1", "vip:::2");
+    assertThat(spec.leftovers())
+        .map(Leftover::name)
+        .containsExactly("vip:192.0.2.1", "vip:::2", "route:0.0.0.0/0 via 192.0.2.9 metric 5");
+    promote(spec);
+    assertThat(check(91))
+        .isEqualTo(
+            "vip monitor address 192.0.2.1/24 dev a label a:1 address ::2"
+                + " route 0.0.0.0/0 via 192.0.2.9 dev a src 192.0.2.1 metric 5");
+    assertThat(end(0)).startsWith("vip promote ");
+    go(new Goal.Up());
+    assertThat(end(0)).startsWith("vip demote ");
+    assertThat(end(91)).startsWith("vip status ");
+  }
+
+  @Test
+  void aLinkIsOnlyCheckedAndWatchedOnEveryNode() {
+    ServiceSpec spec = spec(options(new ServiceType.Link(List.of("a"), "192.0.2.1"), null));
+    assertThat(spec.scripts()).containsOnlyKeys(Action.STATUS);
+    find(spec);
+    assertThat(end(0)).isEqualTo("link status interface a gateway 192.0.2.1");
+    assertThat(ServiceWatches.of(stage.state).get(NAME).command()).contains("link", "watch");
+    go(MASTER);
+    assertThat(stage.state.isMaster()).isTrue();
   }
 
   @Test

@@ -133,8 +133,8 @@ final class Clearing {
     Leftover next = removal.next(now);
     if (next != null) {
       removal = removal.begun(now);
-      scripts.launch(
-          new Scripts.Launch(++launch, command(next), "/", Map.of(), "removal of " + next, null, true));
+      String label = "removal of " + removal.batchName();
+      scripts.launch(new Scripts.Launch(++launch, command(removal.batch()), "/", Map.of(), label, null, true));
     } else if (removal.isOverdue(patience().plus(DIES_WITHIN), now)) {
       fail("it outlives SIGKILL, as what waits for a hung disk does", now);
     } else if (killed != launch && removal.isOverdue(patience(), now)) {
@@ -179,21 +179,21 @@ final class Clearing {
    */
   List<Guards.Program> programs(int first) {
     List<Guards.Program> programs = new ArrayList<>();
-    for (Leftover each : leftovers()) {
+    for (List<Leftover> batch : Removal.batches(leftovers())) {
       programs.add(
           new Guards.Program(
               Guards.Use.LEFTOVER,
               first + programs.size(),
-              each.rank(),
+              batch.getFirst().rank(),
               patience(),
-              command(each),
+              command(batch),
               "/",
               Map.of()));
     }
     return programs;
   }
 
-  private static List<String> command(Leftover leftover) {
-    return List.of(Scripts.LAUNCHER, "remove", leftover.name());
+  private static List<String> command(List<Leftover> batch) {
+    return Stream.concat(Stream.of(Scripts.LAUNCHER, "remove"), batch.stream().map(Leftover::name)).toList();
   }
 }

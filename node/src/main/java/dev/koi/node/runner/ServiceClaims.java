@@ -4,6 +4,7 @@ import dev.koi.core.guard.Leftover;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.ServiceSpec;
+import dev.koi.core.service.VipRoute;
 import dev.koi.node.base.Self;
 import dev.koi.node.port.Event;
 import dev.koi.wire.config.ResourceOwners;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a service from an address, mount or unit that another group on this node has (SAFETY E10).
  * The leader checks this for a grant; a service that is added to a promoted group needs none.
+ * The same holds for a route, which two groups would take from each other.
  * Nested mounts are only reported: both groups may be running, and neither has the better right.
  */
 final class ServiceClaims {
@@ -28,6 +30,9 @@ final class ServiceClaims {
   private final GroupReports reports;
   private final Map<GroupName, Refused> refused = new TreeMap<>();
   private final NestedMounts mounts = new NestedMounts();
+
+  /** By {@link VipRoute#key}. */
+  private final Map<String, GroupName> routeOwners = new TreeMap<>();
 
   ServiceClaims(Self self, GroupReports reports) {
     this.self = self;
@@ -45,6 +50,10 @@ final class ServiceClaims {
     mounts.forget(found.group());
     mounts.add(found.group(), leftovers(found));
     Event.Found checked = check(found);
+    routeOwners.values().removeIf(found.group()::equals);
+    for (ServiceSpec service : checked.services()) {
+      service.routes().forEach(route -> routeOwners.put(route.key(), found.group()));
+    }
     if (checked.problems().size() > found.problems().size()) {
       refused.put(found.group(), new Refused(found, checked));
     }
@@ -66,6 +75,7 @@ final class ServiceClaims {
   void forget(GroupName group) {
     refused.remove(group);
     mounts.forget(group);
+    routeOwners.values().removeIf(group::equals);
   }
 
   private List<Leftover> leftovers(Event.Found found) {
@@ -83,12 +93,14 @@ final class ServiceClaims {
       for (Leftover leftover : service.resources()) {
         String use = otherUse(found.group(), leftover.key());
         if (use != null) {
-          String text =
-              "Not a candidate for %s: %s of the service %s %s"
-                  .formatted(found.group(), leftover.key(), service.name(), use);
-          problems.add(
-              new ServiceProblem(
-                  ServiceProblem.Impact.DEGRADED, text, "remove it from one of them"));
+          problems.add(refusal(found.group(), leftover.key(), service, use));
+        }
+      }
+      for (VipRoute route : service.routes()) {
+        GroupName owner = routeOwners.getOrDefault(route.key(), found.group());
+        if (!owner.equals(found.group())) {
+          String use = "belongs to a service of group " + owner;
+          problems.add(refusal(found.group(), "the route " + route.text(), service, use));
         }
       }
       services.add(problems.size() == before ? service : service.unusable());
@@ -97,6 +109,11 @@ final class ServiceClaims {
       problems.add(new ServiceProblem(ServiceProblem.Impact.DEGRADED, text, NestedMounts.ADVICE));
     }
     return new Event.Found(found.group(), services, found.complaints(), problems, found.digests());
+  }
+
+  private static ServiceProblem refusal(GroupName group, String what, ServiceSpec service, String use) {
+    String text = "Not a candidate for %s: %s of the service %s %s".formatted(group, what, service.name(), use);
+    return new ServiceProblem(ServiceProblem.Impact.DEGRADED, text, "remove it from one of them");
   }
 
   private @Nullable String otherUse(GroupName group, String resource) {

@@ -47,12 +47,12 @@ public final class DefinitionEdits {
 
   /** Adds it from a template. An equal one may be there already. */
   public Definition add(
-      String template, @Nullable Integer priority, Map<String, String> parameters) {
+      String template, @Nullable Integer priority, Map<String, List<String>> parameters) {
     List<Entry> keys = new ArrayList<>(List.of(Entries.value(DefinitionTree.TEMPLATE, template)));
     if (priority != null) {
       keys.add(Entries.value(DefinitionTree.PRIORITY, priority.toString()));
     }
-    parameters.forEach((key, value) -> keys.add(Entries.value(key, value)));
+    parameters.forEach((key, all) -> all.forEach(value -> keys.add(Entries.value(key, value))));
     Entry old = service();
     Map<String, List<Entry>> present =
         DefinitionTree.byId(old == null ? List.of() : old.children());
@@ -60,7 +60,7 @@ public final class DefinitionEdits {
       return with(Entries.section(DefinitionTree.SERVICE, name, keys));
     }
     for (Entry key : keys) {
-      if (!Entries.write(List.of(key))
+      if (!Entries.write(Entries.all(keys, key.key()))
           .equals(Entries.write(present.getOrDefault(key.key(), List.of())))) {
         throw new IllegalArgumentException(
             ("The service %s exists in group %s with another %s. Change it with `koi service set"
@@ -72,11 +72,12 @@ public final class DefinitionEdits {
   }
 
   /**
-   * Sets keys, such as {@code port} or {@code environment.LANG}. An empty value removes the key.
+   * Sets keys, such as {@code port} or {@code environment.LANG}. The values of a repeated key replace
+   * all that it had. An empty value removes the key.
    *
    * @param node null: for all nodes
    */
-  public Definition set(Map<String, String> values, @Nullable String node) {
+  public Definition set(Map<String, List<String>> values, @Nullable String node) {
     Entry service = service();
     if (service == null) {
       throw new IllegalArgumentException(
@@ -84,7 +85,7 @@ public final class DefinitionEdits {
               .formatted(name, group));
     }
     List<Entry> children = service.children();
-    for (Map.Entry<String, String> value : values.entrySet()) {
+    for (Map.Entry<String, List<String>> value : values.entrySet()) {
       List<Entry> path = new ArrayList<>();
       if (node != null) {
         path.add(Entries.section(DefinitionTree.NODE, node, List.of()));
@@ -100,19 +101,19 @@ public final class DefinitionEdits {
     return with(Entries.with(service, children));
   }
 
-  private static List<Entry> put(List<Entry> entries, List<Entry> path, String key, String value) {
+  private static List<Entry> put(List<Entry> entries, List<Entry> path, String key, List<String> values) {
     String id = path.isEmpty() ? key : DefinitionTree.id(path.getFirst());
     Map<String, List<Entry>> all = DefinitionTree.byId(entries);
     List<Entry> old = Objects.requireNonNullElse(all.remove(id), List.of());
     List<Entry> result = new ArrayList<>(all.values().stream().flatMap(List::stream).toList());
     if (!path.isEmpty()) {
       List<Entry> inside = old.isEmpty() ? List.of() : old.getFirst().children();
-      List<Entry> changed = put(inside, path.subList(1, path.size()), key, value);
+      List<Entry> changed = put(inside, path.subList(1, path.size()), key, values);
       if (!changed.isEmpty()) {
         result.add(Entries.with(path.getFirst(), changed));
       }
-    } else if (!value.isEmpty()) {
-      result.add(Entries.value(key, value));
+    } else {
+      values.stream().filter(v -> !v.isEmpty()).forEach(v -> result.add(Entries.value(key, v)));
     }
     return result;
   }

@@ -59,7 +59,7 @@ public final class DefinitionParser {
       error(start, "it defines nothing; to remove everything, write `group default { }`");
     }
     parsed.entries().forEach(this::topLevel);
-    SyntaxChecks.repeats(entries, "", mistakes);
+    SyntaxChecks.repeats(entries, "", false, mistakes);
     Definition definition = Definition.of(entries);
     int bytes = definition.text().getBytes(StandardCharsets.UTF_8).length;
     if (bytes > Definition.MAX_BYTES) {

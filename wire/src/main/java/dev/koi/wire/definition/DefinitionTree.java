@@ -3,6 +3,7 @@ package dev.koi.wire.definition;
 import dev.koi.core.name.NodeName;
 import dev.koi.wire.info.Entries;
 import dev.koi.wire.info.Entry;
+import dev.koi.wire.services.ServiceConf;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -55,7 +56,8 @@ final class DefinitionTree {
             (id, entries) -> {
               Entry last = entries.getLast();
               if (!last.section() || isFile(last)) {
-                merged.put(id, last.key().equals("leftover") ? entries : List.of(last));
+                boolean repeats = ServiceConf.REPEATABLE_KEYS.contains(last.key());
+                merged.put(id, repeats ? entries : List.of(last));
                 return;
               }
               List<Entry> children = new ArrayList<>();

@@ -98,11 +98,11 @@ public final class ServiceExporter {
     List<Entry> present = FolderEntries.keys(folder);
     List<Entry> parameters = new ArrayList<>();
     for (Parameter parameter : template.parameters()) {
-      String value =
+      List<Entry> lines =
           parameter.variable() != null
-              ? Entries.find(Entries.inside(present, "environment"), parameter.variable())
-              : Entries.find(present, String.valueOf(parameter.setting()));
-      if (value != null) {
+              ? Entries.all(Entries.inside(present, "environment"), parameter.variable())
+              : Entries.all(present, String.valueOf(parameter.setting()));
+      for (String value : lines.stream().map(Entries::text).toList()) {
         String inside = folder + "/";
         parameters.add(
             Entries.value(
@@ -141,11 +141,15 @@ public final class ServiceExporter {
         if (!inside.isEmpty()) {
           more.add(Entries.with(entry, inside));
         }
-      } else if (!Entries.text(entry).equals(Entries.find(written, entry.key()))) {
+      } else if (!values(present, entry.key()).equals(values(written, entry.key()))) {
         more.add(entry);
       }
     }
     return more;
+  }
+
+  private static List<String> values(List<Entry> entries, String key) {
+    return Entries.all(entries, key).stream().map(Entries::text).toList();
   }
 
   private static List<Entry> changedSecrets(RenderedService service) throws IOException {

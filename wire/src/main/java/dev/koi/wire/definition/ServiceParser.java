@@ -88,7 +88,7 @@ final class ServiceParser {
     if (fromFolder.isEmpty()) {
       return written;
     }
-    SyntaxChecks.repeats(written, "", mistakes); // of which the merge keeps only the last
+    SyntaxChecks.repeats(written, "", true, mistakes); // of which the merge keeps only the last
     return DefinitionTree.override(fromFolder, written);
   }
 

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceRenderer {
 
+  /** Keys of the types vip and link, which are also usual names for an agent's parameters. */
+  private static final List<String> NETWORK_KEYS = List.of("address", "route", "interface", "gateway");
+
   private static final String HEADER =
       "; Written from the cluster definition. Change it with `koi apply`, not here.\n";
 
@@ -123,7 +126,8 @@ public final class ServiceRenderer {
               .filter(p -> p.name().equals(key.key()))
               .findFirst()
               .orElse(null);
-      if (parameter == null && ServiceConf.keys().contains(key.key())) {
+      boolean forAgent = template.otherParameters() != null && NETWORK_KEYS.contains(key.key());
+      if (parameter == null && !forAgent && ServiceConf.keys().contains(key.key())) {
         continue;
       }
       if (key.section()) {

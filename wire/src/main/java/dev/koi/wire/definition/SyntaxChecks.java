@@ -5,6 +5,7 @@ import dev.koi.wire.info.InfoText;
 import dev.koi.wire.info.Mistake;
 import dev.koi.wire.info.Parsed;
 import dev.koi.wire.info.Typography;
+import dev.koi.wire.services.ServiceConf;
 import dev.koi.wire.text.BoundedFile;
 import dev.koi.wire.text.Encodings;
 import java.io.IOException;
@@ -61,8 +62,12 @@ final class SyntaxChecks {
     }
   }
 
-  /** Sections of one name are merged, but a second value would silently replace the first. */
-  static void repeats(List<Entry> siblings, String path, List<Mistake> mistakes) {
+  /**
+   * Sections of one name are merged, but a second value would silently replace the first.
+   *
+   * @param ofService whether they are the keys of a service, of which some may be repeated
+   */
+  static void repeats(List<Entry> siblings, String path, boolean ofService, List<Mistake> mistakes) {
     DefinitionTree.byId(siblings)
         .forEach(
             (id, same) -> {
@@ -71,7 +76,8 @@ final class SyntaxChecks {
                   first.section()
                       && !DefinitionTree.isService(first)
                       && !DefinitionTree.isFile(first);
-              if (same.size() > 1 && !merges && !id.equals("leftover")) {
+              boolean mayRepeat = ofService && ServiceConf.REPEATABLE_KEYS.contains(id);
+              if (same.size() > 1 && !merges && !mayRepeat) {
                 if (mistakes.stream().noneMatch(m -> m.at().equals(same.get(1).at()))) {
                   String text = path + id + " is written twice, first at " + first.at();
                   mistakes.add(new Mistake(same.get(1).at(), text));
@@ -80,6 +86,7 @@ final class SyntaxChecks {
                 repeats(
                     same.stream().flatMap(entry -> entry.children().stream()).toList(),
                     path + id + ": ",
+                    DefinitionTree.isService(first) || (ofService && DefinitionTree.isNodeValues(first)),
                     mistakes);
               }
             });

@@ -31,6 +31,8 @@ public final class ServiceConfText {
           "max_lag",
           "address",
           "interface",
+          "route",
+          "gateway",
           "unit",
           "agent");
 

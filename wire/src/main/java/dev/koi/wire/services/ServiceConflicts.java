@@ -26,11 +26,14 @@ public final class ServiceConflicts {
     }
   }
 
+  /** A report of the group names each address, and must fit into one message. */
+  private static final int MAX_ADDRESSES = 256;
+
   private ServiceConflicts() {}
 
   /**
-   * The errors of a service among the others of its group: a second replicated service, and an
-   * address or unit that another has.
+   * The errors of a service among the others of its group: a second replicated service, too many
+   * addresses, and an address, route or unit that another has.
    *
    * @param others by the name to call them
    */
@@ -44,7 +47,17 @@ public final class ServiceConflicts {
             errors.add(conf.mistake("replicated", text + "; give one of them a group of its own"));
           }
         });
+    int own = addressCount(conf);
+    int all = own + others.values().stream().mapToInt(ServiceConflicts::addressCount).sum();
+    if (own > 1 && all > MAX_ADDRESSES) {
+      String text = "the group's services have %d addresses, and the limit is %d; use two groups";
+      errors.add(conf.mistake("address", text.formatted(all, MAX_ADDRESSES)));
+    }
     return errors;
+  }
+
+  private static int addressCount(ServiceConf conf) {
+    return conf.options().type() instanceof ServiceType.Vip vip ? vip.addresses().size() : 0;
   }
 
   /**

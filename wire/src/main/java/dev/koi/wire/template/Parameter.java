@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fallback the default, which may hold placeholders such as {@code %name}
  * @param positional whether its value may be given without {@code NAME=}
+ * @param repeatable whether it may have several values, each a line of its {@code setting}
  * @param variable the environment variable that carries it to the scripts
  * @param setting the key of service.conf that it sets
  * @param search where else than in PATH a program may be; a {@code *} stands for a version
@@ -21,6 +22,7 @@ public record Parameter(
     @Nullable String fallback,
     boolean optional,
     boolean positional,
+    boolean repeatable,
     @Nullable String variable,
     @Nullable String setting,
     long min,

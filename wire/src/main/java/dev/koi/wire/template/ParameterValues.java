@@ -22,7 +22,7 @@ final class ParameterValues {
   private static final Pattern PLACEHOLDER = Pattern.compile("%[a-z]+");
 
   private final Template template;
-  private final Map<Parameter, String> values = new LinkedHashMap<>();
+  private final Map<Parameter, List<String>> values = new LinkedHashMap<>();
   private final Map<String, String> others = new LinkedHashMap<>();
 
   private ParameterValues(Template template) {
@@ -42,20 +42,22 @@ final class ParameterValues {
       ValueChecker checker)
       throws TemplateException, IOException {
     ParameterValues result = new ParameterValues(template);
-    Map<String, String> given = result.read(arguments);
+    Map<String, List<String>> given = result.read(arguments);
     List<String> errors = new ArrayList<>();
     for (Parameter parameter : template.parameters()) {
-      String value = given.get(parameter.name());
-      if (value == null && parameter.fallback() != null) {
-        value = expand(parameter.fallback(), placeholders);
+      List<String> all = given.getOrDefault(parameter.name(), List.of());
+      if (all.isEmpty() && parameter.fallback() != null) {
+        all = List.of(expand(parameter.fallback(), placeholders));
       }
-      if (value != null) {
+      for (String value : all) {
         try {
-          result.values.put(parameter, checker.check(parameter, value));
+          String checked = checker.check(parameter, value);
+          result.values.computeIfAbsent(parameter, _ -> new ArrayList<>()).add(checked);
         } catch (TemplateException e) {
           errors.add(parameter.name() + ": " + e.getMessage());
         }
-      } else if (parameter.required()) {
+      }
+      if (all.isEmpty() && parameter.required()) {
         errors.add(
             "%s needs %s=VALUE: %s".formatted(template.name(), parameter.name(), parameter.help()));
       }
@@ -65,11 +67,11 @@ final class ParameterValues {
   }
 
   /** The arguments by their keys, without defaults and unchecked. */
-  static Map<String, String> given(Template template, List<String> arguments)
+  static Map<String, List<String>> given(Template template, List<String> arguments)
       throws TemplateException {
     ParameterValues result = new ParameterValues(template);
-    Map<String, String> given = new LinkedHashMap<>(result.read(arguments));
-    given.putAll(result.others);
+    Map<String, List<String>> given = result.read(arguments);
+    result.others.forEach((key, value) -> given.put(key, List.of(value)));
     return given;
   }
 
@@ -88,19 +90,19 @@ final class ParameterValues {
             .comment(
                 "Written by `koi service add %1$s`. You may edit it; see `koi service templates %1$s`."
                     .formatted(template.name()));
-    Map<String, String> settings = new LinkedHashMap<>(Map.of("type", "script"));
-    settings.putAll(template.settings());
+    Map<String, List<String>> settings = new LinkedHashMap<>(Map.of("type", List.of("script")));
+    template.settings().forEach((key, value) -> settings.put(key, List.of(value)));
     Map<String, String> environment = new LinkedHashMap<>();
     values.forEach(
-        (parameter, value) -> {
+        (parameter, all) -> {
           if (parameter.setting() != null) {
-            settings.put(parameter.setting(), value);
+            settings.put(parameter.setting(), all);
           }
           if (parameter.variable() != null) {
-            environment.put(parameter.variable(), value);
+            environment.put(parameter.variable(), all.getFirst());
           }
         });
-    settings.forEach(writer::set);
+    settings.forEach((key, all) -> all.forEach(value -> writer.set(key, value)));
     writer.section("environment", environment);
     if (template.otherParameters() != null) {
       writer.section(template.otherParameters(), others);
@@ -112,21 +114,22 @@ final class ParameterValues {
   List<Path> folders() {
     List<Path> folders = new ArrayList<>();
     values.forEach(
-        (parameter, value) -> {
+        (parameter, all) -> {
           if (parameter.create() != Parameter.Create.NOTHING) {
             boolean parent = parameter.create() == Parameter.Create.PARENT;
-            folders.add(parent ? Path.of(value).resolveSibling("") : Path.of(value));
+            Path path = Path.of(all.getFirst());
+            folders.add(parent ? path.resolveSibling("") : path);
           }
         });
     return folders;
   }
 
-  private Map<String, String> read(List<String> arguments) throws TemplateException {
+  private Map<String, List<String>> read(List<String> arguments) throws TemplateException {
     List<String> names = template.parameters().stream().map(Parameter::name).toList();
     Optional<Parameter> positional =
         template.parameters().stream().filter(Parameter::positional).findFirst();
     String help = "`koi service templates " + template.name() + "` lists the parameters.";
-    Map<String, String> given = new LinkedHashMap<>();
+    Map<String, List<String>> given = new LinkedHashMap<>();
     Set<String> seen = new HashSet<>();
     List<String> errors = new ArrayList<>();
     for (String argument : arguments) {
@@ -138,10 +141,12 @@ final class ParameterValues {
       }
       String key = named ? pair.group(1) : positional.orElseThrow().name();
       String value = named ? pair.group(2) : argument;
-      if (!seen.add(key)) {
+      boolean repeatable =
+          template.parameters().stream().anyMatch(p -> p.repeatable() && p.name().equals(key));
+      if (!seen.add(key) && !repeatable) {
         errors.add(key + " is given twice; the second value is '" + value + "'. " + help);
       } else if (names.contains(key)) {
-        given.put(key, value);
+        given.computeIfAbsent(key, _ -> new ArrayList<>()).add(value);
       } else if (template.otherParameters() != null) {
         others.put(key, value);
       } else {

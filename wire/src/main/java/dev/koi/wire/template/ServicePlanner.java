@@ -147,7 +147,7 @@ public final class ServicePlanner {
   }
 
   /** The values that {@code KEY=VALUE} arguments give, by their keys. They are not checked. */
-  public static Map<String, String> parameters(Template template, List<String> arguments)
+  public static Map<String, List<String>> parameters(Template template, List<String> arguments)
       throws TemplateException {
     return ParameterValues.given(template, arguments);
   }

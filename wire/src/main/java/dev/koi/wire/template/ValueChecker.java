@@ -54,7 +54,7 @@ final class ValueChecker {
       case FILE -> file(value);
       case PATH -> absolute(value).toString();
       case PROGRAM -> program(parameter, value);
-      case ADDRESS -> network(value, false);
+      case ADDRESS -> address(value);
       case INTERFACE -> device(value);
       case NETWORKS -> networks(value);
     };
@@ -150,6 +150,12 @@ final class ValueChecker {
               + "' on this machine; it has "
               + String.join(", ", names));
     }
+    return value;
+  }
+
+  /** What follows the address, such as its label, is checked with service.conf. */
+  private static String address(String value) throws TemplateException {
+    network(value.split(" ", 2)[0], false);
     return value;
   }
 

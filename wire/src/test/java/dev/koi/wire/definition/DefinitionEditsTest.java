@@ -19,22 +19,36 @@ class DefinitionEditsTest {
 
   @Test
   void addCanBeRepeatedButChangesNoService() {
-    assertThat(edits(WEB).add("nginx", null, Map.of("port", "81")).text())
+    assertThat(edits(WEB).add("nginx", null, Map.of("port", List.of("81"))).text())
         .isEqualTo(parse(WEB).text());
-    assertThatThrownBy(() -> edits(WEB).add("nginx", null, Map.of("port", "82")))
+    assertThatThrownBy(() -> edits(WEB).add("nginx", null, Map.of("port", List.of("82"))))
         .hasMessageContaining("koi service set web port=VALUE --group g --cluster");
   }
 
   @Test
   void setAndRemoveTouchOnlyWhatTheyName() {
     String own = WEB.replace("81", "81 node b { environment { A \"x y\" } }");
-    assertThat(edits(WEB).set(Map.of("environment.A", "x y"), "b").text())
+    assertThat(edits(WEB).set(Map.of("environment.A", List.of("x y")), "b").text())
         .isEqualTo(parse(own).text());
-    assertThat(edits(own).set(Map.of("environment.A", ""), "b").text())
+    assertThat(edits(own).set(Map.of("environment.A", List.of("")), "b").text())
         .isEqualTo(parse(WEB).text());
     assertThat(edits(WEB).remove().text()).isEqualTo("group g {\n}\n");
     assertThatThrownBy(() -> edits(WEB + WEB.replace(" g ", " h ")))
         .hasMessageContaining("name one with --group");
+  }
+
+  @Test
+  void theValuesOfARepeatedKeyAreKeptAndReplacedTogether() {
+    String two = "service web { template vip address 192.0.2.1 address 192.0.2.2 }\n";
+    Map<String, List<String>> both = Map.of("address", List.of("192.0.2.1", "192.0.2.2"));
+    assertThat(edits("group default { }").add("vip", null, both).text())
+        .isEqualTo(edits(two).add("vip", null, both).text())
+        .contains("address 192.0.2.1", "address 192.0.2.2");
+    Definition changed = edits(two).set(Map.of("address", List.of("192.0.2.3", "192.0.2.2")), null);
+    assertThat(changed.text()).isEqualTo(parse(two.replace("2.1", "2.3")).text());
+    assertThat(String.join("\n", DefinitionDiff.between(parse(two), changed).lines()))
+        .containsPattern("- .*192.0.2.1")
+        .containsPattern("\\+ .*192.0.2.3");
   }
 
   @Test

@@ -115,6 +115,12 @@ class NetworkServicesTest {
             .collect(Collectors.joining("", "type vip\n", ""));
     assertThat(vip(most).addresses()).hasSize(128);
     assertThat(error(most + "address 192.0.2.129")).contains("f:130:1: address: at most 128");
+    ServiceConf third = good(VIP.replace("192.0.2", "192.0.4"));
+    Map<String, ServiceConf> others = Map.of("b", good(most.replace(".2.", ".3.")), "c", third);
+    assertThat(ServiceConflicts.inGroup(good(most), others))
+        .singleElement()
+        .asString()
+        .contains("have 257 addresses, and the limit is 256");
   }
 
   @Test
