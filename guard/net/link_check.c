@@ -15,7 +15,7 @@
 
 enum { DONE = 0, FAILED = 1, USAGE = 2 };
 
-/* For three requests. A router answers from its control plane, which can be slow; the first answer ends it. */
+/* For three requests; the first answer ends it. A router's control plane can be slow. */
 enum { GATEWAY_WAIT_MS = 900 };
 
 static const char INTERFACE[] = "interface ", GATEWAY[] = "gateway ";
@@ -89,7 +89,8 @@ static bool find_gateway_links(const struct link_check *check, const struct addr
   for (size_t i = 0; i < node->count && !is_link_local(&check->gateway); i++) {
     const struct address *own = &node->items[i];
     if (!is_near(own, &check->gateway) || has_link(links, *count, own->link)) continue;
-    if (!read_link(own->link, &links[(*count)++])) return report_errno(check->gateway_text, "read its interface");
+    if (!read_link(own->link, &links[*count])) return report_errno(check->gateway_text, "read its interface");
+    ++*count;
   }
   if (*count > 0) return true;
   for (; *count < check->count; ++*count) links[*count] = check->links[*count];
@@ -101,13 +102,15 @@ static bool ask(const struct link_check *check, struct targets targets) {
   const char *text = check->gateway_text;
   struct neighbour_sockets sockets;
   struct probe probe = {.result = PROBE_FAILED};
-  if (open_neighbour_sockets(targets, &sockets)) probe = probe_targets(sockets, targets, GATEWAY_WAIT_MS * MILLI);
+  if (open_neighbour_sockets(targets, &sockets)) {
+    probe = probe_targets(sockets, targets, GATEWAY_WAIT_MS * MILLI);
+  }
   if (probe.result == PROBE_FAILED) report_errno(text, "ask it");
   close_neighbour_sockets(sockets);
   if (probe.result != PROBE_UNANSWERED) return probe.result == PROBE_ANSWERED;
   return report(text, "it does not answer %s on %s%s",
-      check->gateway.family == AF_INET ? "ARP requests" : "neighbour solicitations", targets.items[0].link->name,
-      targets.count > 1 ? " or the other interfaces" : "");
+      check->gateway.family == AF_INET ? "ARP requests" : "neighbour solicitations",
+      targets.items[0].link->name, targets.count > 1 ? " or the other interfaces" : "");
 }
 
 static bool check_gateway_on(const struct link_check *check, const struct addresses *node,
@@ -122,9 +125,12 @@ static bool check_gateway_on(const struct link_check *check, const struct addres
     targets.items[targets.count++] = (struct target){.name = text, .link = link, .ip = check->gateway,
         .sender = find_sender(node, &check->gateway, link->index)};
   }
-  bool good = ethernet == NULL
-      ? report(text, "%s has neither ARP nor neighbour discovery; check this gateway with a script", links->name)
-      : !must_answer || (targets.count > 0 ? ask(check, targets) : require_up(text, ethernet->name, ethernet));
+  bool good = true;
+  if (ethernet == NULL) {
+    good = report(text, "%s has neither ARP nor neighbour discovery; use a script", links->name);
+  } else if (must_answer) {
+    good = targets.count > 0 ? ask(check, targets) : require_up(text, ethernet->name, ethernet);
+  }
   free(targets.items);
   return good;
 }

@@ -139,7 +139,8 @@ static const struct target *receive_claim(int file, int family, struct targets t
   ssize_t size = recvfrom(file, &packet, sizeof packet, 0, (struct sockaddr *) &from,
       &(socklen_t){sizeof from});
   if (size < 0 || from.sll_pkttype == PACKET_OTHERHOST) return NULL; /* also: tagged for another VLAN */
-  if ((size_t) size < (family == AF_INET ? sizeof packet.arp : offsetof(struct discovery, option))) return NULL;
+  size_t least = family == AF_INET ? sizeof packet.arp : offsetof(struct discovery, option);
+  if ((size_t) size < least) return NULL;
   struct ip claimed = {.family = family};
   memcpy(claimed.bytes, family == AF_INET ? packet.arp.arp_spa : packet.discovery.target, ip_size(&claimed));
   memcpy(mac, from.sll_addr, MAC_SIZE);
@@ -171,7 +172,9 @@ struct probe probe_targets(struct neighbour_sockets sockets, struct targets targ
   struct probe probe = {.result = PROBE_UNANSWERED};
   for (int i = 0; i < PROBES && probe.result == PROBE_UNANSWERED; i++) {
     for (const struct target *target = targets.items; target < targets.items + targets.count; target++) {
-      if (!send_message(sockets, target, false)) return (struct probe){.result = PROBE_FAILED, .target = target};
+      if (!send_message(sockets, target, false)) {
+        return (struct probe){.result = PROBE_FAILED, .target = target};
+      }
     }
     probe = await_claim(sockets, targets, read_clock(CLOCK_MONOTONIC) + nanos / PROBES);
   }

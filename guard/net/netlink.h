@@ -34,7 +34,7 @@ struct attribute find_attribute(struct attribute list, int type);
 /* Copies `size` bytes from `offset`. False: the attribute is missing or too short. */
 bool read_attribute(struct attribute attribute, size_t offset, void *to, size_t size);
 
-/* A non-blocking socket that becomes readable when a link, an address or (`routes`) a route changes, or -1. */
+/* A non-blocking socket that is readable when a link, an address or (`routes`) a route changes, or -1. */
 int subscribe_to_changes(bool routes);
 
 /* Waits on that socket. True: a link, an address or a route of this protocol may have changed. */

@@ -86,8 +86,8 @@ const struct route *find_route(const struct routes *list, const struct route *li
 const struct route *find_removable_route(const struct routes *list, const struct route *wanted) {
   const struct route *found = find_route(list, wanted, true);
   if (found == NULL) return NULL;
-  bool joined = found->link == 0 && wanted->gateway.family != 0;
-  return joined || same_ip(&found->gateway, &wanted->gateway) ? found : NULL;
+  bool matches = found->link == 0 ? wanted->gateway.family != 0 : same_ip(&found->gateway, &wanted->gateway);
+  return matches ? found : NULL;
 }
 
 static void start_change(struct request *request, int type, int flags, int scope, const struct route *route) {

@@ -171,9 +171,9 @@ static int promote(struct vip *vip) {
   struct targets targets = targets_of(vip, false);
   struct neighbour_sockets sockets;
   bool changed = false;
-  bool done =
-      (open_neighbour_sockets(targets, &sockets) || report_errno(targets.items[0].name, "probe for duplicates"))
-      && remove_misplaced(vip) && require_unused(vip, sockets) && add_addresses(vip, &changed)
+  bool opened = open_neighbour_sockets(targets, &sockets)
+      || report_errno(targets.items[0].name, "probe for duplicates");
+  bool done = opened && remove_misplaced(vip) && require_unused(vip, sockets) && add_addresses(vip, &changed)
       && add_routes(vip, &changed) && announce(sockets, targets, "announce the address");
   if (!done && changed) remove_all(vip->config);
   close_neighbour_sockets(sockets);

@@ -55,7 +55,8 @@ static bool parse_address(struct vip_config *config, char *words) {
 
 static bool parse_route_option(struct vip_route *wanted, const char *name, const char *value) {
   struct route *route = &wanted->route;
-  struct ip *ip = strcmp(name, "via") == 0 ? &route->gateway : strcmp(name, "src") == 0 ? &route->source : NULL;
+  struct ip *ip = strcmp(name, "via") == 0 ? &route->gateway : NULL;
+  if (strcmp(name, "src") == 0) ip = &route->source;
   if (ip != NULL) return parse_ip(value, ip) && ip->family == route->network.family;
   if (strcmp(name, "metric") == 0) return parse_number(value, &route->metric);
   if (strcmp(name, "table") == 0) return parse_number(value, &route->table) && route->table != 0;

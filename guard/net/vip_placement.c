@@ -154,7 +154,8 @@ static int find_gateway_link(const struct vip *vip, const struct ip *gateway, in
   }
   for (size_t i = 0; i < config->route_count; i++) {
     const struct route *route = &config->routes[i].route;
-    if (route->gateway.family == 0) consider(&reach, &route->network, route->prefix, vip->route_links[i].index);
+    if (route->gateway.family != 0) continue;
+    consider(&reach, &route->network, route->prefix, vip->route_links[i].index);
   }
   for (size_t i = 0; i < vip->table.count; i++) {
     const struct route *route = &vip->table.items[i];
@@ -196,7 +197,7 @@ static bool place_gateway(struct vip *vip, const struct vip_route *wanted, struc
   if (wanted->route.gateway.family == 0 || vip->table.partial) return true; /* the kernel will tell */
   int index = find_gateway_link(vip, &wanted->route.gateway, link->index);
   if (index != 0) return load_link(vip, wanted->text, index, link);
-  if (link->index == 0) return report(wanted->text, "no interface that is up is in the subnet of its gateway");
+  if (link->index == 0) return report(wanted->text, "no active interface is in the subnet of its gateway");
   return require_up(wanted->text, link)
       && report(wanted->text, "%s is not in the subnet of its gateway", link->name);
 }

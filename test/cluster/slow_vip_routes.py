@@ -149,13 +149,14 @@ class LocalServicesTest(ClusterCase):
         checked = standby.koi("config", "check")
         self.assertEqual(1, checked.returncode)
         self.assertRegex(checked.stdout, "3-front/service.conf:7:1: .*route: ::/0 .* koi did not add")
-        self.eventually(lambda: "koi did not add" in self.master.koi("status").stdout, "status names it")
+        tree = ("tree", "-o", "wide")
+        self.eventually(lambda: "koi did not add" in self.master.koi(*tree).stdout, "koi tree names it")
         self.assertNotEqual(0, self.master.koi("promote", standby.name).returncode)
 
 
 class OneNodeTest(ClusterCase):
     names = ("a",)
-    cluster = "quorum 1"
+    cluster = 'electors "a"'
     rest = LONG_LEASE + "group other {\n}\n"
 
     def test_a_route_belongs_to_one_group_also_after_a_handover(self):
@@ -202,8 +203,12 @@ class TemplatesTest(DefinitionCase):
         exported = self.obeyed(self.site["a"], "export", "--local")
         self.assertRegex(exported, r'template vip\s+address 192.0.2.11/24\s+address "192.0.2.12/24 label')
         self.apply(exported, "--yes")
-        self.change("service", "set", "mail", "address=192.0.2.12", "address=192.0.2.13", "--cluster", "--yes")
-        self.change("service", "add", "vip", "192.0.2.14", "192.0.2.15", "--name", "more", "--cluster", "--yes")
+        self.change(
+            "service", "set", "mail", "address=192.0.2.12", "address=192.0.2.13", "--cluster", "--yes"
+        )
+        self.change(
+            "service", "add", "vip", "192.0.2.14", "192.0.2.15", "--name", "more", "--cluster", "--yes"
+        )
         addresses = addresses - {"192.0.2.11"} | {"192.0.2.13", "192.0.2.14", "192.0.2.15"}
         master = self.settle()
         self.assertEqual(master, holder(self.site, (addresses, {"203.0.113.0/24"})))

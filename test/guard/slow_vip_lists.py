@@ -48,7 +48,9 @@ class TwoLinksCase(VipCase):
         return [each for each in self.addresses(host) if not each.startswith("10.5.")]
 
     def routes(self, selector="proto 107"):
-        shown = (self.on("a", "ip", v, "route", "show", "table", "all", *selector.split()) for v in ("-4", "-6"))
+        shown = (
+            self.on("a", "ip", v, "route", "show", "table", "all", *selector.split()) for v in ("-4", "-6")
+        )
         return sorted(line.strip() for _, text in shown for line in text.splitlines())
 
     def assert_nothing_held(self):
@@ -145,7 +147,9 @@ class AddressesAndRoutesTest(TwoLinksCase):
         self.assert_says(self.vip("a", "promote", *ALL, refused), 1, f"{refused}: cannot add the route")
         self.assert_nothing_held()
         self.on("a", "sh", "-c", "echo 1 >/proc/sys/net/ipv6/conf/back/disable_ipv6")
-        self.assert_says(self.vip("a", "promote", *ADDRESSES, "address fd05::1/64 dev back"), 1, "IPv6 is off")
+        self.assert_says(
+            self.vip("a", "promote", *ADDRESSES, "address fd05::1/64 dev back"), 1, "IPv6 is off"
+        )
         self.assert_nothing_held()
 
     def test_a_route_of_the_node_is_neither_replaced_nor_removed(self):
@@ -163,15 +167,20 @@ class AddressesAndRoutesTest(TwoLinksCase):
             self.assertEqual(before, self.routes("proto boot"))
 
     def test_a_route_that_was_appended_to_kois_stays(self):
-        self.succeed("a", "promote", *ALL)
-        self.ip("a", "route append fd77::/64 via fd00::fd")
-        self.ip("a", "route append default via 10.9.0.253")
-        self.succeed("a", "demote", *ALL)
-        self.assert_nothing_held()
-        self.assertEqual(["10.9.0.253", "fd00::fd"], [each.split()[2] for each in self.routes("proto boot")])
+        for route, verb, code in (
+            ("default via 10.9.0.253", "demote", 0),
+            ("fd77::/64 via fd00::fd", "demote", 0),
+            ("fd77::/64 via fd00::fd", "promote", 1),
+        ):
+            self.succeed("a", "promote", *ALL)
+            self.ip("a", f"route append {route}")
+            self.assertEqual(code, self.vip("a", verb, *ALL)[0])
+            self.assert_nothing_held()
+            self.assertEqual([route], [each.split(" dev ")[0] for each in self.routes("proto boot")])
+            self.ip("a", f"route del {route}")
 
     def test_a_node_with_very_many_routes_still_keeps_its_own(self):
-        add = "seq 0 10100 | awk '{print \"route add 11.\" int($1/256) \".\" $1%256 \".0/24 dev lan\"}' | ip -b -"
+        add = 'seq 0 10100 | awk \'{print "route add 11." int($1/256) "." $1%256 ".0/24 dev lan"}\' | ip -b -'
         self.assertEqual((0, ""), self.on("a", "sh", "-c", add))
         self.assert_says(self.vip("a", "promote", *ALL, "route 11.39.0.0/24"), 1, "has another route")
         self.assert_nothing_held()
@@ -224,7 +233,9 @@ class LinkTest(TwoLinksCase):
         self.assertEqual((0, ""), self.link("status", *both))
         watch = self.background("a", self.binary, "link", "watch", *both)
         self.network.unplug("a", "back")
-        self.assertEqual((1, "interface back: it has no carrier\n"), (watch.wait(PATIENCE), watch.stdout.read()))
+        self.assertEqual(
+            (1, "interface back: it has no carrier\n"), (watch.wait(PATIENCE), watch.stdout.read())
+        )
         self.assertEqual((1, "interface back: it has no carrier"), self.link("status", *both))
         self.network.disable("a", "back")
         self.assertEqual((1, "interface back: it is down"), self.link("status", *both))
@@ -249,7 +260,9 @@ class LinkTest(TwoLinksCase):
     def test_a_gateway_outside_the_nodes_subnets_is_asked_on_the_named_interfaces(self):
         for gateway, more in (("10.7.0.1", "/24"), ("fe80::1", "/64 nodad"), ("fd07::1", "/64 nodad")):
             self.ip("b", f"address add {gateway}{more} dev back")
-            self.assertEqual((0, ""), self.link("status", "interface lan", "interface back", f"gateway {gateway}"))
+            self.assertEqual(
+                (0, ""), self.link("status", "interface lan", "interface back", f"gateway {gateway}")
+            )
             self.assert_says(self.link("check", f"gateway {gateway}"), 1, "name the interface")
 
     def test_a_virtual_ip_is_never_the_sender(self):

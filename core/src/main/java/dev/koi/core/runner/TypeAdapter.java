@@ -164,7 +164,8 @@ public record TypeAdapter(
       Duration timeout) {
     ServiceType type = spec.options().type();
     if (type instanceof ServiceType.Vip vip) {
-      // The master needs all addresses and routes. Anywhere else, one of them means promoted (SAFETY R5).
+      // The master needs all addresses and routes. Anywhere else, one of them means promoted
+      // (SAFETY R5).
       boolean needsAll =
           action == Action.STATUS && node == PackageAdapter.Role.OWNER && !vip.isOnePlainAddress();
       return guard(NetworkArguments.of(vip, needsAll ? "monitor" : action.word()));

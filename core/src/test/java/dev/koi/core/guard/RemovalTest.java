@@ -47,7 +47,8 @@ class RemovalTest {
     assertThat(Leftover.named("route:a.service").kind()).isEqualTo(Leftover.Kind.UNIT);
     Removal removal = Removal.of(List.of(DATA, one, VIP, route, two)).begun(NOW);
     assertThat(removal.batch()).containsExactly(one, route, two);
-    assertThat(removal.failed("exit code 1", NOW).failure()).isEqualTo("vip:10.0.0.1 and 2 more: exit code 1");
+    assertThat(removal.failed("exit code 1", NOW).failure())
+        .isEqualTo("vip:10.0.0.1 and 2 more: exit code 1");
     assertThat(removal.gone().left()).containsExactly(VIP, DATA);
     assertThat(Removal.batches(Collections.nCopies(1025, one))).map(List::size).containsExactly(512, 512, 1);
   }

@@ -263,7 +263,9 @@ class ServiceTypesTest {
   void theMasterNeedsAllAddressesAndADemotionMustLeaveNone() {
     var type =
         new ServiceType.Vip(
-            List.of(new VipAddress("192.0.2.1", 24, "a", "a:1"), new VipAddress("::2", null, null, null)),
+            List.of(
+                new VipAddress("192.0.2.1", 24, "a", "a:1"),
+                new VipAddress("::2", null, null, null)),
             List.of(new VipRoute("0.0.0.0", 0, "192.0.2.9", "a", "192.0.2.1", 5, 254)),
             null);
     ServiceSpec spec = spec(options(type, null));

@@ -134,7 +134,8 @@ final class Clearing {
     if (next != null) {
       removal = removal.begun(now);
       String label = "removal of " + removal.batchName();
-      scripts.launch(new Scripts.Launch(++launch, command(removal.batch()), "/", Map.of(), label, null, true));
+      scripts.launch(
+          new Scripts.Launch(++launch, command(removal.batch()), "/", Map.of(), label, null, true));
     } else if (removal.isOverdue(patience().plus(DIES_WITHIN), now)) {
       fail("it outlives SIGKILL, as what waits for a hung disk does", now);
     } else if (killed != launch && removal.isOverdue(patience(), now)) {

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a service from an address, mount or unit that another group on this node has (SAFETY E10).
- * The leader checks this for a grant; a service that is added to a promoted group needs none.
- * The same holds for a route, which two groups would take from each other.
- * Nested mounts are only reported: both groups may be running, and neither has the better right.
+ * The leader checks this for a grant; a service that is added to a promoted group needs none. The
+ * same holds for a route, which two groups would take from each other. Nested mounts are only
+ * reported: both groups may be running, and neither has the better right.
  */
 final class ServiceClaims {
 
@@ -111,8 +111,11 @@ final class ServiceClaims {
     return new Event.Found(found.group(), services, found.complaints(), problems, found.digests());
   }
 
-  private static ServiceProblem refusal(GroupName group, String what, ServiceSpec service, String use) {
-    String text = "Not a candidate for %s: %s of the service %s %s".formatted(group, what, service.name(), use);
+  private static ServiceProblem refusal(
+      GroupName group, String what, ServiceSpec service, String use) {
+    String text =
+        "Not a candidate for %s: %s of the service %s %s"
+            .formatted(group, what, service.name(), use);
     return new ServiceProblem(ServiceProblem.Impact.DEGRADED, text, "remove it from one of them");
   }
 

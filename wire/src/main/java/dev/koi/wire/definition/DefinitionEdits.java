@@ -72,8 +72,8 @@ public final class DefinitionEdits {
   }
 
   /**
-   * Sets keys, such as {@code port} or {@code environment.LANG}. The values of a repeated key replace
-   * all that it had. An empty value removes the key.
+   * Sets keys, such as {@code port} or {@code environment.LANG}. The values of a repeated key
+   * replace all that it had. An empty value removes the key.
    *
    * @param node null: for all nodes
    */
@@ -101,7 +101,8 @@ public final class DefinitionEdits {
     return with(Entries.with(service, children));
   }
 
-  private static List<Entry> put(List<Entry> entries, List<Entry> path, String key, List<String> values) {
+  private static List<Entry> put(
+      List<Entry> entries, List<Entry> path, String key, List<String> values) {
     String id = path.isEmpty() ? key : DefinitionTree.id(path.getFirst());
     Map<String, List<Entry>> all = DefinitionTree.byId(entries);
     List<Entry> old = Objects.requireNonNullElse(all.remove(id), List.of());

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceRenderer {
 
   /** Keys of the types vip and link, which are also usual names for an agent's parameters. */
-  private static final List<String> NETWORK_KEYS = List.of("address", "route", "interface", "gateway");
+  private static final List<String> NETWORK_KEYS =
+      List.of("address", "route", "interface", "gateway");
 
   private static final String HEADER =
       "; Written from the cluster definition. Change it with `koi apply`, not here.\n";

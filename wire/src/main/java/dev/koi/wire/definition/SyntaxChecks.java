@@ -67,7 +67,8 @@ final class SyntaxChecks {
    *
    * @param ofService whether they are the keys of a service, of which some may be repeated
    */
-  static void repeats(List<Entry> siblings, String path, boolean ofService, List<Mistake> mistakes) {
+  static void repeats(
+      List<Entry> siblings, String path, boolean ofService, List<Mistake> mistakes) {
     DefinitionTree.byId(siblings)
         .forEach(
             (id, same) -> {
@@ -86,7 +87,8 @@ final class SyntaxChecks {
                 repeats(
                     same.stream().flatMap(entry -> entry.children().stream()).toList(),
                     path + id + ": ",
-                    DefinitionTree.isService(first) || (ofService && DefinitionTree.isNodeValues(first)),
+                    DefinitionTree.isService(first)
+                        || (ofService && DefinitionTree.isNodeValues(first)),
                     mistakes);
               }
             });

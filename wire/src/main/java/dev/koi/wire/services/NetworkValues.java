@@ -63,7 +63,8 @@ final class NetworkValues {
     String device = options.get("dev");
     String label = options.get("label");
     if (label != null && !(host.address() instanceof Inet4Address)) {
-      throw new IllegalArgumentException("Linux has labels only for IPv4; remove 'label " + label + "'");
+      throw new IllegalArgumentException(
+          "Linux has labels only for IPv4; remove 'label " + label + "'");
     }
     return new VipAddress(
         host.text(),
@@ -107,7 +108,8 @@ final class NetworkValues {
     String gateway = options.containsKey("via") ? gateway(options.get("via")) : null;
     String source = options.containsKey("src") ? plainAddress(options.get("src")) : null;
     String device = options.containsKey("dev") ? device(options.get("dev")) : null;
-    List<String> hosts = Stream.concat(Stream.ofNullable(gateway), Stream.ofNullable(source)).toList();
+    List<String> hosts =
+        Stream.concat(Stream.ofNullable(gateway), Stream.ofNullable(source)).toList();
     boolean defaultIsIpv6 = hosts.isEmpty() ? ipv6 : hosts.getFirst().contains(":");
     Literal to = written != null ? written : network(defaultIsIpv6 ? "::/0" : "0.0.0.0/0");
     for (String host : hosts) {
@@ -167,7 +169,9 @@ final class NetworkValues {
         String hint =
             ADDRESS.matcher(name).matches() && names.contains("label")
                 ? "; give each address a line of its own"
-                : Closest.to(name, names.stream()).map(w -> "; did you mean '" + w + "'?").orElse("");
+                : Closest.to(name, names.stream())
+                    .map(w -> "; did you mean '" + w + "'?")
+                    .orElse("");
         throw new IllegalArgumentException(
             "expected one of " + String.join(", ", names) + ", found '" + name + "'" + hint);
       }
@@ -201,7 +205,8 @@ final class NetworkValues {
 
   private static Literal host(String text) {
     Literal host =
-        literal(text, "an IPv4 or IPv6 address with an optional prefix length, such as 192.0.2.10/24");
+        literal(
+            text, "an IPv4 or IPv6 address with an optional prefix length, such as 192.0.2.10/24");
     Integer prefix = host.prefix();
     if (prefix != null && (prefix < 1 || prefix > host.bits())) {
       throw expected("a prefix length from 1 to " + host.bits(), text);

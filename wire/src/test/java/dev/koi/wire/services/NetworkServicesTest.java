@@ -98,7 +98,8 @@ class NetworkServicesTest {
   void aWrongLinkIsNamedWithItsLine() {
     String link = "type link\ninterface eth0\n";
     assertThat(error("type link")).contains("f:1:1: ", "needs the key 'interface' or 'gateway'");
-    assertThat(error("type link\ngateway fe80::1")).contains("f:2:1: ", "needs the key 'interface'");
+    assertThat(error("type link\ngateway fe80::1"))
+        .contains("f:2:1: ", "needs the key 'interface'");
     assertThat(error(link + "interface eth0")).contains("f:3:1: ", "repeats the interface");
     assertThat(error(link + "gateway router")).contains("f:3:9: ", "address of a router");
     assertThat(error(link + "role master")).contains("f:3:1: ", "on every node");
