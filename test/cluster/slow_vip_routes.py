@@ -149,8 +149,8 @@ class LocalServicesTest(ClusterCase):
         checked = standby.koi("config", "check")
         self.assertEqual(1, checked.returncode)
         self.assertRegex(checked.stdout, "3-front/service.conf:7:1: .*route: ::/0 .* koi did not add")
-        tree = ("tree", "-o", "wide")
-        self.eventually(lambda: "koi did not add" in self.master.koi(*tree).stdout, "koi tree names it")
+        wide = ("status", "-o", "wide")
+        self.eventually(lambda: "koi did not add" in self.master.koi(*wide).stdout, "status names it")
         self.assertNotEqual(0, self.master.koi("promote", standby.name).returncode)
 
 
