@@ -105,15 +105,14 @@ public final class ServiceChecks {
     if (!conf.errors().isEmpty()) {
       return List.of();
     }
-    if (type instanceof ServiceType.Systemd systemd) {
-      return unitError(systemd.unit()).map(text -> conf.mistake("unit", text)).toList();
-    }
     return switch (type) {
       case ServiceType.Vip vip ->
           networkError(NetworkArguments.of(vip, "check")).map(t -> locate(conf, vip, t)).toList();
       case ServiceType.Link link ->
           networkError(NetworkArguments.of(link, "check")).map(t -> locate(conf, link, t)).toList();
-      default -> List.of();
+      case ServiceType.Systemd systemd ->
+          unitError(systemd.unit()).map(text -> conf.mistake("unit", text)).toList();
+      case ServiceType.Scripts _, ServiceType.Run _, ServiceType.Ocf _ -> List.of();
     };
   }
 

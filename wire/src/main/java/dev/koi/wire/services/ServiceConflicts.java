@@ -50,8 +50,10 @@ public final class ServiceConflicts {
     int own = addressCount(conf);
     int all = own + others.values().stream().mapToInt(ServiceConflicts::addressCount).sum();
     if (own > 1 && all > MAX_ADDRESSES) {
-      String text = "the group's services have %d addresses, and the limit is %d; use two groups";
-      errors.add(conf.mistake("address", text.formatted(all, MAX_ADDRESSES)));
+      String text =
+          "the group's services have %d addresses, and the limit is %d; use two groups"
+              .formatted(all, MAX_ADDRESSES);
+      errors.add(conf.mistake("address", text));
     }
     return errors;
   }
