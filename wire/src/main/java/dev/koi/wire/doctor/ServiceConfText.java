@@ -32,6 +32,8 @@ public final class ServiceConfText {
           "max_lag",
           "address",
           "interface",
+          "route",
+          "gateway",
           "unit",
           "agent");
 
