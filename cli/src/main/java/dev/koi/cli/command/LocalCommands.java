@@ -25,6 +25,12 @@ final class LocalCommands {
         new Annotated("init", Init::new),
         new Annotated("join", JoinCommand::new),
         new Annotated("join-token", JoinTokenCommand::new),
+        CommandCatalog.parent(
+            "import",
+            Purpose.FILES,
+            "Translates the configuration of another program.",
+            "koi import keepalived /etc/keepalived/keepalived.conf"),
+        new Annotated("import keepalived", ImportKeepalived::new),
         new Annotated("service", ServiceCommands::services),
         CommandCatalog.parent(
             "config", Purpose.FILES, "Reads, checks and edits configurations.", "koi config check"),

@@ -1,0 +1,72 @@
+#!/bin/sh
+# Tells the notify scripts in commands.sh of each new state. Written by `koi import keepalived`.
+# They run in the background, so that a slow or failing one neither delays nor fails a failover.
+# shellcheck disable=SC2329 # commands.sh calls the function "on".
+
+folder=${0%/*}
+# It holds the last state, and the pid of the process that delivers it.
+record=${NOTIFY_STATE_DIR:-/run/koi}/notify.${KOI_NODE:-}.${KOI_GROUP:-}
+
+# await PID TICKS: waits for the end of a process, for at most so many twentieths of a second.
+await() {
+  ticks=$2
+  while [ -n "$1" ] && [ "$ticks" -gt 0 ] && kill -0 "$1" 2>/dev/null; do
+    sleep 0.05
+    ticks=$((ticks - 1))
+  done
+}
+
+enter() {
+  last='' pid=''
+  if [ -f "$record" ]; then
+    read -r last pid <"$record"
+  fi
+  if [ "$last" = "$1" ]; then
+    pid=''
+  elif mkdir -p "${record%/*}" && true >>"$record"; then
+    setsid "$0" deliver "$1" "$pid" </dev/null >/dev/null 2>&1 &
+    pid=$!
+    echo "$1 $pid" >"$record"
+  else
+    echo "KOI_PROBLEM the notify scripts do not run, because $record cannot be written"
+  fi
+}
+
+each_command() {
+  # shellcheck source=/dev/null
+  . "$folder/common.sh"
+  # shellcheck source=/dev/null
+  . "$folder/commands.sh"
+}
+
+if [ "${1:-}" = deliver ]; then
+  state=$2
+  # States can follow each other sooner than in keepalived, so the former scripts get 3 s to end.
+  await "$3" 60
+  on() {
+    [ "$1" = "$state" ] || return 0
+    shift
+    (run_as "$@") &
+  }
+  each_command
+  wait
+  exit 0
+fi
+
+# promote does nothing, because koi ends whatever it started at the next demotion. status reports MASTER.
+case ${0##*/}:${KOI_STATE:-}:${KOI_IS_PROMOTED:-}:${KOI_REASON:-} in
+  validate:*)
+    on() { require "$2" "$3" "$4"; }
+    each_command
+    ;;
+  promote:*) ;;
+  *:Failed:* | demote:*:failure) enter FAULT ;;
+  demote:*:stop) ;;
+  demote:* | status:Slave:0:*) enter BACKUP ;;
+  status:Master:1:*) enter MASTER ;;
+  stop:*)
+    enter STOP
+    await "$pid" 20
+    ;;
+esac
+exit 0
