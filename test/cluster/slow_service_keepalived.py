@@ -2,12 +2,13 @@
 
 import contextlib
 import itertools
+import re
 import socket
 import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from lifecycle_case import LifecycleCase
+from lifecycle_case import CONF, LifecycleCase
 from manual import blocks, run_block
 from template_case import VIP, TemplateCase, enter
 
@@ -179,7 +180,9 @@ class FromKeepalived(LifecycleCase, TemplateCase):
         steps = blocks("from-keepalived.md", "Switch", **{"/etc/keepalived/": "a/"})
         translate, checks, dry_run, on_backup, on_master = steps
         with self.one_gap():
-            first, second = self.found()
+            said = self.obeyed(self.site["a"], "init", "--address", "10.9.0.1", *CONF)
+            first, second = re.findall(r"koi join (koi1-\S+)", said)
+            self.start("a")
             self.join("b", first)
             self.join("c", second, "--witness")
             self.whole("abc")

@@ -58,9 +58,10 @@ class Wrappers(unittest.TestCase):
 
     def action(self, service, action, **variables):
         written, folder = self.folder / "koi-import", self.folder / service
-        folder.mkdir(exist_ok=True)
-        shutil.copy(written / f"commands/web/{service}.sh", folder / "commands.sh")
-        shutil.copy(written / "wrappers/common.sh", folder)
+        if not folder.exists():
+            folder.mkdir()
+            shutil.copy(written / f"commands/web/{service}.sh", folder / "commands.sh")
+            shutil.copy(written / "wrappers/common.sh", folder)
         script = folder / action
         if not script.exists():
             shutil.copy(written / "wrappers" / ("notify.sh" if service == "notify" else "check.sh"), script)
