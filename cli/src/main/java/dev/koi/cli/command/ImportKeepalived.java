@@ -51,9 +51,10 @@ final class ImportKeepalived implements Callable<Integer>, Documented {
   public Page page() {
     return new Page(
         Purpose.FILES,
-        "Translates keepalived's configuration into a cluster definition. It writes a new folder for"
-            + " `koi apply`, with wrappers for the check and notify scripts, and lists each line that"
-            + " is not translated or will behave differently. Nothing that runs is changed.",
+        "Translates keepalived's configuration into a cluster definition. It writes a new folder"
+            + " for `koi apply`, with wrappers for the check and notify scripts, and lists each"
+            + " line that is not translated or will behave differently. Nothing that runs is"
+            + " changed.",
         "koi import keepalived /etc/keepalived/keepalived.conf",
         "koi import keepalived a=/etc/keepalived/keepalived.conf b=b/keepalived.conf"
             + "  # with the priorities of both nodes");
@@ -85,7 +86,8 @@ final class ImportKeepalived implements Callable<Integer>, Documented {
       List<String> services = group.services().stream().map(Translation.Service::name).toList();
       lines.add(
           "group %s: %s"
-              .formatted(group.name(), services.isEmpty() ? "no services" : String.join(", ", services)));
+              .formatted(
+                  group.name(), services.isEmpty() ? "no services" : String.join(", ", services)));
     }
     lines.add("wrote %s; %s there lists every line".formatted(folder, DefinitionWriter.REPORT));
     List<String> guessed =

@@ -36,7 +36,8 @@ final class Checks {
     UserCommand command = UserCommand.of(script, account, findings);
     if (!UserCommand.furtherWords(script).isEmpty()) {
       findings.different(
-          script, "only its first word runs, as in keepalived; put it in quotes with its arguments");
+          script,
+          "only its first word runs, as in keepalived; put it in quotes with its arguments");
     }
     long interval = millis(block, "interval", SECOND);
     long timeout = millis(block, "timeout", interval);
@@ -53,7 +54,8 @@ final class Checks {
     String call =
         weight.reverse()
             ? Wrapper.call(
-                "expect_failure", command.arguments(List.of(Double.toString(timeout / 1e3)), List.of()))
+                "expect_failure",
+                command.arguments(List.of(Double.toString(timeout / 1e3)), List.of()))
             : Wrapper.call("expect_success", command.arguments(List.of(), List.of()));
     translated(block, "script interval timeout weight rise fall user init_fail");
     return content(settings, weight.ranks(), call, command.hasArguments());
@@ -86,14 +88,14 @@ final class Checks {
         List.of(where, Integer.toString(min), Integer.toString(max), full ? "-f" : "-x", pattern);
     translated(
         block,
-        "process param_match weight quorum quorum_max delay terminate_delay fork_delay full_command");
+        "process param_match weight quorum quorum_max delay terminate_delay fork_delay"
+            + " full_command");
     findings.different(block, "koi looks for the process once a second, with pgrep");
     return content(
         settings, weight.ranks(), Wrapper.call("expect_processes", arguments), words.size() > 1);
   }
 
-  private static String endOfPattern(
-      @Nullable Statement match, boolean hasArguments)
+  private static String endOfPattern(@Nullable Statement match, boolean hasArguments)
       throws ImportException {
     if (match == null) {
       return hasArguments ? "$" : "( |$)";

@@ -45,7 +45,8 @@ final class DefinitionText {
 
   /** Where the commands of a service on this node are, from the definition's folder. */
   static String commandsFile(Group group, Service service, String node) {
-    boolean shared = service.byNode().values().stream().map(Content::commands).distinct().count() == 1;
+    boolean shared =
+        service.byNode().values().stream().map(Content::commands).distinct().count() == 1;
     return "commands/" + group.name() + "/" + service.name() + (shared ? "" : "." + node) + ".sh";
   }
 
@@ -55,7 +56,8 @@ final class DefinitionText {
     service
         .byNode()
         .forEach(
-            (node, content) -> byNode.put(node, entries(content, commandsFile(group, service, node))));
+            (node, content) ->
+                byNode.put(node, entries(content, commandsFile(group, service, node))));
     Map<String, List<String>> common = new LinkedHashMap<>(byNode.values().iterator().next());
     byNode.values().forEach(own -> common.entrySet().retainAll(own.entrySet()));
     List<String> body = new ArrayList<>(List.of("priority " + service.purpose().priority()));
@@ -64,7 +66,8 @@ final class DefinitionText {
         (node, own) -> {
           own.keySet().removeAll(common.keySet());
           if (!own.isEmpty()) {
-            body.addAll(section("node " + node, own.values().stream().flatMap(List::stream).toList()));
+            body.addAll(
+                section("node " + node, own.values().stream().flatMap(List::stream).toList()));
           }
         });
     return section("service " + service.name(), body);
@@ -78,7 +81,8 @@ final class DefinitionText {
                     Translation.Setting::key,
                     LinkedHashMap::new,
                     Collectors.mapping(
-                        each -> each.key() + " " + InfoText.word(each.value()), Collectors.toList())));
+                        each -> each.key() + " " + InfoText.word(each.value()),
+                        Collectors.toList())));
     Wrapper wrapper = content.wrapper();
     if (wrapper != null) {
       String kind = content.secret() ? "secret " : "file ";

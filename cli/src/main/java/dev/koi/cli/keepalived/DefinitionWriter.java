@@ -83,7 +83,8 @@ public final class DefinitionWriter {
           Wrapper wrapper = own.getValue().wrapper();
           if (wrapper != null) {
             files.put(
-                DefinitionText.commandsFile(group, service, own.getKey()), own.getValue().commands());
+                DefinitionText.commandsFile(group, service, own.getKey()),
+                own.getValue().commands());
             for (String resource : List.of(wrapper.resource(), Wrapper.LIBRARY)) {
               files.put(DefinitionText.WRAPPERS + resource, Wrapper.text(resource));
             }

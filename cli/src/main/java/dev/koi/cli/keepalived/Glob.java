@@ -56,7 +56,8 @@ final class Glob {
     }
     for (String choice : braces.group(1).split(",", -1)) {
       expandBraces(
-          pattern.substring(0, braces.start()) + choice + pattern.substring(braces.end()), patterns);
+          pattern.substring(0, braces.start()) + choice + pattern.substring(braces.end()),
+          patterns);
     }
   }
 

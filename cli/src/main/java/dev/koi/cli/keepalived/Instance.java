@@ -27,14 +27,17 @@ record Instance(
       throw block.error("it has no virtual_router_id");
     }
     Statement device = block.last("interface");
-    if (device == null && (block.entries("unicast_peer").isEmpty() || !block.has("unicast_src_ip"))) {
+    if (device == null
+        && (block.entries("unicast_peer").isEmpty() || !block.has("unicast_src_ip"))) {
       throw block.error("it has no interface");
     }
     checkProtocol(block, file);
     boolean master = startsAsMaster(block, findings);
     Statement given = block.last("priority");
     int priority =
-        given != null ? given.number(1, 1, OWNER_PRIORITY) : master ? OWNER_PRIORITY : DEFAULT_PRIORITY;
+        given != null
+            ? given.number(1, 1, OWNER_PRIORITY)
+            : master ? OWNER_PRIORITY : DEFAULT_PRIORITY;
     return new Instance(
         block,
         block.word(1),
@@ -54,7 +57,8 @@ record Instance(
 
   /** The usual spelling of an IP address; null for any other text. */
   static @Nullable String canonicalAddress(String text) {
-    if (!text.matches("(0|[1-9][0-9]{0,2})(\\.(0|[1-9][0-9]{0,2})){3}|[\\p{XDigit}:.]*:[\\p{XDigit}:.]*")) {
+    if (!text.matches(
+        "(0|[1-9][0-9]{0,2})(\\.(0|[1-9][0-9]{0,2})){3}|[\\p{XDigit}:.]*:[\\p{XDigit}:.]*")) {
       return null;
     }
     try {

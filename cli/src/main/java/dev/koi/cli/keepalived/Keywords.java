@@ -30,8 +30,9 @@ final class Keywords {
           split(
               TRACKS
                   + NOTIFIES
-                  + "state= interface= priority= nopreempt preempt preempt_delay= dont_track_primary"
-                  + " virtual_ipaddress{ virtual_ipaddress_excluded{ virtual_routes{"),
+                  + "state= interface= priority= nopreempt preempt preempt_delay="
+                  + " dont_track_primary virtual_ipaddress{ virtual_ipaddress_excluded{"
+                  + " virtual_routes{"),
           "vrrp_sync_group",
           split(TRACKS + NOTIFIES + "group{ sync_group_tracking_weight global_tracking"),
           "vrrp_script",
@@ -103,8 +104,8 @@ final class Keywords {
             + " lvs_sync_daemon lvs_sync_daemon_interface lvs_notify_fifo lvs_notify_fifo_script");
     missing(
         "koi sends no mail; use a hook or a webhook in its section notify",
-        "notification_email notification_email_from smtp_server smtp_helo_name"
-            + " smtp_connect_timeout smtp_alert smtp_alert_vrrp smtp_alert_checker no_email_faults");
+        "notification_email notification_email_from smtp_server smtp_helo_name smtp_connect_timeout"
+            + " smtp_alert smtp_alert_vrrp smtp_alert_checker no_email_faults");
     missing(
         "it disappears when keepalived stops; move it into the machine's network configuration",
         "static_ipaddress static_routes static_rules track_group");
@@ -121,7 +122,8 @@ final class Keywords {
     missing("koi has no BFD; a service of type link can check a gateway", "bfd_instance track_bfd");
     missing("koi does not write the file; without it the number is 0", "init_file");
     missing(
-        "koi adds the addresses in the network namespace that koinode runs in", "net_namespace vrf");
+        "koi adds the addresses in the network namespace that koinode runs in",
+        "net_namespace vrf");
     missing(
         "koi has no equivalent",
         "instance net_namespace_ipvs namespace_with_ipsets linkbeat_use_polling linkbeat_interfaces"
@@ -165,7 +167,8 @@ final class Keywords {
         checkValues(statement);
         findings.whole(reason.kind(), statement, reason.text());
       } else {
-        unknown(statement, Stream.concat(forms.keySet().stream(), REASONS.keySet().stream()), findings);
+        unknown(
+            statement, Stream.concat(forms.keySet().stream(), REASONS.keySet().stream()), findings);
       }
     }
   }

@@ -17,7 +17,9 @@ final class Lexer {
 
   private Lexer() {}
 
-  /** The line without its comment and outer blanks. A final backslash stays, also after a comment. */
+  /**
+   * The line without its comment and outer blanks. A final backslash stays, also after a comment.
+   */
   static String withoutComment(String line, Place place) throws ImportException {
     StringBuilder text = new StringBuilder();
     boolean quoted = false;
@@ -100,7 +102,8 @@ final class Lexer {
       inWord = !separates;
     }
     if (quote != 0) {
-      throw new ImportException(place, "the command has a quote (" + quote + ") that is not closed");
+      throw new ImportException(
+          place, "the command has a quote (" + quote + ") that is not closed");
     }
     if (inWord) {
       words.add(word.toString());

@@ -96,7 +96,8 @@ final class NodeConfig {
         Instance member = free.remove(name);
         if (member == null) {
           findings.notTranslated(
-              entry, name + " is no instance or is in a group already, so keepalived ignores it too");
+              entry,
+              name + " is no instance or is in a group already, so keepalived ignores it too");
         } else {
           members.add(member);
           findings.translated(entry, "these move together");
@@ -137,7 +138,13 @@ final class NodeConfig {
       services.put(Names.NOTIFY, notify);
     }
     return new NodeGroup(
-        node, block.word(1), block, instances, addresses.addresses(), services, tracking.weighted());
+        node,
+        block.word(1),
+        block,
+        instances,
+        addresses.addresses(),
+        services,
+        tracking.weighted());
   }
 
   private void watchOwnLink(Instance instance, Tracking tracking, Addresses addresses) {

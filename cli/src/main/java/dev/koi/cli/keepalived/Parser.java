@@ -44,7 +44,9 @@ final class Parser {
     return new Statement(new Place(file, 1), "", List.of(""), "file", statements, 1);
   }
 
-  /** Up to the closing brace. {@code list} is the keyword of the list that they are in, or empty. */
+  /**
+   * Up to the closing brace. {@code list} is the keyword of the list that they are in, or empty.
+   */
   private List<Statement> statements(String list, int depth) throws ImportException {
     List<Statement> statements = new ArrayList<>();
     while (!pieces.isEmpty() && !nextIs("}")) {

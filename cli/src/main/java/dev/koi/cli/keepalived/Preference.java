@@ -40,7 +40,8 @@ record Preference(List<String> prefer, @Nullable Duration failback) {
       instance.block().all("priority").forEach(each -> findings.translated(each, "prefer"));
       if (instance.priority() != node.priority()) {
         findings.different(
-            instance.priorityStatement(), "only the first instance of a sync group orders the nodes");
+            instance.priorityStatement(),
+            "only the first instance of a sync group orders the nodes");
       }
     }
     if (ranked.size() == 1) {
@@ -57,7 +58,8 @@ record Preference(List<String> prefer, @Nullable Duration failback) {
     }
     if (canPreempt
         && (node.preempts() != best.preempts() || node.preemptMillis() != best.preemptMillis())) {
-      findings.different(first, "failback is one setting for all nodes, and follows " + best.node());
+      findings.different(
+          first, "failback is one setting for all nodes, and follows " + best.node());
     }
     for (Tracking.Weighted each : node.weighted()) {
       findings.different(each.entry(), weightText(each.weight(), node, ranked));

@@ -76,7 +76,8 @@ final class Tracking {
     } else if (noWeights == null) {
       put("link-" + device, links(List.of(device), true), entry, weight);
     } else if (noWeights.equals(NodeConfig.OWNER)) {
-      findings.notTranslated(entry, "keepalived ignores it too, because it has a weight " + noWeights);
+      findings.notTranslated(
+          entry, "keepalived ignores it too, because it has a weight " + noWeights);
     } else {
       requireLink(device);
       findings.different(entry, "the link is required, as keepalived ignores weights " + noWeights);
@@ -97,7 +98,8 @@ final class Tracking {
     Statement definition = definition(list, entry.keyword(), user);
     if (definition == null) {
       findings.notTranslated(
-          entry, entry.keyword() + " is not defined above this block, so keepalived ignores it too");
+          entry,
+          entry.keyword() + " is not defined above this block, so keepalived ignores it too");
       return;
     }
     boolean isFile = list.equals("track_file");
@@ -108,7 +110,8 @@ final class Tracking {
       weight = new Weight(0, weight.reverse());
     }
     if (noWeights != null && weight.ranks() && !list.equals("track_process")) {
-      findings.notTranslated(entry, "keepalived ignores it too, because it has a weight " + noWeights);
+      findings.notTranslated(
+          entry, "keepalived ignores it too, because it has a weight " + noWeights);
     } else if (isFile) {
       file(entry, definition, weight);
     } else if (list.equals("track_script")) {

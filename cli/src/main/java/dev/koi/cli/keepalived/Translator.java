@@ -37,7 +37,8 @@ public final class Translator {
   private Translation translate() throws ImportException {
     List<Statement> files = new ArrayList<>();
     for (NodeFile node : nodes) {
-      Statement file = Parser.parse(node.file().toString(), new Preprocessor(node, findings).read());
+      Statement file =
+          Parser.parse(node.file().toString(), new Preprocessor(node, findings).read());
       files.add(file);
       List<NodeGroup> own = new NodeConfig(node.node(), file, findings).groups();
       if (own.isEmpty()) {
@@ -58,7 +59,10 @@ public final class Translator {
     left.removeIf(each -> join(each, (a, b) -> a.hasRouterIdsOf(b) && a.name().equals(b.name())));
     left.removeIf(
         each ->
-            join(each, (a, b) -> a.hasRouterIdsOf(b) && a.addresses().isEmpty() == b.addresses().isEmpty()));
+            join(
+                each,
+                (a, b) ->
+                    a.hasRouterIdsOf(b) && a.addresses().isEmpty() == b.addresses().isEmpty()));
     left.forEach(each -> matched.add(new ArrayList<>(List.of(each))));
   }
 
@@ -108,7 +112,8 @@ public final class Translator {
       }
       if (members.size() < nodes.size()) {
         findings.different(
-            member.block(), "other nodes lack it, so it runs only on " + String.join(", ", runners));
+            member.block(),
+            "other nodes lack it, so it runs only on " + String.join(", ", runners));
       }
     }
     Preference preference = Preference.of(members, findings);
@@ -125,7 +130,8 @@ public final class Translator {
     Statement list = instance.block().last("unicast_peer");
     if (list != null && !runners.isEmpty() && list.children().size() >= runners.size()) {
       findings.different(
-          list, "it lists as many peers as there are files, or more; a node without a file runs nothing");
+          list,
+          "it lists as many peers as there are files, or more; a node without a file runs nothing");
     }
   }
 

@@ -44,7 +44,8 @@ record UserCommand(Account account, List<String> words) {
     if (words.stream().anyMatch(SHELL_SYNTAX.asMatchPredicate())) {
       findings.different(
           statement,
-          "no shell runs it, so |, && and > are plain arguments: as in keepalived 2, unlike in 1.2");
+          "no shell runs it, so |, && and > are plain arguments: as in keepalived 2, unlike in"
+              + " 1.2");
     }
     return new UserCommand(account, words);
   }

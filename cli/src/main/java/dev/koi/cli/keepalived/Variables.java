@@ -31,8 +31,8 @@ final class Variables {
   }
 
   /**
-   * Replaces what is defined, and leaves other dollar signs. It stops after a value that has several
-   * lines or is a loop, because these may define what they use.
+   * Replaces what is defined, and leaves other dollar signs. It stops after a value that has
+   * several lines or is a loop, because these may define what they use.
    */
   String expand(String line, Place place) throws ImportException {
     String text = line;

@@ -31,7 +31,8 @@ class ParserTest {
   @Test
   void bracesStandAnywhere() throws Exception {
     assertEquals("a b(c(d);e);f()", parse("a b{c{d}e}f{}"));
-    assertEquals("a b(c(d);e);f()", parse("\uFEFFa b\r\n! x\r\n{ c\r\n{\r\nd }\r\ne\r\n} f {\r\n}"));
+    assertEquals(
+        "a b(c(d);e);f()", parse("\uFEFFa b\r\n! x\r\n{ c\r\n{\r\nd }\r\ne\r\n} f {\r\n}"));
   }
 
   @Test

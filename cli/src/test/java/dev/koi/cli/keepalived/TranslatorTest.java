@@ -109,7 +109,8 @@ class TranslatorTest {
   }
 
   private static String definition(Translation translation) {
-    return DefinitionText.of(translation.groups(), Set.of(Purpose.values())).replaceAll("\\s+", " ");
+    return DefinitionText.of(translation.groups(), Set.of(Purpose.values()))
+        .replaceAll("\\s+", " ");
   }
 
   private static void assertHas(String text, String... parts) {
@@ -195,20 +196,31 @@ class TranslatorTest {
   @Test
   void whatKeepalivedRejectsIsRefusedWithoutItsSecrets() {
     Map.of(
-            instance("priority"), "a.conf:5: priority: a value is missing",
-            instance("priority 256"), "a.conf:5: priority: expected a whole number from 1 to 255",
-            instance("").replace("virtual_router_id 5", ""), "it has no virtual_router_id",
-            instance("").replace("interface eth0", ""), "it has no interface",
-            instance("").replace("192.0.2.10", "VIP"), "a.conf:4: virtual_ipaddress: expected an IP",
-            instance("") + instance("").replace("web", "x"), "the same virtual_router_id",
-            instance("virtual_ipadress { }"), "did you mean virtual_ipaddress?",
-            instance("strict_mode\nunicast_peer { 192.0.2.2 }"), "strict mode",
-            instance("authentication { auth_pass \"hunter22 }"), "a.conf:5: a double quote",
-            "global_defs { }", "has no vrrp_instance")
+            instance("priority"),
+            "a.conf:5: priority: a value is missing",
+            instance("priority 256"),
+            "a.conf:5: priority: expected a whole number from 1 to 255",
+            instance("").replace("virtual_router_id 5", ""),
+            "it has no virtual_router_id",
+            instance("").replace("interface eth0", ""),
+            "it has no interface",
+            instance("").replace("192.0.2.10", "VIP"),
+            "a.conf:4: virtual_ipaddress: expected an IP",
+            instance("") + instance("").replace("web", "x"),
+            "the same virtual_router_id",
+            instance("virtual_ipadress { }"),
+            "did you mean virtual_ipaddress?",
+            instance("strict_mode\nunicast_peer { 192.0.2.2 }"),
+            "strict mode",
+            instance("authentication { auth_pass \"hunter22 }"),
+            "a.conf:5: a double quote",
+            "global_defs { }",
+            "has no vrrp_instance")
         .forEach(
             (text, cause) -> {
               String message =
-                  String.valueOf(assertThrows(ImportException.class, () -> translate(text)).getMessage());
+                  String.valueOf(
+                      assertThrows(ImportException.class, () -> translate(text)).getMessage());
               assertHas(message, cause);
               assertFalse(message.contains("hunter22"), message);
             });
@@ -225,8 +237,10 @@ class TranslatorTest {
 
   @Test
   void noInputCrashesItOrLosesALine() throws IOException {
-    List<String> words = new ArrayList<>(List.of(EVERYTHING.replace("hunter22", "x").split("\\s+")));
-    words.addAll(List.of("\"\"", "\\", "'", "@^a", "@", "$NET", "~SEQ(I,2)", "~LST(", "-1", "9999999999"));
+    List<String> words =
+        new ArrayList<>(List.of(EVERYTHING.replace("hunter22", "x").split("\\s+")));
+    words.addAll(
+        List.of("\"\"", "\\", "'", "@^a", "@", "$NET", "~SEQ(I,2)", "~LST(", "-1", "9999999999"));
     Random random = new Random(32);
     int accepted = 0;
     for (int round = 0; round < 300; round++) {
