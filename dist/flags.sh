@@ -23,5 +23,22 @@ flags_koi="$common -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms64m -Xmx256m"
 flags_koinode="$common -XX:+UseSerialGC -Xms16m -Xmx128m -Xss256k -XX:+UseCompactObjectHeaders \
 -XX:TieredStopAtLevel=1 -XX:+ExitOnOutOfMemoryError -XX:MaxHeapFreeRatio=50 -XX:-ShrinkHeapInSteps"
 
+# `koinode --witness` adds these: 128 MB of address space for each of WitnessLayout.MAX_CLUSTERS, of which
+# WitnessProcess keeps only what is in use.
+flags_witness="-Xmx8g -XX:NewSize=4m -XX:MaxNewSize=32m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20"
+
+# The lines of koinode's launcher that set $witness to them. With real-time priority a busy elector would
+# keep the others from the processor. Without the limit, the many threads would each use a malloc arena.
+witness_lines() {
+  cat <<EOF
+witness=
+case " \$* " in *" --witness"[\ =]*)
+  witness="$flags_witness"
+  export KOI_PRIORITY=normal MALLOC_ARENA_MAX=2
+  ;;
+esac
+EOF
+}
+
 # The simulation is one long computation on one thread: the second compiler pays.
 flags_sim="$common -XX:+UseSerialGC -Xmx768m -XX:+ExitOnOutOfMemoryError"

@@ -16,7 +16,14 @@ PATTERNS = {
     "package": ["package/*"],
     "services": ["*/slow_*template*", "*/slow_service*", "*/slow_vip*", "*/slow_leftover*", "*/slow_*fence*"],
     "etcd": ["*/slow_etcd*", "*/slow_backends*"],
-    "store": ["*/*_store_*", "*/slow_recovery*", "*/slow_join*", "*/slow_rotation*", "*/slow_input*"],
+    "store": [
+        "*/*_store_*",
+        "*/slow_recovery*",
+        "*/slow_join*",
+        "*/slow_rotation*",
+        "*/slow_input*",
+        "*/slow_witness*",
+    ],
     "interfaces": [
         "*/slow_dashboard*",
         "*/slow_doctor*",

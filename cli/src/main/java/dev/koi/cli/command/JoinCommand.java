@@ -203,6 +203,15 @@ final class JoinCommand implements Callable<Integer>, Documented {
         said.addAll(NextSteps.start(List.of(file), world));
         yield reply.done(String.join("\n", said), Map.of("changed", true));
       }
+      case JoinAnswer.Refused _, JoinAnswer.UnknownToken _, JoinAnswer.Retry _ ->
+          notGranted(result, files, reply);
+    };
+  }
+
+  /** Says why the cluster has not admitted the node, and returns the exit code. */
+  static int notGranted(JoinClient.Result result, JoinFiles files, Reply reply) throws IOException {
+    return switch (result.answer()) {
+      case JoinAnswer.Granted _ -> throw new IllegalArgumentException("the join was granted");
       case JoinAnswer.Refused refused -> {
         files.abandon();
         yield reply.failed(refused.why());
@@ -222,7 +231,7 @@ final class JoinCommand implements Callable<Integer>, Documented {
   }
 
   /** A first node may list itself as 127.0.0.1; from here it is at the address that answered. */
-  private static List<Endpoint> reachable(List<Endpoint> transport, InetSocketAddress leader) {
+  static List<Endpoint> reachable(List<Endpoint> transport, InetSocketAddress leader) {
     if (leader.getAddress().isLoopbackAddress()) {
       return transport;
     }

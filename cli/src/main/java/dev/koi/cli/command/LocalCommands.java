@@ -25,6 +25,7 @@ final class LocalCommands {
         new Annotated("init", Init::new),
         new Annotated("join", JoinCommand::new),
         new Annotated("join-token", JoinTokenCommand::new),
+        new Annotated("witness", WitnessCommands::witness),
         new Annotated("service", ServiceCommands::services),
         CommandCatalog.parent(
             "config", Purpose.FILES, "Reads, checks and edits configurations.", "koi config check"),

@@ -144,7 +144,8 @@ final class Elections {
     if (followed) {
       SortedSet<MemberId> before = turn.members().voters().headSet(turn.self());
       int turns = before.size() - (before.contains(member) ? 1 : 0);
-      Moment next = turn.now.plus(turn.settings.pace().heartbeat().multipliedBy(turns));
+      RaftSettings.Pace pace = turn.settings.pace();
+      Moment next = turn.now.plus(pace.heartbeat().multipliedBy(turns).plus(pace.delay()));
       turn.timers = turn.timers.election(turn.timers.election().min(next));
       tick(turn);
     }

@@ -15,8 +15,9 @@ public record RaftSettings(UUID cluster, MemberId self, Pace pace, Limits limits
    *     nobody (thesis 4.2.3)
    * @param longest the longest: a leader without a majority for that long gives up (thesis 6.2). The
    *     shorter one would do, and would depose leaders that nobody misses yet
+   * @param delay how much later than the others this member stands for election
    */
-  public record Pace(Duration heartbeat, Duration shortest, Duration longest) {
+  public record Pace(Duration heartbeat, Duration shortest, Duration longest, Duration delay) {
 
     public Pace {
       if (!heartbeat.isPositive()
@@ -27,10 +28,15 @@ public record RaftSettings(UUID cluster, MemberId self, Pace pace, Limits limits
       }
     }
 
-    /** One between the two. */
+    /** Without a delay. */
+    public Pace(Duration heartbeat, Duration shortest, Duration longest) {
+      this(heartbeat, shortest, longest, Duration.ZERO);
+    }
+
+    /** One between the two, and the delay. */
     Duration timeout(long draw) {
       long spread = longest.toNanos() - shortest.toNanos() + 1;
-      return shortest.plusNanos(Math.floorMod(draw, spread));
+      return shortest.plus(delay).plusNanos(Math.floorMod(draw, spread));
     }
 
     /** After votes that were split: a heartbeat, and as random a time as that of a time-out. */

@@ -7,6 +7,7 @@ import dev.koi.core.elector.Decision;
 import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.GroupScheduler;
 import dev.koi.core.elector.Impasse;
+import dev.koi.core.elector.LeadYielding;
 import dev.koi.core.elector.Leadership;
 import dev.koi.core.elector.LeaseServer.Confirmation;
 import dev.koi.core.elector.LeaseServer.Output;
@@ -54,6 +55,7 @@ public final class Controller {
   private final PendingNotices notices;
 
   private Impasse impasse = Impasse.NONE;
+  private final LeadYielding yielding = new LeadYielding();
   private GroupScheduler scheduler = new GroupScheduler();
   private MaintenanceTimers maintenanceTimers = new MaintenanceTimers();
 
@@ -103,6 +105,7 @@ public final class Controller {
     if (state.leads()) {
       decide(now);
     } else if (leader != null && state.hearsLeader(now)) {
+      yielding.following(leader.id());
       Agreed leaders = heartbeats.stateOf(leader, now);
       if (heartbeats.isCurrentWith(leader)) {
         copy(leaders);
@@ -314,6 +317,7 @@ public final class Controller {
       decision.reasons().forEach(diary::note);
       if (decision.changes().isEmpty()) {
         leaveImpasse(at);
+        yieldLead(at);
         return;
       }
       decision.changes().forEach(change -> propose(change, now));
@@ -341,6 +345,16 @@ public final class Controller {
           step.leader().card().name()
               + " takes over as leader: no node can be master while this node leads");
       agreement.letLead(step.leader());
+    }
+  }
+
+  private void yieldLead(Situation at) {
+    if (self.configuration().node().yieldsLead()) {
+      Peer next = yielding.successor(at, agreement::isReadyToLead);
+      if (next != null) {
+        diary.info(next.card().name() + " takes over as leader: this node is only a witness");
+        agreement.letLead(next);
+      }
     }
   }
 

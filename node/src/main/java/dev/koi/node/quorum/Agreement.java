@@ -93,6 +93,11 @@ public interface Agreement {
   /** Whether this leader could have that one lead in its place. */
   boolean mayLead(Peer other);
 
+  /** Whether that one {@link #mayLead may lead}, and could at once: it has the whole log. */
+  default boolean isReadyToLead(Peer other) {
+    return false;
+  }
+
   /** Who is to lead when this node is gone; null: it does not lead, or the others find out. */
   @Nullable NodeId successor(Heard heard, Moment now);
 

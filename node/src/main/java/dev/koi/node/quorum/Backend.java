@@ -72,6 +72,11 @@ public interface Backend extends MetadataLog {
   /** Whether that node belongs to this store and could lead it. */
   boolean isVoter(Peer peer);
 
+  /** On the leader: whether that voter has all that is committed. False where that is not known. */
+  default boolean isCaughtUp(Peer peer) {
+    return false;
+  }
+
   /** The daemon of that node has ended. */
   void gone(NodeId node, Moment now);
 

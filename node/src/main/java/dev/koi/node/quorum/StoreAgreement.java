@@ -195,6 +195,11 @@ public final class StoreAgreement implements Agreement {
     return store.leads() && store.isVoter(other);
   }
 
+  @Override
+  public boolean isReadyToLead(Peer other) {
+    return mayLead(other) && store.isCaughtUp(other);
+  }
+
   /** They elect it. */
   @Override
   public @Nullable NodeId successor(Heard heard, Moment now) {

@@ -17,7 +17,9 @@ import dev.koi.node.metrics.TimedScripts;
 import dev.koi.node.notify.DeliveryFailures;
 import dev.koi.node.port.Doze;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Folders;
 import dev.koi.node.port.Handler;
+import dev.koi.node.port.Handovers;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Journal.Level;
 import dev.koi.node.port.Ledger;
@@ -86,7 +88,7 @@ final class House implements AutoCloseable {
     measurements = outside.measurements();
     systemd = outside.systemd();
     loop = new Loop(clock, journal);
-    Path guard = guard(node.guards().on());
+    Path guard = outside.hosted() ? null : guard(node.guards().on());
     Path runDir = Path.of(node.runDir());
     UnixSocketServer door = kept;
     Handoff from = origin.from();
@@ -97,11 +99,13 @@ final class House implements AutoCloseable {
       door = kept == null ? door(runDir, outside.mailbox()) : kept;
       Addresses addresses = Addresses.of(plan.configuration().cluster().transport());
       datagrams = doors.opened(UdpDatagrams.open(udp(node, addresses), loop));
-      RealFolders folders = doors.opened(new RealFolders(RESCAN, guard, loop));
+      NoPrograms none = outside.hosted() ? new NoPrograms(loop) : null;
+      Folders folders = none != null ? none : doors.opened(new RealFolders(RESCAN, guard, loop));
       etcd = etcd(plan, from != null);
       // Last: it ends the guards of the run before, which may still try to demote. Nothing should fail after.
       guards = guard != null && node.guards().on() ? doors.opened(guards(plan, guard, disk, from)) : null;
-      Scripts launcher = scripts(guard, runDir, guards == null ? null : guards.seats(), from);
+      Scripts launcher =
+          none != null ? none : scripts(guard, runDir, guards == null ? null : guards.seats(), from);
       scripts = new TimedScripts(launcher, measurements);
       handovers =
           new RealHandovers(
@@ -125,7 +129,7 @@ final class House implements AutoCloseable {
               outside.files(),
               journal,
               measurements,
-              handovers);
+              outside.hosted() ? Handovers.NONE : handovers);
       Settings settings =
           new Settings(
               plan.configuration(),
@@ -176,10 +180,14 @@ final class House implements AutoCloseable {
     return new Transport(port, addresses.all(), addresses.hosts());
   }
 
-  /** What a house shares with those before and after it in the same process. */
+  /**
+   * What a house shares with those before and after it in the same process.
+   *
+   * @param hosted it is one of the electors of a witness: it has no guards, and starts no program
+   */
   record Outside(
       Mailbox mailbox, Rereading files, Journal journal, @Nullable Systemd systemd,
-      Measurements measurements, DeliveryFailures deliveries) {}
+      Measurements measurements, DeliveryFailures deliveries, boolean hosted) {}
 
   /**
    * Opens all doors.

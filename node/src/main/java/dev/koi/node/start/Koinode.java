@@ -56,6 +56,7 @@ public final class Koinode {
         (say.exitCode() == 0 ? System.out : System.err).print(say.text());
         yield say.exitCode();
       }
+      case Options.Parsed.Witness witness -> WitnessProcess.run(witness.options(), witness.folder());
       case Options.Parsed.Run run ->
           run(run.options(), List.of(arguments), succeeds ? Path.of(all[1]) : null);
     };

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -49,11 +50,14 @@ public final class Logging extends ContextAwareBase implements Configurator {
   static final class Open implements Closeable {
 
     private final Options options;
-    private final NodeName name;
+
+    /** Null if several nodes share the log, which then follows none of their configurations. */
+    private final @Nullable NodeName name;
+
     private final Spool spool;
     private Path file;
 
-    private Open(Options options, NodeName name, Path file, Spool spool) {
+    private Open(Options options, @Nullable NodeName name, Path file, Spool spool) {
       this.options = options;
       this.name = name;
       this.file = file;
@@ -66,6 +70,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
      * @throws IOException if the file cannot be written; then lines go where they went before
      */
     void follow(Configuration configuration) throws IOException {
+      if (name == null) {
+        return;
+      }
       level(options, configuration);
       Path next = fileOf(configuration, name);
       if (!next.equals(file) && options.log().contains(Options.Log.FILE)) {
@@ -97,6 +104,20 @@ public final class Logging extends ContextAwareBase implements Configurator {
    */
   static Open open(Options options, Configuration configuration, NodeName name) throws IOException {
     Path file = fileOf(configuration, name);
+    Spool spool = attach(options, file);
+    level(options, configuration);
+    return new Open(options, name, file, spool);
+  }
+
+  /** Opens the log of a witness. It takes every level: each cluster filters its own lines. */
+  static Open openShared(Options options) throws IOException {
+    Path file = FOLDER.resolve("witness.log");
+    Spool spool = attach(options, file);
+    level(LogLevel.TRACE);
+    return new Open(options, null, file, spool);
+  }
+
+  private static Spool attach(Options options, Path file) throws IOException {
     List<Outlet> outlets = new ArrayList<>();
     for (Options.Log place : options.log()) {
       outlets.add(
@@ -114,8 +135,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.detachAndStopAllAppenders();
     root.addAppender(appender);
-    level(options, configuration);
-    return new Open(options, name, file, spool);
+    return spool;
   }
 
   private static Console console(Options options) {
@@ -134,7 +154,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
   }
 
   private static void level(Options options, Configuration configuration) {
-    LogLevel level = options.debug() ? LogLevel.TRACE : configuration.node().logLevel();
+    level(options.debug() ? LogLevel.TRACE : configuration.node().logLevel());
+  }
+
+  private static void level(LogLevel level) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context
         .getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)

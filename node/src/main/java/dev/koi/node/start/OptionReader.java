@@ -3,6 +3,7 @@ package dev.koi.node.start;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.start.Options.Parsed;
 import dev.koi.wire.config.Closest;
+import dev.koi.wire.config.WitnessLayout;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -22,12 +23,14 @@ final class OptionReader {
       List.of("-v", "--version", "-h", "--help", "-C", "--no-color", "-d", "--debug", "--train");
   private static final List<String> WITH_VALUE =
       List.of("-f", "--file", "-n", "--name", "--log", "--daemonize");
+  private static final String WITNESS = "--witness";
 
   private final String version;
   private final List<Path> files = new ArrayList<>();
   private @Nullable NodeName name;
   private @Nullable Set<Options.Log> log;
   private @Nullable Path pidFile;
+  private @Nullable Path witness;
   private boolean noColour;
   private boolean debug;
   private boolean train;
@@ -45,7 +48,11 @@ final class OptionReader {
       String option = equals > 0 ? word.substring(0, equals) : word;
       String attached = equals > 0 ? word.substring(equals + 1) : null;
       Parsed end;
-      if (WITH_VALUE.contains(option)) {
+      boolean last = left.isEmpty() || left.element().startsWith("-");
+      if (word.equals(WITNESS) && last) {
+        witness = WitnessLayout.DEFAULT.root();
+        end = null;
+      } else if (WITH_VALUE.contains(option) || option.equals(WITNESS)) {
         String value = attached == null ? left.poll() : attached;
         String complaint = value == null ? option + " needs a value" : value(option, value);
         end = complaint == null ? null : usage(complaint);
@@ -68,7 +75,13 @@ final class OptionReader {
     } else if (pidFile != null && places.contains(Options.Log.CONSOLE)) {
       return usage("--log console is of no use with --daemonize, which has no console: syslog or file");
     }
-    return new Parsed.Run(new Options(files, name, places, pidFile, noColour, debug, train));
+    Options options = new Options(files, name, places, pidFile, noColour, debug, train);
+    if (witness == null) {
+      return new Parsed.Run(options);
+    }
+    return files.isEmpty() && name == null && pidFile == null && !places.contains(Options.Log.FILE)
+        ? new Parsed.Witness(options, witness)
+        : usage("--witness cannot be used with -f, -n, --daemonize or --log file");
   }
 
   private @Nullable Parsed flag(String option) {
@@ -93,7 +106,7 @@ final class OptionReader {
     if (!option.startsWith("-")) {
       return "'" + option + "' is no option, and koinode takes nothing else";
     }
-    Stream<String> known = Stream.concat(WITHOUT_VALUE.stream(), WITH_VALUE.stream());
+    Stream<String> known = Stream.of(WITHOUT_VALUE, WITH_VALUE, List.of(WITNESS)).flatMap(List::stream);
     Optional<String> closest = Closest.to(option, known.filter(o -> !o.equals("--train")));
     return "unknown option " + option + closest.map(o -> "; did you mean " + o + "?").orElse("");
   }
@@ -123,10 +136,12 @@ final class OptionReader {
       return option + ": " + e.getMessage();
     }
     if (value.isEmpty()) {
-      return option + " needs the name of a file";
+      return option + " needs the name of a " + (option.equals(WITNESS) ? "folder" : "file");
     }
     if (option.equals("--daemonize")) {
       pidFile = path;
+    } else if (option.equals(WITNESS)) {
+      witness = path;
     } else {
       files.add(path);
     }

@@ -61,6 +61,9 @@ record Options(
                           0, or 1 and why it does not; its process id is in PIDFILE while it runs
             --log WHERE   where the log goes: console, syslog, file (node.logfile), or several of them
                           between commas (default: console; with --daemonize: syslog)
+            --witness [FOLDER]
+                          instead, be a witness of each cluster that 'koi witness add' has put into
+                          FOLDER (default: /var/lib/koi-witness)
         -C, --no-color    no colours in the log (none either when it is not a terminal, or NO_COLOR is set)
         -d, --debug       log everything
         -v, --version     print the version and exit
@@ -82,6 +85,9 @@ record Options(
 
     /** Run a node. */
     record Run(Options options) implements Parsed {}
+
+    /** Run a witness for the clusters in this folder. */
+    record Witness(Options options, Path folder) implements Parsed {}
 
     /** Say something and end. */
     record Say(String text, int exitCode) implements Parsed {}

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Reads the configuration's files and the key file that they name; at start, and again when told to. */
 final class Reader {
@@ -28,8 +29,16 @@ final class Reader {
   /** Where it was found at the start is where it is read again, even if another comes to be nearer. */
   private final List<Path> files;
 
+  /** Applied to each reading without mistakes; it may change or refuse it. */
+  private final Function<Reread.Fresh, Reread> restriction;
+
   Reader(Options options) {
+    this(options, fresh -> fresh);
+  }
+
+  Reader(Options options, Function<Reread.Fresh, Reread> restriction) {
     this.options = options;
+    this.restriction = restriction;
     this.files = options.files().isEmpty() ? Loader.defaultFiles() : options.files();
   }
 
@@ -90,7 +99,7 @@ final class Reader {
     }
     try {
       KeyRing keys = ClusterKey.ring(configuration.cluster());
-      return new Reread.Fresh(configuration, stated, name, keys, warnings);
+      return restriction.apply(new Reread.Fresh(configuration, stated, name, keys, warnings));
     } catch (IOException e) {
       return new Reread.Mistakes(append(lines, "cluster.keyfile: " + Words.of(e)));
     }

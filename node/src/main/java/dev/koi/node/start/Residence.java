@@ -52,11 +52,26 @@ final class Residence {
       Journal journal,
       @Nullable Systemd systemd,
       RealHandovers.Origin origin) {
+    this(mailbox, files, journal, systemd, origin, false);
+  }
+
+  /** For one of the electors of a witness. */
+  static Residence hosted(Mailbox mailbox, Rereading files, Journal journal) {
+    return new Residence(mailbox, files, journal, null, RealHandovers.Origin.PLAIN, true);
+  }
+
+  private Residence(
+      Mailbox mailbox,
+      Rereading files,
+      Journal journal,
+      @Nullable Systemd systemd,
+      RealHandovers.Origin origin,
+      boolean hosted) {
     this.origin = origin;
     this.mailbox = mailbox;
     this.files = files;
     this.journal = journal;
-    this.outside = new House.Outside(mailbox, files, journal, systemd, measurements, deliveries);
+    this.outside = new House.Outside(mailbox, files, journal, systemd, measurements, deliveries, hosted);
   }
 
   /**
@@ -121,7 +136,7 @@ final class Residence {
 
   private ResourceWatch resourceWatch(House house) {
     Path binary = Path.of(System.getProperty("koi.guard", ""));
-    Path guard = Files.isRegularFile(binary) ? binary : null;
+    Path guard = !outside.hosted() && Files.isRegularFile(binary) ? binary : null;
     List<Path> paths = files.paths().stream().filter(Files::isRegularFile).toList();
     CredentialWatch credentials = new CredentialWatch();
     return new ResourceWatch(

@@ -26,7 +26,7 @@ final class FenceProblems {
   static List<Finding> findings(ClusterView cluster, Moment now) {
     Configuration configuration = cluster.self().configuration();
     Configuration.Fence fence = configuration.fence();
-    if (!cluster.self().isElector() || !usesFencing(cluster)) {
+    if (!cluster.self().isElector() || configuration.node().yieldsLead() || !usesFencing(cluster)) {
       return List.of();
     }
     Map<String, List<String>> byCause = new TreeMap<>();

@@ -253,12 +253,16 @@ final class Checks {
   /** Whoever leads calls the agent, and must know of those that another leader has called. */
   private void fence(Position at, FenceSections sections) {
     boolean elector = values.get(NodeSettings.ELECTOR);
-    if (elector && FenceSettings.command(values).isEmpty() && sections.nodes().isEmpty()) {
+    boolean fences =
+        elector
+            && !Configuration.Node.yieldsLead(
+                values.get(NodeSettings.RUNNER), values.get(NodeSettings.PRIORITY));
+    if (fences && FenceSettings.command(values).isEmpty() && sections.nodes().isEmpty()) {
       problems.error(
           at,
           "group.class fence cannot hold: each elector needs an agent; write fence { node NAME { ... } } for"
               + " each node, or fence.command");
-    } else if (elector) {
+    } else if (fences) {
       new FenceChecks(values, sections, problems).checkCoverage(at);
     }
     if (elector && values.or(ClusterSettings.ELECTORS, List.of()).isEmpty()) {

@@ -109,7 +109,20 @@ public record Configuration(
       String stateDir,
       String runDir,
       @Nullable String logfile,
-      Guards guards) {}
+      Guards guards) {
+
+    /** The lowest {@code node.priority}. */
+    public static final int LOWEST_PRIORITY = -1000;
+
+    /** Whether, with a store, it leads only until an elector that runs services can. */
+    public boolean yieldsLead() {
+      return yieldsLead(runner, priority);
+    }
+
+    static boolean yieldsLead(boolean runner, int priority) {
+      return !runner && priority == LOWEST_PRIORITY;
+    }
+  }
 
   /**
    * The guards beside the daemon.

@@ -77,7 +77,8 @@ final class NodeSettings {
           new Kind.Whole(-1000, 1000),
           "0",
           "Without `cluster.electors`: who leads, the highest priority, and among equals the highest node"
-              + " id. With them it means nothing. It never decides who is master.")
+              + " id. With them only -1000 counts: a node that is no runner then [passes the lead"
+              + " on](witness.md#who-leads). It never decides who is master.")
           .inPlace();
 
   static final Setting<String> STATE_DIR =

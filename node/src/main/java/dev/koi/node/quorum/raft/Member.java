@@ -150,10 +150,12 @@ public final class Member implements World, KeyValueStore {
   private static RaftSettings settings(Ledger.Found found, Self self) {
     Profile.Patience patience = self.configuration().time().election();
     int message = EnvelopeCodec.mostMessageBytes(MOST_MEMBERS) - LETTER_BYTES;
+    // By then another voter has won, if it can.
+    Duration delay = self.configuration().node().yieldsLead() ? patience.longest() : Duration.ZERO;
     return new RaftSettings(
         found.cluster(),
         found.member(),
-        new RaftSettings.Pace(self.heartbeat(), patience.shortest(), patience.longest()),
+        new RaftSettings.Pace(self.heartbeat(), patience.shortest(), patience.longest(), delay),
         new RaftSettings.Limits(message, WINDOW, TRAIL, TRAIL_BYTES, LAG_BYTES));
   }
 

@@ -16,6 +16,7 @@ import dev.koi.core.name.MemberId;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.raft.Members;
+import dev.koi.core.raft.RaftState;
 import dev.koi.core.raft.Stored;
 import dev.koi.core.reason.FoundingReason;
 import dev.koi.core.reason.NodeReason;
@@ -201,6 +202,16 @@ public final class StoreSide implements Backend {
   public boolean isVoter(Peer peer) {
     MemberId id = memberOf(peer);
     return member != null && id != null && member.raft().members().isVoter(id);
+  }
+
+  @Override
+  public boolean isCaughtUp(Peer peer) {
+    MemberId id = memberOf(peer);
+    if (member == null || id == null) {
+      return false;
+    }
+    RaftState.Follower follower = member.raft().follower(id, latest);
+    return follower != null && follower.match() >= member.raft().commit();
   }
 
   private static @Nullable MemberId memberOf(Peer peer) {

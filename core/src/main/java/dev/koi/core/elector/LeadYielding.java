@@ -1,0 +1,71 @@
+package dev.koi.core.elector;
+
+import dev.koi.core.heard.Peer;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when a witness that leads passes the lead to an elector that runs services, and to which. */
+public final class LeadYielding {
+
+  /** Longer than a transfer may take with any profile. */
+  private static final Duration RETRY = Duration.ofSeconds(2);
+
+  /** The former leader, which may be stopping, or the target of a transfer that has failed. */
+  private @Nullable NodeId lastChoice;
+
+  private @Nullable Moment tried;
+
+  /** This node follows that leader. */
+  public void following(NodeId leader) {
+    lastChoice = leader;
+    tried = null;
+  }
+
+  /**
+   * Who is to lead now; null if nobody is yet.
+   *
+   * @param isReady whether an elector is a voter with the whole log
+   */
+  public @Nullable Peer successor(Situation at, Predicate<Peer> isReady) {
+    if ((tried != null && at.now().since(tried).compareTo(RETRY) < 0) || awaitsRenewal(at)) {
+      return null;
+    }
+    List<Peer> runners =
+        at.heard().freshElectors(at.now(), at.settings().patience()).stream()
+            .filter(peer -> peer.card().runner() && !peer.id().equals(at.settings().self()))
+            .toList();
+    Peer chosen = null;
+    for (Peer peer : runners) {
+      boolean preferred = chosen == null || chosen.id().equals(lastChoice);
+      if (preferred && isReady.test(peer) && hearsAll(peer, runners)) {
+        chosen = peer;
+      }
+    }
+    if (chosen != null) {
+      lastChoice = chosen.id();
+      tried = at.now();
+    }
+    return chosen;
+  }
+
+  /**
+   * A holder that has just waited for one election may lose its lease in a second one. And the next
+   * leader would wait anew for a holder that is lost (SAFETY E5b), so this one first replaces it.
+   */
+  private static boolean awaitsRenewal(Situation at) {
+    Duration led = at.now().since(at.leadership().since());
+    return led.compareTo(at.longestWait().multipliedBy(2)) < 0
+        && at.leadership().desks().values().stream().anyMatch(desk -> !desk.confirmed());
+  }
+
+  /** While the runners are cut off from each other, only the witness can choose among all of them. */
+  private static boolean hearsAll(Peer peer, List<Peer> runners) {
+    return runners.stream()
+        .map(Peer::id)
+        .allMatch(id -> id.equals(peer.id()) || peer.heartbeat().hears().contains(id));
+  }
+}
