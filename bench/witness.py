@@ -97,7 +97,9 @@ def main() -> None:
         processes = []
         try:
             for command in commands:
-                processes.append(subprocess.Popen([ROOT / "bin/koinode", *command], stdout=subprocess.DEVNULL))
+                processes.append(
+                    subprocess.Popen([ROOT / "bin/koinode", *command], stdout=subprocess.DEVNULL)
+                )
             pids = [process.pid for process in processes[-2:]]
             await_voters(folders)
             time.sleep(asked.rest)

@@ -98,12 +98,16 @@ class WitnessTest(unittest.TestCase):
 
     def members(self, name: str) -> dict[str, dict[str, Any]]:
         answer = self.site[name].ask("member list", 10)
-        return {row["name"]: row for row in answer["members"]["members"]} if answer and answer["members"] else {}
+        return (
+            {row["name"]: row for row in answer["members"]["members"]} if answer and answer["members"] else {}
+        )
 
     def write(self, name: str) -> None:
         """Needs the witness's disk, if the cluster has no other second voter."""
         self.eventually(
-            lambda: (self.site[name].ask("kv set", 15, kv={"key": "k", "value": name}) or {}).get("code") == 0,
+            lambda: (
+                (self.site[name].ask("kv set", 15, kv={"key": "k", "value": name}) or {}).get("code") == 0
+            ),
             f"{name} commits a write",
         )
 
@@ -137,7 +141,9 @@ class WitnessTest(unittest.TestCase):
 
     def check_refusals(self) -> None:
         self.assertIn("already, as shop", self.koi("w", "witness", "add", "again", self.spare, code=1))
-        self.assertIn("another cluster named mail", self.koi("w", "witness", "add", "mail", self.spare, code=1))
+        self.assertIn(
+            "another cluster named mail", self.koi("w", "witness", "add", "mail", self.spare, code=1)
+        )
         self.assertEqual(["mail", "shop"], sorted(path.name for path in self.home.glob("[!.]*")))
 
     def check_lead(self) -> None:
@@ -160,14 +166,27 @@ class WitnessTest(unittest.TestCase):
         self.assertNotIn("process reaper\n", [comm.read_text() for comm in tasks.glob("*/comm")])
         listening = (tasks.parent / "net/tcp").read_text() + (tasks.parent / "net/tcp6").read_text()
         self.assertNotIn(f":{4280:04X} ", listening)
-        self.assertNotIn("Cannot fence", json.dumps(self.site["a"].status()["problems"]))
+
+        def installed() -> bool:
+            status = self.site["a"].status()
+            return bool(status) and not re.search(
+                "Cannot fence|not installed", json.dumps(status["problems"])
+            )
+
+        self.eventually(installed, "all have the definition, and nobody misses a fence agent")
 
     def check_rotation(self) -> None:
         before = [(self.home / name / "koi.key").read_text() for name in ("shop", "mail")]
-        self.koi("a", "key", "rotate", "--yes")
+        self.koi("a", "key", "rotate")
         shop, mail = ((self.home / name / "koi.key").read_text() for name in ("shop", "mail"))
         self.assertNotEqual(before[0], shop)
         self.assertEqual([(self.site["a"].folder / "etc/koi.key").read_text(), before[1]], [shop, mail])
+
+        # With the retired key, a reload restarts this elector alone, and it hears nobody.
+        for key, state in ((before[0], "no-leader"), (shop, "voter")):
+            (self.home / "shop/koi.key").write_text(key)
+            self.koi("w", "reconfigure", "-f", f"{HOME}/shop/koi.conf")
+            self.await_states(mail="voter", shop=state)
 
     def check_damage(self) -> None:
         """c commits only with the witness, so its writes show that mail is served throughout."""
@@ -176,7 +195,7 @@ class WitnessTest(unittest.TestCase):
         disabled.touch()
         self.eventually(lambda: "[shop] ended" in self.w.said(since), "the elector of shop ends")
         self.eventually(lambda: not (self.home / "shop/run/koi.sock").exists(), "it has closed its files")
-        for segment in (self.home / "shop/state/store").glob("*log*"):
+        for segment in (self.home / "shop/state/store").glob("*.base"):
             segment.write_bytes(b"damage" * 1000)
         disabled.unlink()
         self.assertIn("damaged", self.await_states(mail="voter", shop="stopped")["shop"]["problem"])

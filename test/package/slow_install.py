@@ -51,6 +51,8 @@ class ContentTest(unittest.TestCase):
         self.assertLessEqual(int(run("du", "-s", "--block-size=1", folder).split()[0]), 100_000_000)
         for name in (
             "lib/systemd/system/koinode.service",
+            "lib/systemd/system/koi-witness.service",
+            "usr/lib/sysusers.d/koi-witness.conf",
             "usr/share/man/man1/koi.1.gz",
             "usr/share/man/man5/koi.conf.5.gz",
             "usr/share/man/man8/koinode.8.gz",
@@ -194,7 +196,7 @@ class QuickStartTest(unittest.TestCase):
 
     def remove(self, node):
         if getattr(self, "failed", False) and node.init:
-            print(node.attempt("koi status; journalctl -n 60 -u koinode").stdout, file=sys.stderr)
+            print(node.attempt("koi status; journalctl -n 60 -u 'koi*'").stdout, file=sys.stderr)
         node.cut_power()
 
     def holders(self, nodes):
@@ -243,6 +245,30 @@ class QuickStartTest(unittest.TestCase):
 
         self.check_upgrade(self.holders(self.nodes)[0], status, request)
         self.check_removal(self.holders(self.nodes)[0], status, request)
+        self.failed = False
+
+    def test_the_unit_of_the_witness_votes_and_outlives_an_upgrade(self):
+        a, b, w = self.nodes
+        for node in self.nodes:
+            node.run("dpkg --install koi_*.deb")
+        self.assertEqual("disabled\n", w.attempt("systemctl is-enabled koi-witness").stdout)
+        first, second = re.findall(r"koi join .*?(koi1-\S+)", a.run("koi init"))
+        a.run("systemctl enable --now koinode")
+        b.run(f"koi join {first} && systemctl enable --now koinode")
+        w.run("systemctl enable --now koi-witness")
+        self.assertIn("it votes", w.run(f"koi witness add shop {second} --timeout 90s"))
+        pid = w.run("systemctl show -P MainPID koi-witness").strip()
+        self.assertEqual("koi-witness\n", w.run(f"stat -c %U /proc/{pid}"))
+        self.assertRegex(w.run(f"cat /proc/{pid}/status"), r"CapBnd:\s+0+\n")
+        self.assertIn("-Xmx8g", w.run(f"cat /proc/{pid}/cmdline"))
+        w.run("systemctl reload koi-witness")
+
+        self.assertIn("The old witness still runs", w.run("dpkg --install koi_*.deb 2>&1"))
+        self.assertEqual(pid, w.run("systemctl show -P MainPID koi-witness").strip())
+        w.run("systemctl restart koi-witness")
+        self.await_success(w, "koi witness list")
+        w.run("dpkg --purge koi && test -s /var/lib/koi-witness/shop/koi.key")
+        self.assertNotEqual(0, w.attempt("systemctl is-active koi-witness").returncode)
         self.failed = False
 
     def check_upgrade(self, node, status, request):

@@ -221,6 +221,10 @@ class AdviceTest {
             Map.entry("test/cluster/slow_handover.py", List.of("handover", "handover status")),
             Map.entry("test/cluster/test_exec.py", List.of("exec")),
             Map.entry("test/cluster/slow_rotation.py", List.of("key rotate")),
+            Map.entry(
+                "test/cluster/slow_witness.py",
+                List.of(
+                    "witness", "witness add", "witness list", "witness status", "witness remove")),
             Map.entry("test/cluster/slow_doctor.py", List.of("doctor")),
             Map.entry(
                 "test/cluster/slow_http.py", List.of("token create", "token list", "token revoke")),

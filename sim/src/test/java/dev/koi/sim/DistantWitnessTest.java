@@ -13,7 +13,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nodes a and b run the service; c is a witness far away. {@link Distance#pass} fails on two masters. */
+/**
+ * Nodes a and b run the service; c is a witness far away. {@link Distance#pass} fails on two
+ * masters.
+ */
 class DistantWitnessTest {
 
   private static final int SEEDS = 5;
@@ -32,6 +35,7 @@ class DistantWitnessTest {
   @Tag("slow")
   void theWitnessLeadsOnlyWhileTheNodesAreCutOffFromEachOther() {
     Pair pair = new Pair(1, Profile.NORMAL, 25);
+    pair.order(Command.MEMBER_TRANSFER, pair.master);
     pair.world.cut(pair.master, pair.standby, true);
     pair.world.pass(Duration.ofSeconds(2));
     pair.order(Command.MEMBER_TRANSFER, pair.witness);
@@ -61,28 +65,24 @@ class DistantWitnessTest {
 
   @Test
   @Tag("slow")
-  void explore() {
-    for (Profile profile : List.of(Profile.FAST, Profile.NORMAL, Profile.RELAXED)) {
-      for (int oneWay : List.of(25, 50)) {
-        StringBuilder out = new StringBuilder();
-        for (int seed = 1; seed <= (profile == Profile.RELAXED ? 1 : 6); seed++) {
-          try {
-            assertSurvivesEitherLoss(seed, profile, oneWay);
-            out.append(" ok");
-          } catch (AssertionError | RuntimeException e) {
-            out.append(" FAIL:").append(e.toString().strip().lines().findFirst().orElse(""));
-          }
-        }
-        System.out.println("RESULT " + profile.name() + " " + oneWay + out);
-      }
+  void profileNormalSurvivesEitherLossWithARoundTripOf50Millis() {
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      assertSurvivesEitherLoss(seed, Profile.NORMAL, 25);
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void profileRelaxedSurvivesEitherLossWith50MillisEachWay() {
+    assertSurvivesEitherLoss(1, Profile.RELAXED, 50);
   }
 
   /** The node that is lost leads, which is the worst case: the election needs the witness too. */
   private static void assertSurvivesEitherLoss(long seed, Profile profile, int oneWayMillis) {
     Pair pair = new Pair(seed, profile, oneWayMillis);
     Distance world = pair.world;
-    Duration failover = profile.lease().electorWait().plus(profile.election().longest()).plusSeconds(1);
+    Duration failover =
+        profile.lease().electorWait().plus(profile.election().longest()).plusSeconds(1);
 
     pair.order(Command.MEMBER_TRANSFER, pair.standby);
     world.cut(pair.standby, true);
@@ -125,13 +125,16 @@ class DistantWitnessTest {
 
     void order(Command command, SimNode node) {
       var response =
-          Members.answer(world, Request.about(command, node.name()), List.of(world.address(master.index())));
+          Members.answer(
+              world, Request.about(command, node.name()), List.of(world.address(master.index())));
       assertThat(response.code()).as(response.message()).isZero();
       world.pass(Duration.ofMillis(1500));
     }
 
     void assertMasterStayed() {
-      assertThat(world.said.stream().filter(line -> line.contains("demoting"))).as("demotions").isEmpty();
+      assertThat(world.said.stream().filter(line -> line.contains("demoting")))
+          .as("demotions")
+          .isEmpty();
       assertThat(world.master()).isSameAs(master);
     }
   }
@@ -157,7 +160,8 @@ class DistantWitnessTest {
             n.logfile(),
             n.guards());
     return s.with(
-        new Configuration(node, c.cluster(), c.service(), Setup.time(profile), c.fence(), c.groups()),
+        new Configuration(
+            node, c.cluster(), c.service(), Setup.time(profile), c.fence(), c.groups()),
         s.keys());
   }
 }

@@ -34,7 +34,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code koi witness add}: joins a cluster as {@code koi join --witness} does, in a new sub-folder. */
+/**
+ * {@code koi witness add}: joins a cluster as {@code koi join --witness} does, in a new sub-folder.
+ */
 @CommandLine.Command(name = "add")
 final class WitnessAdd extends WitnessCommand {
 
@@ -57,14 +59,15 @@ final class WitnessAdd extends WitnessCommand {
 
   @Option(
       names = "--name",
-      paramLabel = "NODE",
+      paramLabel = "NAME",
       description = "The witness's node name in that cluster (default: the host's).")
   private @Nullable String name;
 
   @Option(
       names = "--address",
       paramLabel = "HOST",
-      description = "Where the cluster reaches the witness (default: the address that it asks from).")
+      description =
+          "Where the cluster reaches the witness (default: the address that it asks from).")
   private @Nullable String address;
 
   @Option(
@@ -79,7 +82,8 @@ final class WitnessAdd extends WitnessCommand {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "How long to wait for the cluster's answer, and then for the vote (default: 30s).")
+      description =
+          "How long to wait for the cluster's answer, and then for the vote (default: 30s).")
   private @Nullable String timeout;
 
   WitnessAdd(Options options, World world) {
@@ -91,8 +95,8 @@ final class WitnessAdd extends WitnessCommand {
     return new Page(
         Purpose.FILES,
         "Makes this witness a voter of one more cluster. It gets the cluster key, writes the"
-            + " cluster's folder, and waits until it votes. If no answer came, run it again with the"
-            + " same token.",
+            + " cluster's folder, and waits until it votes. If no answer came, run it again with"
+            + " the same token.",
         "koi witness add shop TOKEN",
         "koi witness add shop TOKEN --replace  # after the witness has lost its files");
   }
@@ -125,7 +129,8 @@ final class WitnessAdd extends WitnessCommand {
       boolean exists = others.remove(cluster);
       if (exists && !files.isBeingAdded(cluster)) {
         return files.isOfCluster(parsed, cluster)
-            ? awaitVote(files, List.of(cluster + " was added before; nothing is changed"), false, reply)
+            ? awaitVote(
+                files, List.of(cluster + " was added before; nothing is changed"), false, reply)
             : reply.failed(
                 "this witness has another cluster named " + cluster + "; choose another name");
       }
@@ -141,14 +146,16 @@ final class WitnessAdd extends WitnessCommand {
       JoinClient.Result result = new JoinClient(patience(), progress).ask(parsed, request);
       if (!(result.answer() instanceof JoinAnswer.Granted grant)) {
         int code = JoinCommand.notGranted(result, written, reply);
-        if (!exists && !(result.answer() instanceof JoinAnswer.Retry)) { // else a token may be spent
+        if (!exists
+            && !(result.answer() instanceof JoinAnswer.Retry)) { // else a token may be spent
           files.delete(cluster);
         }
         return code;
       }
       written.finish(grant, settings(files.layout(), request, result, grant, written), _ -> {});
       files.enable(cluster);
-      said.add("added %s: this witness is its node %s on UDP port %d".formatted(cluster, self, own));
+      said.add(
+          "added %s: this witness is its node %s on UDP port %d".formatted(cluster, self, own));
       // A witness runs no fence agent, so it needs no copy of that section.
       grant.notes().stream()
           .filter(note -> !note.contains("fence section"))

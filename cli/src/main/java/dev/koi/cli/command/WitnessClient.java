@@ -64,10 +64,22 @@ final class WitnessClient {
   Response askElector(String cluster, Command command, @Nullable String node) throws IOException {
     Request request =
         new Request(
-            Request.VERSION, command, node, null, null, false, false, LEADER_MILLIS, null, null, null, null);
+            Request.VERSION,
+            command,
+            node,
+            null,
+            null,
+            false,
+            false,
+            LEADER_MILLIS,
+            null,
+            null,
+            null,
+            null);
     Path socket = SocketPlace.find(List.of(layout.configuration(cluster))).socket();
     if (!socket.toRealPath().startsWith(layout.folder(cluster).toRealPath())) {
-      throw new IOException(layout.configuration(cluster) + " names no node.run_dir in its own folder");
+      throw new IOException(
+          layout.configuration(cluster) + " names no node.run_dir in its own folder");
     }
     try {
       return ask(socket, command == Command.STATUS ? request.summarized() : request);
@@ -88,8 +100,9 @@ final class WitnessClient {
     Response hosting = hosting(cluster);
     try {
       String disabled = files.whyDisabled(cluster);
-      if (disabled != null) {
-        String why = disabled.isEmpty() ? "delete " + layout.disabled(cluster) + " to start it" : disabled;
+      if (disabled != null && hosting.refusal() == Refusal.UNKNOWN_GROUP) {
+        String why =
+            disabled.isEmpty() ? "delete " + layout.disabled(cluster) + " to start it" : disabled;
         return row.of(State.DISABLED, null, why);
       }
       if (hosting.refusal() != null) {
@@ -99,7 +112,9 @@ final class WitnessClient {
       if (row.node() == null) {
         String check = "koi config check -f " + layout.configuration(cluster);
         return row.of(
-            State.UNKNOWN, null, "the elector runs, but its koi.conf is not valid any more; run `" + check + "`");
+            State.UNKNOWN,
+            null,
+            "the elector runs, but its koi.conf is not valid any more; run `" + check + "`");
       }
       Response answer = askElector(cluster, Command.STATUS, null);
       StatusView status = answer.status();
@@ -110,7 +125,8 @@ final class WitnessClient {
           ? row.of(State.NO_LEADER, status, null)
           : row.of(status, askElector(cluster, Command.MEMBER_LIST, null));
     } catch (IOException e) {
-      return row.of(hosting.refusal() == null ? State.UNKNOWN : State.STOPPED, null, Problems.of(e));
+      return row.of(
+          hosting.refusal() == null ? State.UNKNOWN : State.STOPPED, null, Problems.of(e));
     }
   }
 
@@ -153,7 +169,9 @@ final class WitnessClient {
       };
     }
 
-    /** A problem of the witness's own says more than {@code why}, and that more than the cluster's. */
+    /**
+     * A problem of the witness's own says more than {@code why}, and that more than the cluster's.
+     */
     WitnessRow of(State state, @Nullable StatusView status, @Nullable String why) {
       List<StatusView.Problem> all = status == null ? List.of() : status.problems();
       List<StatusView.Problem> own =
@@ -161,7 +179,10 @@ final class WitnessClient {
       String problem = why;
       if (!own.isEmpty()) {
         problem = text(own.getFirst());
-      } else if (why == null && status != null && status.verdict() != Verdict.OK && !all.isEmpty()) {
+      } else if (why == null
+          && status != null
+          && status.verdict() != Verdict.OK
+          && !all.isEmpty()) {
         problem = text(all.getFirst());
       }
       return new WitnessRow(

@@ -23,7 +23,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command below {@code koi witness}: it works in the witness's folder, as that folder's owner. */
+/**
+ * A command below {@code koi witness}: it works in the witness's folder, as that folder's owner.
+ */
 abstract class WitnessCommand implements Callable<Integer>, Documented {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -88,7 +90,8 @@ abstract class WitnessCommand implements Callable<Integer>, Documented {
   static void checkName(String cluster) {
     if (!WitnessLayout.isName(cluster)) {
       throw new IllegalArgumentException(
-          "NAME has 1 to 40 letters, digits, dashes or underscores, and begins with a letter or digit");
+          "NAME has 1 to 40 letters, digits, dashes or underscores, and begins with a letter or"
+              + " digit");
     }
   }
 

@@ -61,7 +61,8 @@ final class WitnessCommands {
     public Page page() {
       return new Page(
           Purpose.FILES,
-          "Lists the clusters, and whether the witness votes in each. It asks each cluster's leader.",
+          "Lists the clusters, and whether the witness votes in each. It asks each cluster's"
+              + " leader.",
           "koi witness list");
     }
 
@@ -129,8 +130,8 @@ final class WitnessCommands {
     public Page page() {
       return new Page(
           Purpose.FILES,
-          "Shows 'koi status' of one of the clusters. Other commands reach it with -f and the koi.conf"
-              + " in its folder.",
+          "Shows 'koi status' of one of the clusters. Other commands reach it with -f and the"
+              + " koi.conf in its folder.",
           "koi witness status shop");
     }
 
@@ -138,9 +139,10 @@ final class WitnessCommands {
     public List<String> exitCodes() {
       return List.of(
           "0:the cluster is OK",
-          "1:it is not, or there is no such cluster",
-          "2:wrong arguments, or as for 'koi status'",
-          "3:its elector does not run");
+          "1:there is no such cluster",
+          "2:wrong arguments",
+          "3:its elector does not run",
+          "4:any verdict but OK and MAINTENANCE");
     }
 
     @Override

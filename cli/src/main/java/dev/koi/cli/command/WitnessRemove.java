@@ -49,7 +49,7 @@ final class WitnessRemove extends WitnessCommand {
   public Page page() {
     return new Page(
         Purpose.FILES,
-        "Takes this witness out of a cluster, and deletes that cluster's key and files here. Asks"
+        "Takes this witness out of a cluster. It deletes that cluster's key and files here. Asks"
             + " first on a terminal; elsewhere --yes is needed.",
         "koi witness remove shop",
         "koi witness remove shop --force  # the cluster no longer exists");
@@ -65,7 +65,8 @@ final class WitnessRemove extends WitnessCommand {
     requireCluster(files, cluster);
     options.yes = yes;
     Response refusal =
-        Consent.refusal("take the witness's vote from " + cluster + ", and delete its key?", options, world);
+        Consent.refusal(
+            "take the witness's vote from " + cluster + ", and delete its key?", options, world);
     if (refusal != null) {
       return reply.refused(
           Objects.requireNonNull(refusal.refusal()), String.valueOf(refusal.message()));
@@ -86,7 +87,9 @@ final class WitnessRemove extends WitnessCommand {
     return reply.done(
         "removed "
             + cluster
-            + (force ? "; if that cluster still lists this witness, run `koi member remove` there" : ""));
+            + (force
+                ? "; if that cluster still lists this witness, run `koi member remove` there"
+                : ""));
   }
 
   /** Null once the cluster no longer counts the witness; otherwise why it may. */
@@ -107,7 +110,7 @@ final class WitnessRemove extends WitnessCommand {
       while (client.hosting(cluster).refusal() != Refusal.UNKNOWN_GROUP) {
         if (System.nanoTime() - deadline > 0) {
           throw new IOException(
-              "the elector of %s has not stopped; see the witness's log, and run this again with --force"
+              "the elector of %s has not stopped; restart the witness, and run this again with --force"
                   .formatted(cluster));
         }
         pause();

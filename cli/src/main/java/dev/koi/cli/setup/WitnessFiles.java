@@ -31,7 +31,9 @@ public record WitnessFiles(WitnessLayout layout) {
   /** The text of the file {@code disabled} until a cluster's files are complete. */
   private static final String ADDING = "`koi witness add` has not finished; run it again";
 
-  /** Waits until no other command changes the folder; closing the result lets the next one go on. */
+  /**
+   * Waits until no other command changes the folder; closing the result lets the next one go on.
+   */
   public FileChannel lock() throws IOException {
     FileChannel channel =
         FileChannel.open(

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Decides when a witness that leads passes the lead to an elector that runs services, and to which. */
+/**
+ * Decides when a witness that leads passes the lead to an elector that runs services, and to which.
+ */
 public final class LeadYielding {
 
   /** Longer than a transfer may take with any profile. */
@@ -62,7 +64,9 @@ public final class LeadYielding {
         && at.leadership().desks().values().stream().anyMatch(desk -> !desk.confirmed());
   }
 
-  /** While the runners are cut off from each other, only the witness can choose among all of them. */
+  /**
+   * While the runners are cut off from each other, only the witness can choose among all of them.
+   */
   private static boolean hearsAll(Peer peer, List<Peer> runners) {
     return runners.stream()
         .map(Peer::id)

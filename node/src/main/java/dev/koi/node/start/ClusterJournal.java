@@ -3,7 +3,9 @@ package dev.koi.node.start;
 import dev.koi.node.port.Journal;
 import dev.koi.wire.config.Configuration.LogLevel;
 
-/** One cluster's part of a witness's log: each line begins with its name, and it has its own level. */
+/**
+ * One cluster's part of a witness's log: each line begins with its name, and it has its own level.
+ */
 final class ClusterJournal implements Journal {
 
   private final Journal shared;

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The ports through which a daemon starts programs, for an elector of a witness: they start none. */
+/**
+ * The ports through which a daemon starts programs, for an elector of a witness: they start none.
+ */
 final class NoPrograms implements Scripts, Folders {
 
   private static final String REFUSAL = "a witness runs no programs";

@@ -54,7 +54,9 @@ final class WitnessHost {
     for (String name : wanted) {
       clusters.computeIfAbsent(
           name,
-          _ -> new HostedCluster(name, layout.configuration(name), options, log, journal, this::conflict));
+          _ ->
+              new HostedCluster(
+                  name, layout.configuration(name), options, log, journal, this::conflict));
     }
     List<HostedCluster> due = clusters.values().stream().filter(HostedCluster::isDue).toList();
     due.forEach(HostedCluster::prepare);
@@ -87,8 +89,8 @@ final class WitnessHost {
   }
 
   /**
-   * Neither of two folders of one cluster starts, because one may be an outdated copy of the other's
-   * votes. An elector that runs already goes on.
+   * Neither of two folders of one cluster starts, because one may be an outdated copy of the
+   * other's votes. An elector that runs already goes on.
    */
   private @Nullable String conflict(HostedCluster cluster, Reread.Fresh plan) {
     for (HostedCluster other : clusters.values()) {
@@ -107,8 +109,8 @@ final class WitnessHost {
   }
 
   /**
-   * Answers {@code koi witness}, whose request {@code status} names a cluster as its group.
-   * Done means that the elector runs.
+   * Answers {@code koi witness}, whose request {@code status} names a cluster as its group. Done
+   * means that the elector runs.
    */
   Response answer(Request request) {
     String name = request.group();

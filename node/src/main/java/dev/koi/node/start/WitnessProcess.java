@@ -18,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** One run of {@code koinode --witness}: the log, the signals, the socket and the heap of all clusters. */
+/**
+ * One run of {@code koinode --witness}: the log, the signals, the socket and the heap of all
+ * clusters.
+ */
 final class WitnessProcess {
 
   private static final Duration SCAN_INTERVAL = Duration.ofSeconds(1);
@@ -52,10 +55,12 @@ final class WitnessProcess {
     return code;
   }
 
-  private int serve(Options options, WitnessLayout layout) throws IOException, InterruptedException {
+  private int serve(Options options, WitnessLayout layout)
+      throws IOException, InterruptedException {
     try (Logging.Open log = Logging.openShared(options)) {
       Journal journal = new RealJournal("koi");
-      try (UnixSocketServer socket = listen(layout, new ClusterJournal(journal, "witness", options.debug()))) {
+      try (UnixSocketServer socket =
+          listen(layout, new ClusterJournal(journal, "witness", options.debug()))) {
         journal.say(Level.INFO, "The witness serves the clusters in " + layout.root());
         WitnessHost host = new WitnessHost(layout, options, log, journal);
         Event event = null;

@@ -59,6 +59,27 @@ class OptionsTest {
     assertThat(say.text().lines()).hasSize(1);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "--witness, /var/lib/koi-witness",
+    "--witness -C, /var/lib/koi-witness",
+    "--witness /srv/w -d, /srv/w",
+    "--witness=/srv/w, /srv/w",
+  })
+  void theFolderOfAWitnessIsOptional(String line, Path folder) {
+    assertThat(Options.parse(line.split(" "), "1"))
+        .isInstanceOfSatisfying(
+            Parsed.Witness.class, witness -> assertThat(witness.folder()).isEqualTo(folder));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--witness -f a", "--witness -n a", "--daemonize p --witness", "--witness --log file"})
+  void aWitnessTakesNoOptionOfASingleNode(String line) {
+    assertThat(Options.parse(line.split(" "), "1"))
+        .isInstanceOfSatisfying(
+            Parsed.Say.class, say -> assertThat(say.text()).contains("--witness cannot be used"));
+  }
+
   @Test
   void aConsoleThatNobodySeesIsRefused() {
     Parsed parsed = Options.parse(new String[] {"--daemonize", "x", "--log", "console,file"}, "1");
