@@ -77,7 +77,7 @@ def has_three_voters(folder: Path) -> bool:
     except (OSError, ValueError):
         return False  # it has not started yet
     members = view["members"] if view else []
-    return sum(row["role"] != "learner" and row["behind"] == 0 for row in members) == 3
+    return len([row for row in members if row["role"] != "learner" and row["behind"] == 0]) == 3
 
 
 def await_voters(folders: list[Path]) -> None:

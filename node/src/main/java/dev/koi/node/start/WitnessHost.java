@@ -43,7 +43,7 @@ final class WitnessHost {
     if (wanted == null) {
       return;
     }
-    for (HostedCluster cluster : clusters.values()) {
+    for (HostedCluster cluster : List.copyOf(clusters.values())) {
       if (!wanted.contains(cluster.name())) {
         cluster.stop("the cluster is disabled or removed on this witness");
         if (cluster.isOver()) {

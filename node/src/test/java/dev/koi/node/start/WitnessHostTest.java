@@ -79,15 +79,17 @@ class WitnessHostTest {
     assertThat(used(file).groups().named()).hasSize(1);
 
     String programs =
-        "fence {\n"
-            + "command /bin/true\n"
-            + "}\n"
-            + "notify {\n"
-            + "folder /tmp\n"
-            + "}\n"
-            + "api {\n"
-            + "listen 127.0.0.1:4280\n"
-            + "}\n";
+        """
+        fence {
+          command /bin/true
+        }
+        notify {
+          folder /tmp
+        }
+        api {
+          listen 127.0.0.1:4280
+        }
+        """;
     Files.writeString(file, base + programs);
     Configuration used = used(file);
     assertThat(used.fence()).isNull();
