@@ -11,7 +11,7 @@ final class ClusterJournal implements Journal {
   private final Journal shared;
   private final String prefix;
   private final boolean debug;
-  private volatile Level lowest = Level.INFO;
+  private volatile LogLevel configured = LogLevel.INFO;
 
   ClusterJournal(Journal shared, String cluster, boolean debug) {
     this.shared = shared;
@@ -20,13 +20,22 @@ final class ClusterJournal implements Journal {
   }
 
   void setLevel(LogLevel level) {
-    lowest = Level.valueOf(level.name());
+    configured = level;
   }
 
   @Override
   public void say(Level level, String text) {
-    if (debug || level.compareTo(lowest) >= 0) {
+    if (debug || isLogged(level)) {
       shared.say(level, prefix + text.replace("\n", "\n" + prefix));
     }
+  }
+
+  private boolean isLogged(Level level) {
+    return switch (configured) {
+      case TRACE -> true;
+      case INFO -> level != Level.TRACE;
+      case WARN -> level == Level.WARN || level == Level.ERROR;
+      case ERROR -> level == Level.ERROR;
+    };
   }
 }
