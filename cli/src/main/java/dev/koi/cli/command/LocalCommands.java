@@ -25,6 +25,7 @@ final class LocalCommands {
         new Annotated("init", Init::new),
         new Annotated("join", JoinCommand::new),
         new Annotated("join-token", JoinTokenCommand::new),
+        new Annotated("witness", WitnessCommands::witness),
         CommandCatalog.parent(
             "import",
             Purpose.FILES,
