@@ -35,7 +35,7 @@ _koi_value() {
     --reason) echo 'nothing' ;;
     --role) echo 'nothing' ;;
     --secret) echo 'nothing' ;;
-    --secrets-from) echo 'nothing' ;;
+    --secrets-from) echo 'files' ;;
     --settle) echo 'nothing' ;;
     --since) echo 'nothing' ;;
     --timeout) echo 'nothing' ;;
@@ -112,6 +112,7 @@ _koi_argument() {
     'koi witness add:1') echo 'nothing' ;;
     'koi witness status:0') echo 'nothing' ;;
     'koi witness remove:0') echo 'nothing' ;;
+    'koi import keepalived:0') echo 'files' ;;
     'koi service templates:0') echo 'nothing' ;;
     'koi service add:0') echo 'nothing' ;;
     'koi service add:1') echo 'nothing' ;;
@@ -223,6 +224,8 @@ _koi_options() {
     'koi witness list') echo '-c --color -d --debug -f --file --folder -h --help -C --no-color -o --output' ;;
     'koi witness status') echo '-c --color -d --debug -f --file --folder -h --help -C --no-color -o --output' ;;
     'koi witness remove') echo '-c --color -d --debug -f --file --folder --force -h --help -C --no-color -o --output --yes' ;;
+    'koi import') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi import keepalived') echo '-c --color -d --debug -f --file --folder -h --help -C --no-color -o --output' ;;
     'koi service') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi service templates') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi service add') echo '--cluster -c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id --if-missing --in-place --name -C --no-color --no-wait -o --output -p --port --priority --ready --reason --secret --secrets-from --settle -t --timeout --yes' ;;
@@ -250,7 +253,7 @@ _koi_options() {
 
 _koi_words() {
   case $1 in
-    'koi:0') echo 'status tree local failures events why failovers simulate group move promote demote elect replica apply export restart reload start stop recover drain undrain maintenance reconfigure confirm-dead kv noop member package handover upgrade doctor exec backup restore force-new-cluster rejoin init join join-token witness service config key token version help' ;;
+    'koi:0') echo 'status tree local failures events why failovers simulate group move promote demote elect replica apply export restart reload start stop recover drain undrain maintenance reconfigure confirm-dead kv noop member package handover upgrade doctor exec backup restore force-new-cluster rejoin init join join-token witness import service config key token version help' ;;
     'koi group:0') echo 'list show' ;;
     'koi replica:0') echo 'list reinit prune backup restore forget' ;;
     'koi kv:0') echo 'get list set unset if cas watch export import' ;;
@@ -259,6 +262,7 @@ _koi_words() {
     'koi handover:0') echo 'status' ;;
     'koi upgrade:0') echo 'status finalize' ;;
     'koi witness:0') echo 'add list status remove' ;;
+    'koi import:0') echo 'keepalived' ;;
     'koi service:0') echo 'templates add set remove list refresh' ;;
     'koi config:0') echo 'check list get set history rollback' ;;
     'koi key:0') echo 'new rotate' ;;
@@ -279,7 +283,7 @@ _koi() {
       continue
     fi
     case "$place $word" in
-      'koi status' | 'koi tree' | 'koi local' | 'koi failures' | 'koi events' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi replica' | 'koi replica list' | 'koi replica reinit' | 'koi replica prune' | 'koi replica backup' | 'koi replica restore' | 'koi replica forget' | 'koi apply' | 'koi export' | 'koi restart' | 'koi reload' | 'koi start' | 'koi stop' | 'koi recover' | 'koi drain' | 'koi undrain' | 'koi maintenance' | 'koi reconfigure' | 'koi confirm-dead' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi noop' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi exec' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi init' | 'koi join' | 'koi join-token' | 'koi witness' | 'koi witness add' | 'koi witness list' | 'koi witness status' | 'koi witness remove' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service set' | 'koi service remove' | 'koi service list' | 'koi service refresh' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi config history' | 'koi config rollback' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi version')
+      'koi status' | 'koi tree' | 'koi local' | 'koi failures' | 'koi events' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi replica' | 'koi replica list' | 'koi replica reinit' | 'koi replica prune' | 'koi replica backup' | 'koi replica restore' | 'koi replica forget' | 'koi apply' | 'koi export' | 'koi restart' | 'koi reload' | 'koi start' | 'koi stop' | 'koi recover' | 'koi drain' | 'koi undrain' | 'koi maintenance' | 'koi reconfigure' | 'koi confirm-dead' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi noop' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi exec' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi init' | 'koi join' | 'koi join-token' | 'koi witness' | 'koi witness add' | 'koi witness list' | 'koi witness status' | 'koi witness remove' | 'koi import' | 'koi import keepalived' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service set' | 'koi service remove' | 'koi service list' | 'koi service refresh' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi config history' | 'koi config rollback' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi version')
         place="$place $word"
         continue
         ;;

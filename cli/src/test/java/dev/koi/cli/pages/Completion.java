@@ -125,7 +125,7 @@ final class Completion {
       return "words instant fast normal relaxed watchdog";
     }
     return switch (label) {
-      case "CONF", "FILE", "DIR" -> "files";
+      case "CONF", "FILE", "DIR", "FOLDER" -> "files";
       case "NODE", "NAME|UUID" -> "nodes";
       case "GROUP" -> "groups";
       case "KEY" -> "keys";
