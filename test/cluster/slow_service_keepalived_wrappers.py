@@ -15,6 +15,7 @@ vrrp_script reversed { script "FOLDER/probe"
   weight 0 reverse }
 vrrp_script user { script "/bin/sh -c 'test $(id -un):$(id -Gn) = nobody:daemon'"
   user nobody daemon }
+vrrp_script absent_server { script "pgrep -f FOLDER/absent_server" }
 vrrp_script missing { script FOLDER/none }
 vrrp_track_process nap { process sleep NAP }
 track_file level { file FOLDER/level
@@ -27,6 +28,7 @@ vrrp_instance web {
     reversed
     user
     missing
+    absent_server
   }
   track_process { nap }
   track_file { level }
@@ -79,6 +81,9 @@ class Wrappers(unittest.TestCase):
 
     def test_user_and_group(self):
         self.assertEqual(0, self.action("user", "status"))
+
+    def test_a_search_for_processes_does_not_find_the_wrapper(self):
+        self.assertEqual(1, self.action("absent_server", "status"))
 
     def test_validate_finds_a_missing_script(self):
         self.assertEqual([0, 0, 1], [self.action(name, "validate") for name in ("user", "notify", "missing")])

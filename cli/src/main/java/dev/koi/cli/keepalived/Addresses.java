@@ -5,6 +5,7 @@ import dev.koi.cli.keepalived.Translation.Setting;
 import dev.koi.wire.info.InfoText;
 import dev.koi.wire.info.Mistake;
 import dev.koi.wire.services.ServiceConf;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -41,7 +42,14 @@ final class Addresses {
       for (String keyword : List.of("virtual_ipaddress", "virtual_ipaddress_excluded")) {
         instance.block().all(keyword).forEach(list -> findings.translated(list, "type vip"));
         for (Statement entry : instance.block().entries(keyword)) {
-          address(entry, instance.device());
+          if (keyword.equals("virtual_ipaddress") && isOfOtherFamily(entry, instance)) {
+            findings.notTranslated(
+                entry,
+                "keepalived ignores it too, because the first address is of another family; move it"
+                    + " to virtual_ipaddress_excluded");
+          } else {
+            address(entry, instance.device());
+          }
         }
       }
     }
@@ -68,6 +76,18 @@ final class Addresses {
     return devices;
   }
 
+  private static boolean isOfOtherFamily(Statement entry, Instance instance) {
+    Statement first = instance.block().entries("virtual_ipaddress").getFirst();
+    return Instance.canonicalAddress(entry.keyword().split("/", 2)[0]) != null
+        && entry.keyword().contains(":") != first.keyword().contains(":");
+  }
+
+  /** service.conf takes these, but the guards refuse them at the promotion. */
+  private static boolean isLocal(String address) {
+    InetAddress parsed = InetAddress.ofLiteral(address);
+    return parsed.isLoopbackAddress() || (address.contains(":") && parsed.isLinkLocalAddress());
+  }
+
   private void address(Statement entry, @Nullable String usualDevice) throws ImportException {
     String[] parts = entry.keyword().split("/", 2);
     String canonical = Instance.canonicalAddress(parts[0]);
@@ -84,7 +104,7 @@ final class Addresses {
       String option = entry.words().get(i);
       if (option.equals("dev")) {
         device = Instance.deviceName(entry, ++i);
-      } else if (option.equals("label") && bits == 32) {
+      } else if (option.equals("label") && bits == 32 && entry.word(i + 1).matches("[!-~]+")) {
         label = " label " + entry.word(++i);
       } else if (ADDRESS_OPTIONS_WITH_VALUE.contains(option)) {
         String value = entry.word(++i);
@@ -95,7 +115,12 @@ final class Addresses {
         dropped.add(option);
       }
     }
-    if (device == null || addresses.containsKey(canonical)) {
+    if (isLocal(canonical)) {
+      findings.notTranslated(
+          entry,
+          "koi moves no link-local IPv6 or loopback address; hosts that use it, as for their"
+              + " gateway, need another");
+    } else if (device == null || addresses.containsKey(canonical)) {
       findings.notTranslated(
           entry, device == null ? "it has no interface" : "the group has this address already");
     } else if (add(entry, "address", parts[0] + "/" + prefix + " dev " + device + label, dropped)) {
@@ -105,6 +130,10 @@ final class Addresses {
   }
 
   private void route(Statement entry) throws ImportException {
+    if (entry.words().stream().anyMatch(word -> word.matches("(?s).*\\s.*"))) {
+      findings.notTranslated(entry, "a value in quotes has a space");
+      return;
+    }
     String destination = null;
     StringBuilder options = new StringBuilder();
     List<String> dropped = new ArrayList<>();

@@ -5,6 +5,7 @@ import dev.koi.cli.keepalived.Translation.Setting;
 import dev.koi.cli.keepalived.UserCommand.Account;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the definition of a tracked script, process or file into a service that checks it. */
@@ -20,10 +21,10 @@ final class Checks {
   private static final int MAX_COUNT = 1000;
   private static final int MAX_PROCESSES = 65_535;
 
-  private final Account usualAccount;
+  private final Function<Statement, Account> usualAccount;
   private final Findings findings;
 
-  Checks(Account usualAccount, Findings findings) {
+  Checks(Function<Statement, Account> usualAccount, Findings findings) {
     this.usualAccount = usualAccount;
     this.findings = findings;
   }
@@ -32,7 +33,7 @@ final class Checks {
     Statement script = required(block, "script");
     Statement user = block.last("user");
     Account account =
-        user == null ? usualAccount : Account.of(user.words().subList(1, user.words().size()));
+        user == null ? usualAccount.apply(block) : Account.of(user.words().subList(1, user.words().size()));
     UserCommand command = UserCommand.of(script, account, findings);
     if (!UserCommand.furtherWords(script).isEmpty()) {
       findings.different(
@@ -50,6 +51,10 @@ final class Checks {
       if (count != null) {
         settings.add(count(key, count, count.number(1, 1, Integer.MAX_VALUE)));
       }
+    }
+    Statement rise = block.last(weight.reverse() ? "fall" : "rise");
+    if (rise != null && rise.number(1, 1, Integer.MAX_VALUE) > 1 && !block.has("init_fail")) {
+      findings.different(rise, "koi also waits for so many checks after a start, as with init_fail");
     }
     String call =
         weight.reverse()
@@ -141,20 +146,30 @@ final class Checks {
     return new Content(List.copyOf(settings), Wrapper.CHECK, call, secret);
   }
 
+  /** The line that keepalived uses, if a definition repeats a keyword. */
+  static @Nullable Statement effective(Statement block, String keyword) {
+    boolean first = !block.keyword().equals("vrrp_script") && keyword.matches("process|file|weight");
+    return first ? block.first(keyword) : block.last(keyword);
+  }
+
   private static Statement required(Statement block, String keyword) throws ImportException {
-    Statement statement = block.last(keyword);
+    Statement statement = effective(block, keyword);
     if (statement == null) {
       throw block.error("it has no " + keyword);
     }
     return statement;
   }
 
-  private static long millis(Statement block, String keyword, long usual) throws ImportException {
+  private long millis(Statement block, String keyword, long usual) throws ImportException {
     Statement statement = block.last(keyword);
     if (statement == null) {
       return usual;
     }
-    return statement.millis() == 0 ? SECOND : Math.max(SHORTEST_MILLIS, statement.millis());
+    long millis = statement.millis() == 0 ? SECOND : statement.millis();
+    if (millis < SHORTEST_MILLIS) {
+      findings.different(statement, "it is raised to " + Translation.duration(SHORTEST_MILLIS));
+    }
+    return Math.max(SHORTEST_MILLIS, millis);
   }
 
   private Setting count(String key, Statement source, long count) {
@@ -168,10 +183,10 @@ final class Checks {
     findings.translated(block, "a service that checks");
     for (String keyword : keywords.split(" ", -1)) {
       for (Statement statement : block.all(keyword)) {
-        if (statement.equals(block.last(keyword))) {
+        if (statement.equals(effective(block, keyword))) {
           findings.translated(statement, "a service that checks");
         } else {
-          findings.notTranslated(statement, "a later line replaces it");
+          findings.notTranslated(statement, "keepalived uses another line with this keyword");
         }
       }
     }

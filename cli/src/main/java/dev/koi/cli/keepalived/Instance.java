@@ -31,7 +31,8 @@ record Instance(
         && (block.entries("unicast_peer").isEmpty() || !block.has("unicast_src_ip"))) {
       throw block.error("it has no interface");
     }
-    checkProtocol(block, file);
+    boolean strict = isStrict(block, file);
+    checkProtocol(block, file, strict);
     boolean master = startsAsMaster(block, findings);
     Statement given = block.last("priority");
     int priority =
@@ -44,7 +45,7 @@ record Instance(
         device == null ? null : deviceName(device, 1),
         id.number(1, 1, 255),
         priority,
-        preemption(block, master || priority == OWNER_PRIORITY, findings));
+        preemption(block, (master && !strict) || priority == OWNER_PRIORITY, strict, findings));
   }
 
   static String deviceName(Statement statement, int index) throws ImportException {
@@ -68,7 +69,14 @@ record Instance(
     }
   }
 
-  private static void checkProtocol(Statement block, Statement file) throws ImportException {
+  private static boolean isStrict(Statement block, Statement file) {
+    Statement mode = block.last("strict_mode");
+    return mode == null
+        ? file.entries("global_defs").stream().anyMatch(each -> each.keyword().equals("vrrp_strict"))
+        : !List.of("off", "no", "false").contains(mode.words().getLast());
+  }
+
+  private static void checkProtocol(Statement block, Statement file, boolean strict) throws ImportException {
     for (Statement peer : block.entries("unicast_peer")) {
       if (canonicalAddress(peer.keyword()) == null) {
         throw peer.error("expected an IP address");
@@ -78,11 +86,6 @@ record Instance(
       interval.millis();
     }
     List<Statement> globals = file.entries("global_defs");
-    Statement mode = block.last("strict_mode");
-    boolean strict =
-        mode == null
-            ? globals.stream().anyMatch(each -> each.keyword().equals("vrrp_strict"))
-            : !List.of("off", "no", "false").contains(mode.words().getLast());
     if (strict && !block.entries("unicast_peer").isEmpty()) {
       throw block.error("keepalived does not start with unicast_peer in strict mode");
     }
@@ -110,7 +113,7 @@ record Instance(
     return master;
   }
 
-  private static @Nullable Long preemption(Statement block, boolean always, Findings findings)
+  private static @Nullable Long preemption(Statement block, boolean always, boolean strict, Findings findings)
       throws ImportException {
     boolean preempts = true;
     long delay = 0;
@@ -124,6 +127,9 @@ record Instance(
         }
         if (always && !keyword.equals("preempt")) {
           findings.notNeeded(statement, "keepalived ignores it with state MASTER or priority 255");
+        } else if (strict && keyword.equals("preempt_delay")) {
+          delay = 0;
+          findings.notNeeded(statement, "keepalived ignores it in strict mode");
         } else {
           findings.translated(statement, "failback");
         }

@@ -50,6 +50,18 @@ final class Keywords {
   private static final Set<String> NEED_VALUE =
       Set.of("router_id", "virtual_router_id", "advert_int", "auth_type", "auth_pass", "version");
 
+  /** keepalived skips the rest of a line that has one of these and its value, without a message. */
+  private static final List<String> ONE_VALUE =
+      split(
+          "state interface priority preempt_delay interval timeout rise fall quorum quorum_max delay"
+              + " terminate_delay fork_delay file router_id virtual_router_id advert_int version"
+              + " unicast_src_ip mcast_src_ip");
+
+  private static final List<String> NO_VALUE =
+      split(
+          "nopreempt preempt dont_track_primary init_fail full_command sync_group_tracking_weight"
+              + " global_tracking enable_script_security");
+
   private static final Map<String, Reason> REASONS = new HashMap<>();
 
   static {
@@ -68,7 +80,20 @@ final class Keywords {
         "debug max_auto_priority min_auto_priority_delay vrrp_priority vrrp_no_swap"
             + " vrrp_rt_priority vrrp_cpu_affinity vrrp_rlimit_rttime vrrp_rlimit_rtime"
             + " process_names process_name vrrp_process_name child_wait_time use_pid_dir"
-            + " vrrp_rx_bufs_policy vrrp_rx_bufs_multiplier reload_check_config random_seed");
+            + " vrrp_rx_bufs_policy vrrp_rx_bufs_multiplier reload_check_config random_seed"
+            + " reload_time_file reload_repeat reload_file config_save_dir tmp_config_directory"
+            + " data_use_instance checker_process_name lvs_process_name bfd_process_name"
+            + " checker_priority checker_no_swap checker_rt_priority checker_cpu_affinity"
+            + " checker_rlimit_rttime checker_rlimit_rtime bfd_priority bfd_no_swap bfd_rt_priority"
+            + " bfd_cpu_affinity bfd_rlimit_rttime bfd_rlimit_rtime");
+    for (String socket :
+        split(
+            "vrrp_netlink_cmd vrrp_netlink_monitor lvs_netlink_cmd lvs_netlink_monitor"
+                + " process_monitor")) {
+      unneeded(
+          "it tunes keepalived's own processes",
+          socket + "_rcv_bufs " + socket + "_rcv_bufs_force");
+    }
     unneeded("koi keeps the other addresses of a subnet anyway", "promote_secondaries");
     explain(
         Kind.DIFFERENT,
@@ -85,23 +110,29 @@ final class Keywords {
             + " vrrp_garp_extra_if");
     explain(
         Kind.DIFFERENT,
-        "koi runs a script whoever can write to it, so check its permissions yourself",
+        "koi runs a script whoever can write to it, and as root if it has no user and"
+            + " keepalived_script does not exist; check its permissions yourself",
         "enable_script_security");
     explain(
         Kind.DIFFERENT,
         "koi adds no firewall rules, so the master accepts traffic to its addresses",
-        "vrrp_strict strict_mode no_accept vrrp_iptables vrrp_ipsets nftables nftables_priority");
+        "vrrp_strict strict_mode no_accept vrrp_iptables vrrp_ipsets nftables nftables_priority"
+ + " nftables_counters nftables_ifindex");
     explain(
         Kind.DIFFERENT,
         "`koi apply` needs every interface to exist on its node",
         "dynamic_interfaces");
     missing(
         "koi has no virtual MAC addresses: the addresses are on the interface itself",
-        "use_vmac use_vmac_addr vmac_xmit_base use_ipvlan vmac_prefix vmac_addr_prefix");
+        "use_vmac use_vmac_addr vmac_xmit_base use_ipvlan vmac_prefix vmac_addr_prefix"
+ + " vmac_garp_intvl vrrp_vmac_garp_intvl");
     missing(
-        "koi has no IPVS load balancer; keep keepalived for it, or use HAProxy",
+        "koi has no IPVS load balancer, so it ends with keepalived; use HAProxy, or go on running"
+            + " keepalived without its vrrp_instance blocks",
         "virtual_server virtual_server_group SSL lvs_timeouts lvs_flush lvs_flush_on_stop"
-            + " lvs_sync_daemon lvs_sync_daemon_interface lvs_notify_fifo lvs_notify_fifo_script");
+            + " lvs_sync_daemon lvs_sync_daemon_interface lvs_notify_fifo lvs_notify_fifo_script"
+            + " lvs_flush_onstop nftables_ipvs nftables_ipvs_priority nftables_ipvs_start_fwmark"
+            + " checker_log_all_failures rs_init_notifies no_checker_emails");
     missing(
         "koi sends no mail; use a hook or a webhook in its section notify",
         "notification_email notification_email_from smtp_server smtp_helo_name smtp_connect_timeout"
@@ -113,7 +144,7 @@ final class Keywords {
         "koi has no such notification; its events go to hooks in its section notify",
         "notify_deleted notify_master_rx_lower_pri notify_priority_changes notify_fifo"
             + " notify_fifo_script vrrp_notify_fifo vrrp_notify_fifo_script"
-            + " vrrp_notify_priority_changes");
+            + " vrrp_notify_priority_changes fifo_write_vrrp_states_on_reload");
     missing(
         "koi has neither SNMP nor D-Bus; it has metrics and an HTTP API",
         "enable_traps enable_snmp_vrrp enable_snmp_keepalived enable_snmp_rfc enable_snmp_rfcv2"
@@ -128,7 +159,8 @@ final class Keywords {
         "koi has no equivalent",
         "instance net_namespace_ipvs namespace_with_ipsets linkbeat_use_polling linkbeat_interfaces"
             + " interface_up_down_delays track_src_ip startup_script shutdown_script"
-            + " vrrp_startup_delay vrrp_delay_after_boot default_interface umask include_check");
+            + " vrrp_startup_delay vrrp_delay_after_boot default_interface umask include_check"
+ + " startup_script_timeout shutdown_script_timeout");
   }
 
   private Keywords() {}
@@ -158,6 +190,7 @@ final class Keywords {
     for (Statement statement : section.children()) {
       String form = forms.get(statement.keyword());
       Reason reason = REASONS.get(statement.keyword());
+      listFurtherWords(statement, findings);
       if (form != null) {
         checkForm(statement, form);
         if (section.keyword().isEmpty()) {
@@ -170,6 +203,18 @@ final class Keywords {
         unknown(
             statement, Stream.concat(forms.keySet().stream(), REASONS.keySet().stream()), findings);
       }
+    }
+  }
+
+  private static void listFurtherWords(Statement statement, Findings findings) {
+    int words = statement.words().size();
+    if ((ONE_VALUE.contains(statement.keyword()) && words > 2)
+        || (NO_VALUE.contains(statement.keyword()) && words > 1)) {
+      findings.add(
+          Kind.NOT_TRANSLATED,
+          statement.place(),
+          statement.subject(),
+          "the line has further words, and keepalived ignores them too; give each keyword a line");
     }
   }
 

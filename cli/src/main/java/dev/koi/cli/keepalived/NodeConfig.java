@@ -1,5 +1,6 @@
 package dev.koi.cli.keepalived;
 
+import dev.koi.cli.keepalived.Tracking.Weights;
 import dev.koi.cli.keepalived.Translation.Content;
 import dev.koi.cli.keepalived.UserCommand.Account;
 import java.util.ArrayList;
@@ -12,14 +13,12 @@ import java.util.Set;
 /** Translates the file of one node into what moves together there. */
 final class NodeConfig {
 
-  static final String OWNER = "with priority 255";
   private static final Set<String> DEFINITIONS =
       Set.of("vrrp_script", "vrrp_track_process", "track_file", "vrrp_track_file");
 
   private final String node;
   private final Statement file;
   private final Findings findings;
-  private Account account = Account.DEFAULT;
 
   NodeConfig(String node, Statement file, Findings findings) {
     this.node = node;
@@ -32,8 +31,7 @@ final class NodeConfig {
     for (Statement globals : file.all("global_defs")) {
       findings.translated(globals, "see its lines");
       for (Statement user : globals.all("script_user")) {
-        account = Account.of(user.words().subList(1, user.words().size()));
-        findings.translated(user, "the user of the scripts");
+        findings.translated(user, "the user of the scripts below it");
       }
     }
     Map<String, Instance> free = instances();
@@ -107,22 +105,33 @@ final class NodeConfig {
     return members;
   }
 
+  /** For scripts in this block that name no user: that of the last script_user above it. */
+  private Account usualAccount(Statement block) {
+    return file.children().stream()
+        .takeWhile(each -> !each.equals(block))
+        .flatMap(each -> each.all("script_user").stream())
+        .reduce((_, later) -> later)
+        .map(user -> Account.of(user.words().subList(1, user.words().size())))
+        .orElse(Account.DEFAULT);
+  }
+
   private NodeGroup group(Statement block, List<Instance> instances) throws ImportException {
     Addresses addresses = new Addresses(instances, findings);
-    Tracking tracking = new Tracking(file, new Checks(account, findings), findings);
-    Notifications notifications = new Notifications(account, findings);
+    Tracking tracking = new Tracking(file, new Checks(this::usualAccount, findings), findings);
+    Notifications notifications = new Notifications(this::usualAccount, findings);
     boolean sync = block.keyword().equals("vrrp_sync_group");
     boolean weights =
         !sync || block.has("sync_group_tracking_weight") || block.has("global_tracking");
     for (Instance instance : instances) {
       Statement own = instance.block();
       boolean owner = instance.priority() == Instance.OWNER_PRIORITY;
-      tracking.add(own, !weights ? "in a sync group" : owner ? OWNER : null);
+      tracking.add(own, !weights ? Weights.IN_SYNC_GROUP : owner ? Weights.OF_OWNER : Weights.COUNT);
       notifications.add(own, "INSTANCE", instance.priority());
       watchOwnLink(instance, tracking, addresses);
     }
     if (sync) {
-      tracking.add(block, null);
+      boolean owner = instances.stream().anyMatch(each -> each.priority() == Instance.OWNER_PRIORITY);
+      tracking.add(block, owner ? Weights.CLEARED : Weights.COUNT);
       notifications.add(block, "GROUP", 0);
       for (String keyword : List.of("group", "sync_group_tracking_weight", "global_tracking")) {
         block.all(keyword).forEach(each -> findings.translated(each, "one group"));
@@ -144,7 +153,8 @@ final class NodeConfig {
         instances,
         addresses.addresses(),
         services,
-        tracking.weighted());
+        tracking.weighted(),
+ tracking.bonus());
   }
 
   private void watchOwnLink(Instance instance, Tracking tracking, Addresses addresses) {

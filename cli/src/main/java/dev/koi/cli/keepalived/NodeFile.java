@@ -16,10 +16,17 @@ import java.util.regex.Pattern;
  * @param node its name in koi; empty if one file stands for all nodes
  * @param id what conditions such as {@code @lb1} are compared with
  * @param guessed whether the name was taken from a path or from conditions
+ * @param installedIn the folder that the file has on its own node, as far as that is known
  */
-public record NodeFile(String node, String id, Path file, boolean guessed) {
+public record NodeFile(String node, String id, Path file, boolean guessed, Path installedIn) {
+
+  static final String USUAL_FOLDER = "/etc/keepalived/";
 
   private static final Pattern NAMED = Pattern.compile("(?s)([\\w.-]{1,64})(?:@([^=/]+))?=(.+)");
+
+  NodeFile(String node, String id, Path file, boolean guessed) {
+    this(node, id, file, guessed, folderOf(file));
+  }
 
   /** Reads arguments of the form {@code [NODE[@ID]=]FILE}. */
   public static List<NodeFile> of(List<String> arguments) throws ImportException {
@@ -44,7 +51,23 @@ public record NodeFile(String node, String id, Path file, boolean guessed) {
                 .formatted(each.file()));
       }
     }
+    // Beside the installed file of one node, the others are copies of the same folder.
+    Path usual = Path.of(USUAL_FOLDER);
+    if (nodes.stream().anyMatch(each -> each.installedIn().equals(usual))) {
+      nodes.replaceAll(each -> new NodeFile(each.node, each.id, each.file, each.guessed, usual));
+    }
     return nodes;
+  }
+
+  /** The folder that this file, or one that it includes, has on the node. */
+  Path installedFolderOf(Path read) {
+    Path top = folderOf(file);
+    Path folder = folderOf(read);
+    return folder.startsWith(top) ? installedIn.resolve(top.relativize(folder)) : folder;
+  }
+
+  private static Path folderOf(Path file) {
+    return file.toAbsolutePath().normalize().resolveSibling("");
   }
 
   private static List<NodeFile> byConditions(NodeFile only) throws ImportException {

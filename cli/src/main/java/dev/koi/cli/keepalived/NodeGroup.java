@@ -9,6 +9,7 @@ import java.util.Map;
  * What moves together according to one node's file: a sync group, or an instance that is in none.
  *
  * @param addresses in their usual spelling, with their lines
+ * @param bonus what its checks add to the priority while they pass
  */
 record NodeGroup(
     String node,
@@ -17,10 +18,15 @@ record NodeGroup(
     List<Instance> instances,
     Map<String, Statement> addresses,
     Map<String, Content> services,
-    List<Tracking.Weighted> weighted) {
+    List<Tracking.Weighted> weighted,
+ int bonus) {
 
+  /** While all checks pass. */
   int priority() {
-    return instances.getFirst().priority();
+    int configured = instances.getFirst().priority();
+    return configured == Instance.OWNER_PRIORITY
+        ? configured
+        : Math.min(configured + bonus, Instance.OWNER_PRIORITY - 1);
   }
 
   boolean preempts() {

@@ -5,6 +5,7 @@ import dev.koi.cli.keepalived.Translation.Setting;
 import dev.koi.cli.keepalived.UserCommand.Account;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the notify scripts of a sync group and of instances into one service. */
@@ -15,12 +16,12 @@ final class Notifications {
   /** The wrapper learns of a promotion from its next status. */
   private static final long POLL_MILLIS = 500;
 
-  private final Account usualAccount;
+  private final Function<Statement, Account> usualAccount;
   private final Findings findings;
   private final StringBuilder commands = new StringBuilder();
   private boolean secret;
 
-  Notifications(Account usualAccount, Findings findings) {
+  Notifications(Function<Statement, Account> usualAccount, Findings findings) {
     this.usualAccount = usualAccount;
     this.findings = findings;
   }
@@ -46,7 +47,7 @@ final class Notifications {
     UserCommand command = null;
     for (Statement statement : block.all(keyword)) {
       List<String> further = UserCommand.furtherWords(statement);
-      Account account = further.isEmpty() ? usualAccount : Account.of(further);
+      Account account = further.isEmpty() ? usualAccount.apply(block) : Account.of(further);
       if (command != null) {
         findings.notTranslated(statement, "keepalived runs only the first one too");
       } else if (!account.isPossible()) {
@@ -66,6 +67,9 @@ final class Notifications {
   private void describe(Statement statement, int furtherWords) {
     if (furtherWords > 2) {
       findings.different(statement, "the words after user and group are ignored, as in keepalived");
+    }
+    if (statement.keyword().equals("notify")) {
+      findings.different(statement, "its last argument is the configured priority, without weights");
     }
     if (statement.keyword().matches("notify(_master)?")) {
       findings.different(statement, "MASTER is reported up to 0.5 s after the promotion");

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Builds the tree of statements. A brace may stand anywhere after its keyword. */
 final class Parser {
@@ -26,6 +28,7 @@ final class Parser {
           "authentication",
           "auth_hmac");
 
+  private static final Pattern INVISIBLE = Pattern.compile("[\\p{Zs}\\p{Cf}&&[^ ]]");
   private static final int MAX_DEPTH = 20;
 
   private final Deque<Piece> pieces;
@@ -63,6 +66,13 @@ final class Parser {
           place, "expected a keyword before '{' or '\"'; if this is a template, fill it in first");
     }
     String keyword = words.getFirst();
+    Matcher invisible = INVISIBLE.matcher(keyword);
+    if (invisible.find()) {
+      throw new ImportException(
+          place,
+          "it has the invisible character U+%04X, as text from a web page may; replace it with a space"
+              .formatted(invisible.group().codePointAt(0)));
+    }
     String shown = keyword.matches("[A-Za-z][A-Za-z0-9_]{0,39}") ? keyword : "line";
     String subject = list.isEmpty() ? shown : list;
     boolean isList = LISTS.contains(keyword) || (keyword.equals("track_file") && depth > 0);

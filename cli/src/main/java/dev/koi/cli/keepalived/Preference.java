@@ -38,7 +38,7 @@ record Preference(List<String> prefer, @Nullable Duration failback) {
     Statement first = node.instances().getFirst().priorityStatement();
     for (Instance instance : node.instances()) {
       instance.block().all("priority").forEach(each -> findings.translated(each, "prefer"));
-      if (instance.priority() != node.priority()) {
+      if (instance.priority() != node.instances().getFirst().priority()) {
         findings.different(
             instance.priorityStatement(),
             "only the first instance of a sync group orders the nodes");

@@ -27,7 +27,6 @@ final class Preprocessor {
 
   private static final Pattern CONDITION = Pattern.compile("(?s)@(\\^?)(\\S*)\\s*(.*)");
   private static final Pattern INCLUDE = Pattern.compile("(?s)include([rmwba]?)\\s+(.*)");
-  private static final String USUAL_FOLDER = "/etc/keepalived/";
   private static final int MAX_FILE_BYTES = 1 << 20;
   private static final int MAX_DEPTH = 40;
   private static final int MAX_STEPS = 200_000;
@@ -42,7 +41,7 @@ final class Preprocessor {
   Preprocessor(NodeFile node, Findings findings) {
     this.node = node;
     this.findings = findings;
-    this.variables = new Variables(findings);
+    this.variables = new Variables(node, findings);
   }
 
   List<Piece> read() throws ImportException {
@@ -200,9 +199,9 @@ final class Preprocessor {
   private List<Path> matches(String pattern, Place place) throws ImportException {
     try {
       Path top = node.file().resolveSibling("");
-      boolean copy = !top.toAbsolutePath().normalize().startsWith(USUAL_FOLDER);
-      if (copy && pattern.startsWith(USUAL_FOLDER)) {
-        List<Path> beside = Glob.find(top, pattern.substring(USUAL_FOLDER.length()));
+      boolean copy = !top.toAbsolutePath().normalize().startsWith(NodeFile.USUAL_FOLDER);
+      if (copy && pattern.startsWith(NodeFile.USUAL_FOLDER)) {
+        List<Path> beside = Glob.find(top, pattern.substring(NodeFile.USUAL_FOLDER.length()));
         if (!beside.isEmpty()) {
           return beside;
         }

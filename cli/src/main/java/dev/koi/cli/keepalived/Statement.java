@@ -39,6 +39,12 @@ record Statement(
     return all.isEmpty() ? null : all.getLast();
   }
 
+  /** The one that counts for the few keywords whose repetitions keepalived ignores. */
+  @Nullable Statement first(String keyword) {
+    List<Statement> all = all(keyword);
+    return all.isEmpty() ? null : all.getFirst();
+  }
+
   boolean has(String keyword) {
     return last(keyword) != null;
   }

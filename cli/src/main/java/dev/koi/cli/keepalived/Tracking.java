@@ -3,6 +3,8 @@ package dev.koi.cli.keepalived;
 import dev.koi.cli.keepalived.Translation.Content;
 import dev.koi.cli.keepalived.Translation.Setting;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +18,30 @@ final class Tracking {
   /** A line with a weight, which is explained once the priorities of all nodes are known. */
   record Weighted(Statement entry, int weight) {}
 
+  /** What keepalived does with the weights in a block. */
+  enum Weights {
+    COUNT(""),
+    /** Of an instance: it drops weighted scripts and files, and requires weighted links. */
+    IN_SYNC_GROUP("in a sync group"),
+    /** Of an instance: it drops weighted scripts, files and links. */
+    OF_OWNER("with priority 255"),
+    /** Of a sync group: it requires whatever has a weight. */
+    CLEARED("in a sync group with priority 255");
+
+    private final String where;
+
+    Weights(String where) {
+      this.where = where;
+    }
+  }
+
   private final Statement file;
   private final Checks checks;
   private final Findings findings;
   private final Map<String, Content> services = new LinkedHashMap<>();
   private final Set<String> requiredLinks = new TreeSet<>();
   private final List<Weighted> weighted = new ArrayList<>();
+  private final Map<String, Integer> bonuses = new HashMap<>();
 
   Tracking(Statement file, Checks checks, Findings findings) {
     this.file = file;
@@ -29,19 +49,18 @@ final class Tracking {
     this.findings = findings;
   }
 
-  /**
-   * Adds the lists of a block.
-   *
-   * @param noWeights why keepalived ignores weights here; null if it does not
-   */
-  void add(Statement block, @Nullable String noWeights) throws ImportException {
+  /** Adds the lists of a block. */
+  void add(Statement block, Weights weights) throws ImportException {
     for (String list : List.of("track_script", "track_process", "track_file", "track_interface")) {
       block.all(list).forEach(each -> findings.translated(each, "services that check"));
+      Set<String> seen = new HashSet<>();
       for (Statement entry : block.entries(list)) {
-        if (list.equals("track_interface")) {
-          link(entry, noWeights);
+        if (!seen.add(entry.keyword())) {
+          findings.notNeeded(entry, "it is tracked already, so keepalived ignores this line too");
+        } else if (list.equals("track_interface")) {
+          link(entry, block, weights);
         } else {
-          defined(list, entry, block, noWeights);
+          defined(list, entry, block, weights);
         }
       }
     }
@@ -65,23 +84,38 @@ final class Tracking {
     return weighted;
   }
 
-  private void link(Statement entry, @Nullable String noWeights) throws ImportException {
+  /** The sum of the positive weights. */
+  int bonus() {
+    return bonuses.values().stream().mapToInt(Integer::intValue).sum();
+  }
+
+  private void link(Statement entry, Statement user, Weights weights) throws ImportException {
     String device = Instance.deviceName(entry, 0);
     Weight weight = Weight.NONE.with(entry, 1);
-    if (weight.reverse()) {
+    Statement own = user.last("interface");
+    if (own != null && own.word(1).equals(device)) {
+      findings.notNeeded(entry, "it is the instance's own interface, so keepalived ignores it too");
+    } else if (weight.reverse()) {
       findings.notTranslated(entry, "koi cannot check that a link is down; use a script");
     } else if (!weight.ranks()) {
       requireLink(device);
       findings.translated(entry, "the group needs this link");
-    } else if (noWeights == null) {
+    } else if (weights == Weights.COUNT) {
       put("link-" + device, links(List.of(device), true), entry, weight);
-    } else if (noWeights.equals(NodeConfig.OWNER)) {
-      findings.notTranslated(
-          entry, "keepalived ignores it too, because it has a weight " + noWeights);
+    } else if (weights == Weights.OF_OWNER) {
+      listIgnored(entry, weights);
     } else {
       requireLink(device);
-      findings.different(entry, "the link is required, as keepalived ignores weights " + noWeights);
+      listRequired(entry, weights);
     }
+  }
+
+  private void listIgnored(Statement entry, Weights weights) {
+    findings.notTranslated(entry, "keepalived ignores it too, because it has a weight " + weights.where);
+  }
+
+  private void listRequired(Statement entry, Weights weights) {
+    findings.different(entry, "it is required, as keepalived ignores weights " + weights.where);
   }
 
   private static Content links(List<String> devices, boolean ranks) {
@@ -93,7 +127,7 @@ final class Tracking {
     return Content.builtIn(settings);
   }
 
-  private void defined(String list, Statement entry, Statement user, @Nullable String noWeights)
+  private void defined(String list, Statement entry, Statement user, Weights weights)
       throws ImportException {
     Statement definition = definition(list, entry.keyword(), user);
     if (definition == null) {
@@ -104,15 +138,24 @@ final class Tracking {
     }
     boolean isFile = list.equals("track_file");
     Weight weight = isFile ? new Weight(1, false) : Weight.NONE;
-    Statement usual = definition.last("weight");
+    Statement usual = Checks.effective(definition, "weight");
     weight = (usual == null ? weight : weight.with(usual, 0)).with(entry, 1);
-    if (noWeights != null && isFile && weight.value() == 1) {
-      weight = new Weight(0, weight.reverse());
+    if (weights != Weights.COUNT && weight.ranks()) {
+      if (weights == Weights.CLEARED || (isFile && weight.value() == 1)) {
+        weight = new Weight(0, weight.reverse());
+        listRequired(entry, weights);
+      } else if (!list.equals("track_process")) {
+        listIgnored(entry, weights);
+        return;
+      }
     }
-    if (noWeights != null && weight.ranks() && !list.equals("track_process")) {
-      findings.notTranslated(
-          entry, "keepalived ignores it too, because it has a weight " + noWeights);
-    } else if (isFile) {
+    if (!weight.ranks()) {
+      findings.different(
+          entry,
+          "after a failure the node tries again every 10 s, and for a minute it gets the group only"
+              + " if no other node is ready");
+    }
+    if (isFile) {
       file(entry, definition, weight);
     } else if (list.equals("track_script")) {
       put(entry.keyword(), checks.script(definition, weight), entry, weight);
@@ -161,6 +204,7 @@ final class Tracking {
     findings.translated(entry, "service " + name);
     if (weight.ranks()) {
       weighted.add(new Weighted(entry, weight.value()));
+      bonuses.put(name, Math.max(0, weight.value()));
     }
   }
 }

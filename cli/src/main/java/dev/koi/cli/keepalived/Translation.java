@@ -31,8 +31,9 @@ public record Translation(List<NodeFile> nodes, List<Group> groups, List<Finding
   /** What a service is for. Only checks can run beside keepalived. */
   public enum Purpose {
     CHECK(10),
-    ADDRESS(50),
-    NOTIFY(90);
+    /** It is demoted after the addresses, as keepalived notifies after it has removed them. */
+    NOTIFY(30),
+    ADDRESS(50);
 
     private final int priority;
 

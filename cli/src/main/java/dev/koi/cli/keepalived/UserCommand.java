@@ -41,6 +41,12 @@ record UserCommand(Account account, List<String> words) {
       String script = Wrapper.call(words.getFirst(), words.subList(1, words.size())).strip();
       return new UserCommand(account, List.of("/bin/sh", "-c", script));
     }
+    if (ScriptSearch.stopsKeepalived(words, statement)) {
+      findings.different(
+          statement,
+          "the script stops keepalived, which no longer moves anything; make it a check that exits"
+              + " with 1 instead");
+    }
     if (words.stream().anyMatch(SHELL_SYNTAX.asMatchPredicate())) {
       findings.different(
           statement,

@@ -20,9 +20,11 @@ final class Variables {
 
   private final Map<String, String> values =
       new HashMap<>(Map.of("_HASH", "#", "_BANG", "!", "_INSTANCE", ""));
+  private final NodeFile node;
   private final Findings findings;
 
-  Variables(Findings findings) {
+  Variables(NodeFile node, Findings findings) {
+    this.node = node;
     this.findings = findings;
   }
 
@@ -67,8 +69,8 @@ final class Variables {
       return range.isEmpty() ? "0" : range.split(" ", 2)[0];
     }
     if (name.equals("_PWD")) {
-      String folder = String.valueOf(Path.of(place.file()).toAbsolutePath().getParent());
-      findings.add(Kind.DIFFERENT, place, "$_PWD", "it is " + folder + " on every node");
+      String folder = node.installedFolderOf(Path.of(place.file())).toString();
+      findings.add(Kind.DIFFERENT, place, "$_PWD", "it is taken to be " + folder);
       return folder;
     }
     return null;

@@ -3,9 +3,15 @@
 # It exits only with 0 or 1, because 90 to 93 have other meanings in koi than in keepalived.
 # shellcheck disable=SC2329 # commands.sh calls the functions.
 
+# This script's path has the names of the group and the service, in which `pgrep -f NAME` would find a match.
+if [ "${0%/*}" != . ]; then
+  cd "${0%/*}" && exec "./${0##*/}"
+  exit 1
+fi
+
 action=${0##*/}
 # shellcheck source=/dev/null
-. "${0%/*}/common.sh"
+. ./common.sh
 
 fail() {
   printf '%s\n' "$1"
@@ -56,5 +62,5 @@ expect_number() {
 }
 
 # shellcheck source=/dev/null
-. "${0%/*}/commands.sh"
+. ./commands.sh
 exit 0

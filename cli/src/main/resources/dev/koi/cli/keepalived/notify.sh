@@ -3,7 +3,12 @@
 # They run in the background, so that a slow or failing one neither delays nor fails a failover.
 # shellcheck disable=SC2329 # commands.sh calls the function "on".
 
-folder=${0%/*}
+# This script's path has the names of the group and the service, in which `pgrep -f NAME` would find a match.
+if [ "${0%/*}" != . ]; then
+  cd "${0%/*}" && exec "./${0##*/}"
+  exit 1
+fi
+
 # It holds the last state, and the pid of the process that delivers it.
 record=${NOTIFY_STATE_DIR:-/run/koi}/notify.${KOI_NODE:-}.${KOI_GROUP:-}
 
@@ -34,16 +39,18 @@ enter() {
 
 each_command() {
   # shellcheck source=/dev/null
-  . "$folder/common.sh"
+  . ./common.sh
   # shellcheck source=/dev/null
-  . "$folder/commands.sh"
+  . ./commands.sh
 }
 
 if [ "${1:-}" = deliver ]; then
-  state=$2
-  # States can follow each other sooner than in keepalived, so the former scripts get 3 s to end.
-  await "$3" 60
+  state=$2 former=$3
   on() {
+    # States can follow each other sooner than in keepalived, so the former scripts get 3 s to end.
+    # commands.sh is open by now, so a roll-out may replace this folder meanwhile.
+    await "$former" 60
+    former=''
     [ "$1" = "$state" ] || return 0
     shift
     (run_as "$@") &
