@@ -6,7 +6,6 @@ import subprocess
 import sys
 import time
 import unittest
-from pathlib import Path
 
 from harness.machines import now
 from test_daemon import FAST, alone
@@ -58,27 +57,6 @@ class PriorityTest(ScriptsCase):
             self.assertEqual(os.SCHED_RR | os.SCHED_RESET_ON_FORK, os.sched_getscheduler(pid))
             self.assertGreater(os.sched_getparam(pid).sched_priority,
                                os.sched_getparam(self.machine.process.pid).sched_priority)
-
-    def priorities_of_event_loop_and_compiler(self):
-        self.foreground()
-        priorities = {}
-        for task in Path(f"/proc/{self.machine.process.pid}/task").iterdir():
-            with contextlib.suppress(ProcessLookupError, FileNotFoundError):  # it has just ended
-                priority = os.sched_getparam(int(task.name)).sched_priority
-                priorities.setdefault((task / "comm").read_text().strip(), set()).add(priority)
-        return priorities["java"], priorities["C1 CompilerThre"]
-
-    @unittest.skipUnless(may_go_ahead(), "real-time priority is not allowed here")
-    @unittest.skipUnless(len(os.sched_getaffinity(0)) > 1, "needs two cores")
-    def test_the_event_loop_preempts_the_jit_compiler(self):
-        self.assertEqual(({2}, {1}), self.priorities_of_event_loop_and_compiler())
-
-    @unittest.skipUnless(may_go_ahead(), "real-time priority is not allowed here")
-    def test_on_one_core_the_event_loop_can_yield_to_the_jit_compiler(self):
-        cores = os.sched_getaffinity(0)
-        self.addCleanup(os.sched_setaffinity, 0, cores)
-        os.sched_setaffinity(0, {min(cores)})
-        self.assertEqual(({2}, {2}), self.priorities_of_event_loop_and_compiler())
 
     def test_it_does_not_when_it_shall_not(self):
         self.addCleanup(os.environ.pop, "KOI_PRIORITY")

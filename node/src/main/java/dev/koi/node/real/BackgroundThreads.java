@@ -1,5 +1,12 @@
 package dev.koi.node.real;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.invoke.MethodHandle;
 import java.util.concurrent.ThreadFactory;
 
 /**
@@ -7,6 +14,8 @@ import java.util.concurrent.ThreadFactory;
  */
 public final class BackgroundThreads implements ThreadFactory {
 
+  private static final int SCHED_OTHER = 0;
+  private static final int CALLING_THREAD = 0;
   private static final long STACK_BYTES = 512 * 1024;
 
   private final String name;
@@ -23,8 +32,26 @@ public final class BackgroundThreads implements ThreadFactory {
         .stackSize(STACK_BYTES)
         .unstarted(
             () -> {
-              ThreadScheduling.useNormalPriority();
+              useNormalPriority();
               task.run();
             });
+  }
+
+  /**
+   * The kernel always lets a thread lower its own priority, unless the policy is one that is lower
+   * still.
+   */
+  @SuppressWarnings("restricted")
+  private static void useNormalPriority() {
+    Linker linker = Linker.nativeLinker();
+    MethodHandle setScheduler =
+        linker.downcallHandle(
+            linker.defaultLookup().findOrThrow("sched_setscheduler"),
+            FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS));
+    try (Arena arena = Arena.ofConfined()) {
+      int _ = (int) setScheduler.invokeExact(CALLING_THREAD, SCHED_OTHER, arena.allocate(JAVA_INT));
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call sched_setscheduler", e);
+    }
   }
 }

@@ -7,7 +7,6 @@ import dev.koi.node.port.Journal;
 import dev.koi.node.port.Reread;
 import dev.koi.node.real.Priority;
 import dev.koi.node.real.RealJournal;
-import dev.koi.node.real.ThreadScheduling;
 import dev.koi.node.systemd.Systemd;
 import dev.koi.wire.api.Program;
 import dev.koi.wire.config.DefinedSettings;
@@ -102,8 +101,6 @@ public final class Koinode {
       }
       if (Priority.read() == Priority.NORMAL) {
         journal.say(Journal.Level.INFO, NOT_AHEAD);
-      } else {
-        ThreadScheduling.lowerCompilerPriority();
       }
       Handoff from =
           predecessor == null

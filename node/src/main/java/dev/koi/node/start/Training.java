@@ -2,7 +2,6 @@ package dev.koi.node.start;
 
 import dev.koi.node.port.Reread;
 import dev.koi.node.real.Priority;
-import dev.koi.node.real.ThreadScheduling;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.DatagramSocket;
@@ -51,7 +50,6 @@ final class Training {
   private void live(List<List<Trainee>> clusters) throws IOException {
     Signals.onReload(() -> {});
     Priority.read();
-    ThreadScheduling.lowerCompilerPriority();
     List<Trainee> all = clusters.stream().flatMap(List::stream).toList();
     Options any = all.getFirst().options();
     Reread.Fresh plan = Trainee.plan(new Reader(any));
