@@ -33,7 +33,9 @@ final class Checks {
     Statement script = required(block, "script");
     Statement user = block.last("user");
     Account account =
-        user == null ? usualAccount.apply(block) : Account.of(user.words().subList(1, user.words().size()));
+        user == null
+            ? usualAccount.apply(block)
+            : Account.of(user.words().subList(1, user.words().size()));
     UserCommand command = UserCommand.of(script, account, findings);
     if (!UserCommand.furtherWords(script).isEmpty()) {
       findings.different(
@@ -54,7 +56,8 @@ final class Checks {
     }
     Statement rise = block.last(weight.reverse() ? "fall" : "rise");
     if (rise != null && rise.number(1, 1, Integer.MAX_VALUE) > 1 && !block.has("init_fail")) {
-      findings.different(rise, "koi also waits for so many checks after a start, as with init_fail");
+      findings.different(
+          rise, "koi also waits for so many checks after a start, as with init_fail");
     }
     String call =
         weight.reverse()
@@ -148,7 +151,8 @@ final class Checks {
 
   /** The line that keepalived uses, if a definition repeats a keyword. */
   static @Nullable Statement effective(Statement block, String keyword) {
-    boolean first = !block.keyword().equals("vrrp_script") && keyword.matches("process|file|weight");
+    boolean first =
+        !block.keyword().equals("vrrp_script") && keyword.matches("process|file|weight");
     return first ? block.first(keyword) : block.last(keyword);
   }
 

@@ -72,11 +72,13 @@ record Instance(
   private static boolean isStrict(Statement block, Statement file) {
     Statement mode = block.last("strict_mode");
     return mode == null
-        ? file.entries("global_defs").stream().anyMatch(each -> each.keyword().equals("vrrp_strict"))
+        ? file.entries("global_defs").stream()
+            .anyMatch(each -> each.keyword().equals("vrrp_strict"))
         : !List.of("off", "no", "false").contains(mode.words().getLast());
   }
 
-  private static void checkProtocol(Statement block, Statement file, boolean strict) throws ImportException {
+  private static void checkProtocol(Statement block, Statement file, boolean strict)
+      throws ImportException {
     for (Statement peer : block.entries("unicast_peer")) {
       if (canonicalAddress(peer.keyword()) == null) {
         throw peer.error("expected an IP address");
@@ -113,8 +115,8 @@ record Instance(
     return master;
   }
 
-  private static @Nullable Long preemption(Statement block, boolean always, boolean strict, Findings findings)
-      throws ImportException {
+  private static @Nullable Long preemption(
+      Statement block, boolean always, boolean strict, Findings findings) throws ImportException {
     boolean preempts = true;
     long delay = 0;
     for (Statement statement : block.children()) {

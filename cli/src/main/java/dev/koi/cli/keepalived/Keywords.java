@@ -53,9 +53,9 @@ final class Keywords {
   /** keepalived skips the rest of a line that has one of these and its value, without a message. */
   private static final List<String> ONE_VALUE =
       split(
-          "state interface priority preempt_delay interval timeout rise fall quorum quorum_max delay"
-              + " terminate_delay fork_delay file router_id virtual_router_id advert_int version"
-              + " unicast_src_ip mcast_src_ip");
+          "state interface priority preempt_delay interval timeout rise fall quorum quorum_max"
+              + " delay terminate_delay fork_delay file router_id virtual_router_id advert_int"
+              + " version unicast_src_ip mcast_src_ip");
 
   private static final List<String> NO_VALUE =
       split(
@@ -117,7 +117,7 @@ final class Keywords {
         Kind.DIFFERENT,
         "koi adds no firewall rules, so the master accepts traffic to its addresses",
         "vrrp_strict strict_mode no_accept vrrp_iptables vrrp_ipsets nftables nftables_priority"
- + " nftables_counters nftables_ifindex");
+            + " nftables_counters nftables_ifindex");
     explain(
         Kind.DIFFERENT,
         "`koi apply` needs every interface to exist on its node",
@@ -125,7 +125,7 @@ final class Keywords {
     missing(
         "koi has no virtual MAC addresses: the addresses are on the interface itself",
         "use_vmac use_vmac_addr vmac_xmit_base use_ipvlan vmac_prefix vmac_addr_prefix"
- + " vmac_garp_intvl vrrp_vmac_garp_intvl");
+            + " vmac_garp_intvl vrrp_vmac_garp_intvl");
     missing(
         "koi has no IPVS load balancer, so it ends with keepalived; use HAProxy, or go on running"
             + " keepalived without its vrrp_instance blocks",
@@ -160,7 +160,7 @@ final class Keywords {
         "instance net_namespace_ipvs namespace_with_ipsets linkbeat_use_polling linkbeat_interfaces"
             + " interface_up_down_delays track_src_ip startup_script shutdown_script"
             + " vrrp_startup_delay vrrp_delay_after_boot default_interface umask include_check"
- + " startup_script_timeout shutdown_script_timeout");
+            + " startup_script_timeout shutdown_script_timeout");
   }
 
   private Keywords() {}

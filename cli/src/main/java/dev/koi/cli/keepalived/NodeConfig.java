@@ -125,12 +125,14 @@ final class NodeConfig {
     for (Instance instance : instances) {
       Statement own = instance.block();
       boolean owner = instance.priority() == Instance.OWNER_PRIORITY;
-      tracking.add(own, !weights ? Weights.IN_SYNC_GROUP : owner ? Weights.OF_OWNER : Weights.COUNT);
+      tracking.add(
+          own, !weights ? Weights.IN_SYNC_GROUP : owner ? Weights.OF_OWNER : Weights.COUNT);
       notifications.add(own, "INSTANCE", instance.priority());
       watchOwnLink(instance, tracking, addresses);
     }
     if (sync) {
-      boolean owner = instances.stream().anyMatch(each -> each.priority() == Instance.OWNER_PRIORITY);
+      boolean owner =
+          instances.stream().anyMatch(each -> each.priority() == Instance.OWNER_PRIORITY);
       tracking.add(block, owner ? Weights.CLEARED : Weights.COUNT);
       notifications.add(block, "GROUP", 0);
       for (String keyword : List.of("group", "sync_group_tracking_weight", "global_tracking")) {
@@ -154,7 +156,7 @@ final class NodeConfig {
         addresses.addresses(),
         services,
         tracking.weighted(),
- tracking.bonus());
+        tracking.bonus());
   }
 
   private void watchOwnLink(Instance instance, Tracking tracking, Addresses addresses) {

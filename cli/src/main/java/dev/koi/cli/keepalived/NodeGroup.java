@@ -19,7 +19,7 @@ record NodeGroup(
     Map<String, Statement> addresses,
     Map<String, Content> services,
     List<Tracking.Weighted> weighted,
- int bonus) {
+    int bonus) {
 
   /** While all checks pass. */
   int priority() {

@@ -69,7 +69,8 @@ final class Notifications {
       findings.different(statement, "the words after user and group are ignored, as in keepalived");
     }
     if (statement.keyword().equals("notify")) {
-      findings.different(statement, "its last argument is the configured priority, without weights");
+      findings.different(
+          statement, "its last argument is the configured priority, without weights");
     }
     if (statement.keyword().matches("notify(_master)?")) {
       findings.different(statement, "MASTER is reported up to 0.5 s after the promotion");

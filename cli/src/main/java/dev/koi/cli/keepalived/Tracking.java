@@ -111,7 +111,8 @@ final class Tracking {
   }
 
   private void listIgnored(Statement entry, Weights weights) {
-    findings.notTranslated(entry, "keepalived ignores it too, because it has a weight " + weights.where);
+    findings.notTranslated(
+        entry, "keepalived ignores it too, because it has a weight " + weights.where);
   }
 
   private void listRequired(Statement entry, Weights weights) {

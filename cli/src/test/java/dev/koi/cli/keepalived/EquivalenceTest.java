@@ -39,7 +39,8 @@ class EquivalenceTest {
     texts.clear();
     List<String> files = new ArrayList<>();
     for (String text : given) {
-      files.add(Files.writeString(folder.resolve((char) ('a' + texts.size()) + ".conf"), text) + "");
+      files.add(
+          Files.writeString(folder.resolve((char) ('a' + texts.size()) + ".conf"), text) + "");
       texts.add(text);
     }
     translation = Translator.translate(NodeFile.of(files));
@@ -66,7 +67,8 @@ class EquivalenceTest {
     assertTrue(
         translation.findings().stream()
             .anyMatch(
-                f -> f.kind() == kind && f.place().line() == line && f.text().contains(explanation)),
+                f ->
+                    f.kind() == kind && f.place().line() == line && f.text().contains(explanation)),
         marker + " is not listed in:\n" + ReportText.complete(translation.findings()));
   }
 
@@ -84,7 +86,8 @@ class EquivalenceTest {
   void onlyExcludedAddressesMayBeOfAnotherFamily() throws Exception {
     String definition =
         translate(
-            instance("virtual_ipaddress { 2001:db8::1 }\nvirtual_ipaddress_excluded { 2001:db8::2 }"));
+            instance(
+                "virtual_ipaddress { 2001:db8::1 }\nvirtual_ipaddress_excluded { 2001:db8::2 }"));
     assertFalse(definition.contains("2001:db8::1"), definition);
     assertTrue(definition.contains("2001:db8::2"), definition);
     assertListed(Kind.NOT_TRANSLATED, "2001:db8::1", "family");
@@ -107,7 +110,8 @@ class EquivalenceTest {
   void wordsAfterAValueAreListed() throws Exception {
     translate(
         "vrrp_script up { script /bin/true\ninterval 2 weight -20 }\n"
-            + instance("priority 90 nopreempt\nadvert_int 1 garp_master_delay 5\ntrack_script { up }"));
+            + instance(
+                "priority 90 nopreempt\nadvert_int 1 garp_master_delay 5\ntrack_script { up }"));
     for (String marker : List.of("interval", "priority", "advert_int")) {
       assertListed(Kind.NOT_TRANSLATED, marker, "further words");
     }
@@ -123,7 +127,9 @@ class EquivalenceTest {
   @Test
   void scriptUserCountsOnlyBelowItsLine() throws Exception {
     translate(
-        UP + "global_defs { script_user nobody }\n" + instance("track_script { up }\nnotify_stop /x"));
+        UP
+            + "global_defs { script_user nobody }\n"
+            + instance("track_script { up }\nnotify_stop /x"));
     assertEquals("expect_success '' '' /bin/true\n", commands("up"));
     assertTrue(commands("notify").endsWith("on STOP nobody '' /x\n"));
   }
@@ -217,7 +223,8 @@ class EquivalenceTest {
 
   @Test
   void everyGlobalKeywordHasAReason() throws Exception {
-    translate("global_defs { checker_priority 1\nreload_file /x\nnftables_counters }" + instance(""));
+    translate(
+        "global_defs { checker_priority 1\nreload_file /x\nnftables_counters }" + instance(""));
     assertFalse(ReportText.complete(translation.findings()).contains("does not know"));
   }
 }
