@@ -144,8 +144,11 @@ class EquivalenceTest {
   @Test
   void aSyncGroupWithPriority255RequiresItsWeightedChecks() throws Exception {
     String group =
-        "vrrp_sync_group g { group { web }\ntrack_script { up weight 5 }\n"
-            + "track_interface { eth1 weight 5 } }\n";
+        """
+        vrrp_sync_group g { group { web }
+        track_script { up weight 5 }
+        track_interface { eth1 weight 5 } }
+        """;
     assertFalse(translate(UP + group + instance("state MASTER")).contains("on_failure rank"));
     assertEquals(List.of("up", "links", "address"), services());
     assertListed(Kind.DIFFERENT, "up weight", "255");
