@@ -221,6 +221,7 @@ class AdviceTest {
             Map.entry("test/cluster/slow_handover.py", List.of("handover", "handover status")),
             Map.entry("test/cluster/test_exec.py", List.of("exec")),
             Map.entry("test/cluster/slow_rotation.py", List.of("key rotate")),
+            Map.entry("test/cluster/slow_service_keepalived.py", List.of("import keepalived")),
             Map.entry(
                 "test/cluster/slow_witness.py",
                 List.of(
