@@ -65,6 +65,24 @@ class DistantWitnessTest {
 
   @Test
   @Tag("slow")
+  void theMasterStaysWhenTheLostLeadersLastEntryReachedOnlyTheWitness() {
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      Pair pair = new Pair(seed, Profile.NORMAL, 1);
+      pair.order(Command.MEMBER_TRANSFER, pair.standby);
+      pair.world.cut(pair.master, pair.standby, true);
+      Members.answer(
+          pair.world,
+          Request.about(Command.DRAIN, pair.standby.name()),
+          List.of(pair.world.address(pair.standby.index())));
+      pair.world.cut(pair.standby, true);
+      pair.world.pass(Duration.ofSeconds(4));
+      pair.assertMasterStayed();
+      assertThat(pair.world.said).anyMatch(line -> line.contains("this node is only a witness"));
+    }
+  }
+
+  @Test
+  @Tag("slow")
   void profileNormalSurvivesEitherLossWithARoundTripOf50Millis() {
     for (int seed = 1; seed <= SEEDS; seed++) {
       assertSurvivesEitherLoss(seed, Profile.NORMAL, 25);

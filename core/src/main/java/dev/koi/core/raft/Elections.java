@@ -246,6 +246,21 @@ final class Elections {
     } else {
       turn.object(envelope, objection);
       turn.reply(envelope.from(), new RaftMessage.PreVoted(false));
+      dropDelay(turn, objection);
+    }
+  }
+
+  /**
+   * A member with a delay leaves the election to the others. One that it has refused asks again only after
+   * another time-out, which a lease may not outlast, so it stands as soon as it misses the leader itself.
+   */
+  private static void dropDelay(Turn turn, Objection objection) {
+    RaftSettings.Pace pace = turn.settings.pace();
+    boolean mayWin = objection == Objection.LOG_BEHIND || objection == Objection.LEADER_ALIVE;
+    if (mayWin && pace.delay().isPositive() && turn.role instanceof Role.Follower) {
+      Moment heard = turn.timers.heard();
+      Moment due = heard == null ? turn.now : turn.now.max(heard.plus(pace.shortest()));
+      turn.timers = turn.timers.election(turn.timers.election().min(due));
     }
   }
 
@@ -280,6 +295,7 @@ final class Elections {
   static void refuse(Turn turn, Envelope envelope, Objection objection) {
     turn.object(envelope, objection);
     turn.reply(envelope.from(), new RaftMessage.Voted(false, sinceConfirmed(turn)));
+    dropDelay(turn, objection);
   }
 
   private static Duration sinceConfirmed(Turn turn) {

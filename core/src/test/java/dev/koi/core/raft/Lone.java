@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Lone {
 
-  final Raft raft = new Raft(Council.settings("a", Council.FAST));
+  final Raft raft;
   final List<RaftOutput> outputs = new ArrayList<>();
   final List<RaftReason> reasons = new ArrayList<>();
   RaftState state;
@@ -31,6 +31,11 @@ final class Lone {
   private long millis;
 
   Lone(Stored stored) {
+    this(stored, Council.FAST);
+  }
+
+  Lone(Stored stored, RaftSettings.Pace pace) {
+    raft = new Raft(Council.settings("a", pace));
     state = raft.begin(stored, now(), draw);
   }
 
