@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Fencing {
 
+  /** The limit of {@code fence.timeout}. A leader without agents must assume it of the others. */
+  public static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
+
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
   private static final Duration DIES_WITHIN = Duration.ofSeconds(1);
@@ -330,7 +333,7 @@ public final class Fencing {
    * released everything. The targets are replicated, because the next leader must know them too.
    */
   private void spare(Situation at, PendingChanges pending, Means means, List<Output> out) {
-    Duration longest = (means.timeout() == null ? RETRY_PAUSE : means.timeout()).plus(LEEWAY);
+    Duration longest = (means.timeout() == null ? MAX_TIMEOUT : means.timeout()).plus(LEEWAY);
     boolean early = termBegan == null || at.now().waitedSince(termBegan).compareTo(longest) <= 0;
     for (NodeId node : at.agreed().fenceTargets()) {
       Change change = new Change.Spared(node);

@@ -43,7 +43,8 @@ public final class LeadYielding {
     Peer chosen = null;
     for (Peer peer : runners) {
       boolean preferred = chosen == null || chosen.id().equals(lastChoice);
-      if (preferred && isReady.test(peer) && hearsAll(peer, runners)) {
+      boolean able = isReady.test(peer) && !at.agreed().isBeingFenced(peer.id());
+      if (preferred && able && hearsAll(peer, runners)) {
         chosen = peer;
       }
     }

@@ -192,6 +192,38 @@ class FencingTest {
   }
 
   @Test
+  void aNewLeaderWithoutAgentsWaitsForTheLongestTimeOutThatItsPredecessorMayHave() {
+    cluster.commit(new Change.Fencing(DB, state(DB).epoch(), Cast.run("b")));
+    cluster.commit(new Change.Released(DB, state(DB).epoch(), Cast.run("b")));
+    means = new Fencing.Means(null, _ -> false, 2, _ -> true);
+
+    assertThat(leadAfter(0)).isEmpty();
+    assertThat(leadAfter(605)).isEmpty();
+    assertThat(leadAfter(606))
+        .containsExactly(new Output.Propose(new Change.Spared(Cast.node("b"))));
+  }
+
+  private List<Output> leadAfter(long seconds) {
+    Situation at = cluster.situation();
+    var later = at.now().plus(Duration.ofSeconds(seconds));
+    return fencing.lead(
+        new Situation(at.settings(), at.agreed(), at.heard(), at.leadership(), true, later, 0),
+        1,
+        cluster.pending,
+        means);
+  }
+
+  @Test
+  void aWitnessDoesNotPassTheLeadToANodeThatIsBeingFenced() {
+    cluster.run("c silent", "+1000");
+    assertThat(new LeadYielding().successor(cluster.situation(), _ -> true)).isNotNull();
+
+    cluster.commit(new Change.Fencing(DB, state(DB).epoch(), Cast.run("b")));
+
+    assertThat(new LeadYielding().successor(cluster.situation(), _ -> true)).isNull();
+  }
+
+  @Test
   void aDeposedLeaderStillKillsItsAgentAndIgnoresItsResult() {
     loseB();
     assertThat(fencing.follow(TIMEOUT, cluster.now().plus(TIMEOUT).plus(TIMEOUT)))

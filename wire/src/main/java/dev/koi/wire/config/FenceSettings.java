@@ -1,5 +1,6 @@
 package dev.koi.wire.config;
 
+import dev.koi.core.elector.Fencing;
 import java.time.Duration;
 import java.util.List;
 
@@ -20,7 +21,7 @@ final class FenceSettings {
   static final Setting<Duration> TIMEOUT =
       Setting.of(
               "fence.timeout",
-              new Kind.Span(Duration.ofSeconds(1), Duration.ofMinutes(10)),
+              new Kind.Span(Duration.ofSeconds(1), Fencing.MAX_TIMEOUT),
               "30s",
               "How long the agent may take; then it is killed, which is a failure. After a failure it is"
                   + " called again 5 s later, until it succeeds.")
