@@ -145,6 +145,19 @@ class AsynchronousTest(ReplicaCase):
         self.assertEqual(self.primary, self.await_replicating())
         self.assert_no_row_lost()
 
+    def test_drain_keeps_the_master_until_a_standby_has_all_rows(self):
+        self.cut_replication()
+        self.site.await_writes(15)
+        self.site["a"].koi("drain", self.primary)
+        self.site.await_writes()
+        self.assert_no_row_lost()
+        self.assertEqual(self.primary, self.view()["groups"][0]["master"])
+        self.doCleanups()
+        self.eventually(lambda: self.view()["groups"][0]["master"] in self.standbys, "the drain goes on")
+        self.obeyed(self.site["a"], "undrain", self.primary)
+        self.await_replicating()
+        self.assert_no_row_lost()
+
     def test_planned_moves_lose_nothing_and_synchronous_mode_returns(self):
         since = time.monotonic()
         self.obeyed(self.site["a"], "drain", self.primary)

@@ -109,6 +109,16 @@ public final class Candidates {
 
   /** The same without regard to the data of a replicated service. */
   public Fitness fitnessApartFromData(@Nullable Peer peer, GroupName name) {
+    return fitnessApartFromData(peer, name, true);
+  }
+
+  /** Whether nothing but a drain, and perhaps its data, keeps this node from being master. */
+  boolean isOnlyDrained(@Nullable Peer peer, GroupName name) {
+    return fitnessApartFromData(peer, name) instanceof Fitness.Drained
+        && mayServe(fitnessApartFromData(peer, name, false));
+  }
+
+  private Fitness fitnessApartFromData(@Nullable Peer peer, GroupName name, boolean drainCounts) {
     if (peer == null || !peer.isFresh(situation.now(), situation.settings().patience())) {
       return new Fitness.NotHeard();
     }
@@ -119,7 +129,7 @@ public final class Candidates {
     if (group != null && group.held() != null) {
       return new Fitness.StillHolds(group.held().epoch());
     }
-    Fitness excluded = excluded(peer, name);
+    Fitness excluded = excluded(peer, name, drainCounts);
     if (excluded != null) {
       return excluded;
     }
@@ -219,7 +229,7 @@ public final class Candidates {
   }
 
   /** What an administrator's order holds against the node; null if nothing does. */
-  private @Nullable Fitness excluded(Peer peer, GroupName name) {
+  private @Nullable Fitness excluded(Peer peer, GroupName name, boolean drainCounts) {
     ClusterSpec cluster = situation.agreed().spec();
     GroupSpec spec = cluster.group(name);
     if (spec != null && !spec.allows(peer.card().name())) {
@@ -228,7 +238,7 @@ public final class Candidates {
     if (cluster.wish(name, peer.id()).stopped()) {
       return new Fitness.Stopped(spec != null && spec.type() == GroupSpec.Type.PACKAGE);
     }
-    if (cluster.drained().contains(peer.id())) {
+    if (drainCounts && cluster.drained().contains(peer.id())) {
       return new Fitness.Drained();
     }
     return cluster.nodeMaintenance().containsKey(peer.id()) ? new Fitness.InMaintenance() : null;

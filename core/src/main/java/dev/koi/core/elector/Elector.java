@@ -451,7 +451,7 @@ public final class Elector {
         steer(name, new ElectorReason.TargetUnfit(name, group.target(), fitness));
       }
     } else if (at.agreed().spec().drained().contains(node)) {
-      // A drained node is not granted again, so it must not leave with the only copy of a write.
+      // Without a lag limit a drained node is not granted again, so it must not have the only copy.
       ReplicaSet set = group.replicas();
       boolean onlyCopy = set != null && set.required() == 0 && set.lagLimit() == null;
       if (candidates().anyMayServe(name) && !isContested(name, node) && !onlyCopy) {

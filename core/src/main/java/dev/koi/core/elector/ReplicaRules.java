@@ -13,6 +13,7 @@ import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.SetChanges;
 import dev.koi.core.replication.Succession;
+import dev.koi.core.replication.Survey;
 import dev.koi.core.replication.UnverifiedSets;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
@@ -75,6 +76,21 @@ final class ReplicaRules {
         lastResort.add(node);
       }
     }
+    Moment since = timers.decidable() == null ? at.now() : timers.decidable();
+    ReplicaSet set = group.replicas();
+    if (set != null
+        && replicas.lagLimit() != null
+        && !group.acceptsLoss()
+        && fitness.isOnlyDrained(at.heard().peer(set.master().id()), name)) {
+      // SAFETY D7: a drain is no reason to give up writes, so the last master may return.
+      Moment due = since.plus(Succession.WAIT_FOR_MOVE);
+      if (at.now().isBefore(due) && mayHaveFullCopy(set.master())) {
+        recheck = due;
+      } else {
+        candidates.add(set.master());
+        lastResort.add(set.master());
+      }
+    }
     Replica target = null;
     if (group.target() != null) {
       Peer named = at.heard().peer(group.target());
@@ -92,7 +108,6 @@ final class ReplicaRules {
             target,
             group.acceptsLoss(),
             replicas.lagLimit());
-    Moment since = timers.decidable() == null ? at.now() : timers.decidable();
     timers =
         new ReplicaTimers(succession.isDecidable() ? since : null, PersistentMap.empty(), null);
     Succession.Outcome outcome = succession.decide(at.now().since(since));
@@ -101,7 +116,6 @@ final class ReplicaRules {
     } else if (replicas.survey().absent().containsValue(new Condition.Pending())) {
       recheck = at.now().plus(FIRST_GRANT_POLL);
     }
-    ReplicaSet set = group.replicas();
     if (set != null
         && set.awaitsRestore()
         && outcome instanceof Succession.Wait(Blocker.Outdated _, _)) {
@@ -113,6 +127,15 @@ final class ReplicaRules {
       return new Succession.Wait(new Blocker.Unverified(few.missing()), null);
     }
     return outcome;
+  }
+
+  /** Whether another replica has all that the last master had, or has not answered yet. */
+  private boolean mayHaveFullCopy(Replica master) {
+    Survey survey = replicas.survey();
+    return survey.conditions().keySet().stream()
+        .filter(node -> !node.equals(master))
+        .map(survey::asCandidate)
+        .anyMatch(each -> each instanceof Condition.Usable || each instanceof Condition.Pending);
   }
 
   /**

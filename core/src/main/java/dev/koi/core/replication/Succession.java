@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param candidates the replicas that could be master apart from their data, in the order of
  *     placement
- * @param lastResort those of them that did not take their last grant; they would be chosen for ever
+ * @param lastResort those of them that are drained, or did not take their last grant and would be
+ *     chosen for ever
  * @param target whom an administrator named, if that node is a heard replica
  * @param acceptsLoss whether {@code --accept-data-loss} was given
  * @param lagLimit with the last known position of the master; null unless replication is
@@ -48,6 +49,7 @@ public record Succession(
 
   /**
    * A move waits this long for the answers of both nodes, and for the old master to be ready again.
+   * So does a grant that would give up the last writes of a master that is still heard.
    */
   public static final Duration WAIT_FOR_MOVE = Duration.ofSeconds(5);
 
@@ -137,17 +139,22 @@ public record Succession(
         return new Wait(new Blocker.Collecting(awaited), WAIT_FOR_REST);
       }
     }
-    return target == null ? highest() : named(target, waited.compareTo(WAIT_FOR_MOVE) < 0);
+    boolean patient = waited.compareTo(WAIT_FOR_MOVE) < 0;
+    return target == null ? highest(patient) : named(target, patient);
   }
 
-  private Outcome highest() {
+  private Outcome highest(boolean patient) {
     Replica best = best(node -> survey.asCandidate(node) instanceof Condition.Usable, byPosition());
     if (best != null) {
       return new Grant(best, Objects.requireNonNull(answer(best)), false);
     }
     best = best(node -> toleratedLag(node) != null, byPosition());
     if (best != null) {
-      return new Grant(best, Objects.requireNonNull(answer(best)), false, toleratedLag(best));
+      Condition last = survey.ofLastMaster();
+      boolean mayReturn = last instanceof Condition.Pending || last instanceof Condition.Usable;
+      return mayReturn && patient && !acceptsLoss
+          ? awaits(Objects.requireNonNull(survey.set()).master())
+          : new Grant(best, Objects.requireNonNull(answer(best)), false, toleratedLag(best));
     }
     best = acceptsLoss ? best(node -> start(node) != null, byLeastLoss()) : null;
     return best == null

@@ -33,6 +33,9 @@ final class ModelDatabase {
   /** Its {@code sync} and {@code follow} do not finish. */
   boolean slow;
 
+  /** It does not give its final position. */
+  boolean late;
+
   /** It does not take a grant. */
   boolean deaf;
 
@@ -94,7 +97,7 @@ final class ModelDatabase {
 
   void answer(Epoch vacancy) {
     detach();
-    answer = new ReplicaReport.FinalAnswer(vacancy, position());
+    answer = late ? null : new ReplicaReport.FinalAnswer(vacancy, position());
   }
 
   void follow(ReplicaSet set, ModelDatabase master) {

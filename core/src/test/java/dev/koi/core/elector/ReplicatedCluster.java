@@ -57,6 +57,7 @@ import java.util.TreeSet;
  * <pre>
  *   nodes a b c [sync=N] [block] [nosync] [listed] [lag=N]    listed: they are the group's runners
  *   b down|up | unheard|heard | cut|linked | slow|quick | deaf|willing | unready|ready | plain|replicated
+ *   b late|prompt          withholds or gives its final position
  *   b wipe N | b has N     keeps N records; has N records from before koi
  *   write N                the master takes N writes
  *   move b [force] | elect [force] | demote | drain b | forget b
@@ -253,6 +254,7 @@ final class ReplicatedCluster {
       case "deaf", "willing" -> node.deaf = w[1].equals("deaf");
       case "unready", "ready" -> node.ready = w[1].equals("ready");
       case "plain", "replicated" -> node.replicated = w[1].equals("replicated");
+      case "late", "prompt" -> node.late = w[1].equals("late");
       case "barred" -> node.barred = true;
       case "wipe" -> node.wipe(Integer.parseInt(w[2]));
       case "has" -> {
