@@ -27,15 +27,19 @@ static bool is_routable_unicast(const struct ip *ip) {
   return long_number(ip->bytes) != 0 && ip->bytes[0] != 0xff && !is_link_local(ip);
 }
 
-const char *parse_virtual_ip(const char *text, struct ip *ip, int *prefix) {
-  static const char malformed[] = "not an IPv4 or IPv6 address";
+bool parse_ip_ignoring_prefix(const char *text, struct ip *ip) {
   char address[INET6_ADDRSTRLEN] = "";
   size_t length = strcspn(text, "/");
-  if (length >= sizeof address) return malformed;
+  if (length >= sizeof address) return false;
   memcpy(address, text, length);
-  if (!parse_ip(address, ip)) return malformed;
+  return parse_ip(address, ip);
+}
+
+const char *parse_virtual_ip(const char *text, struct ip *ip, int *prefix) {
+  if (!parse_ip_ignoring_prefix(text, ip)) return "not an IPv4 or IPv6 address";
   if (!is_routable_unicast(ip)) return "a loopback, multicast, link-local or unspecified address";
   *prefix = 0;
+  size_t length = strcspn(text, "/");
   if (text[length] == 0) return NULL;
   const char *digits = text + length + 1;
   if (strlen(digits) <= 3 && digits[strspn(digits, "0123456789")] == 0) *prefix = atoi(digits);

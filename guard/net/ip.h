@@ -13,6 +13,7 @@ struct ip {
 };
 
 bool parse_ip(const char *text, struct ip *ip);
+bool parse_ip_ignoring_prefix(const char *text, struct ip *ip);
 
 /* ADDRESS[/PREFIX]; the prefix is 0 if there is none. Returns NULL, or why this cannot be a virtual IP. */
 const char *parse_virtual_ip(const char *text, struct ip *ip, int *prefix);

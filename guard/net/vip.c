@@ -181,7 +181,10 @@ static int promote(struct vip *vip) {
   return done ? DONE : FAILED;
 }
 
-static int demote(struct vip *vip) { return remove_all(vip->config) ? DONE : FAILED; }
+/* What is valid is removed even if another argument is not. */
+static int run_removal(const struct vip_config *config, bool all_valid) {
+  return !remove_all(config) ? FAILED : all_valid ? DONE : USAGE;
+}
 
 static int check(struct vip *vip) { return read_node(vip, true) && place_all(vip, false) ? DONE : FAILED; }
 
@@ -302,8 +305,7 @@ static int watch(struct vip *vip) {
 
 static int run_verb(const char *verb, const struct vip_config *config) {
   static const struct { const char *name; int (*run)(struct vip *); } verbs[] = {
-      {"promote", promote}, {"demote", demote}, {"stop", demote}, {"status", status},
-      {"monitor", monitor}, {"watch", watch},   {"check", check},
+      {"promote", promote}, {"status", status}, {"monitor", monitor}, {"watch", watch}, {"check", check},
   };
   for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++) {
     if (strcmp(verb, verbs[i].name) != 0) continue;
@@ -319,14 +321,17 @@ static int run_verb(const char *verb, const struct vip_config *config) {
 
 int run_vip(const char *verb, int count, char **arguments) {
   struct vip_config config;
-  int code = parse_vip_arguments(count, arguments, &config) ? run_verb(verb, &config) : USAGE;
+  bool removes = strcmp(verb, "demote") == 0 || strcmp(verb, "stop") == 0;
+  bool valid = parse_vip_arguments(count, arguments, removes, &config);
+  int code = removes ? run_removal(&config, valid) : valid ? run_verb(verb, &config) : USAGE;
   free_vip_config(&config);
   return code;
 }
 
 int remove_vip_leftovers(int count, char **names) {
   struct vip_config config;
-  int code = !parse_vip_leftovers(count, names, &config) ? USAGE : remove_all(&config) ? DONE : FAILED;
+  bool valid = parse_vip_leftovers(count, names, &config);
+  int code = run_removal(&config, valid);
   free_vip_config(&config);
   return code;
 }

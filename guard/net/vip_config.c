@@ -33,6 +33,8 @@ static bool add_address(struct vip_config *config, const char *text, const char 
   struct vip_address *address = &config->addresses[config->address_count++];
   *address = (struct vip_address){.text = text, .interface = interface};
   const char *trouble = parse_virtual_ip(text, &address->ip, &address->prefix);
+  /* A removal deletes only what has koi's mark, so an address that koi cannot add is simply not found. */
+  if (config->for_removal && parse_ip_ignoring_prefix(text, &address->ip)) trouble = NULL;
   if (trouble != NULL) return report(text, "cannot be a virtual IP: %s", trouble);
   include_family(config, &address->ip);
   return true;
@@ -103,40 +105,57 @@ static char *copy(char **room, const char *text) {
   return start;
 }
 
-bool parse_vip_arguments(int count, char **arguments, struct vip_config *config) {
-  allocate(count, arguments, config);
-  if (count <= 2 && !starts_with(arguments[0], "address ")) {
-    return add_address(config, arguments[0], count == 2 ? arguments[1] : NULL);
-  }
+/* Parses one argument. `words` is a copy of `text`. */
+typedef bool argument_parser(struct vip_config *config, const char *text, char *words);
+
+/* Leaves out a wrong argument. A removal goes on after it, so that the others are still removed. */
+static bool parse_each(int count, char **arguments, argument_parser *parse, struct vip_config *config) {
   char *room = config->words;
-  for (int i = 0; i < count; i++) {
-    char *words = copy(&room, arguments[i]);
-    const char *key = strsep(&words, " ");
-    bool parsed = words != NULL && strcmp(key, "address") == 0 ? parse_address(config, words)
-        : words != NULL && strcmp(key, "route") == 0 && i > 0  ? parse_route(config, arguments[i], words)
-        : report(arguments[i], "expected 'address ...', or after the first 'route ...'");
-    if (!parsed) return false;
+  bool all = true;
+  for (int i = 0; i < count && (all || config->for_removal); i++) {
+    struct vip_config before = *config;
+    if (parse(config, arguments[i], copy(&room, arguments[i]))) continue;
+    *config = before;
+    all = false;
   }
-  return true;
+  return all;
+}
+
+static bool parse_setting(struct vip_config *config, const char *text, char *words) {
+  const char *key = strsep(&words, " ");
+  bool takes_route = config->address_count > 0 || config->for_removal;
+  if (words != NULL && strcmp(key, "address") == 0) return parse_address(config, words);
+  if (words != NULL && strcmp(key, "route") == 0 && takes_route) return parse_route(config, text, words);
+  return report(text, "expected 'address ...', or after the first 'route ...'");
+}
+
+bool parse_vip_arguments(int count, char **arguments, bool for_removal, struct vip_config *config) {
+  allocate(count, arguments, config);
+  config->for_removal = for_removal;
+  if (count > 2 || starts_with(arguments[0], "address ")) {
+    return parse_each(count, arguments, parse_setting, config);
+  }
+  if (add_address(config, arguments[0], count == 2 ? arguments[1] : NULL)) return true;
+  config->address_count = 0;
+  return false;
 }
 
 bool is_vip_leftover(const char *name) {
   struct ip ip;
-  int prefix;
   if (starts_with(name, "route:")) return strchr(name, '/') != NULL; /* the name of a unit has no slash */
-  return starts_with(name, "vip:") && parse_virtual_ip(name + strlen("vip:"), &ip, &prefix) == NULL;
+  return starts_with(name, "vip:") && parse_ip_ignoring_prefix(name + strlen("vip:"), &ip);
+}
+
+static bool parse_leftover(struct vip_config *config, const char *name, char *words) {
+  if (!is_vip_leftover(name)) return report(name, "expected vip:ADDRESS or route:ROUTE");
+  char *value = strchr(words, ':') + 1;
+  return starts_with(name, "route:") ? parse_route(config, name, value) : add_address(config, value, NULL);
 }
 
 bool parse_vip_leftovers(int count, char **names, struct vip_config *config) {
   allocate(count, names, config);
-  char *room = config->words;
-  for (int i = 0; i < count; i++) {
-    if (!is_vip_leftover(names[i])) return report(names[i], "expected vip:ADDRESS or route:ROUTE");
-    char *value = copy(&room, strchr(names[i], ':') + 1);
-    bool is_route = starts_with(names[i], "route:");
-    if (!(is_route ? parse_route(config, names[i], value) : add_address(config, value, NULL))) return false;
-  }
-  return true;
+  config->for_removal = true;
+  return parse_each(count, names, parse_leftover, config);
 }
 
 void free_vip_config(struct vip_config *config) {

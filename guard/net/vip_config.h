@@ -26,10 +26,11 @@ struct vip_config {
   size_t address_count, route_count;
   int family;  /* of all addresses and routes, or AF_UNSPEC */
   char *words; /* the texts point into it */
+  bool for_removal; /* any address is valid, and after a failure it holds all valid arguments */
 };
 
 /* Both report what is wrong. The caller frees the configuration, also after a failure. */
-bool parse_vip_arguments(int count, char **arguments, struct vip_config *config);
+bool parse_vip_arguments(int count, char **arguments, bool for_removal, struct vip_config *config);
 bool parse_vip_leftovers(int count, char **names, struct vip_config *config);
 
 /* Whether it is `vip:ADDRESS[/PREFIX]` or `route:ROUTE`. */

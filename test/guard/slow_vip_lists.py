@@ -88,6 +88,25 @@ class AddressesAndRoutesTest(TwoLinksCase):
                 self.assertEqual((0, ""), self.on("a", self.binary, *removal))
             self.assert_nothing_held()
 
+    def test_a_bad_word_does_not_keep_the_others_from_being_removed(self):
+        for removal, code in (
+            (["remove", "vip:fe80::9", *LEFTOVERS, "vip:127.0.0.1/8"], 0),
+            (["remove", "vip:x", "route:10.6.0.0/33", "10.9.0.1", *LEFTOVERS], 2),
+            (["vip", "demote", "address fe80::9 dev lan", *ALL], 0),
+            (["vip", "stop", "address x", "route 10.6.0.0/33", *ALL], 2),
+        ):
+            self.succeed("a", "promote", *ALL)
+            result = self.on("a", self.binary, *removal)
+            self.assert_nothing_held()
+            self.assertEqual(code, result[0], result)
+
+    def test_an_address_that_koi_cannot_add_counts_as_removed_and_stays(self):
+        self.ip("a", "address add fe80::9/64 dev lan nodad")
+        for own in ("fe80::9", "127.0.0.1"):
+            self.assertEqual((0, ""), self.on("a", self.binary, "remove", f"vip:{own}"))
+            self.succeed("a", "demote", own)
+            self.assertIn(f" {own}/", self.on("a", "ip", "address")[1])
+
     def test_a_part_is_too_little_for_a_master_and_too_much_for_a_standby(self):
         self.succeed("a", "promote", *ALL)
         complete = self.routes()
