@@ -185,6 +185,19 @@ class OneNodeTest(ClusterCase):
         self.eventually(lambda: held(self.site, "a") == NOTHING, "the successor's guards remove everything")
 
 
+class RefusedAddressTest(ClusterCase):
+    names = ("a",)
+    cluster = 'electors "a"'
+    rest = LONG_LEASE
+
+    def test_a_daemon_starts_with_an_address_that_cannot_be_added_and_names_it(self):
+        machine = self.site["a"]
+        write(machine, "services/front", "type vip\naddress fe80::9/64\n")
+        machine.start()
+        cause = "service.conf:2:9: address: fe80::9/64 cannot be a virtual IP"
+        self.eventually(lambda: cause in problems(machine), "status names the place")
+
+
 class TemplatesTest(DefinitionCase):
     rest = LONG_LEASE + RETRY
 

@@ -72,11 +72,11 @@ class ServiceCommandsTest {
 
   @Test
   void addsAVirtualIpInTheShortFormAndListsIt() throws IOException {
-    Run added = service("a", "add", "vip", "127.0.0.9/8", "interface=lo");
+    Run added = service("a", "add", "vip", "10.99.0.9/8", "interface=lo");
 
     assertThat(added.out()).contains("Added vip to group default", "every other node");
     assertThat(options("a/services/80-vip").type())
-        .isEqualTo(new ServiceType.Vip("127.0.0.9", 8, "lo"));
+        .isEqualTo(new ServiceType.Vip("10.99.0.9", 8, "lo"));
     assertThat(service("a", "list").out()).containsPattern("default +vip +vip +vip +current");
     assertThat(service("a", "list", "--group", "db", "-o", "json").out())
         .contains("\"services\":[]");
@@ -93,16 +93,16 @@ class ServiceCommandsTest {
           vip                                      | vip needs address=VALUE
           vip 192.0.2.300/24                       | address: expected an IPv4 or IPv6 address
           vip 192.0.2.255/24                       | address: expected the address of one host
-          vip 127.0.0.9/8 interface=eth99          | there is no interface 'eth99'
-          vip adress=127.0.0.9/8                   | no parameter 'adress'. Did you mean address?
-          vip 127.0.0.9/8 127.0.0.9/8              | repeats the address
-          vip 127.0.0.9/8 interface=lo interface=lo | interface is given twice
+          vip 10.99.0.9/8 interface=eth99          | there is no interface 'eth99'
+          vip adress=10.99.0.9/8                   | no parameter 'adress'. Did you mean address?
+          vip 10.99.0.9/8 10.99.0.9/8              | repeats the address
+          vip 10.99.0.9/8 interface=lo interface=lo | interface is given twice
           link                                     | needs the key 'interface' or 'gateway'
-          vip 127.0.0.9/8 --group web              | koi config set group.web.type script
-          vip 127.0.0.9/8 --group elsewhere        | not among the runners
-          vip 127.0.0.9/8 --name ../x              | --name: expected
-          vip 127.0.0.9/8 --name 10-x              | --name: expected
-          vip 127.0.0.9/8 --priority 100           | --priority: expected
+          vip 10.99.0.9/8 --group web              | koi config set group.web.type script
+          vip 10.99.0.9/8 --group elsewhere        | not among the runners
+          vip 10.99.0.9/8 --name ../x              | --name: expected
+          vip 10.99.0.9/8 --name 10-x              | --name: expected
+          vip 10.99.0.9/8 --priority 100           | --priority: expected
           nginx nginx=/no/nginx                    | the program '/no/nginx' was not found
           nginx /no/nginx.conf                     | config: /no/nginx.conf does not exist
           nginx port=65536                         | port: expected a whole number from 1 to 65535
@@ -136,14 +136,14 @@ class ServiceCommandsTest {
 
   @Test
   void refusesToOverwriteOrToClaimAnAddressTwice() throws IOException {
-    service("a", "add", "vip", "127.0.0.9/8", "interface=lo");
+    service("a", "add", "vip", "10.99.0.9/8", "interface=lo");
 
-    assertThat(service("a", "add", "vip", "127.0.0.8/8", "--priority", "5").err())
+    assertThat(service("a", "add", "vip", "10.99.0.8/8", "--priority", "5").err())
         .contains("exists already");
-    assertThat(service("a", "add", "vip", "127.0.0.9/8", "--group", "db", "-o", "json").out())
+    assertThat(service("a", "add", "vip", "10.99.0.9/8", "--group", "db", "-o", "json").out())
         .contains("\"code\":1", "80-vip has it too");
     assertThat(options("a/services/80-vip").type())
-        .isEqualTo(new ServiceType.Vip("127.0.0.9", 8, "lo"));
+        .isEqualTo(new ServiceType.Vip("10.99.0.9", 8, "lo"));
   }
 
   @Test

@@ -59,6 +59,10 @@ final class NetworkValues {
   static VipAddress address(String text, @Nullable String usualDevice) {
     List<String> words = words(text);
     Literal host = host(words.getFirst());
+    String cause = whyNotVirtual(host.address());
+    if (cause != null) {
+      throw new IllegalArgumentException(words.getFirst() + " cannot be a virtual IP: " + cause);
+    }
     Map<String, String> options = options(words, List.of("dev", "label"));
     String device = options.get("dev");
     String label = options.get("label");
@@ -73,6 +77,21 @@ final class NetworkValues {
         label == null
             ? null
             : matching(LABEL, label, "a label of at most 15 ASCII characters, such as eth0:web"));
+  }
+
+  /** With {@link #host}, this refuses what is_routable_unicast in guard/net/ip.c refuses. */
+  private static @Nullable String whyNotVirtual(InetAddress address) {
+    if (address.isLoopbackAddress()) {
+      return "it is a loopback address";
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(address.getAddress());
+    if (address instanceof Inet4Address) {
+      return bytes.get() == 0 ? "0.0.0.0/8 is reserved" : null;
+    }
+    if (address.isLinkLocalAddress()) {
+      return "it is a link-local address";
+    }
+    return bytes.getLong() == 0 ? "::/64 is reserved" : null;
   }
 
   /** One host's address, without a prefix length. */

@@ -133,7 +133,7 @@ class DefinitionParserTest {
         service s { template nginx prot 80 } | 1:28: nginx has no parameter 'prot'; did you mean port?
         service s { template nginx port 1 port 2 } | 1:35: group default: service s: port is written twice
         service s { template nginx environment { route 1 route 2 } } | 1:50: group default
-        service s { type vip address ::2 interface a interface b } | 1:46: interface is set twice
+        service s { type vip address 2::2 interface a interface b } | 1:47: interface is set twice
         service s { template nginx priority 100 } | 1:37: priority: expected a number from 0 to 99
         service s { file gone { } } | 1:13: file gone: gone does not exist
         service s { file f { base64 "%%" } } | 1:13: file f: its base64 is wrong

@@ -71,6 +71,26 @@ class ServiceConfTest {
   }
 
   @Test
+  void refusesTheAddressesThatTheGuardCannotAdd() {
+    Map.of(
+            "127.0.0.9/8", "it is a loopback address",
+            "::1", "it is a loopback address",
+            "fe80::9/64", "it is a link-local address",
+            "febf::9", "it is a link-local address",
+            "0.1.2.3", "0.0.0.0/8 is reserved",
+            "::1:0:0:2", "::/64 is reserved")
+        .forEach(
+            (address, cause) ->
+                assertError(
+                    "type vip\naddress " + address,
+                    "f:2:9: address: " + address + " cannot be a virtual IP: " + cause));
+    for (String address : List.of("169.254.0.9/16", "240.0.0.9", "fec0::9", "64:ff9b::9")) {
+      good("type vip\naddress " + address);
+    }
+    good("leftover fe80::9\nleftover 127.0.0.9");
+  }
+
+  @Test
   void errorsNameFileLineAndCause() {
     assertThat(errors("type vip\nadress 192.0.2.10"))
         .containsExactly(
