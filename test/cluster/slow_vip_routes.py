@@ -3,6 +3,7 @@
 import os
 import re
 import shlex
+import shutil
 import signal
 import textwrap
 import unittest
@@ -196,6 +197,31 @@ class RefusedAddressTest(ClusterCase):
         machine.start()
         cause = "service.conf:2:9: address: fe80::9/64 cannot be a virtual IP"
         self.eventually(lambda: cause in problems(machine), "status names the place")
+
+
+class MovedRouteTest(ClusterCase):
+    names = ("a",)
+    cluster = 'electors "a"'
+    rest = LONG_LEASE + "group other {\n}\n"
+
+    def test_a_route_stays_with_a_master_that_runs_with_its_old_settings(self):
+        connect(self.site)
+        machine = self.site["a"]
+        first = ({"192.0.2.10"}, {"default"})
+        write(machine, "services/front", "type vip\naddress 192.0.2.10\nroute default\n")
+        (machine.folder / "etc/groups/other").mkdir(parents=True)
+        machine.start()
+        self.eventually(lambda: held(self.site, "a") == first, "the first service is promoted")
+
+        write(machine, "services/front", "type vip\naddress 192.0.2.10\n")
+        self.eventually(lambda: "demot" in machine.koi("status", "-o", "json").stdout, "the edit waits")
+        write(machine, "groups/other/back", "type vip\naddress 192.0.2.11\nroute default\n")
+        refusal = "belongs to a service of group default"
+        self.eventually(lambda: refusal in problems(machine) or held(self.site, "a") != first, "it is read")
+        self.assertEqual(first, held(self.site, "a"))
+
+        shutil.rmtree(machine.folder / "etc/services/front")
+        self.eventually(lambda: held(self.site, "a") == ({"192.0.2.11"}, {"default"}), "the route moves")
 
 
 class TemplatesTest(DefinitionCase):

@@ -6,6 +6,7 @@ import dev.koi.core.message.NodeState;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.service.VipRoute;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.Collections;
@@ -160,6 +161,11 @@ public record RunnerState(
   /** Those of them that no other group may have. */
   public List<Leftover> resources() {
     return services.values().stream().flatMap(s -> s.spec().resources().stream()).distinct().toList();
+  }
+
+  /** The routes in the settings that its services run with. */
+  public List<VipRoute> routes() {
+    return services.values().stream().flatMap(s -> s.spec().routes().stream()).toList();
   }
 
   /** The longest time that one of its services may take to demote and stop. */

@@ -132,7 +132,7 @@ public final class GroupSupervisor {
     this.watchmen = watchmen;
     this.names = names;
     this.members = members;
-    this.claims = new ServiceClaims(self, reports);
+    this.claims = new ServiceClaims(self, reports, workers.values());
     this.running = self.began();
     this.polled = self.began();
     Handovers.Predecessor predecessor = ports.handovers().predecessor();

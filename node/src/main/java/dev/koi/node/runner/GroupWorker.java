@@ -553,6 +553,11 @@ final class GroupWorker {
         && guards.terms().accept(granted.timing(), now);
   }
 
+  /** Whether the settings that its services run with have the route with this key. */
+  boolean hasRoute(String key) {
+    return services.routes().stream().anyMatch(route -> route.key().equals(key));
+  }
+
   /** Whether only an event or {@link #deadline} can change anything; else it must be polled. */
   boolean isSettled() {
     return settled;

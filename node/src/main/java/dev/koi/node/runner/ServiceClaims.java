@@ -10,6 +10,7 @@ import dev.koi.node.port.Event;
 import dev.koi.wire.config.ResourceOwners;
 import dev.koi.wire.services.NestedMounts;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,15 +29,18 @@ final class ServiceClaims {
 
   private final Self self;
   private final GroupReports reports;
+  private final Collection<GroupWorker> workers;
   private final Map<GroupName, Refused> refused = new TreeMap<>();
   private final NestedMounts mounts = new NestedMounts();
 
-  /** By {@link VipRoute#key}. */
+  /** The routes in the admitted files, by {@link VipRoute#key}. */
   private final Map<String, GroupName> routeOwners = new TreeMap<>();
 
-  ServiceClaims(Self self, GroupReports reports) {
+  /** {@code workers} is a live view of the workers on this node. */
+  ServiceClaims(Self self, GroupReports reports, Collection<GroupWorker> workers) {
     this.self = self;
     this.reports = reports;
+    this.workers = workers;
   }
 
   /**
@@ -97,7 +101,7 @@ final class ServiceClaims {
         }
       }
       for (VipRoute route : service.routes()) {
-        GroupName owner = routeOwners.getOrDefault(route.key(), found.group());
+        GroupName owner = routeOwner(route.key(), found.group());
         if (!owner.equals(found.group())) {
           String use = "belongs to a service of group " + owner;
           problems.add(refusal(found.group(), "the route " + route.text(), service, use));
@@ -109,6 +113,16 @@ final class ServiceClaims {
       problems.add(new ServiceProblem(ServiceProblem.Impact.DEGRADED, text, NestedMounts.ADVICE));
     }
     return new Event.Found(found.group(), services, found.complaints(), problems, found.digests());
+  }
+
+  /** A promoted service keeps its settings until it is demoted, whatever its file says by now. */
+  private GroupName routeOwner(String key, GroupName asking) {
+    for (GroupWorker worker : workers) {
+      if (worker.hasRoute(key)) {
+        return worker.group();
+      }
+    }
+    return routeOwners.getOrDefault(key, asking);
   }
 
   private static ServiceProblem refusal(
