@@ -57,6 +57,10 @@ bool same_subnet(const struct ip *a, const struct ip *b, int prefix) {
   return prefix % 8 == 0 || (a->bytes[whole] ^ b->bytes[whole]) >> (8 - prefix % 8) == 0;
 }
 
+bool is_broadcast(const struct ip *ip, int prefix) {
+  return is_reserved_in_subnet(ip, prefix) && (ip->bytes[3] & 1) != 0;
+}
+
 bool is_reserved_in_subnet(const struct ip *ip, int prefix) {
   if (ip->family != AF_INET || prefix >= 31) return false;
   uint32_t all = UINT32_MAX >> prefix, host = number(ip->bytes) & all;

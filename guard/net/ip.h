@@ -29,5 +29,6 @@ bool same_subnet(const struct ip *a, const struct ip *b, int prefix);
 
 /* Whether it is the network or broadcast address of an IPv4 subnet. */
 bool is_reserved_in_subnet(const struct ip *ip, int prefix);
+bool is_broadcast(const struct ip *ip, int prefix);
 
 #endif

@@ -2,11 +2,14 @@
 #include "vip_placement.h"
 
 #include <errno.h>
+#include <linux/rtnetlink.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include "../common/base.h"
 #include "report.h"
+#include "rule.h"
 
 struct vip new_vip(const struct vip_config *config) {
   return (struct vip){.config = config,
@@ -136,32 +139,44 @@ static bool place_address(struct vip *vip, const struct vip_address *address, st
 }
 
 /* The search for the longest prefix that holds a gateway, on one link or (0) on any. */
-struct reach { const struct ip *gateway; int only_link, link, prefix; };
+struct reach {
+  const struct vip_route *wanted;
+  int only_link, link, prefix;
+  uint32_t skipped_table; /* one that has the gateway's subnet but is not searched, or 0 */
+};
 
-static void consider(struct reach *reach, const struct ip *network, int prefix, int link) {
+/* The kernel looks for a gateway in the route's own table, and then follows the rules. */
+static void consider(struct reach *reach, const struct ip *network, int prefix, int link, uint32_t table) {
+  const struct ip *gateway = &reach->wanted->route.gateway;
   if (reach->only_link != 0 && link != reach->only_link) return;
-  if ((reach->link != 0 && prefix <= reach->prefix) || !same_subnet(network, reach->gateway, prefix)) return;
+  if ((reach->link != 0 && prefix <= reach->prefix) || !same_subnet(network, gateway, prefix)) return;
+  if (table != RT_TABLE_MAIN && table != reach->wanted->route.table
+      && !may_reach_table(table, gateway, reach->wanted->interface)) {
+    reach->skipped_table = table;
+    return;
+  }
   reach->link = link;
   reach->prefix = prefix;
 }
 
 /* The link on which the gateway is once the service's addresses and routes are there; 0: none. */
-static int find_gateway_link(const struct vip *vip, const struct ip *gateway, int only_link) {
+static struct reach find_gateway_link(const struct vip *vip, const struct vip_route *wanted, int only_link) {
   const struct vip_config *config = vip->config;
-  struct reach reach = {.gateway = gateway, .only_link = only_link};
+  struct reach reach = {.wanted = wanted, .only_link = only_link};
   for (size_t i = 0; i < config->address_count; i++) {
-    consider(&reach, &config->addresses[i].ip, vip->placements[i].prefix, vip->placements[i].link.index);
+    const struct placement *at = &vip->placements[i];
+    consider(&reach, &config->addresses[i].ip, at->prefix, at->link.index, RT_TABLE_MAIN);
   }
   for (size_t i = 0; i < config->route_count; i++) {
     const struct route *route = &config->routes[i].route;
     if (route->gateway.family != 0) continue;
-    consider(&reach, &route->network, route->prefix, vip->route_links[i].index);
+    consider(&reach, &route->network, route->prefix, vip->route_links[i].index, route->table);
   }
   for (size_t i = 0; i < vip->table.count; i++) {
     const struct route *route = &vip->table.items[i];
-    if (route->on_link) consider(&reach, &route->network, route->prefix, route->link);
+    if (route->on_link) consider(&reach, &route->network, route->prefix, route->link, route->table);
   }
-  return reach.link;
+  return reach;
 }
 
 static bool has_source(const struct vip *vip, const struct ip *source) {
@@ -193,10 +208,41 @@ static bool place_route(struct vip *vip, const struct vip_route *wanted, struct 
   return true;
 }
 
+/* What the kernel refuses because of an address that the node has. It accepts a local IPv4 gateway. */
+static bool require_no_clash(const struct vip_route *wanted, int only_link, const struct address *own) {
+  const struct ip *gateway = &wanted->route.gateway;
+  bool same_link = only_link == 0 || only_link == own->link;
+  if (gateway->family == AF_INET6) {
+    return !same_ip(gateway, &own->ip) || (is_link_local(gateway) && !same_link)
+        || report(wanted->text, "its gateway is an address of this node or service. Name a router");
+  }
+  return !same_link || !same_subnet(&own->peer, gateway, own->prefix) || !is_broadcast(gateway, own->prefix)
+      || report(wanted->text, "its gateway is a broadcast address. Name a router");
+}
+
+static bool require_valid_gateway(const struct vip *vip, const struct vip_route *wanted, int only_link) {
+  for (size_t i = 0; i < vip->node.count; i++) {
+    if (!require_no_clash(wanted, only_link, &vip->node.items[i])) return false;
+  }
+  for (size_t i = 0; i < vip->config->address_count; i++) {
+    const struct ip *ip = &vip->config->addresses[i].ip;
+    const struct placement *at = &vip->placements[i];
+    struct address planned = {.ip = *ip, .peer = *ip, .prefix = at->prefix, .link = at->link.index};
+    if (!require_no_clash(wanted, only_link, &planned)) return false;
+  }
+  return true;
+}
+
 static bool place_gateway(struct vip *vip, const struct vip_route *wanted, struct link *link) {
-  if (wanted->route.gateway.family == 0 || vip->table.partial) return true; /* the kernel will tell */
-  int index = find_gateway_link(vip, &wanted->route.gateway, link->index);
-  if (index != 0) return load_link(vip, wanted->text, index, link);
+  if (wanted->route.gateway.family == 0) return true;
+  if (!require_valid_gateway(vip, wanted, link->index)) return false;
+  if (vip->table.partial) return true; /* the kernel will tell */
+  struct reach reach = find_gateway_link(vip, wanted, link->index);
+  if (reach.link != 0) return load_link(vip, wanted->text, reach.link, link);
+  if (reach.skipped_table != 0) {
+    return report(wanted->text, "the subnet of its gateway is only in table %u. Put the route in that table, "
+        "or add an `ip rule` that leads there for the gateway", reach.skipped_table);
+  }
   if (link->index == 0) return report(wanted->text, "no active interface is in the subnet of its gateway");
   return require_up(wanted->text, link)
       && report(wanted->text, "%s is not in the subnet of its gateway", link->name);

@@ -162,7 +162,8 @@ class AddressesAndRoutesTest(TwoLinksCase):
         self.assertEqual((0, "0"), self.on("a", "cat", setting))
 
     def test_a_failure_half_way_leaves_nothing(self):
-        refused = "route 198.51.100.0/24 via 10.9.0.255"
+        self.ip("a", "route add unreachable fd00::77")
+        refused = "route fd78::/64 via fd00::77"
         self.assert_says(self.vip("a", "promote", *ALL, refused), 1, f"{refused}: cannot add the route")
         self.assert_nothing_held()
         self.on("a", "sh", "-c", "echo 1 >/proc/sys/net/ipv6/conf/back/disable_ipv6")
@@ -170,6 +171,44 @@ class AddressesAndRoutesTest(TwoLinksCase):
             self.vip("a", "promote", *ADDRESSES, "address fd05::1/64 dev back"), 1, "IPv6 is off"
         )
         self.assert_nothing_held()
+
+    def assert_refused(self, routes, reason):
+        for verb, code in (("check", 1), ("status", 93), ("promote", 1)):
+            self.assert_says(self.vip("a", verb, *ADDRESSES, *routes), code, reason)
+
+    def assert_accepted(self, routes):
+        for verb in ("check", "promote", "demote"):
+            self.succeed("a", verb, *ADDRESSES, *routes)
+
+    def test_a_gateway_in_another_table_needs_a_rule_that_leads_there(self):
+        self.ip("a", "route add default via 10.9.0.254")
+        for family, subnet, other, gateway in (
+            ("-4", "10.2.0.0/24", "10.6.0.0/24", "10.2.0.254"),
+            ("-6", "fd02::/64", "fd06::/64", "fd02::fe"),
+        ):
+            route, on_link = f"route {other} via {gateway}", f"{subnet} dev lan table 7"
+            for selector in (f"from {subnet}", f"to {other}", "fwmark 1", "iif back", "oif back"):
+                self.ip("a", f"{family} rule add {selector} table 7")
+            for routes in ([f"route {on_link}", route], [route]):
+                if routes == [route]:
+                    self.ip("a", f"route add {on_link}")
+                self.assert_refused(routes, "only in table 7")
+                self.assert_accepted([*routes[:-1], f"{route} table 7"])
+                for rule in (f"priority 9 to {subnet}", "priority 9 not fwmark 2", "priority 40000"):
+                    self.ip("a", f"{family} rule add {rule} table 7")
+                    self.assert_accepted(routes)
+                    self.ip("a", f"{family} rule del {rule} table 7")
+
+    def test_a_gateway_is_neither_a_broadcast_nor_a_local_ipv6_address(self):
+        self.ip("a", "address add fe80::9/64 dev lan nodad")
+        self.ip("a", "address add fe80::8/64 dev back nodad")
+        self.ip("a", "address add 10.3.0.254/31 dev back")
+        for gateway in ("10.9.0.255", "10.7.0.255"):
+            self.assert_refused([f"route 10.6.0.0/24 via {gateway}"], "a broadcast address")
+        for gateway in ("fd00::1", V6, "fe80::9 dev lan"):
+            self.assert_refused([f"route fd06::/64 via {gateway}"], "an address of this node")
+        self.assert_accepted(["route fd06::/64 via fe80::9 dev back", "route 10.6.0.0/24 via 10.9.0.1"])
+        self.assert_accepted(["route 10.6.0.0/24 via 10.3.0.255"])
 
     def test_a_route_of_the_node_is_neither_replaced_nor_removed(self):
         for own, wanted in (("default via 10.9.0.254", "0.0.0.0/0"), ("default via fd00::fe", "::/0")):
