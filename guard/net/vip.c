@@ -2,6 +2,7 @@
 #include "vip.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -210,10 +211,24 @@ static bool find_holdings(struct vip *vip, struct holdings *held) {
   return true;
 }
 
+/* Of the routes with one destination, metric and table, the kernel uses the one that it lists first. This is
+   no failure: the addresses still serve, and koi never removes another program's route. */
+static void report_overridden_routes(const struct vip *vip) {
+  for (size_t i = 0; i < vip->config->route_count; i++) {
+    const struct vip_route *wanted = &vip->config->routes[i];
+    const struct route *own = find_route(&vip->table, &wanted->route, true);
+    const struct route *other = find_route(&vip->table, &wanted->route, false);
+    if (own == NULL || other == NULL || own < other) continue;
+    printf("KOI_PROBLEM The %s is overridden by one with the same destination and metric that koi did not "
+        "add. Remove that one with `ip route del`\n", wanted->text);
+  }
+}
+
 /* `needs_all`: a master that lacks something says STANDBY, so that it is promoted again. */
 static int state_of(struct vip *vip, bool needs_all) {
   struct holdings held;
   if (!read_node(vip, true) || !find_holdings(vip, &held)) return FAILED;
+  report_overridden_routes(vip);
   if (needs_all ? held.all : held.any) return MASTER;
   return place_all(vip, true) ? STANDBY : held.any ? FAILED : NOT_READY;
 }

@@ -224,6 +224,23 @@ class MovedRouteTest(ClusterCase):
         self.eventually(lambda: held(self.site, "a") == ({"192.0.2.11"}, {"default"}), "the route moves")
 
 
+class OverriddenRouteTest(ClusterCase):
+    names = ("a",)
+    cluster = 'electors "a"'
+    rest = LONG_LEASE
+
+    def test_status_names_a_route_that_is_overridden(self):
+        connect(self.site)
+        machine = self.site["a"]
+        wanted = ({"192.0.2.10"}, {"default"})
+        write(machine, "services/front", "type vip\naddress 192.0.2.10\nroute default\nstatus_interval 1s\n")
+        machine.start()
+        self.eventually(lambda: held(self.site, "a") == wanted, "the service is promoted")
+        ip(self.site, "a", "route prepend default via 192.0.2.1")
+        self.eventually(lambda: "is overridden" in problems(machine), "it is reported")
+        self.assertEqual(wanted, held(self.site, "a"))
+
+
 class TemplatesTest(DefinitionCase):
     rest = LONG_LEASE + RETRY
 

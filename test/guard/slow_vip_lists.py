@@ -237,6 +237,14 @@ class AddressesAndRoutesTest(TwoLinksCase):
             self.assertEqual([route], [each.split(" dev ")[0] for each in self.routes("proto boot")])
             self.ip("a", f"route del {route}")
 
+    def test_a_route_that_was_put_before_kois_is_a_problem_while_it_is_there(self):
+        self.succeed("a", "promote", *ALL)
+        self.ip("a", "route append default via 10.9.0.252")
+        self.ip("a", "route prepend default via 10.9.0.253")
+        self.assert_says(self.vip("a", "monitor", *ALL), 90, f"KOI_PROBLEM The {ROUTES[1]} is overridden")
+        self.ip("a", "route del default via 10.9.0.253")
+        self.assertEqual((90, ""), self.vip("a", "monitor", *ALL))
+
     def test_a_node_with_very_many_routes_still_keeps_its_own(self):
         add = 'seq 0 10100 | awk \'{print "route add 11." int($1/256) "." $1%256 ".0/24 dev lan"}\' | ip -b -'
         self.assertEqual((0, ""), self.on("a", "sh", "-c", add))
