@@ -56,6 +56,12 @@ class HealthTest(unittest.TestCase):
         self.assertIn("LIMITATION", self.cluster.koi(self.node, "status", "-o", "wide").stdout)
         self.assertEqual(1, self.node.log.read_text().count("KOI_PRIORITY is normal"))
 
+        # Only what a check has seen counts as removed, so wait for one that finds every file.
+        moved = key.rename(f"{key}.moved")
+        self.shown(f"key file {key}")
+        moved.rename(key)
+        self.eventually(lambda: f"key file {key}" not in self.problems(), "the key is back")
+
         state = self.node.folder / "state"
         for path in (key, state):
             path.rename(f"{path}.moved")
