@@ -99,6 +99,24 @@ class FailedStop(PairCase):
         self.await_ok()
 
 
+class FailedStopWithFence(PairCase):
+    def test_a_leader_that_cannot_demote_is_switched_off_and_replaced(self):
+        self.create_pair("fence")
+        self.add_agents()
+        master, standby = self.await_ok()
+        for action in ("demote", "stop"):
+            self.reconfigure(master, f"service.{action}_timeout", "2s")
+            master.order(action, "hangs")
+        self.stop(master.name)
+        self.await_master(standby)
+        self.assertIn("not all has stopped", master.said())
+        self.assertEqual([master.name], self.switch.requests)
+        for action in ("demote", "stop"):
+            master.order(action, None)
+        master.start()
+        self.await_ok()
+
+
 class NewStores(PairCase):
     def judge(self):
         """The store that is kept may have the lower epochs (SAFETY P7)."""
