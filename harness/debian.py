@@ -154,18 +154,36 @@ def backup_root(version=12):
     return CACHE / name
 
 
-def bootable_root():
+def bootable_root(version=12):
     """The minimal root with a kernel."""
-    with building(f"{SUITE}-kernel") as root:
+    name = f"{SUITES[version]}-kernel"
+    with building(name) as root:
         if root:
-            run("cp", "-a", minimal_root(), root)
+            run("cp", "-a", minimal_root(version), root)
             (root / "etc/initramfs-tools/conf.d").mkdir(parents=True)
             (root / "etc/initramfs-tools/conf.d/test").write_text("MODULES=list\n")
             (root / "usr/share/initramfs-tools/modules.d").mkdir(parents=True)
             modules = "virtio_pci\nvirtio_blk\ncrc32c_generic\next4\n"
             (root / "usr/share/initramfs-tools/modules.d/test").write_text(modules)
             chroot(root, "apt-get install -y --no-install-recommends udev linux-image-amd64; apt-get clean")
-    return CACHE / f"{SUITE}-kernel"
+    return CACHE / name
+
+
+def storage_root(version=13):
+    """The same with the programs for DRBD, LVM, NFS, iSCSI and SCSI reservations, as apt leaves them."""
+    name = f"{SUITES[version]}-storage"
+    agents = "fence-agents" if version == 12 else "fence-agents-scsi"
+    with building(name) as root:
+        if root:
+            run("cp", "-a", bootable_root(version), root)
+            chroot(
+                root,
+                f"""echo update_initramfs=no >/etc/initramfs-tools/update-initramfs.conf
+                apt-get install -y --no-install-recommends iproute2 procps python3 e2fsprogs xfsprogs \\
+                    drbd-utils lvm2 nfs-kernel-server open-iscsi sg3-utils {agents}
+                apt-get clean""",
+            )
+    return CACHE / name
 
 
 def python_root():
