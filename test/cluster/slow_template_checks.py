@@ -85,6 +85,28 @@ class TemplateChecksTest(TemplateScriptCase):
         )
         self.assertEqual(["1", "1", "0"], said)
 
+    def test_a_device_that_another_service_provides_may_be_missing(self):
+        self.prepare_disk()
+        self.variables |= {"KOI_CLASS": "graceful", "KOI_GROUP_DEVICES": "/dev/drbd7 drbd mirror"}
+        said = self.inside(
+            "FS_DEVICE=/dev/drbd7; act check; act status; act promote; act demote",
+            "FS_DEVICE=/dev/drbd70; act check; act status | head -n 1",
+            "FS_DEVICE=/dev/drbd7; unset KOI_GROUP_DEVICES; act check | head -n 1; act status | head -n 1",
+        )
+        missing = "/dev/drbd7 does not exist on this machine."
+        self.assertEqual(["check 0", "status 91", "promote 1", missing, "demote 0"], said[:5])
+        typo = "device: /dev/drbd70 does not exist on this machine. In the group g, mirror provides"
+        self.assertEqual(["check 1", typo + " /dev/drbd7.", "status 93", "check 1", "status 93"], said[5:])
+
+    def test_a_disk_of_drbd_gets_no_warning_about_the_class(self):
+        self.prepare_disk()
+        said = self.inside(
+            'export KOI_CLASS=graceful; act check | grep -c "class fence"',
+            "mount -t tmpfs dev /dev; touch /dev/null; mknod /dev/drbd0 b 147 0",
+            "FS_DEVICE=/dev/drbd0; act check; act status; act demote",
+        )
+        self.assertEqual(["1", "check 0", "status 91", "demote 0"], said)
+
     def test_a_server_error_of_nginx_is_a_problem_on_the_master(self):
         self.prepare("nginx", "nginx")
         temporary = " ".join(

@@ -65,18 +65,9 @@ final class LocalApply {
             groups,
             new ServicePlanner(groups, files.getFirst(), world.environment()),
             guard == null ? null : Path.of(guard));
-    for (ServiceDefinition service : definition.services(node.node())) {
-      try {
-        services.plan(service, settings.file().toAbsolutePath().resolveSibling(""));
-      } catch (TemplateException e) {
-        throw new TemplateException(
-            definition.places().get(service.place())
-                + ": "
-                + service.place()
-                + ": "
-                + e.getMessage());
-      }
-    }
+    Path scratch = settings.file().toAbsolutePath().resolveSibling("");
+    forEachService(definition, node, services::plan);
+    forEachService(definition, node, service -> services.check(service, scratch));
     List<String> lines = new ArrayList<>();
     Set<String> named = definition.namedNodes().keySet();
     if (!named.isEmpty() && !named.contains(node.node().text())) {
@@ -102,5 +93,26 @@ final class LocalApply {
           "next: do the same on each other node, and run `koi reconfigure` where koinode runs");
     }
     return reply.done(String.join("\n", lines), Map.of("changed", !dry && !written.isEmpty()));
+  }
+
+  private interface ServiceStep {
+    void run(ServiceDefinition service) throws TemplateException, IOException;
+  }
+
+  /** An error names the service and its place in the file. */
+  private static void forEachService(Definition definition, GroupFolders node, ServiceStep step)
+      throws TemplateException, IOException {
+    for (ServiceDefinition service : definition.services(node.node())) {
+      try {
+        step.run(service);
+      } catch (TemplateException e) {
+        throw new TemplateException(
+            definition.places().get(service.place())
+                + ": "
+                + service.place()
+                + ": "
+                + e.getMessage());
+      }
+    }
   }
 }

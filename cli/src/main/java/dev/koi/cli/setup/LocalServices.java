@@ -14,6 +14,7 @@ import dev.koi.wire.services.ServiceConflicts;
 import dev.koi.wire.services.ServiceDigester;
 import dev.koi.wire.template.DurableFiles;
 import dev.koi.wire.template.GroupFolders;
+import dev.koi.wire.template.GroupStorage;
 import dev.koi.wire.template.NewService;
 import dev.koi.wire.template.ServicePlanner;
 import dev.koi.wire.template.ServiceScript;
@@ -57,10 +58,8 @@ public final class LocalServices {
     return List.copyOf(warnings);
   }
 
-  /**
-   * Tests the service in a temporary folder below {@code scratch}; throws if it cannot be added.
-   */
-  public void plan(ServiceDefinition service, Path scratch) throws TemplateException, IOException {
+  /** Notes the service if the node lacks it; throws if it conflicts with another. */
+  public void plan(ServiceDefinition service) throws TemplateException, IOException {
     GroupConfig section = groups.configuration().groups().sections().get(service.group());
     if (!groups.configuration().node().runner()
         || (section != null && !section.spec().allows(groups.node()))) {
@@ -85,14 +84,25 @@ public final class LocalServices {
       }
     }
     refuseConflicts(wanted);
-    Path staged = Files.createTempDirectory(scratch, FolderScan.STAGING_PREFIX);
-    try {
-      stage(wanted, staged);
-      test(wanted, staged);
-    } finally {
-      DurableFiles.deleteTree(staged);
-    }
     missing.add(wanted);
+  }
+
+  /**
+   * Tests a missing service in a temporary folder below {@code scratch}; throws if it cannot be
+   * added. Plan all services first, because it may need a device or mount of another.
+   */
+  public void check(ServiceDefinition service, Path scratch) throws TemplateException, IOException {
+    for (RenderedService wanted : missing) {
+      if (wanted.definition().place().equals(service.place())) {
+        Path staged = Files.createTempDirectory(scratch, FolderScan.STAGING_PREFIX);
+        try {
+          stage(wanted, staged);
+          test(wanted, staged);
+        } finally {
+          DurableFiles.deleteTree(staged);
+        }
+      }
+    }
   }
 
   private void refuseConflicts(RenderedService wanted) throws TemplateException, IOException {
@@ -130,10 +140,22 @@ public final class LocalServices {
     found.forEach(text -> warnings.add(wanted.definition().place() + ": " + text));
   }
 
-  private Map<String, String> variables(String action, RenderedService wanted) {
+  private Map<String, String> variables(String action, RenderedService wanted)
+      throws TemplateException, IOException {
     ServiceDefinition service = wanted.definition();
-    return planner.checkVariables(
-        action, service.group().text(), service.name().text(), wanted.conf().options().user());
+    String group = service.group().text();
+    List<GroupStorage.Member> members = new ArrayList<>(planner.installed(group));
+    for (RenderedService other : missing) {
+      if (other.definition().group().equals(service.group())) {
+        members.add(other.member());
+      }
+    }
+    Map<String, String> variables =
+        new HashMap<>(
+            planner.checkVariables(
+                action, group, service.name().text(), wanted.conf().options().user()));
+    variables.putAll(planner.storageVariables(group, wanted.member().priority(), members));
+    return variables;
   }
 
   /** Each folder appears by one rename, so an interrupted call can be repeated. */

@@ -1,5 +1,6 @@
 package dev.koi.core.runner;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,9 +9,14 @@ import org.jspecify.annotations.Nullable;
  * @param adapter null: its scripts are run as they are
  * @param pending the service with changed settings, which apply once it has stopped; null if there
  *     are none
+ * @param groupVariables tell its scripts about the group's other services. A change restarts
+ *     nothing
  */
 public record ServiceSetup(
-    @Nullable TypeAdapter adapter, Fitness fitness, @Nullable ServiceSpec pending) {
+    @Nullable TypeAdapter adapter,
+    Fitness fitness,
+    @Nullable ServiceSpec pending,
+    Map<String, String> groupVariables) {
 
   /** Of a service without a service.conf. */
   public static final ServiceSetup PLAIN = new ServiceSetup(null, Fitness.FIT, null);
@@ -28,6 +34,12 @@ public record ServiceSetup(
      * demotion.
      */
     UNUSABLE,
+  }
+
+  /** Without variables about other services. */
+  public ServiceSetup(
+      @Nullable TypeAdapter adapter, Fitness fitness, @Nullable ServiceSpec pending) {
+    this(adapter, fitness, pending, Map.of());
   }
 
   boolean isRunnable() {

@@ -111,6 +111,11 @@ public record ServiceSpec(
     return with(Map.of(), new ServiceSetup(null, Fitness.UNUSABLE, null));
   }
 
+  /** The same with these {@link ServiceSetup#groupVariables}. */
+  public ServiceSpec withGroupVariables(Map<String, String> variables) {
+    return with(scripts, new ServiceSetup(setup.adapter(), setup.fitness(), setup.pending(), variables));
+  }
+
   private ServiceSpec with(Map<Action, Script> actions, ServiceSetup next) {
     return new ServiceSpec(name, priority, single, folder, actions, disabled, adapter, options, next);
   }
@@ -162,6 +167,7 @@ public record ServiceSpec(
   public Map<String, String> environment() {
     String prefix = options.user() == null ? "" : "KOI_ENV_";
     Map<String, String> variables = new TreeMap<>(options.settingsVariable());
+    variables.putAll(setup.groupVariables());
     options.environment().forEach((variable, value) -> variables.put(prefix + variable, value));
     return variables;
   }

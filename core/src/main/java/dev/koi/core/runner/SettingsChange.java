@@ -36,7 +36,11 @@ final class SettingsChange {
         found.disabled(),
         known.adapter(),
         known.options(),
-        new ServiceSetup(adapter, fit ? Fitness.FIT : Fitness.LAST_GOOD, fit ? found : null));
+        new ServiceSetup(
+            adapter,
+            fit ? Fitness.FIT : Fitness.LAST_GOOD,
+            fit ? found : null,
+            found.setup().groupVariables()));
   }
 
   /** An edit after a demote or stop has failed applies at once, as a replaced script does. */

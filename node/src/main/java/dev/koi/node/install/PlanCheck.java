@@ -1,6 +1,7 @@
 package dev.koi.node.install;
 
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.service.ServiceRole;
@@ -14,6 +15,7 @@ import dev.koi.wire.services.ServiceChecks;
 import dev.koi.wire.services.ServiceConf;
 import dev.koi.wire.services.ServiceConflicts;
 import dev.koi.wire.template.DurableFiles;
+import dev.koi.wire.template.GroupStorage;
 import dev.koi.wire.template.NewService;
 import dev.koi.wire.template.ServicePlanner;
 import dev.koi.wire.template.ServiceScript;
@@ -22,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -148,10 +151,45 @@ final class PlanCheck {
     }
   }
 
-  private Map<String, String> variables(String action, RenderedService wanted) {
+  private Map<String, String> variables(String action, RenderedService wanted)
+      throws TemplateException, IOException {
     ServiceDefinition service = wanted.definition();
-    return planner.checkVariables(
-        action, service.group().text(), service.name().text(), wanted.conf().options().user());
+    String group = service.group().text();
+    Map<String, String> variables =
+        new HashMap<>(
+            planner.checkVariables(
+                action, group, service.name().text(), wanted.conf().options().user()));
+    variables.putAll(
+        planner.storageVariables(
+            group, wanted.member().priority(), resultingMembers(service.group())));
+    return variables;
+  }
+
+  /** The services that the group would have after the change. */
+  private Collection<GroupStorage.Member> resultingMembers(GroupName group)
+      throws TemplateException, IOException {
+    Map<ServiceName, GroupStorage.Member> members = new TreeMap<>();
+    Path folder = plan.folders.get(group);
+    if (folder != null) {
+      for (InstalledService service : InstalledService.in(group, folder).values()) {
+        members.put(
+            service.name(),
+            GroupStorage.Member.of(
+                service.name().text(), service.priority(), service.template(), service.options()));
+      }
+    }
+    for (ServicePlan service : plan.services) {
+      RenderedService wanted = service.wanted();
+      if (!service.group().equals(group)) {
+        continue;
+      }
+      if (wanted != null) {
+        members.put(service.change().service(), wanted.member());
+      } else if (service.change().kind() == ServiceChange.Kind.REMOVE) {
+        members.remove(service.change().service());
+      }
+    }
+    return members.values();
   }
 
   /** Paths into the service's folder lead to the staged files. */

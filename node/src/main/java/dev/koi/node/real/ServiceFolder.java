@@ -13,6 +13,7 @@ import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.ScriptFile;
 import dev.koi.wire.services.ServiceDigester;
 import dev.koi.wire.services.ServiceMarker;
+import dev.koi.wire.template.GroupStorage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -73,8 +74,10 @@ public final class ServiceFolder {
       FolderScan scan = FolderScan.of(folder);
       List<ServiceSpec> services = new ArrayList<>();
       List<ServiceProblem> problems = new ArrayList<>(scan.problems());
+      GroupStorage storage = new GroupStorage(scan.services().stream().map(GroupStorage.Member::of).toList());
       for (FolderScan.Service service : edits.review(scan.services())) {
-        services.add(configurer.configure(spec(service), service, problems));
+        ServiceSpec configured = configurer.configure(spec(service), service, problems);
+        services.add(configured.withGroupVariables(storage.scriptVariables(service.name().text())));
         reportEdits(service.path(), problems);
       }
       List<String> complaints = new ArrayList<>(scan.notes());

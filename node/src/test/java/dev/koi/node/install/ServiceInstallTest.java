@@ -3,6 +3,7 @@ package dev.koi.node.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.RolloutOptions;
 import dev.koi.core.rollout.Target;
@@ -63,6 +64,20 @@ class ServiceInstallTest {
         .containsOnlyKeys("07-app/.cluster", "07-app/a", "07-app/reload", "07-app/start");
     assertThat(node.apply(NOTHING)).containsExactly("app REMOVE");
     assertThat(node.path("services")).isEmptyDirectory();
+  }
+
+  @Test
+  void aCheckKnowsTheMountsThatTheGroupHasAfterTheChange() throws IOException {
+    String mount = "service %s { priority %d leftover /srv/%1$s }\n";
+    String kept = mount.formatted("kept", 10);
+    node.apply(kept + mount.formatted("removed", 10));
+    String validate = "script validate { text \"#!/bin/sh\\necho $KOI_GROUP_MOUNTS; exit 1\" }";
+    String added = mount.formatted("new", 20) + mount.formatted("later", 40);
+    CopyPlan plan = node.plan(app("priority 30 " + validate) + kept + added);
+
+    PlanCheck.run(plan);
+
+    assertThat(plan.errors).map(NodePlan.Finding::text).containsExactly("/srv/kept /srv/new");
   }
 
   @Test

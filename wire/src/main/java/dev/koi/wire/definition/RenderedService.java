@@ -6,7 +6,9 @@ import dev.koi.wire.services.ServiceConf;
 import dev.koi.wire.services.ServiceFile;
 import dev.koi.wire.services.TemplateStamp;
 import dev.koi.wire.template.DurableFiles;
+import dev.koi.wire.template.GroupStorage;
 import dev.koi.wire.template.NewService;
+import dev.koi.wire.template.TemplateException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -43,6 +45,12 @@ public record RenderedService(
   /** The name of its template; empty if it has none. */
   public String template() {
     return Objects.requireNonNullElse(definition.template(), "");
+  }
+
+  /** The service as the other services of its group see it. */
+  public GroupStorage.Member member() throws TemplateException {
+    return GroupStorage.Member.of(
+        definition.name().text(), ServiceRenderer.priority(definition), template(), conf.options());
   }
 
   /** Whether the definition or the template gives it a file of this name. */

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -79,6 +80,8 @@ public final class ServicePlanner {
     refuseTakenData(request.template(), options);
     Map<String, String> environment = new HashMap<>(options.environment());
     environment.putAll(checkVariables("check", service.group(), service.name(), options.user()));
+    int priority = Objects.requireNonNullElse(request.priority(), request.template().priority());
+    environment.putAll(storageVariables(request.group(), priority, installed(request.group())));
     environment.put("KOI_LOCAL", "true");
     List<String> warnings = new ArrayList<>(check(request.template(), environment));
     warnings.addAll(closedFolders(service.folder(), options.user()));
@@ -175,6 +178,19 @@ public final class ServicePlanner {
         "KOI_CLASS", groups.groupClass(group),
         "KOI_NODE", groups.node().text(),
         "KOI_USER", Objects.requireNonNullElse(user, System.getProperty("user.name")));
+  }
+
+  /** The services that the group has on this node. */
+  public List<GroupStorage.Member> installed(String group) throws TemplateException, IOException {
+    return groups.services(group).stream().map(GroupStorage.Member::of).toList();
+  }
+
+  /** What tells the check of a service with this priority about the group's other services. */
+  public Map<String, String> storageVariables(
+      String group, @Nullable Integer priority, Collection<GroupStorage.Member> members) {
+    return new GroupStorage(members)
+        .checkVariables(
+            priority, NestedMounts.declared(groups.configuration(), new GroupName(group)));
   }
 
   /** Runs the template's check, and returns its warnings. */

@@ -39,6 +39,7 @@ public final class TemplateCatalog {
           "check",
           "has_data",
           "shared",
+          "provides",
           "next");
 
   private static final Set<String> PARAMETER_KEYS =
@@ -82,13 +83,28 @@ public final class TemplateCatalog {
     return words(resource(List.of("index")));
   }
 
-  private static Template read(String name) {
+  /** What the template of this name provides; nothing if this release has no such template. */
+  static ProvidedDevices devices(String name) {
+    if (name.isEmpty() || !names().contains(name)) {
+      return ProvidedDevices.NONE;
+    }
+    List<Entry> top = manifest(name);
+    return new ProvidedDevices(
+        each(top, "provides").stream().map(TemplateCatalog::text).toList(),
+        each(top, "parameter").stream().map(TemplateCatalog::parameter).toList());
+  }
+
+  private static List<Entry> manifest(String name) {
     String path = name + "/template.conf";
     Parsed parsed = InfoText.parse(path, resource(List.of(path)));
     if (!parsed.mistakes().isEmpty()) {
       throw new IllegalStateException(parsed.mistakes().toString());
     }
-    List<Entry> top = known(parsed.entries(), KEYS);
+    return known(parsed.entries(), KEYS);
+  }
+
+  private static Template read(String name) {
+    List<Entry> top = manifest(name);
     String from = Objects.requireNonNullElse(value(top, "from"), name);
     List<String> folders = List.of(name + "/", from + "/", "");
     Map<String, String> settings = new LinkedHashMap<>();

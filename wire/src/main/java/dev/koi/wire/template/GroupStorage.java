@@ -1,0 +1,100 @@
+package dev.koi.wire.template;
+
+import dev.koi.core.guard.Leftover;
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.wire.services.FolderScan;
+import dev.koi.wire.services.NestedMounts;
+import dev.koi.wire.services.TemplateStamp;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The devices and mount points that a group's services provide on the master. A service that is
+ * promoted after them may use these, although they are missing on a standby.
+ */
+public final class GroupStorage {
+
+  private static final String DEVICES = "KOI_GROUP_DEVICES";
+  private static final String MOUNTS = "KOI_GROUP_MOUNTS";
+
+  /**
+   * A service of the group.
+   *
+   * @param template empty if it has none
+   * @param devices shell patterns of those that it provides
+   */
+  public record Member(
+      String name,
+      @Nullable Integer priority,
+      String template,
+      ServiceOptions options,
+      List<String> devices) {
+
+    /** With the devices that its template declares. */
+    public static Member of(
+        String name, @Nullable Integer priority, String template, ServiceOptions options) {
+      List<String> devices = TemplateCatalog.devices(template).patterns(options.environment());
+      return new Member(name, priority, template, options, devices);
+    }
+
+    /** An installed service. It blocks. */
+    public static Member of(FolderScan.Service service) {
+      String template = TemplateStamp.read(service.path()).map(TemplateStamp::template).orElse("");
+      return of(service.name().text(), service.priority(), template, service.conf().options());
+    }
+  }
+
+  private final List<Member> members;
+
+  public GroupStorage(Collection<Member> members) {
+    this.members = List.copyOf(members);
+  }
+
+  /** For the scripts of an installed service; empty if it has no template or no such device. */
+  public Map<String, String> scriptVariables(String service) {
+    return members.stream()
+        .filter(member -> member.name().equals(service) && !member.template().isEmpty())
+        .map(member -> devices(member.priority()))
+        .filter(devices -> !devices.isEmpty())
+        .findFirst()
+        .map(devices -> Map.of(DEVICES, devices))
+        .orElse(Map.of());
+  }
+
+  /**
+   * For the check of a service with this priority.
+   *
+   * @param declared the leftovers that koi.conf gives the group
+   */
+  Map<String, String> checkVariables(@Nullable Integer priority, List<Leftover> declared) {
+    Stream<Leftover> ofServices =
+        promotedBefore(priority).flatMap(member -> NestedMounts.of(member.options()).stream());
+    String mounts =
+        Stream.concat(ofServices, declared.stream())
+            .filter(leftover -> leftover.kind() == Leftover.Kind.MOUNT)
+            .map(Leftover::name)
+            .filter(path -> !path.startsWith("/dev/"))
+            .distinct()
+            .collect(Collectors.joining("\n"));
+    return Map.of(DEVICES, devices(priority), MOUNTS, mounts);
+  }
+
+  private String devices(@Nullable Integer priority) {
+    return promotedBefore(priority)
+        .flatMap(
+            member ->
+                member.devices().stream()
+                    .map(pattern -> pattern + " " + member.template() + " " + member.name()))
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** A service without a priority has no place in the order. */
+  private Stream<Member> promotedBefore(@Nullable Integer priority) {
+    return members.stream()
+        .filter(each -> priority != null && each.priority() != null && each.priority() < priority);
+  }
+}
