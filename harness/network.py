@@ -38,10 +38,7 @@ class Network:
 
     def connect(self, who, switch, address):
         """A cable from the machine to a switch, which is made when it is new."""
-        if switch not in self.switches:
-            run("ip", "-n", self.middle, "link", "add", switch, "type", "bridge", "mcast_snooping", 0)
-            run("ip", "-n", self.middle, "link", "set", switch, "up")
-            self.switches[switch] = []
+        self._switch(switch)
         namespace, port = self.machine(who), self._port(who, switch)
         run("ip", "-n", self.middle, "link", "add", port, "type", "veth",
             "peer", "name", switch, "netns", namespace)
@@ -51,6 +48,21 @@ class Network:
         run("ip", "-n", namespace, "address", "add", address, "dev", switch, *nodad)
         run("ip", "-n", namespace, "link", "set", switch, "up")
         self.switches[switch].append(port)
+
+    def tap(self, who, switch):
+        """A port for a virtual machine, whose QEMU must run in the namespace `middle`. Returns its name."""
+        self._switch(switch)
+        port = self._port(who, switch)
+        run("ip", "-n", self.middle, "tuntap", "add", port, "mode", "tap")
+        run("ip", "-n", self.middle, "link", "set", port, "master", switch, "up")
+        self.switches[switch].append(port)
+        return port
+
+    def _switch(self, switch):
+        if switch not in self.switches:
+            run("ip", "-n", self.middle, "link", "add", switch, "type", "bridge", "mcast_snooping", 0)
+            run("ip", "-n", self.middle, "link", "set", switch, "up")
+            self.switches[switch] = []
 
     @staticmethod
     def _port(who, switch):

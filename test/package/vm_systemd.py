@@ -10,7 +10,7 @@ from pathlib import Path
 
 from harness import debian
 from harness.debian import require, run
-from vm import SHELL_UNIT, VirtualMachine
+from harness.vm import SHELL_UNIT, VirtualMachine
 
 SLOW = True
 
@@ -61,6 +61,10 @@ systemctl stop app && rm -f /run/promoted
 # They only make the boot longer.
 UNNEEDED_UNITS = "getty.target timers.target systemd-udev-trigger systemd-logind ldconfig e2scrub_reap"
 
+# With Intel's watchdog. The clock counts instructions and skips idle time, so the host's load has no effect.
+MACHINE = """-icount shift=0,sleep=off -rtc clock=vm -machine q35 -global ICH9-LPC.noreboot=false
+    -action watchdog=reset -drive file=disk.img,format=raw,if=virtio,cache=unsafe"""
+
 MAIN_PID = "$(systemctl show -P MainPID koinode)"
 
 
@@ -92,7 +96,7 @@ class SystemdTest(unittest.TestCase):
 
     def setUp(self):
         run("cp", "--sparse=always", self.folder / "clean.img", self.folder / "disk.img")
-        self.vm = VirtualMachine(self.root, self.folder)
+        self.vm = VirtualMachine(self.root, self.folder, MACHINE, "iTCO_wdt.nowayout=1")
         self.addCleanup(self.vm.close)
         self.addCleanup(lambda: print(self.vm.console(), file=sys.stderr))
         self.vm.boot()
