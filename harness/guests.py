@@ -1,6 +1,6 @@
 """Debian guests with a real kernel on one LAN, for what needs DRBD, LVM, SCSI or the kernel's NFS.
 
-The LAN is a bridge in a network namespace of the test. $KOI_GUEST_DEBIAN chooses Debian 12 or 13.
+The LAN is a bridge in a network namespace of the test.
 """
 
 import base64
@@ -16,36 +16,13 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import TypeVar
 
-from harness import debian
+from harness import debian, guest_image
 from harness.debian import eventually, require, run
 from harness.network import Network
-from harness.vm import SHELL_UNIT, VirtualMachine
+from harness.vm import VirtualMachine
 
-VERSION = int(os.environ.get("KOI_GUEST_DEBIAN", "13"))
+VERSION = guest_image.VERSION
 SWITCH = "lan"
-
-NETWORK_UNIT = """\
-[Unit]
-Before=network-online.target shell.service
-[Service]
-Type=oneshot
-RemainAfterExit=yes
-ExecStart=/bin/sh -ec 'modprobe virtio_net; ip address add $ADDRESS dev eth0; ip link set eth0 up'
-ExecStart=/bin/ip route add default dev eth0
-[Install]
-WantedBy=multi-user.target
-"""
-
-FILES = {
-    "etc/systemd/system/shell.service": SHELL_UNIT,
-    "etc/systemd/system/lan.service": NETWORK_UNIT,
-    "etc/resolv.conf": "",
-    # On one emulated processor, a daemon with real-time priority starves its scripts.
-    "etc/systemd/system/koinode.service.d/guest.conf": "[Service]\nEnvironment=KOI_PRIORITY=normal\n",
-}
-
-# They only make the boot longer.
-UNNEEDED_UNITS = "getty.target timers.target systemd-logind ldconfig e2scrub_reap systemd-firstboot"
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -55,29 +32,6 @@ def each(items: Iterable[T], action: Callable[[T], R]) -> list[R]:
     """Does it for all at once."""
     with ThreadPoolExecutor(8) as pool:
         return list(pool.map(action, items))
-
-
-def image(package: Path | None) -> Path:
-    """The root disk, with this .deb installed. It is cached in build/debian."""
-    recipe = repr((FILES, UNNEEDED_UNITS)).encode() + (package.read_bytes() if package else b"")
-    name = f"{debian.SUITES[VERSION]}-guest-{hashlib.sha256(recipe).hexdigest()[:12]}"
-    base = debian.storage_root(VERSION)
-    with debian.building(name) as folder:
-        if folder:
-            folder.mkdir()
-            root = folder / "root"
-            run("cp", "-a", base, root)
-            for path, text in FILES.items():
-                (root / path).parent.mkdir(parents=True, exist_ok=True)
-                (root / path).write_text(text)
-            (root / "etc/hostname").unlink(missing_ok=True)
-            if package:
-                shutil.copy(package, root / "koi.deb")
-                debian.chroot(root, "dpkg --install koi.deb; rm koi.deb")
-            debian.chroot(root, f"systemctl enable shell lan; systemctl mask {UNNEEDED_UNITS}")
-            run("mke2fs", "-q", "-t", "ext4", "-d", root, folder / "root.img", "3G")
-            shutil.rmtree(root)
-    return debian.CACHE / name / "root.img"
 
 
 class Guest:
@@ -91,7 +45,8 @@ class Guest:
         self.port = site.network.tap(name, SWITCH)
         self.disks: dict[str, Path] = {}
         self.vm: VirtualMachine | None = None
-        run("qemu-img", "create", "-f", "qcow2", "-F", "raw", "-b", site.image, self.folder / "root.qcow2")
+        base = site.image / "root.img"
+        run("qemu-img", "create", "-f", "qcow2", "-F", "raw", "-b", base, self.folder / "root.qcow2")
 
     def add_disk(self, name: str, megabytes: int = 128, shared: bool = False) -> str:
         """Its path in the guest from the next boot on. Guests that share a name see one disk."""
@@ -113,11 +68,11 @@ class Guest:
         kernel = f"""net.ifnames=0 systemd.hostname={self.name} systemd.machine_id={identity}
             systemd.setenv=ADDRESS={self.address}/24 systemd.default_timeout_start_sec=900"""
         launcher = ["ip", "netns", "exec", self.site.network.middle]
-        root = debian.storage_root(VERSION)
-        self.vm = VirtualMachine(root, self.folder, options, kernel, launcher)
+        self.vm = VirtualMachine(self.site.image, self.folder, options, kernel, launcher)
         self.vm.boot()
+        self.vm.send("export TERM=dumb NO_COLOR=1")
         hosts = "".join(f"{guest.address} {guest.name}\n" for guest in self.site.guests)
-        self.write("/etc/hosts", f"127.0.0.1 localhost\n{hosts}")
+        self.run(f"echo '127.0.0.1 localhost\n{hosts}' >/etc/hosts; udevadm settle -t 600")
 
     def power_off(self) -> None:
         """As a power cut: the guest's page cache is lost."""
@@ -169,11 +124,11 @@ class Site:
     """The guests get 192.0.2.1, .2 and so on. Add all, and their disks, before `power_on`."""
 
     def __init__(self, with_koi: bool = True) -> None:
-        require("qemu-system-x86_64", "qemu-img", "debootstrap", "mke2fs", "ip", "nft")
+        require("qemu-system-x86_64", "qemu-img", "debootstrap", "mke2fs", "busybox", "ip", "nft")
         if platform.machine() != "x86_64":
             raise unittest.SkipTest("needs x86_64")
         self.package = debian.deb() if with_koi else None
-        self.image = image(self.package)
+        self.image = guest_image.build(self.package)
         self.folder = Path(tempfile.mkdtemp(prefix="koi-guests-"))
         self.network = Network()
         self.guests: list[Guest] = []
