@@ -4,11 +4,13 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -180,10 +182,24 @@ static bool remove_disk(const char *path, bool cut) {
   return true;
 }
 
+/* A disk may hold writes that would block the unmount for ever, as DRBD does without its peer. Its service
+   can register a program that lets them end, once the cut has left nobody to acknowledge them. */
+static void run_cut_hook(unsigned device_major, unsigned device_minor) {
+  char hook[64];
+  pid_t pid;
+  snprintf(hook, sizeof hook, "/run/koi-disks/%u:%u.cut", device_major, device_minor);
+  if (access(hook, F_OK) != 0) return;
+  /* /run may be mounted noexec. */
+  int error = posix_spawn(&pid, "/bin/sh", NULL, NULL, (char *[]){"sh", hook, NULL}, environ);
+  if (error == 0) waitpid(pid, NULL, 0);
+  else fprintf(stderr, "cannot run %s: %s\n", hook, strerror(error));
+}
+
 bool remove_mounts(const char *path, bool cut) {
   struct statx s;
   open_own_table(&tables);
   if (ask(path, &s) && S_ISBLK(s.stx_mode)) {
+    if (cut) run_cut_hook(s.stx_rdev_major, s.stx_rdev_minor);
     open_other_tables(&tables);
     disk_of_block_device(&disk, &tables, makedev(s.stx_rdev_major, s.stx_rdev_minor));
     snprintf(disk.source, sizeof disk.source, "%s", path);

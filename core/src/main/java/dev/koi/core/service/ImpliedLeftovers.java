@@ -39,13 +39,20 @@ public final class ImpliedLeftovers {
 
   private ImpliedLeftovers() {}
 
-  /** The address or mount of a well-known OCF agent, and the disk of the template filesystem. */
+  /**
+   * The address or mount of a well-known OCF agent, and the disk of the templates filesystem and
+   * drbd.
+   */
   public static List<Leftover> of(ServiceOptions options) {
     if (options.type() instanceof ServiceType.Ocf ocf) {
       boolean onMaster = options.role() == null || options.role() == ServiceRole.MASTER;
       return onMaster && ocf.provider().equals("heartbeat") ? ofAgent(ocf) : List.of();
     }
     Map<String, String> variables = options.environment();
+    String minor = variables.getOrDefault("DRBD_MINOR", "");
+    if (options.replication() != null && minor.matches("[0-9]+")) {
+      return List.of(Leftover.named("/dev/drbd" + minor));
+    }
     String directory = variables.getOrDefault("FS_DIRECTORY", "");
     return options.leftovers().contains(new Leftover(Leftover.Kind.MOUNT, directory))
         ? disk(variables.getOrDefault("FS_DEVICE", ""), variables.getOrDefault("FS_OPTIONS", ""))
