@@ -44,6 +44,8 @@ class Guest:
         self.folder.mkdir()
         self.port = site.network.tap(name, SWITCH)
         self.disks: dict[str, Path] = {}
+        # Further options of QEMU.
+        self.devices = ""
         self.vm: VirtualMachine | None = None
         base = site.image / "root.img"
         run("qemu-img", "create", "-f", "qcow2", "-F", "raw", "-b", base, self.folder / "root.qcow2")
@@ -60,7 +62,8 @@ class Guest:
         assert self.vm is None, f"{self.name} is on"
         options = f"""-drive file=root.qcow2,if=none,id=root,cache=unsafe -device virtio-blk-pci,drive=root
             -netdev tap,id=lan,ifname={self.port},script=no,downscript=no
-            -device virtio-net-pci,netdev=lan,mac=02:00:00:00:00:{self.number:02x} -vga none"""
+            -device virtio-net-pci,netdev=lan,mac=02:00:00:00:00:{self.number:02x} -vga none
+            {self.devices}"""
         for name, file in self.disks.items():
             options += f""" -drive file={file},file.locking=off,format=raw,if=none,id={name},cache=unsafe
                 -device virtio-blk-pci,drive={name},serial={name}"""
@@ -98,6 +101,10 @@ class Guest:
         """The switch drops all its frames until `site.network.heal()`. Its link stays up."""
         self.site.network.mute(self.name, SWITCH)
         self.site.network.deafen(self.name, SWITCH)
+
+    def console(self) -> str:
+        """Of the last boot, also after a power cut."""
+        return (self.folder / "console.log").read_text(errors="replace")
 
     def running(self) -> VirtualMachine:
         assert self.vm, f"{self.name} is off"

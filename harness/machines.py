@@ -136,12 +136,12 @@ class Machine(demo.Node):
 class Site:
     """Machines, their network, and the log that their scripts write. Removed at exit whatever happens."""
 
-    def __init__(self, names):
+    def __init__(self, names, network=None):
         self.folder = Path(tempfile.mkdtemp(prefix="koi-cluster-", dir="/tmp"))  # short: sockets lie below
         self.environment = {"KOI_DEMO": str(self.folder)}
         self.network, self.koinode, self.harmless = None, KOINODE, False
         atexit.register(self.remove)
-        self.network = Network()
+        self.network = network or Network()
         self.log = ScriptsLog(self.folder / "scripts.log")
         self.machines = {name: Machine(self, name) for name in names}
 

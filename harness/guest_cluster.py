@@ -1,0 +1,106 @@
+"""Two guests that run koinode, and a third node `w` in a namespace, from which the tests watch them."""
+
+import sys
+import time
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from harness import machines
+from harness.guests import SWITCH, Guest, Site, each
+
+PATIENCE = 900
+WITNESS_ADDRESS = "192.0.2.9"
+
+# Emulated guests stand still for seconds.
+TIME = """\
+time {
+  profile relaxed
+  election_timeout 4s
+  renew_interval 2s
+  lease_soft 16s
+  lease_hard 26s
+  guard_budget 16s
+}
+"""
+
+T = TypeVar("T")
+
+
+class GuestCluster:
+    """With a `tiebreak`, w does not vote."""
+
+    def __init__(self, site: Site, a: Guest, b: Guest, tiebreak: str = "", settings: str = "") -> None:
+        self.site, self.nodes = site, {a.name: a, b.name: b}
+        electors = [*self.nodes] if tiebreak else [*self.nodes, "w"]
+        self.configuration = f"""\
+cluster {{
+  electors "{", ".join(electors)}"
+  tiebreak {tiebreak or "none"}
+  password "{machines.PASSWORD}"
+  transport "{a.address}, {b.address}, {WITNESS_ADDRESS}"
+}}
+{TIME}{settings}"""
+        self.place = machines.Site(["w"], site.network)
+        self.place.environment["KOI_PRIORITY"] = "normal"
+        site.network.connect("w", SWITCH, f"{WITNESS_ADDRESS}/24")
+        self.witness = self.place["w"]
+
+    def start(self) -> None:
+        """The guests must be on."""
+        self.witness.configure(f"node {{\n  runner false\n  priority -1000\n}}\n{self.configuration}")
+        self.witness.start()
+        each(self.nodes.values(), self.start_node)
+
+    def start_node(self, node: Guest) -> None:
+        node.write("/etc/koi/koi.conf", f"node {{ runner true }}\n{self.configuration}", "600")
+        node.run("mkdir -p /etc/koi/services; systemctl enable --now koinode; sync")
+
+    def close(self) -> None:
+        self.place.remove()
+
+    def status(self) -> dict[str, Any]:
+        return self.witness.status() or {}
+
+    def problems(self) -> str:
+        return "\n".join(problem["text"] for problem in self.status().get("problems", []))
+
+    def koi(self, *words: str) -> str:
+        """The output of a command on w that must succeed."""
+        done = self.witness.run("koi", *words, "--timeout", f"{PATIENCE}s", seconds=2 * PATIENCE)
+        assert done.returncode == 0, f"koi {' '.join(words)} ended with {done.returncode}:\n{done.stdout}"
+        return str(done.stdout)
+
+    def apply(self, definition: str) -> str:
+        (self.witness.folder / "etc/cluster.conf").write_text(definition)
+        return self.koi("apply", "/etc/koi/cluster.conf", "--yes", "--ready", "10m")
+
+    def wait(self, condition: Callable[[], T | None], what: str) -> T:
+        """The condition's first true value."""
+        end = time.monotonic() + PATIENCE
+        while not (found := condition()):
+            if time.monotonic() > end:
+                for node in self.nodes.values():
+                    if node.vm:
+                        print(node.attempt("journalctl -b -u koinode -o cat -n 80")[1], file=sys.stderr)
+                raise AssertionError(f"waited in vain until {what}: {self.status()}")
+            time.sleep(1)
+        return found
+
+    def master(self) -> Guest | None:
+        groups = self.status().get("groups", [])
+        return next((self.nodes[group["master"]] for group in groups if group["phase"] == "Promoted"), None)
+
+    def await_master(self, node: Guest) -> None:
+        self.wait(lambda: self.master() is node, f"{node.name} is master")
+
+    def other(self, node: Guest) -> Guest:
+        return next(one for one in self.nodes.values() if one is not node)
+
+    def settle(self) -> Guest:
+        """The master, once both nodes are well."""
+
+        def well_master() -> Guest | None:
+            view = self.status()
+            return self.master() if view and (view["verdict"] == "OK" or machines.only_late(view)) else None
+
+        return self.wait(well_master, "the cluster is well")
