@@ -109,7 +109,14 @@ public final class LocalServices {
     GroupName group = wanted.definition().group();
     planner.refuseConflicts(group.text(), wanted.conf());
     refuse(ServiceConflicts.withConfiguration(wanted.conf(), group, groups.configuration()));
+    NewService templated = wanted.templated();
+    if (templated != null) {
+      planner.refuseSecond(templated.template());
+    }
     for (RenderedService other : missing) {
+      if (templated != null) {
+        templated.template().refuseBeside(other.definition().place(), other.template());
+      }
       refuse(
           ServiceConflicts.sharedResources(
               wanted.conf(), Map.of(other.definition().place(), other.conf())));
@@ -129,6 +136,7 @@ public final class LocalServices {
       planner.requirePrograms(templated.template());
       Map<String, String> variables = new HashMap<>(variables("check", wanted));
       options.environment().forEach((name, value) -> variables.put(name, paths.apply(value)));
+      variables.putAll(options.settingsVariable());
       found.addAll(ServicePlanner.check(templated.template(), variables));
     }
     // A master's service may need what only a master has.

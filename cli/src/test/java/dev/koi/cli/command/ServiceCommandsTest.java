@@ -135,6 +135,19 @@ class ServiceCommandsTest {
   }
 
   @Test
+  void refusesASecondNfsServer() throws IOException {
+    Path other = Files.createDirectories(folder.resolve("a/groups/db/files"));
+    Files.writeString(other.resolve("service.conf"), "type script");
+    Files.writeString(
+        other.resolve(TemplateStamp.FILE_NAME), new TemplateStamp("nfs", Map.of()).text());
+
+    Run run = service("a", "add", "nfs", "directory=/d", "export=/d/x *", "export=/d/y *");
+
+    assertThat(run.code()).isEqualTo(1);
+    assertThat(run.err()).contains("only one service from the template nfs", "has db/files");
+  }
+
+  @Test
   void refusesToOverwriteOrToClaimAnAddressTwice() throws IOException {
     service("a", "add", "vip", "10.99.0.9/8", "interface=lo");
 

@@ -19,6 +19,7 @@ import dev.koi.wire.template.GroupStorage;
 import dev.koi.wire.template.NewService;
 import dev.koi.wire.template.ServicePlanner;
 import dev.koi.wire.template.ServiceScript;
+import dev.koi.wire.template.Template;
 import dev.koi.wire.template.TemplateException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -96,6 +98,7 @@ final class PlanCheck {
       List<String> warnings = new ArrayList<>(ServicePlanner.closedFolders(wanted.folder(), user));
       NewService templated = wanted.templated();
       if (templated != null) {
+        refuseSecond(service, templated.template());
         planner.requirePrograms(templated.template());
         // The action `check` expects a machine on which the service does not run yet.
         boolean first = newData || service.change().kind() == ServiceChange.Kind.ADD;
@@ -107,6 +110,7 @@ final class PlanCheck {
               .options()
               .environment()
               .forEach((name, value) -> variables.put(name, staged(value, wanted, staged)));
+          variables.putAll(wanted.conf().options().settingsVariable());
           warnings.addAll(ServicePlanner.check(templated.template(), variables));
         }
       }
@@ -114,6 +118,18 @@ final class PlanCheck {
       warnings.forEach(warning -> plan.warnings.add(service.place() + ": " + real.apply(warning)));
     } catch (TemplateException e) {
       throw new TemplateException(real.apply(String.valueOf(e.getMessage())));
+    }
+  }
+
+  private void refuseSecond(ServicePlan service, Template template)
+      throws TemplateException, IOException {
+    for (GroupName group : template.onePerNode() ? plan.folders.keySet() : Set.<GroupName>of()) {
+      for (GroupStorage.Member other : resultingMembers(group)) {
+        String place = group + "/" + other.name();
+        if (!place.equals(service.place())) {
+          template.refuseBeside(place, other.template());
+        }
+      }
     }
   }
 

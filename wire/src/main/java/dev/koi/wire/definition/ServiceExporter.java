@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -98,11 +99,7 @@ public final class ServiceExporter {
     List<Entry> present = FolderEntries.keys(folder);
     List<Entry> parameters = new ArrayList<>();
     for (Parameter parameter : template.parameters()) {
-      List<Entry> lines =
-          parameter.variable() != null
-              ? Entries.all(Entries.inside(present, "environment"), parameter.variable())
-              : Entries.all(present, String.valueOf(parameter.setting()));
-      for (String value : lines.stream().map(Entries::text).toList()) {
+      for (String value : lines(parameter, present).stream().map(Entries::text).toList()) {
         String inside = folder + "/";
         parameters.add(
             Entries.value(
@@ -121,6 +118,22 @@ public final class ServiceExporter {
     fixed.addAll(beyond(present, InfoText.parse("", written).entries()));
     fixed.addAll(changedSecrets(all));
     return entry(service, fixed, parameters);
+  }
+
+  /** The entries of service.conf that hold a parameter's values. */
+  private static List<Entry> lines(Parameter parameter, List<Entry> present) {
+    if (parameter.variable() != null) {
+      return Entries.all(Entries.inside(present, "environment"), parameter.variable());
+    }
+    if (!parameter.reloadable()) {
+      return Entries.all(present, String.valueOf(parameter.setting()));
+    }
+    List<Entry> settings = Entries.inside(present, "settings");
+    return IntStream.range(0, parameter.repeatable() ? settings.size() : 1)
+        .mapToObj(index -> Entries.all(settings, parameter.settingName(index)))
+        .takeWhile(entries -> !entries.isEmpty())
+        .flatMap(List::stream)
+        .toList();
   }
 
   private boolean givesTheSame(GroupName group, Entry service, RenderedService other)

@@ -38,9 +38,12 @@ public record ServiceConf(
   /** The name of the file in a service's folder. */
   public static final String FILE_NAME = "service.conf";
 
-  /** The keys that may have several lines; {@code interface} only with type link. */
+  /**
+   * The keys that may have several lines; {@code interface} only with type link. {@code export} is
+   * a template's parameter, which stands among these keys in a definition.
+   */
   public static final List<String> REPEATABLE_KEYS =
-      List.of("leftover", "address", "route", "interface");
+      List.of("leftover", "address", "route", "interface", "export");
 
   /** Another program's file that earlier releases ignored may well have a route or a gateway. */
   private static final List<String> DISTINCTIVE_KEYS =

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param positional whether its value may be given without {@code NAME=}
  * @param repeatable whether it may have several values, each a line of its {@code setting}
  * @param variable the environment variable that carries it to the scripts
- * @param setting the key of service.conf that it sets
+ * @param setting the key of service.conf that it sets; {@code settings.NAME} is one of that section
  * @param search where else than in PATH a program may be; a {@code *} stands for a version
  * @param debianPackage what provides the program or the user
  */
@@ -31,6 +31,8 @@ public record Parameter(
     List<String> search,
     @Nullable String debianPackage,
     Create create) {
+
+  private static final String SETTINGS = "settings.";
 
   /** What a value must be. */
   public enum Kind {
@@ -60,6 +62,17 @@ public record Parameter(
     NOTHING,
     FOLDER,
     PARENT
+  }
+
+  /** Whether it goes into the section {@code settings}, so that a change needs only a reload. */
+  public boolean reloadable() {
+    return setting != null && setting.startsWith(SETTINGS);
+  }
+
+  /** The name of its value number {@code index}, from 0, in that section, where none may repeat. */
+  public String settingName(int index) {
+    String name = String.valueOf(setting).substring(SETTINGS.length());
+    return repeatable ? name + "." + (index + 1) : name;
   }
 
   /** Whether the user has to give it. */

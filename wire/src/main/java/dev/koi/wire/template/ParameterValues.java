@@ -93,9 +93,14 @@ final class ParameterValues {
     Map<String, List<String>> settings = new LinkedHashMap<>(Map.of("type", List.of("script")));
     template.settings().forEach((key, value) -> settings.put(key, List.of(value)));
     Map<String, String> environment = new LinkedHashMap<>();
+    Map<String, String> reloadable = new LinkedHashMap<>();
     values.forEach(
         (parameter, all) -> {
-          if (parameter.setting() != null) {
+          if (parameter.reloadable()) {
+            for (int index = 0; index < all.size(); index++) {
+              reloadable.put(parameter.settingName(index), all.get(index));
+            }
+          } else if (parameter.setting() != null) {
             settings.put(parameter.setting(), all);
           }
           if (parameter.variable() != null) {
@@ -104,6 +109,7 @@ final class ParameterValues {
         });
     settings.forEach((key, all) -> all.forEach(value -> writer.set(key, value)));
     writer.section("environment", environment);
+    writer.section("settings", reloadable);
     if (template.otherParameters() != null) {
       writer.section(template.otherParameters(), others);
     }

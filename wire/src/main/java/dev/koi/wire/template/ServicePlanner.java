@@ -64,6 +64,7 @@ public final class ServicePlanner {
       refuseWithGateway(GatewayServices.replicationRefusal());
     }
     NewService service = render(request, folder(request, name(request)), Set.of());
+    refuseSecond(request.template());
     requirePrograms(request.template());
     ServiceConf conf = ServiceConf.parse(ServiceConf.FILE_NAME, service.serviceConf());
     TemplateException.throwIfAny(conf.errors().stream().map(Mistake::text).toList());
@@ -83,6 +84,7 @@ public final class ServicePlanner {
     int priority = Objects.requireNonNullElse(request.priority(), request.template().priority());
     environment.putAll(storageVariables(request.group(), priority, installed(request.group())));
     environment.put("KOI_LOCAL", "true");
+    environment.putAll(options.settingsVariable());
     List<String> warnings = new ArrayList<>(check(request.template(), environment));
     warnings.addAll(closedFolders(service.folder(), options.user()));
     return service.with(service.serviceConf(), options.user(), warnings);
@@ -243,6 +245,15 @@ public final class ServicePlanner {
       }
     }
     TemplateException.throwIfAny(errors);
+  }
+
+  /** Refuses a template that excludes one of the node's services. */
+  public void refuseSecond(Template template) throws TemplateException, IOException {
+    for (String group : template.onePerNode() ? groups.all().keySet() : Set.<String>of()) {
+      for (GroupStorage.Member other : installed(group)) {
+        template.refuseBeside(group + "/" + other.name(), other.template());
+      }
+    }
   }
 
   /** Refuses a service that does not fit the cluster, or the services that the node has. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param check a script that inspects the machine before the service is added
  * @param hasData whether it is a replicated database; its check then names the {@link DataFolder}
  * @param shared the parameters and files that its nodes can only change all at once
+ * @param onePerNode whether a node can have only one such service, in all its groups
  * @param next advice to print after the service is added
  */
 public record Template(
@@ -31,6 +32,7 @@ public record Template(
     @Nullable File check,
     boolean hasData,
     List<String> shared,
+    boolean onePerNode,
     @Nullable String next) {
 
   /** The names of the files and links that it writes. */
@@ -38,6 +40,16 @@ public record Template(
     return files.stream()
         .flatMap(file -> Stream.concat(Stream.of(file.name()), file.actions().stream()))
         .toList();
+  }
+
+  /** Refuses a new service if it excludes another of the node, which has that template. */
+  public void refuseBeside(String otherPlace, String otherTemplate) throws TemplateException {
+    if (onePerNode && name.equals(otherTemplate)) {
+      throw new TemplateException(
+          ("A node can have only one service from the template %s, and this one has %s. Extend"
+                  + " that service, or give the two groups different runners.")
+              .formatted(name, otherPlace));
+    }
   }
 
   /** The stamp of a service that it has just written. */

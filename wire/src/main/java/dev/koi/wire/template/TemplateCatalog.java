@@ -40,6 +40,7 @@ public final class TemplateCatalog {
           "has_data",
           "shared",
           "provides",
+          "one_per_node",
           "next");
 
   private static final Set<String> PARAMETER_KEYS =
@@ -129,6 +130,7 @@ public final class TemplateCatalog {
         each(top, "check").stream().map(entry -> file(entry, folders, true)).findAny().orElse(null),
         "true".equals(value(top, "has_data")),
         words(value(top, "shared")),
+        "true".equals(value(top, "one_per_node")),
         value(top, "next"));
   }
 
