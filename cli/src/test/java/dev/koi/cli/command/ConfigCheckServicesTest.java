@@ -143,9 +143,9 @@ class ConfigCheckServicesTest {
   @Test
   void aStorageFenceAgentFailsTheCheck() throws IOException {
     write("flat/a/service.conf", "type run\ncommand \"sleep 1\"\n");
-    Run run = check("fence { node a { agent fence_scsi } }\n");
+    Run run = check("fence { node a { agent fence_mpath } }\n");
     assertThat(run.code()).isEqualTo(1);
-    assertThat(run.out()).contains("error: fence.node.a: fence_scsi", "a node still starts");
+    assertThat(run.out()).contains("error: fence.node.a: fence_mpath", "a node still starts");
   }
 
   private String disk() {

@@ -18,6 +18,9 @@ public final class FeatureLevel {
   /** A tiebreak in the store's configuration. */
   public static final int PAIRS = 3;
 
+  /** Fencing by SCSI reservation: a node of a lower level does not register. */
+  public static final int DISK_FENCE = 3;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = DEFINITION;
 

@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when fence agents run, and what their results free (SAFETY E6c, E7). There is one task
- * for each target incarnation, shared by all its groups, so a machine is turned off once.
+ * Decides when fence agents run, and what their results free (SAFETY E6c, E7, E13). There is one
+ * task for each target incarnation, shared by all its groups, so a machine is turned off once.
  *
  * <p>An agent starts only after a quorum has said, later than the fence was committed, that it
  * still follows this leader. A new leader starts again, so an agent may be asked twice about one
@@ -60,14 +60,26 @@ public final class Fencing {
    *
    * @param timeout of an agent; null if none is configured
    * @param covers whether an agent is configured for a node
+   * @param diskOnly whether that agent only keeps the node from writing to the shared disks
    * @param quorum how many electors must follow this leader
    * @param mayLead whether an elector could take the leadership over
    */
   public record Means(
       @Nullable Duration timeout,
       Predicate<NodeName> covers,
+      Predicate<NodeName> diskOnly,
       int quorum,
-      Predicate<Peer> mayLead) {}
+      Predicate<Peer> mayLead) {
+
+    /** With agents that switch machines off. */
+    public Means(
+        @Nullable Duration timeout,
+        Predicate<NodeName> covers,
+        int quorum,
+        Predicate<Peer> mayLead) {
+      this(timeout, covers, _ -> false, quorum, mayLead);
+    }
+  }
 
   /** What the caller must do, in order. */
   public sealed interface Output {
@@ -98,6 +110,9 @@ public final class Fencing {
     /** This leader has no agent for the node. */
     record NoAgent(NodeName node) implements Failure {}
 
+    /** A node cannot take the disks from what its own running kernel may have promoted. */
+    record OwnMachine() implements Failure {}
+
     /** So many agents hang that no more is started. */
     record TooManyAgents(int hanging) implements Failure {}
 
@@ -117,6 +132,12 @@ public final class Fencing {
 
     /** The groups that wait for the fence, and since when this leader knows that of each. */
     final SortedMap<GroupName, Moment> groups = new TreeMap<>();
+
+    /** The epochs that the latest agent cuts off from the disks; null if it switches off. */
+    @Nullable SortedMap<GroupName, Epoch> cutting;
+
+    /** The epochs that can no longer write. The target may register again for later ones. */
+    final SortedMap<GroupName, Epoch> cutOff = new TreeMap<>();
 
     Moment nextTry;
     long agent;
@@ -184,7 +205,10 @@ public final class Fencing {
     for (Task task : tasks) {
       if (task.succeeded) {
         release(task, at, pending, out);
-      } else if (!agents.containsKey(task.agent)) {
+        continue;
+      }
+      releaseCutOff(task, at, pending, out);
+      if (!agents.containsKey(task.agent)) {
         attempt(task, at, pending, means, out);
       }
     }
@@ -203,7 +227,10 @@ public final class Fencing {
     agents.remove(id);
     List<Output> out = new ArrayList<>();
     for (Task task : tasks) {
-      if (task.agent == id && failure == null) {
+      if (task.agent == id && failure == null && task.cutting != null) {
+        task.cutOff.putAll(task.cutting);
+        task.failure = null;
+      } else if (task.agent == id && failure == null) {
         task.succeeded = true;
       } else if (task.agent == id && failure != null) {
         retry(task, new Failure.AgentFailed(failure), now, out);
@@ -262,7 +289,9 @@ public final class Fencing {
       Task task, Situation at, PendingChanges pending, Means means, List<Output> out) {
     // M1: whoever works on that machine or group wants no agent to act.
     List<GroupName> active =
-        task.groups.keySet().stream().filter(g -> !at.agreed().maintenance(g)).toList();
+        task.groups.keySet().stream()
+            .filter(g -> !at.agreed().maintenance(g) && !isCutOff(task, g, at))
+            .toList();
     if (active.isEmpty()) {
       task.nextTry = at.now();
       return;
@@ -276,17 +305,58 @@ public final class Fencing {
     } else if (agents.size() >= MAX_AGENTS) {
       task.failure = new Failure.TooManyAgents(MAX_AGENTS);
     } else if (!at.now().isBefore(task.nextTry)) {
+      boolean diskOnly = means.diskOnly().test(name);
       for (GroupName group : active) {
         Moment since = task.groups.getOrDefault(group, at.now());
+        // A disk fence that frees nothing would only fail the writes of a slow unmount.
         if (!pending.blocks(group)
             && !mayRelease(group, since, at)
+            && (!diskOnly || DiskFence.wouldEnd(at, group))
             && isFollowedSince(since, at, means)) {
+          if (diskOnly && isOwnKernel(task.target, at)) {
+            task.failure = new Failure.OwnMachine();
+            wantsHandover = true;
+            return;
+          }
+          task.cutting = diskOnly ? epochs(task, at) : null;
           task.agent = ++lastId;
           agents.put(task.agent, new Agent(node, at.now(), null));
           out.add(
               new Output.Launch(task.agent, node, name, group, at.agreed().group(group).epoch()));
           return;
         }
+      }
+    }
+  }
+
+  private static boolean isOwnKernel(Incarnation target, Situation at) {
+    Peer self = at.heard().peer(at.settings().self());
+    return target.node().equals(at.settings().self())
+        && (self == null || self.card().incarnation().boot().equals(target.boot()));
+  }
+
+  /**
+   * Only these are no longer answered, so only these cannot be promoted after a new registration.
+   */
+  private static SortedMap<GroupName, Epoch> epochs(Task task, Situation at) {
+    SortedMap<GroupName, Epoch> epochs = new TreeMap<>();
+    task.groups.keySet().forEach(name -> epochs.put(name, at.agreed().group(name).epoch()));
+    return epochs;
+  }
+
+  private static boolean isCutOff(Task task, GroupName name, Situation at) {
+    return at.agreed().group(name).epoch().equals(task.cutOff.get(name));
+  }
+
+  private static void releaseCutOff(
+      Task task, Situation at, PendingChanges pending, List<Output> out) {
+    for (GroupName name : task.groups.keySet()) {
+      if (isCutOff(task, name, at) && !pending.blocks(name) && DiskFence.wouldEnd(at, name)) {
+        Epoch epoch = at.agreed().group(name).epoch();
+        out.add(
+            new Output.Propose(
+                new Change.Released(
+                    name, epoch, task.target, new Proof.Fenced(), at.wallMillis())));
       }
     }
   }

@@ -48,6 +48,15 @@ final class Homecoming {
    * @param pinned whether the epoch is unconfirmed, or held since maintenance
    */
   @Nullable Proof proof(Holder holder, Moment lastSign, boolean pinned) {
+    return evidence(holder, lastSign, pinned && holder.timing().kind() != GroupClass.FENCE);
+  }
+
+  /** Whether a boot would be proof with another class than fence. */
+  boolean hasRebooted(Holder holder, Moment lastSign) {
+    return evidence(holder, lastSign, true) instanceof Proof.Rebooted;
+  }
+
+  private @Nullable Proof evidence(Holder holder, Moment lastSign, boolean bootCounts) {
     Peer peer = at.heard().peer(holder.node());
     Incarnation granted = holder.incarnation();
     if (peer == null || peer.card().incarnation().equals(granted) || !spokeSinceTheGrant(peer)) {
@@ -60,7 +69,7 @@ final class Homecoming {
     Duration wait = holder.timing().electorWait();
     boolean silent = at.now().waitedSince(lastSign).compareTo(wait) > 0 && peer.isSoleFor(wait);
     if (!peer.card().incarnation().boot().equals(granted.boot())) {
-      return silent && pinned && holder.timing().kind() != GroupClass.FENCE ? new Proof.Rebooted() : null;
+      return silent && bootCounts ? new Proof.Rebooted() : null;
     }
     if (machine.contained() && !silent) {
       return null;

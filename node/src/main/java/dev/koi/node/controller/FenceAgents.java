@@ -11,6 +11,7 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.ScsiPrograms;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.events.EndingWords;
@@ -18,6 +19,7 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
 import dev.koi.node.quorum.Agreement;
 import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.ScsiFence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +72,8 @@ public final class FenceAgents {
     Fencing.Means means =
         new Fencing.Means(
             timeout,
-            node -> fence != null && fence.covers(node),
+            node -> fence != null && fence.covers(node, name(), at.agreed().level()),
+            node -> fence != null && fence.disk(node) != null,
             agreement.needed(),
             agreement::mayLead);
     perform(fencing.lead(at, state.term(), agreement.pending(), means), now);
@@ -148,6 +151,15 @@ public final class FenceAgents {
     if (fence == null) {
       throw new IllegalStateException("no fence agent is configured: " + launch);
     }
+    ScsiFence disk = fence.disk(launch.name());
+    if (disk != null) {
+      diary.info(
+          "%s: removing key %s of %s from %s"
+              .formatted(
+                  launch.group(), disk.key(), launch.name(), String.join(", ", disk.devices())));
+      scripts.launch(ScsiPrograms.fence(launch.id(), fence, name(), launch.name()));
+      return;
+    }
     String agent = FenceLaunch.describe(fence, launch.name());
     diary.info(launch.group() + ": running the fence agent for " + launch.name() + ": " + agent);
     Map<String, String> environment =
@@ -159,15 +171,21 @@ public final class FenceAgents {
     scripts.launch(FenceLaunch.of(launch.id(), fence, launch.name(), environment));
   }
 
+  private NodeName name() {
+    return self.settings().name();
+  }
+
   private String describe(Failure failure) {
     return switch (failure) {
       case Failure.NoAgent f -> {
         Configuration.Fence fence = self.configuration().fence();
-        String refusal = fence == null ? null : fence.refusal(f.node());
+        String refusal =
+            fence == null ? null : fence.refusal(f.node(), name(), state.agreed().level());
         yield refusal != null
             ? refusal
             : "this leader has no fence agent for " + f.node() + " in its koi.conf";
       }
+      case Failure.OwnMachine _ -> "the leader cannot fence itself, so another elector must lead";
       case Failure.TooManyAgents f -> f.hanging() + " fence agents hang";
       case Failure.Unkillable _ -> "it survived SIGKILL; it may be blocked on disk I/O";
       case Failure.AgentFailed f -> f.ending();

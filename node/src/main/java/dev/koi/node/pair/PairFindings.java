@@ -37,7 +37,7 @@ final class PairFindings {
     if (peer != null) {
       Stream.ofNullable(ofPeer(peer.name(), facts, monitor, agreed, heard)).forEach(findings::add);
       if (view.latest().tiebreak() == Tiebreak.FENCE
-          && (fence == null || !fence.covers(peer.name()))) {
+          && (fence == null || !fence.switchesOff(peer.name()))) {
         findings.add(
             new Finding(
                 "The tiebreak cannot fence "

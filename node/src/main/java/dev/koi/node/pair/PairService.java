@@ -165,7 +165,7 @@ public final class PairService {
         fence != null
             && peer != null
             && !stopping
-            && fence.covers(peer.name())
+            && fence.switchesOff(peer.name())
             && !PairGroups.maintenanceForbidsFence(state.agreed(), peer.name())
             && !PairGroups.maintenanceForbidsFence(member.state().agreed(), peer.name());
     PairFacts.Times times =

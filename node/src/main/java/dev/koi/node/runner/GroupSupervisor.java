@@ -28,6 +28,7 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.replica.StandbyState;
 import dev.koi.core.runner.GroupAddress;
 import dev.koi.core.service.VipAddress;
+import dev.koi.core.status.Groups;
 import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
@@ -86,6 +87,7 @@ public final class GroupSupervisor {
   private final GroupReports reports = new GroupReports();
   private final Map<GroupName, StandbyState> standbys = new HashMap<>();
   private final ServiceClaims claims;
+  private final DiskRegistrar registrar;
 
   private long nextSerial;
   private long evaluations;
@@ -136,6 +138,7 @@ public final class GroupSupervisor {
     this.names = names;
     this.members = members;
     this.claims = new ServiceClaims(self, reports, workers.values());
+    this.registrar = new DiskRegistrar(self, ports.scripts(), diary);
     this.running = self.began();
     this.polled = self.began();
     Handovers.Predecessor predecessor = ports.handovers().predecessor();
@@ -197,6 +200,9 @@ public final class GroupSupervisor {
   public @Nullable HandoverObstacle handoverObstacle(Moment now) {
     HandoverObstacle passing =
         dirty.isEmpty() ? null : HandoverObstacle.busy("the groups keep changing");
+    if (registrar.isRegistering()) {
+      passing = HandoverObstacle.busy("this node registers with the shared disk");
+    }
     for (GroupWorker worker : workers.values()) {
       HandoverObstacle obstacle = worker.handoverObstacle(now);
       if (obstacle != null && !obstacle.passing()) {
@@ -209,7 +215,7 @@ public final class GroupSupervisor {
 
   /** Whether a status or a monitoring call runs. */
   public boolean isChecking() {
-    return workers.values().stream().anyMatch(GroupWorker::isChecking);
+    return registrar.isRunning() || workers.values().stream().anyMatch(GroupWorker::isChecking);
   }
 
   /** See {@link GroupWorker#snapshot}. */
@@ -260,6 +266,7 @@ public final class GroupSupervisor {
             watchmen,
             members,
             this::standbyState,
+            registrar::access,
             nextSerial++,
             assignment,
             before,
@@ -459,7 +466,12 @@ public final class GroupSupervisor {
     }
     GroupWorker.Orders orders =
         new GroupWorker.Orders(
-            of, master, state.wish(group, self.id()), quorate ? maintained : null, state.level());
+            of,
+            master,
+            state.wish(group, self.id()),
+            quorate ? maintained : null,
+            state.level(),
+            Groups.timing(state, group, self.configuration().time().lease()).kind());
     if (worker.told(orders, now)) {
       dirty.add(worker);
     }
@@ -540,10 +552,10 @@ public final class GroupSupervisor {
     deliver(workers.get(look.group()), worker -> worker.look(claims.admit(look), now));
   }
 
-  /** A program has ended. Returns whether a worker began it. */
+  /** A program has ended. Returns whether a worker or the registrar began it. */
   public boolean ended(Event.Ended end, Moment now) {
     if (!WorkerScripts.isOfWorker(end.launch())) {
-      return false;
+      return registrar.ended(end, now);
     }
     Event.Ended local = new Event.Ended(WorkerScripts.local(end.launch()), end.report());
     deliver(ownerOf(end.launch()), worker -> worker.ended(local, now));
@@ -622,10 +634,16 @@ public final class GroupSupervisor {
       dirty.addAll(unsettled);
       claims.outdated().forEach(found -> look(found, now));
     }
+    // Before the workers, so that none takes a grant on old evidence; after them, because a
+    // demotion that has ended allows a registration.
+    stepRegistrar(now);
     if (!dirty.isEmpty()) {
       List<Peer> electors = heard.electors();
       while (!dirty.isEmpty()) {
         evaluate(dirty.removeFirst(), electors, now);
+        if (dirty.isEmpty()) {
+          stepRegistrar(now);
+        }
       }
     }
     List<GroupWorker> due = renewals.due(now, early ? now.plus(halfBeat) : now);
@@ -640,6 +658,12 @@ public final class GroupSupervisor {
             ports.entropy().draw(), null, List.of(), now); // nobody can answer, so it lapses
       }
       renewals.update(worker);
+    }
+  }
+
+  private void stepRegistrar(Moment now) {
+    if (stopping == null && registrar.step(agreed, workers.values(), now)) {
+      dirty.addAll(workers.values());
     }
   }
 
@@ -696,7 +720,8 @@ public final class GroupSupervisor {
   }
 
   public Moment nextWake(Moment atLatest) {
-    Moment next = renewals.nextWake(deadlines.next(atLatest));
+    Moment limit = stopping == null ? registrar.nextWake(atLatest) : atLatest;
+    Moment next = renewals.nextWake(deadlines.next(limit));
     // A heartbeat usually comes first, and the poll goes with it.
     return unsettled.isEmpty()
         ? next

@@ -10,7 +10,9 @@ import dev.koi.core.handover.GroupSnapshot;
 import dev.koi.core.handover.HandoverObstacle;
 import dev.koi.core.handover.Session;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.RunnerLease;
+import dev.koi.core.lease.Timing;
 import dev.koi.core.message.GroupDigests;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Lease;
@@ -66,6 +68,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,6 +137,8 @@ final class GroupWorker {
 
   private final ReplicaTies ties;
 
+  private final Supplier<DiskAccess> registration;
+
   /** See {@link #isSettled}. */
   private boolean settled;
 
@@ -142,13 +147,15 @@ final class GroupWorker {
    *
    * @param master the holder's name, null if there is none
    * @param maintained null: the leader has no quorum, so it cannot know
+   * @param kind the class of the group's next grant
    */
   record Orders(
       GroupState state,
       @Nullable NodeName master,
       Wish wish,
       @Nullable Boolean maintained,
-      int level) {}
+      int level,
+      GroupClass kind) {}
 
   /**
    * A worker that does nothing before {@link #watch} and {@link #begin}.
@@ -165,6 +172,7 @@ final class GroupWorker {
       Watchmen watchmen,
       ClusterMembers members,
       Function<GroupName, StandbyState> standbys,
+      Supplier<DiskAccess> registration,
       long serial,
       GroupAssignment assignment,
       Before before,
@@ -188,6 +196,7 @@ final class GroupWorker {
     this.replication =
         new ReplicaWorker(self, group, post, memory, diary, launching, members, ports.clock());
     this.ties = new ReplicaTies(group, standbys);
+    this.registration = registration;
     this.durableData = memory.durableData(group);
     this.earlier = new Inheritance(before, now);
     this.shelf = new Shelf(diary);
@@ -504,7 +513,7 @@ final class GroupWorker {
     RunnerLease lease = holder.lease();
     if (lease != null
         && !maintained
-        && (replica().mustResign(lease.epoch()) || mustLeaveStandby())) {
+        && (replica().mustResign(lease.epoch()) || mustLeaveStandby() || mustLeaveDisk())) {
       keep(holder.resign());
     }
     keep(holder.tick(at, now));
@@ -532,6 +541,65 @@ final class GroupWorker {
     return why != null;
   }
 
+  private boolean mustLeaveDisk() {
+    boolean must = givingUp() == null && diskAccess().mustGiveUp();
+    if (must) {
+      diary.info("Giving up " + group + " on this node: it must register with the disk again");
+    }
+    return must;
+  }
+
+  private DiskAccess diskAccess() {
+    return hasClassFence() ? registration.get() : DiskAccess.UNRESTRICTED;
+  }
+
+  /** By its lease, its grant, the cluster's settings or this node's. */
+  boolean hasClassFence() {
+    RunnerLease lease = holder.lease();
+    Holder granted = orders == null ? null : orders.state().holder();
+    Timing asked = assignment.guarded().lease();
+    return (lease != null && lease.timing().kind() == GroupClass.FENCE)
+        || (granted != null && granted.timing().kind() == GroupClass.FENCE)
+        || (orders != null && orders.kind() == GroupClass.FENCE)
+        || (asked != null && asked.kind() == GroupClass.FENCE);
+  }
+
+  /**
+   * Whether a registration could let old data of the group reach the disk (SAFETY R9). The class of
+   * what an earlier run left is not known.
+   */
+  boolean mayUseDisk() {
+    if (!self.isRunner()) {
+      return false;
+    }
+    if (services.cleaning() || services.inheritsPromotion() || holder.inherited() != null) {
+      return true;
+    }
+    boolean idle =
+        !holdsOrTakes()
+            && !maintained
+            && services.releasable()
+            && !services.strays()
+            && guards.isFree()
+            && !earlier.isSuspect();
+    return !idle && hasClassFence();
+  }
+
+  /** Whether the leader may take this node for a holder that has fallen silent. */
+  boolean mayBeFenced() {
+    if (!hasClassFence()) {
+      return false;
+    }
+    if (holder.lease() != null) {
+      return givingUp() == GiveUp.LAPSED || givingUp() == GiveUp.REVOKED;
+    }
+    GroupState state = orders == null ? null : orders.state();
+    if (state == null || !state.isHeldBy(self.id())) {
+      return false;
+    }
+    return !current || !state.isHeldBy(state.epoch(), self.incarnation());
+  }
+
   /** Whether one of its services may only run beside a standby of that group. */
   boolean isTiedTo(GroupName other) {
     return ties.concern(other);
@@ -552,7 +620,7 @@ final class GroupWorker {
     return covered
         && assignment.conflict() == null
         && replication.isAble()
-        && (holder.lease() != null || ties.exclusion(false) == null)
+        && (holder.lease() != null || (ties.exclusion(false) == null && diskAccess().mayTake()))
         && guards.terms().accept(granted.timing(), now);
   }
 
@@ -1008,12 +1076,14 @@ final class GroupWorker {
     selfReport.replication(replica().report(now), replication.problems());
     boolean holds = holder.lease() != null;
     selfReport.ties(ties.exclusion(holds), ties.problems());
+    selfReport.disk(diskAccess().problem());
     boolean complete = update == null || !update.isIncomplete() || holder.lease() != null;
     boolean willing =
         stopping == null
             && assignment.conflict() == null
             && replication.isAble()
             && complete
+            && (holds || diskAccess().mayTake())
             && ties.objection(holds) == null;
     boolean able = willing && at.disk() == Disk.PROMPT && at.guards().able();
     boolean doubtful =

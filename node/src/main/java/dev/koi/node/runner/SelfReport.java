@@ -43,6 +43,7 @@ final class SelfReport {
   private @Nullable GroupReport latest;
   private List<ServiceProblem> folderProblems = List.of();
   private @Nullable ServiceProblem conflict;
+  private @Nullable ServiceProblem disk;
   private @Nullable ReplicaReport replica;
   private List<ServiceProblem> replicaProblems = List.of();
   private @Nullable String exclusion;
@@ -65,6 +66,13 @@ final class SelfReport {
   void conflict(@Nullable ServiceProblem problem) {
     if (!Objects.equals(problem, conflict)) {
       conflict = problem;
+      basis = null;
+    }
+  }
+
+  void disk(@Nullable ServiceProblem problem) {
+    if (!Objects.equals(problem, disk)) {
+      disk = problem;
       basis = null;
     }
   }
@@ -185,6 +193,9 @@ final class SelfReport {
  all.addAll(tieProblems);
     if (conflict != null) {
       all.add(conflict);
+    }
+    if (disk != null) {
+      all.add(disk);
     }
     return all;
   }

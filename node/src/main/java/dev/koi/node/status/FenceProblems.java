@@ -1,5 +1,6 @@
 package dev.koi.node.status;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Timing;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the runners that this elector could not fence. koi.conf alone cannot tell: it lists only
@@ -29,31 +31,44 @@ final class FenceProblems {
     if (!cluster.self().isElector() || configuration.node().yieldsLead() || !usesFencing(cluster)) {
       return List.of();
     }
+    NodeName self = cluster.self().settings().name();
+    int level = cluster.agreed().level();
     Map<String, List<String>> byCause = new TreeMap<>();
     for (Peer peer : cluster.heard().fresh(now, cluster.self().patience())) {
       NodeName name = peer.card().name();
       boolean other = peer.card().runner() && !peer.id().equals(cluster.self().id());
-      if (other && mayNeedFencing(cluster, peer) && (fence == null || !fence.covers(name))) {
-        String refusal = fence == null ? null : fence.refusal(name);
+      if (other
+          && mayNeedFencing(cluster, peer)
+          && (fence == null || !fence.covers(name, self, level))) {
+        String refusal = fence == null ? null : fence.refusal(name, self, level);
         byCause
             .computeIfAbsent(refusal == null ? NO_AGENT : refusal, _ -> new ArrayList<>())
             .add(name.text());
       }
     }
     return byCause.entrySet().stream()
-        .map(each -> finding(each.getValue(), each.getKey()))
+        .map(each -> finding(each.getValue(), each.getKey(), advice(each, fence, level)))
         .toList();
   }
 
-  private static Finding finding(List<String> names, String cause) {
-    String edit =
-        cause.equals(NO_AGENT)
-            ? "Add fence { node NAME { ... } } to"
-            : "Name an agent that switches the machine off in";
-    return new Finding(
-        "Cannot fence " + String.join(", ", names) + ": " + cause,
-        edit + " koi.conf on every elector, then run `koi reconfigure`",
-        true);
+  private static Finding finding(List<String> names, String cause, String advice) {
+    return new Finding("Cannot fence " + String.join(", ", names) + ": " + cause, advice, true);
+  }
+
+  private static String advice(
+      Map.Entry<String, List<String>> cause, Configuration.@Nullable Fence fence, int level) {
+    NodeName node = new NodeName(cause.getValue().getFirst());
+    String edit;
+    if (fence == null || cause.getKey().equals(NO_AGENT)) {
+      edit = "Add fence { node NAME { ... } } to";
+    } else if (fence.disk(node) != null && level < FeatureLevel.DISK_FENCE) {
+      return "Upgrade every node, then run `koi upgrade finalize`";
+    } else if (fence.namesScsi(node)) {
+      edit = "Correct section fence of";
+    } else {
+      edit = "Name an agent that switches the machine off in";
+    }
+    return edit + " koi.conf on every elector, then run `koi reconfigure`";
   }
 
   private static boolean usesFencing(ClusterView cluster) {

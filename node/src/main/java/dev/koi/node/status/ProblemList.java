@@ -17,6 +17,7 @@ import dev.koi.core.replication.Blocker;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Clock;
 import dev.koi.wire.api.StatusView.Problem;
+import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -220,7 +221,7 @@ final class ProblemList {
         name -> {
           GroupState state = cluster.agreed().group(name);
           Holder holder = state.holder();
-          if (state.fencing() && holder != null) {
+          if (state.fencing() && holder != null && !outlastsDiskFence(state, holder)) {
             problems.add(fencing(name, holder));
           } else if (state.unconfirmed() && holder != null && !reportsIt(holder, name, now)) {
             String node = cluster.nameOf(holder.node()).text();
@@ -240,6 +241,14 @@ final class ProblemList {
                     "start koinode there; if the machine will never come back: " + confirm(node)));
           }
         });
+  }
+
+  /** SAFETY E13: the epoch waits for what would end it without a fence. */
+  private boolean outlastsDiskFence(GroupState state, Holder holder) {
+    Configuration.Fence fence = cluster.self().configuration().fence();
+    return (state.unconfirmed() || state.hold().pinned())
+        && fence != null
+        && fence.disk(cluster.nameOf(holder.node())) != null;
   }
 
   private Problem fencing(GroupName group, Holder holder) {

@@ -1,5 +1,6 @@
 package dev.koi.wire.config;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.lease.Timing;
@@ -53,7 +54,7 @@ public record Configuration(
    *
    * @param command a program and its arguments, for nodes without an agent; empty: none
    * @param agents the ClusterLabs agent of each node that has one
-   * @param refusals by program: why its success proves nothing
+   * @param refusals by program, or {@code fence.command}: why koi does not run it
    */
   public record Fence(
       List<String> command,
@@ -82,11 +83,43 @@ public record Configuration(
       return (!command.isEmpty() || agents.containsKey(node)) && refusal(node) == null;
     }
 
+    /** The same in a cluster of this feature level, for a leader called {@code by}. */
+    public boolean covers(NodeName node, NodeName by, int level) {
+      return covers(node) && refusal(node, by, level) == null;
+    }
+
+    /** Whether the node's agent proves that its machine is off. */
+    public boolean switchesOff(NodeName node) {
+      return covers(node) && disk(node) == null;
+    }
+
+    /** Whether the node's agent is fence_scsi, even with settings that koi refuses. */
+    public boolean namesScsi(NodeName node) {
+      FenceAgent agent = agents.get(node);
+      return agent != null && ScsiFence.isAgent(agent.program());
+    }
+
+    /** Null unless the node is fenced by SCSI reservation. */
+    public @Nullable ScsiFence disk(NodeName node) {
+      FenceAgent agent = agents.get(node);
+      return agent != null && namesScsi(node) && refusal(node) == null ? new ScsiFence(agent) : null;
+    }
+
     /** Why koi does not run the node's agent; null if it does, or if there is none. */
     public @Nullable String refusal(NodeName node) {
       FenceAgent agent = agents.get(node);
-      List<String> words = agent == null ? command : List.of(agent.program());
-      return words.stream().filter(refusals::containsKey).findFirst().map(refusals::get).orElse(null);
+      return refusals.get(agent == null ? FenceAgentTraits.COMMAND : agent.program());
+    }
+
+    /** The same in a cluster of this feature level, for a leader called {@code by}. */
+    public @Nullable String refusal(NodeName node, NodeName by, int level) {
+      if (disk(node) == null) {
+        return refusal(node);
+      }
+      if (level < FeatureLevel.DISK_FENCE) {
+        return "fence_scsi needs feature level " + FeatureLevel.DISK_FENCE;
+      }
+      return disk(by) == null ? by + " has no section with fence_scsi, so it has no key to fence with" : null;
     }
   }
 

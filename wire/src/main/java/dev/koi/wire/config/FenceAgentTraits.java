@@ -9,7 +9,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -26,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @param powerTimeout its default of {@code power_timeout}, in seconds; 0: unknown
  */
 record FenceAgentTraits(@Nullable String refusal, boolean cyclesByDefault, long powerTimeout) {
+
+  /** In {@link #refusals}; an agent's program is an absolute path. */
+  static final String COMMAND = "fence.command";
 
   private static final Set<String> STORAGE_AGENTS = Set.of("fence_scsi", "fence_mpath");
   private static final int SEARCHED_BYTES = 1 << 20;
@@ -50,25 +52,28 @@ record FenceAgentTraits(@Nullable String refusal, boolean cyclesByDefault, long 
     if (STORAGE_AGENTS.contains(name) || NEEDS_UNFENCING.matcher(text).find()) {
       refusal =
           name
-              + " leaves the machine running and needs unfencing, which koi does not do, so it can"
-              + " succeed without fencing";
+              + " leaves the machine running and needs unfencing, which koi does only for `agent"
+              + " fence_scsi`, so it can succeed without fencing";
     } else if (name.startsWith("fence_heuristics_")) {
       refusal = name + " only tests a condition, and succeeds without fencing";
     }
     return new FenceAgentTraits(refusal, CYCLES.matcher(text).find(), powerTimeout(text));
   }
 
-  /** By program, for the agents and for a word of the command that names an agent. */
+  /** By program for the agents, and under {@link #COMMAND} if a word of the command names one. */
   static Map<String, String> refusals(List<String> command, Map<NodeName, FenceAgent> agents) {
     Map<String, String> refusals = new TreeMap<>();
-    Stream.concat(
-            command.stream().filter(word -> word.matches("(.*/)?fence_\\w+")),
-            agents.values().stream().map(FenceAgent::program))
-        .distinct()
-        .forEach(
-            program ->
-                Optional.ofNullable(of(program).refusal())
-                    .ifPresent(why -> refusals.put(program, why)));
+    command.stream()
+        .filter(word -> word.matches("(.*/)?fence_\\w+"))
+        .flatMap(word -> Stream.ofNullable(of(word).refusal()))
+        .findFirst()
+        .ifPresent(why -> refusals.put(COMMAND, why));
+    for (String program : agents.values().stream().map(FenceAgent::program).distinct().toList()) {
+      String why = ScsiFence.isAgent(program) ? ScsiFence.refusal(agents) : of(program).refusal();
+      if (why != null) {
+        refusals.put(program, why);
+      }
+    }
     return refusals;
   }
 

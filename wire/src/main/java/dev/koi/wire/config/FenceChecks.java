@@ -4,6 +4,7 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
 import dev.koi.wire.config.FenceSections.Parameter;
 import dev.koi.wire.info.Position;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -21,6 +22,8 @@ final class FenceChecks {
   /** After one of these options a ClusterLabs agent does use the node's name. */
   private static final Set<String> TAKES_THE_NAME = Set.of("-n", "--plug", "-a", "--ip");
 
+  private static final String USE_ANOTHER = "; use an agent that switches the machine off";
+
   private final Values values;
   private final FenceSections sections;
   private final Problems problems;
@@ -37,6 +40,7 @@ final class FenceChecks {
   void checkText() {
     checkCommand();
     checkRefusals();
+    checkMixedAgents();
     Map<FenceAgent, NodeName> devices = new HashMap<>();
     sections.nodes().forEach((node, section) -> checkNode(node, section.at(), devices));
     FenceSections.Section defaults = sections.defaults();
@@ -45,6 +49,25 @@ final class FenceChecks {
           defaults.at(),
           "fence.defaults is not used: add a section node NAME { ... } for each node");
     }
+  }
+
+  private void checkMixedAgents() {
+    if (agents.values().stream().noneMatch(agent -> ScsiFence.isAgent(agent.program()))) {
+      return;
+    }
+    sections
+        .nodes()
+        .forEach(
+            (node, section) -> {
+              FenceAgent agent = agents.get(node);
+              if (agent != null && !ScsiFence.isAgent(agent.program())) {
+                problems.warning(
+                    section.at(),
+                    "fence.node.%s: other nodes have fence_scsi and %s has not, so it can neither"
+                            .formatted(node, node)
+                        + " write to their disks nor fence them");
+              }
+            });
   }
 
   private void checkCommand() {
@@ -85,7 +108,9 @@ final class FenceChecks {
           at,
           "fence.node.%s has the same agent and parameters as fence.node.%s, so both would fence one machine:"
                   .formatted(node, same)
-              + " give each its own ip or plug");
+              + (ScsiFence.isAgent(agent.program())
+                  ? " leave `key` out, and koi chooses one for each"
+                  : " give each its own ip or plug"));
     }
     FenceAgentTraits traits = FenceAgentTraits.of(agent.program());
     checkTimeout(node, at, agent, traits);
@@ -136,28 +161,28 @@ final class FenceChecks {
     List<String> command = FenceSettings.command(values);
     Map<String, String> refusals = FenceAgentTraits.refusals(command, agents);
     Written written = values.written(FenceSettings.COMMAND);
-    for (String word : command) {
-      if (written != null && refusals.containsKey(word)) {
-        refuse(written.valueAt(), "fence.command", refusals.get(word));
-      }
+    String ofCommand = refusals.get(FenceAgentTraits.COMMAND);
+    if (written != null && ofCommand != null) {
+      refuse(written.valueAt(), "fence.command", ofCommand, USE_ANOTHER);
     }
     sections
         .nodes()
         .forEach(
             (node, section) -> {
               FenceAgent agent = agents.get(node);
-              if (agent != null && refusals.containsKey(agent.program())) {
-                refuse(section.at(), "fence.node." + node, refusals.get(agent.program()));
+              String why = agent == null ? null : refusals.get(agent.program());
+              if (agent != null && why != null) {
+                String advice = ScsiFence.isAgent(agent.program()) ? "" : USE_ANOTHER;
+                refuse(section.at(), "fence.node." + node, why, advice);
               }
             });
   }
 
-  private void refuse(Position at, String key, String why) {
+  private void refuse(Position at, String key, String why, String advice) {
     problems.warning(
         at,
-        ("%s: %s. koi does not run it, and a failover waits for `koi confirm-dead`; use an agent"
-                + " that switches the machine off")
-            .formatted(key, why),
+        "%s: %s. koi does not run it, and a failover waits for `koi confirm-dead`%s"
+            .formatted(key, why, advice),
         Suspicion.SLIP);
   }
 
@@ -202,6 +227,9 @@ final class FenceChecks {
             && each.getKey().equals(FenceSections.AGENT)
             && programs.add(agent.program())) {
           checkProgram(agent.program(), at);
+          if (ScsiFence.isAgent(agent.program()) && values.get(NodeSettings.RUNNER)) {
+            checkDisks(new ScsiFence(agent), at);
+          }
         } else if (FenceAgent.isSecret(each.getKey())
             && files.add(at.file())
             && open.test(at.file())) {
@@ -210,6 +238,26 @@ final class FenceChecks {
               "the fence parameter %s can be read by everyone on this machine: chmod o= %s"
                   .formatted(each.getKey(), at.file()));
         }
+      }
+    }
+  }
+
+  private void checkDisks(ScsiFence fence, Position at) {
+    if (!isExecutable(fence.tool())) {
+      problems.warning(
+          at, "fence_scsi needs " + fence.tool() + ", which is missing: install sg3-utils");
+    }
+    for (String device : fence.devices()) {
+      if (device.matches("/dev/sd[a-z]+[0-9]*")) {
+        problems.warning(
+            at,
+            "the fence device %s may be another disk after a reboot: use its name in /dev/disk/by-id"
+                .formatted(device));
+      } else if (!new File(device).exists()) {
+        problems.warning(
+            at,
+            "the fence device %s does not exist, so this node is no candidate for groups of class fence"
+                .formatted(device));
       }
     }
   }

@@ -156,6 +156,9 @@ final class FenceSections {
           String action = values.remove(ACTION);
           if (agent != null) {
             String program = agent.startsWith("/") ? agent : AGENT_FOLDER + agent;
+            if (ScsiFence.isAgent(program)) {
+              values.putIfAbsent(ScsiFence.KEY, ScsiFence.derivedKey(node));
+            }
             agents.put(node, new FenceAgent(program, action == null ? "off" : action, values));
           }
         });

@@ -109,6 +109,9 @@ final class TiebreakChecks {
   /** A missing agent is no error, because the cluster definition may bring it later. */
   private void agent(Configuration.@Nullable Fence fence, NodeName node, boolean own) {
     String refusal = fence == null ? null : fence.refusal(node);
+    if (fence != null && fence.namesScsi(node)) {
+      refusal = "fence_scsi leaves the machine running; add a witness in place of the tiebreak";
+    }
     if (refusal != null) {
       problems.error(
           at, "cluster.tiebreak fence needs an agent that switches " + node + " off: " + refusal);

@@ -50,6 +50,12 @@ public final class LeaseGaps {
   /** Whether a machine that cannot confirm its demotion is reset before the next promotion. */
   private final boolean resets;
 
+  /** Whether it loses the shared disks instead, and keeps running. */
+  private final boolean losesDisks;
+
+  /** What would close a gap. */
+  private final String remedy;
+
   private final Systemctl systemctl;
 
   /** Runs a systemctl command. */
@@ -68,7 +74,14 @@ public final class LeaseGaps {
     Configuration.Guards guards = configuration.node().guards();
     this.group = group;
     this.ofGroup = section == null ? guards.leftovers() : section.leftovers();
-    this.resets = kind == GroupClass.WATCHDOG || kind == GroupClass.FENCE || guards.reboot();
+    Configuration.Fence fence = configuration.fence();
+    this.losesDisks =
+        kind == GroupClass.FENCE
+            && fence != null
+            && fence.agents().keySet().stream().anyMatch(fence::namesScsi);
+    this.resets =
+        kind == GroupClass.WATCHDOG || (kind == GroupClass.FENCE && !losesDisks) || guards.reboot();
+    this.remedy = losesDisks ? "use a fence agent that switches the machine off" : RESET;
   }
 
   /** For the leftovers that koi.conf names: a sentence for each gap, with what would close it. */
@@ -95,7 +108,7 @@ public final class LeaseGaps {
           gaps.add(
               "killing its command does not end the container; run it as a unit with `type"
                   + " systemd`, and "
-                  + RESET);
+                  + remedy);
       case ServiceType.Ocf ocf
           when onMaster || (promotable && options.role() == ServiceRole.ANY) -> {
         ImpliedLeftovers.of(options).stream().limit(1).forEach(leftovers::add);
@@ -105,7 +118,7 @@ public final class LeaseGaps {
           gaps.add(
               ("only the agent %s:%s can undo what it has set up, and a cut may end it first; name"
                       + " its address, mount or unit with `leftover`, or %s")
-                  .formatted(ocf.provider(), ocf.agent(), RESET));
+                  .formatted(ocf.provider(), ocf.agent(), remedy));
         }
       }
       case ServiceType.Scripts _, ServiceType.Vip _, ServiceType.Link _, ServiceType.Run _ -> {}
@@ -118,8 +131,7 @@ public final class LeaseGaps {
   private Stream<String> ofLeftover(Leftover leftover) {
     return switch (leftover.kind()) {
       case ADDRESS, ROUTE -> Stream.empty();
-      case MOUNT ->
-          withoutReset("unmounting " + leftover + " writes to its disk, and can outlast the lease");
+      case MOUNT -> lateWrites("unmounting " + leftover);
       case UNIT -> ofUnit(leftover.name(), new HashSet<>());
     };
   }
@@ -130,7 +142,7 @@ public final class LeaseGaps {
       return Stream.empty();
     }
     if (unit.matches(".*\\.(mount|automount|swap)")) {
-      return withoutReset("stopping " + unit + " writes to its disk, and can outlast the lease");
+      return lateWrites("stopping " + unit);
     }
     Map<String, String> shown = new HashMap<>();
     try {
@@ -178,6 +190,12 @@ public final class LeaseGaps {
   }
 
   private Stream<String> withoutReset(String gap) {
-    return resets ? Stream.empty() : Stream.of(gap + "; " + RESET);
+    return resets ? Stream.empty() : Stream.of(gap + "; " + remedy);
+  }
+
+  private Stream<String> lateWrites(String what) {
+    return losesDisks
+        ? Stream.empty()
+        : withoutReset(what + " writes to its disk, and can outlast the lease");
   }
 }

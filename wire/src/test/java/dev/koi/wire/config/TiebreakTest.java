@@ -72,7 +72,7 @@ class TiebreakTest {
   void fenceNeedsAnAgentThatSwitchesThePeerOff() {
     assertProblem(load("fence", PAIR, ""), Severity.WARNING, "no agent for b");
     assertProblem(
-        load("fence", PAIR, "fence { node b { agent fence_scsi } }"),
+        load("fence", PAIR, "fence { node b { agent fence_scsi\ndevices /dev/shared } }"),
         Severity.ERROR,
         "leaves the machine running");
     assertProblem(load("fence", PAIR, "fence { command off }"), Severity.ERROR, "absolute path");

@@ -35,14 +35,37 @@ class LeaseGapsTest {
     assertThat(gaps(units)).singleElement().asString().contains("db.service runs a container");
   }
 
+  @Test
+  void aDiskFenceCoversAMountButNoContainer() throws IOException {
+    Map<String, String> units =
+        Map.of(
+            "app.target", "ConsistsOf=db.service srv.mount",
+            "db.service", "ExecStart={ argv[]=/usr/bin/docker run db ; }");
+    String fenced =
+        """
+        cluster { electors a }
+        group default { class fence }
+        fence { node a { agent fence_scsi
+          devices /dev/shared } }
+        """;
+    assertThat(gaps(units, fenced))
+        .singleElement()
+        .asString()
+        .contains("db.service runs a container", "switches the machine off");
+  }
+
   private List<String> gaps(Map<String, String> units) throws IOException {
+    return gaps(units, "");
+  }
+
+  private List<String> gaps(Map<String, String> units, String more) throws IOException {
     String text =
         """
         node { name a runner true }
         cluster { password long-enough-secret }
         group default { leftovers app.target }
         """;
-    Path file = Files.writeString(folder.resolve("koi.conf"), text);
+    Path file = Files.writeString(folder.resolve("koi.conf"), text + more);
     LeaseGaps.Systemctl show = command -> new CommandOutput(0, units.get(command.getLast()), "");
     return new LeaseGaps(Loader.load(List.of(file), null).configuration(), GroupName.DEFAULT, show)
         .ofGroup();

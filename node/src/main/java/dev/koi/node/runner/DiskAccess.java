@@ -1,0 +1,57 @@
+package dev.koi.node.runner;
+
+import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.message.ServiceProblem.Impact;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.tenure.DiskRegistration;
+import dev.koi.core.tenure.DiskRegistration.Result;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this node's SCSI registration allows its groups of class fence (SAFETY R9).
+ *
+ * @param problem for {@code koi status}; null if there is none
+ */
+record DiskAccess(boolean mayTake, boolean mustGiveUp, @Nullable ServiceProblem problem) {
+
+  /** Of a group that needs no registration. */
+  static final DiskAccess UNRESTRICTED = new DiskAccess(true, false, null);
+
+  private static final String NO_CANDIDATE = "Not a candidate for groups of class fence: ";
+
+  static DiskAccess of(DiskRegistration.Standing standing, NodeName node) {
+    return new DiskAccess(standing.candidate(), standing.mustGiveUp(), problem(standing, node));
+  }
+
+  private static @Nullable ServiceProblem problem(
+      DiskRegistration.Standing standing, NodeName node) {
+    String retries = "koi tries again every " + DiskRegistration.INTERVAL.toSeconds() + " s";
+    return switch (standing.last()) {
+      case null -> null;
+      case Result.Registered(String device) when device != null ->
+          new ServiceProblem(
+              Impact.NOTICE,
+              device + " forgets its reservation without power, and a fenced node could then write",
+              "enable persistent reservations across power loss (APTPL) on the storage");
+      case Result.Registered _ -> null;
+      case Result.Missing(String why) ->
+          new ServiceProblem(
+              Impact.DEGRADED,
+              NO_CANDIDATE + why,
+              standing.blockedBy() == null
+                  ? "wait: koi registers " + node + ", and " + retries
+                  : "koi registers %s once %s is demoted there and not in maintenance"
+                      .formatted(node, standing.blockedBy()));
+      case Result.Failed(String why) ->
+          new ServiceProblem(
+              Impact.DEGRADED, NO_CANDIDATE + why, "correct that on " + node + "; " + retries);
+      case Result.TimedOut timedOut ->
+          new ServiceProblem(
+              Impact.DEGRADED,
+              NO_CANDIDATE
+                  + "the devices of fence_scsi did not answer within %d s (fence.timeout)"
+                      .formatted(timedOut.after().toSeconds()),
+              "check the connection of " + node + " to the storage; " + retries);
+    };
+  }
+}
