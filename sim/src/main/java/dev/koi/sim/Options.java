@@ -59,6 +59,7 @@ record Options(
                          replicas: clients write to a replicated service; etcd: the store is in etcd;
                          etcd-replicas: both, with restores that remove changes of the replica set;
                          gateway: two machines with a gateway as their tiebreak;
+                         disk: three machines are fenced by SCSI reservation;
                          rollouts: good and bad revisions of the cluster definition are rolled out
         --store          the replicated store alone: members, their disks, and clients that read and write
         --pair           the store of two machines with the tiebreak manual or fence

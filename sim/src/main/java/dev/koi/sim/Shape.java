@@ -162,6 +162,8 @@ record Shape(
     ETCD,
     /** Two machines without a store, and a gateway as their tiebreak. */
     GATEWAY,
+    /** Three machines share a disk, and are fenced by SCSI reservation. */
+    DISK,
     /** Daemons hand over to successors that come in time, late and never. */
     HANDOVERS,
     /** A replicated service whose store is in etcd, which restores set back. */
@@ -201,6 +203,7 @@ record Shape(
       case ETCD -> EtcdPlay.shape(chance);
       case ETCD_REPLICAS -> EtcdReplicaPlay.shape(chance);
       case GATEWAY -> GatewayPlay.shape(chance);
+      case DISK -> DiskPlay.shape(chance);
       case HANDOVERS -> HandoverPlay.shape(chance);
       case ROLLOUTS -> RolloutShape.draw(chance);
     };

@@ -45,8 +45,9 @@ final class World {
     List<SimNode> nodes = new ArrayList<>();
     SimNetwork network = new SimNetwork(scene, chance.fork(), nodes::get);
     boolean onEtcd = scenario == Shape.Scenario.ETCD || scenario == Shape.Scenario.ETCD_REPLICAS;
+    Program.Maker plain = scenario == Shape.Scenario.DISK ? this::withDisk : maker;
     Program.Maker made =
-        onEtcd ? this::onEtcd : scenario == Shape.Scenario.GATEWAY ? this::withGateway : maker;
+        onEtcd ? this::onEtcd : scenario == Shape.Scenario.GATEWAY ? this::withGateway : plain;
     for (int i = 0; i < shape.machines().size(); i++) {
       nodes.add(new SimNode(scene, i, network, made, chance.fork()));
     }
@@ -61,6 +62,10 @@ final class World {
     }
     if (scenario == Shape.Scenario.GATEWAY) {
       play = new GatewayPlay(scene, stage, chance.fork());
+      return;
+    }
+    if (scenario == Shape.Scenario.DISK) {
+      play = new DiskPlay(scene, stage, chance.fork());
       return;
     }
     if (scenario == Shape.Scenario.ETCD) {
@@ -93,6 +98,10 @@ final class World {
 
   private Program withGateway(Settings settings, Ports ports) throws IOException {
     return ((GatewayPlay) play).daemon(settings, ports);
+  }
+
+  private Program withDisk(Settings settings, Ports ports) throws IOException {
+    return ((DiskPlay) play).daemon(settings, ports);
   }
 
   private Program onEtcd(Settings settings, Ports ports) throws IOException {

@@ -159,27 +159,28 @@ class DistantWitnessTest {
 
   private static Settings configured(Settings s, Profile profile) {
     Configuration c = s.configuration();
-    Configuration.Node n = c.node();
-    boolean witness = s.name().text().equals("c");
-    Configuration.Node node =
-        new Configuration.Node(
-            n.name(),
-            true,
-            !witness,
-            n.port(),
-            n.maintenance(),
-            n.reuseAddress(),
-            n.incrementPort(),
-            n.logLevel(),
-            n.forceRestart(),
-            witness ? Configuration.Node.LOWEST_PRIORITY : 0,
-            n.stateDir(),
-            n.runDir(),
-            n.logfile(),
-            n.guards());
+    Configuration.Node node = inRole(c.node(), s.name().text().equals("c"));
     return s.with(
         new Configuration(
             node, c.cluster(), c.service(), Setup.time(profile), c.fence(), c.groups()),
         s.keys());
+  }
+
+  static Configuration.Node inRole(Configuration.Node n, boolean witness) {
+    return new Configuration.Node(
+        n.name(),
+        true,
+        !witness,
+        n.port(),
+        n.maintenance(),
+        n.reuseAddress(),
+        n.incrementPort(),
+        n.logLevel(),
+        n.forceRestart(),
+        witness ? Configuration.Node.LOWEST_PRIORITY : 0,
+        n.stateDir(),
+        n.runDir(),
+        n.logfile(),
+        n.guards());
   }
 }
