@@ -170,7 +170,7 @@ def bootable_root(version=12):
 
 
 def storage_root(version=13):
-    """The same with the programs for DRBD, LVM, NFS, iSCSI and SCSI reservations, as apt leaves them."""
+    """The same with the programs for DRBD, LVM, NFS, iSCSI and SCSI reservations, and with Pacemaker."""
     name = f"{SUITES[version]}-storage"
     agents = "fence-agents" if version == 12 else "fence-agents-scsi"
     with building(name) as root:
@@ -180,7 +180,8 @@ def storage_root(version=13):
                 root,
                 f"""echo update_initramfs=no >/etc/initramfs-tools/update-initramfs.conf
                 apt-get install -y --no-install-recommends iproute2 procps python3 e2fsprogs xfsprogs \\
-                    drbd-utils lvm2 nfs-kernel-server open-iscsi sg3-utils {agents}
+                    drbd-utils lvm2 nfs-kernel-server open-iscsi sg3-utils {agents} \\
+                    pacemaker pacemaker-cli-utils corosync crmsh resource-agents psmisc
                 apt-get clean""",
             )
     return CACHE / name

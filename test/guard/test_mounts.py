@@ -205,6 +205,15 @@ class BlockDeviceTest(MountCase):
         )
         self.assertEqual([], said)
 
+    def test_only_a_cut_runs_the_hook_of_the_device_and_before_it_unmounts(self):
+        said = self.inside(
+            f"mount -t tmpfs run /run; mkdir /run/koi-disks; mount {self.device} data",
+            f"hook=/run/koi-disks/$(stat -c %Hr:%Lr {self.device}).cut",
+            "echo 'mountpoint -q data && echo hook finds it mounted' >$hook",
+            f"cut {self.device}; mount {self.device} data; remove {self.device}",
+        )
+        self.assertEqual(["hook finds it mounted", "cut: 0", "removed: 0"], said)
+
     def test_the_device_finds_what_is_left_after_its_mount_point_is_gone(self):
         said = self.inside(
             f"mount {self.device} data; mkdir data/sub; mount --bind data/sub other",

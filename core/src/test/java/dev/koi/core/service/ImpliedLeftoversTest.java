@@ -65,6 +65,17 @@ class ImpliedLeftoversTest {
     assertThat(implied(scripts, null, variables, Leftover.named("/other"))).isEmpty();
   }
 
+  @Test
+  void theDeviceOfAReplicatedDrbdServiceIsALeftover() {
+    Map<String, String> variables = Map.of("DRBD_MINOR", "7");
+    var options =
+        new ServiceOptions(
+            new ServiceType.Scripts(), null, variables, null, Map.of(), null, 1, 1, null, List.of());
+    assertThat(ImpliedLeftovers.of(options)).isEmpty();
+    assertThat(ImpliedLeftovers.of(options.withReplication(new ServiceOptions.Replicated(1, false))))
+        .containsExactly(Leftover.named("/dev/drbd7"));
+  }
+
   private static List<String> mount(String device, String options) {
     return agent("Filesystem", "directory", "/srv/", "device", device, "options", options);
   }
