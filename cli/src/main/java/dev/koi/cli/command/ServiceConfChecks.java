@@ -16,6 +16,7 @@ import dev.koi.wire.services.NestedMounts;
 import dev.koi.wire.services.ServiceChecks;
 import dev.koi.wire.services.ServiceConf;
 import dev.koi.wire.services.ServiceConflicts;
+import dev.koi.wire.template.GroupStorage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,6 +51,8 @@ final class ServiceConfChecks {
     LeaseGaps ofGroup = new LeaseGaps(configuration, group);
     gaps.addAll(ofGroup.ofGroup());
     checkMounts(group, NestedMounts.declared(configuration, group), "koi.conf");
+    GroupStorage storage =
+        new GroupStorage(scan.services().stream().map(GroupStorage.Member::of).toList());
     for (FolderScan.Service service : scan.services()) {
       ServiceConf conf = service.conf();
       Path file = service.path().resolve(ServiceConf.FILE_NAME);
@@ -65,7 +68,8 @@ final class ServiceConfChecks {
         checkMounts(group, NestedMounts.of(conf.options()), file.toString());
         if (conf.errors().isEmpty()) {
           boolean promotable = checks.installed(conf, service.path()).promotable();
-          gaps.addAll(ofGroup.ofService(service.name().text(), conf.options(), promotable));
+          String disk = storage.sharedDisk(GroupStorage.Member.of(service));
+          gaps.addAll(ofGroup.ofService(service.name().text(), conf.options(), promotable, disk));
         }
       }
       String misfit = ShortLeases.misfit(configuration, group, conf.options().type());

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -138,6 +139,45 @@ class ConfigCheckServicesTest {
     assertThat(check(QUORUM + "node { last_resort reboot }\n").out())
         .doesNotContain("never two masters")
         .contains("does not end the container");
+  }
+
+  @Test
+  void aSharedDiskIsNamedUntilTheClassProtectsIt() throws IOException {
+    templated("15-volumes", "lvm", "leftover /dev/data environment { VOLUME_GROUP data }");
+    mount("20-volume", "/dev/data/files", "defaults");
+    mount("20-tag", "UUID=1234", "defaults");
+    mount("20-mirror", "/dev/drbd0", "defaults");
+    mount("20-remote", "server:/export", "defaults");
+    mount("20-folder", "/dev/shm/a", "ro,bind");
+    write("ocf/resource.d/heartbeat/Filesystem", AGENT);
+    write(
+        "flat/agent/service.conf",
+        disk().replace("test:Disk", "heartbeat:Filesystem").replace("device x", "device /dev/sdx"));
+
+    for (String settings : List.of("", "node { last_resort reboot }\n")) {
+      String out = check(QUORUM + settings).out();
+      assertThat(out.lines().filter(line -> line.contains("class graceful cannot protect")))
+          .satisfiesExactly(
+              line -> assertThat(line).contains("service volumes", "the volume group data;"),
+              line -> assertThat(line).contains("service tag", "UUID=1234;"),
+              line -> assertThat(line).contains("service agent", "/dev/sdx;"));
+      assertThat(out)
+          .contains("`group default { class watchdog }`")
+          .doesNotContain("never two masters", "class fence with");
+    }
+    assertThat(check(QUORUM + "group default { class watchdog }\n").out())
+        .contains("never two masters")
+        .doesNotContain("cannot protect");
+  }
+
+  private void mount(String service, String device, String options) throws IOException {
+    String conf = "leftover /srv/%s environment { FS_DEVICE \"%s\" FS_OPTIONS \"%s\" }";
+    templated(service, "filesystem", conf.formatted(service, device, options));
+  }
+
+  private void templated(String service, String template, String conf) throws IOException {
+    write("flat/" + service + "/service.conf", "type script " + conf + "\n");
+    write("flat/" + service + "/.template", "template " + template + " { }\n");
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds what a cut cannot end within the lease, so that a node that is cut off may still have it
@@ -56,6 +57,8 @@ public final class LeaseGaps {
   /** What would close a gap. */
   private final String remedy;
 
+  private final GroupClass kind;
+  private final boolean hasStore;
   private final Systemctl systemctl;
 
   /** Runs a systemctl command. */
@@ -70,9 +73,10 @@ public final class LeaseGaps {
   LeaseGaps(Configuration configuration, GroupName group, Systemctl systemctl) {
     this.systemctl = systemctl;
     GroupConfig section = configuration.groups().sections().get(group);
-    GroupClass kind = (section == null ? configuration.time().lease() : section.lease()).kind();
+    this.kind = (section == null ? configuration.time().lease() : section.lease()).kind();
     Configuration.Guards guards = configuration.node().guards();
     this.group = group;
+    this.hasStore = configuration.cluster().hasStore();
     this.ofGroup = section == null ? guards.leftovers() : section.leftovers();
     Configuration.Fence fence = configuration.fence();
     this.losesDisks =
@@ -96,8 +100,14 @@ public final class LeaseGaps {
    * The same for one service.
    *
    * @param promotable whether its OCF agent offers promote and demote
+   * @param sharedDisk see {@link SharedDisks}
    */
-  public List<String> ofService(String name, ServiceOptions options, boolean promotable) {
+  public List<String> ofService(
+      String name, ServiceOptions options, boolean promotable, @Nullable String sharedDisk) {
+    // node.last_resort does not help here, because it needs guards that still run.
+    if (sharedDisk != null && kind != GroupClass.WATCHDOG && kind != GroupClass.FENCE) {
+      return List.of("service " + name + " of " + group + ": " + ofSharedDisk(sharedDisk));
+    }
     List<Leftover> leftovers = new ArrayList<>(options.leftovers());
     List<String> gaps = new ArrayList<>();
     boolean onMaster = options.role() == null || options.role() == ServiceRole.MASTER;
@@ -124,8 +134,18 @@ public final class LeaseGaps {
       case ServiceType.Scripts _, ServiceType.Vip _, ServiceType.Link _, ServiceType.Run _ -> {}
       case ServiceType.Systemd _, ServiceType.Ocf _ -> {}
     }
+    String volumes = options.environment().get("VOLUME_GROUP");
+    if (volumes != null && leftovers.remove(Leftover.named("/dev/" + volumes))) {
+      lateWrites("deactivating the volume group " + volumes).forEach(gaps::add);
+    }
     leftovers.stream().distinct().flatMap(this::ofLeftover).forEach(gaps::add);
     return gaps.stream().map(gap -> "service " + name + " of " + group + ": " + gap).toList();
+  }
+
+  private String ofSharedDisk(String disk) {
+    return ("class %s cannot protect a shared disk, and a node that hangs may corrupt %s; write"
+            + " `group %s { class watchdog }` for every node%s (see docs/fencing.md)")
+        .formatted(kind.word(), disk, group, hasStore ? ", or class fence with a fence agent" : "");
   }
 
   private Stream<String> ofLeftover(Leftover leftover) {

@@ -4,6 +4,7 @@ import dev.koi.core.guard.Leftover;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.NestedMounts;
+import dev.koi.wire.services.SharedDisks;
 import dev.koi.wire.services.TemplateStamp;
 import java.util.Collection;
 import java.util.List;
@@ -63,6 +64,13 @@ public final class GroupStorage {
         .findFirst()
         .map(devices -> Map.of(DEVICES, devices))
         .orElse(Map.of());
+  }
+
+  /** The service's disk, as {@link SharedDisks} names it. */
+  public @Nullable String sharedDisk(Member service) {
+    List<String> provided =
+        promotedBefore(service.priority()).flatMap(member -> member.devices().stream()).toList();
+    return SharedDisks.of(service.template(), service.options(), provided);
   }
 
   /**

@@ -91,7 +91,7 @@ final class ParameterValues {
                 "Written by `koi service add %1$s`. You may edit it; see `koi service templates %1$s`."
                     .formatted(template.name()));
     Map<String, List<String>> settings = new LinkedHashMap<>(Map.of("type", List.of("script")));
-    template.settings().forEach((key, value) -> settings.put(key, List.of(value)));
+    template.settings().forEach((key, value) -> settings.put(key, List.of(withValues(value))));
     Map<String, String> environment = new LinkedHashMap<>();
     Map<String, String> reloadable = new LinkedHashMap<>();
     values.forEach(
@@ -114,6 +114,15 @@ final class ParameterValues {
       writer.section(template.otherParameters(), others);
     }
     return writer.text();
+  }
+
+  /** Replaces each {@code {NAME}} with that parameter's value. */
+  private String withValues(String setting) {
+    String text = setting;
+    for (Map.Entry<Parameter, List<String>> entry : values.entrySet()) {
+      text = text.replace("{" + entry.getKey().name() + "}", entry.getValue().getFirst());
+    }
+    return text;
   }
 
   /** The folders that the service's user needs. */

@@ -44,6 +44,13 @@ class GroupStorageTest {
   }
 
   @Test
+  void aVolumeGroupOnDrbdIsNoSharedDisk() {
+    String conf = "environment { VOLUME_GROUP data }";
+    assertThat(storage.sharedDisk(member("above", 15, "lvm", conf))).isNull();
+    assertThat(storage.sharedDisk(member("below", 5, "lvm", conf))).endsWith("group data");
+  }
+
+  @Test
   void aPatternTakesAPlainValueOrTheDefault() {
     ProvidedDevices devices =
         new ProvidedDevices(
