@@ -171,8 +171,10 @@ class ConfigCheckServicesTest {
   }
 
   private void mount(String service, String device, String options) throws IOException {
-    String conf = "leftover /srv/%s environment { FS_DEVICE \"%s\" FS_OPTIONS \"%s\" }";
-    templated(service, "filesystem", conf.formatted(service, device, options));
+    String conf =
+        "leftover /srv/%s environment { FS_DEVICE \"%s\" FS_OPTIONS \"%s\" }"
+            .formatted(service, device, options);
+    templated(service, "filesystem", conf);
   }
 
   private void templated(String service, String template, String conf) throws IOException {
