@@ -148,7 +148,8 @@ class ScriptCase(unittest.TestCase):
 
     @staticmethod
     def stored(guest):
-        return guest.run(f"dd if={DISK} skip=64 bs=4096 count=1 iflag=direct status=none | tr -d '\\0'").strip()
+        block = f"dd if={DISK} skip=64 bs=4096 count=1 iflag=direct status=none"
+        return guest.run(f"{block} | tr -d '\\0'").strip()
 
     @staticmethod
     def make_file_system(guest, text, size="20M"):
@@ -265,8 +266,55 @@ class SetUpTest(ScriptCase):
         self.assertEqual(["0 1", "0 1"], each((a, b), self.final))
         self.assertEqual("later", self.stored(a))
 
+    def test_external_metadata_do_not_vouch_for_a_replaced_disk(self):
+        self.variables |= {"DRBD_METADATA": SPARE, "DRBD_FORMAT": "ext4"}
+        self.replicate()
+        self.act(b, "stop")
+        b.run(f"blkdiscard -qfz {DISK}")
+        said = self.refusal(b, "start")
+        b.run(said.partition("erase the metadata: ")[2])
+        self.act(b, "start")
+        self.follow(b, a, 1)
+        digest = f"dd if={DISK} iflag=direct bs=1M status=none | cksum"
+        self.assertEqual(a.run(digest), b.run(digest))
+
+    def test_consent_to_a_copy_does_not_pass_to_another_disk_of_that_name(self):
+        for action in ("start", "stop", "reinit"):
+            self.act(a, action)
+        a.run(f"blkdiscard -qfz {DISK}")
+        self.make_file_system(a, "foreign")
+        self.assert_refused("but not the DRBD metadata that it had")
+
+    def test_a_disk_may_grow_and_get_another_name(self):
+        a.run("truncate -s 16M /run/disk; losetup /dev/loop7 /run/disk; ln -sf /dev/loop7 /run/alias")
+        self.addCleanup(a.run, f"{RESET} losetup -d /dev/loop7; rm /run/disk")
+        self.variables |= {"DRBD_DISK": "/dev/loop7", "DRBD_FORMAT": "ext4"}
+        self.act(a, "start")
+        self.promote(a, 5)
+        self.act(a, "stop")
+        a.run("truncate -s 20M /run/disk; losetup -c /dev/loop7")
+        self.act(a, "start")
+        self.act(a, "stop")
+        self.variables["DRBD_DISK"] = "/run/alias"
+        self.act(a, "start")
+        self.assertEqual("5 2", self.final(a))
+
+    def test_settings_that_would_mislead_are_refused(self):
+        self.addCleanup(a.run, "rm /opt/drbd/service.conf")
+        for line in ("without_standbys block", "max_failover_lag"):
+            a.write("/opt/drbd/service.conf", f"replicated true\n{line} \n")
+            self.assertIn(f"{line} cannot be used", self.refusal(a, "validate"))
+
 
 class ReplicationTest(ScriptCase):
+    def test_a_standby_does_not_begin_to_count_after_it_has_missed_a_write(self):
+        self.replicate()
+        self.act(a, "sync", KOI_SYNC_REPLICAS=0)
+        b.cut()
+        self.write(a, "alone")
+        self.assertIn("b is not in sync", self.refusal(a, "sync", KOI_SYNC_REPLICAS=1))
+        self.write(a, "still")
+
     def test_writes_wait_until_the_standby_no_longer_counts_and_it_is_then_behind(self):
         self.replicate()
         self.assertEqual(["1 0", "1 0"], each((a, b), self.monitor))
@@ -278,7 +326,7 @@ class ReplicationTest(ScriptCase):
         self.act(a, "sync", KOI_SYNC_REPLICAS=0)
         a.until("test -e /run/written")
         self.act(a, "demote")
-        self.assertEqual(["1 1", "1 0"], each((a, b), self.final))
+        self.assertEqual(["1 2", "1 0"], each((a, b), self.final))
         self.assertEqual(93, self.status(b, a)[0])
         self.assertNotEqual(0, b.attempt("drbdadm primary koi-files-drbd")[0])
 
@@ -332,7 +380,7 @@ class ReplicationTest(ScriptCase):
         self.assertEqual("KOI_UNPROTECTED\n1 0", self.monitor(a))
         self.assertIn("is outdated", self.no_final(b))
         self.act(a, "stop")
-        self.assertEqual("1 1", self.final(a))
+        self.assertEqual("1 2", self.final(a))
         self.act(b, "start")
         self.assertIn("is outdated", self.no_final(b))
 
@@ -359,7 +407,7 @@ class ReplicationTest(ScriptCase):
         self.assertIn("has detached", said)
         self.act(a, "stop")
         self.no_final(a)
-        self.assertEqual("1 0", self.final(b))
+        self.assertEqual("1 1", self.final(b))
         self.promote(b, 2)
         self.act(a, "start")
         self.follow(a, b, 2)

@@ -1,4 +1,4 @@
-"""Follows docs/from-pacemaker.md: a real Pacemaker serves NFS from DRBD, and koi takes over under a client."""
+"""Follows docs/from-pacemaker.md: Pacemaker serves NFS from DRBD, and koi takes over under a client."""
 
 import re
 

@@ -73,12 +73,26 @@ refuse_unless_content_fits() {
   used=$(content_size)
   [[ -n $used ]] ||
     fail "disk: $DRBD_DISK holds $content, which DRBD's metadata at its end could overwrite. $advice." \
-      "If nothing on it is needed, erase it: wipefs -a $DRBD_DISK; blkdiscard -z -l 1MiB $DRBD_DISK"
+      "If nothing on it is needed, erase it: $(erase_advice "$DRBD_DISK")"
   ((used + needed > size)) || return 0
   advice+=", or enlarge the disk by that much"
   [[ $content == xfs ]] ||
     advice+=", or shrink it: e2fsck -f $DRBD_DISK; resize2fs $DRBD_DISK $(((size - needed) / MIB))M"
   fail "disk: the $content on $DRBD_DISK leaves no room for DRBD's metadata. $advice"
+}
+
+erase_advice() {
+  echo "wipefs -a $1; blkdiscard -z -l 1MiB $1"
+}
+
+# Metadata on a device of their own would vouch for any disk.
+refuse_other_disk() {
+  [[ -n ${DRBD_METADATA-} && $current_uuid != "$NEW_UUID" ]] || return 0
+  if [[ -z $recorded_disk || $recorded_disk == "$DRBD_DISK" || $recorded_disk -ef $DRBD_DISK ]]; then
+    [[ $stage =~ ^(empty|new|copying)$ ]] || holds_data "$DRBD_DISK" && return
+  fi
+  fail "metadata: $DRBD_METADATA describes ${recorded_disk:-a disk with data}, but $DRBD_DISK is empty or" \
+    "another disk. If you have replaced the disk, erase the metadata: $(erase_advice "$DRBD_METADATA")"
 }
 
 # Sets `plan` to what set_up does: keep, create (on an empty disk) or adopt. Fails if it would lose data.
@@ -87,6 +101,8 @@ plan_set_up() {
   plan=keep
   if read_generation; then
     has_metadata=true
+    verify_record
+    refuse_other_disk
     # DRBD overwrites a disk with new metadata at the first connection, whatever it holds.
     [[ $current_uuid == "$NEW_UUID" && $stage != copying ]] || return 0
   else
@@ -102,28 +118,35 @@ plan_set_up() {
       fail "metadata: $DRBD_METADATA is too small; it needs $((needed / MIB)) MiB"
   fi
   plan=create
-  [[ $stage != copying ]] && holds_data "$DRBD_DISK" || return 0
-  ((epoch == 0)) ||
+  holds_data "$DRBD_DISK" || return 0
+  [[ $has_metadata == true || $recorded_disk != "$DRBD_DISK" ]] ||
     fail "$DRBD_DISK holds $content, but not the DRBD metadata that it had. If the name now belongs to" \
-      "another disk, correct it. To replace its data by the master's: koi replica reinit $KOI_NODE"
+      "another disk, correct it. If nothing on it is needed, erase it: $(erase_advice "$DRBD_DISK")"
   [[ -n ${DRBD_METADATA-} ]] || refuse_unless_content_fits
   plan=adopt
+}
+
+# create_metadata STAGE
+create_metadata() {
+  must drbdmeta_do create-md
+  must drbdmeta_do write-dev-uuid "$(od -An -N 8 -t x8 /dev/urandom | tr -d ' ')"
+  verify_record
+  save_record "$1" 0
 }
 
 set_up() {
   local uuids
   refuse_devices
+  # It moves the metadata to the end of a disk that has grown, and fails if there are none.
+  [[ $recorded_disk != "$DRBD_DISK" ]] || drbdmeta_do check-resize >/dev/null 2>&1
   plan_set_up
   case $plan in
-    create)
-      [[ $stage == copying ]] || save_record empty 0
-      must drbdmeta_do create-md
-      ;;
+    keep) save_record "$stage" "$epoch" "$lead" "$discardable" ;;
+    create) create_metadata empty ;;
     adopt)
       # With a history of its own, the disk is a source for an empty peer, and unrelated to any other.
       read -r -a uuids < <(od -An -w24 -N 24 -t x8 /dev/urandom) || exit 1
-      save_record adopted 0
-      must drbdmeta_do create-md
+      create_metadata adopted
       must drbdmeta_do set-gi "${uuids[0]:1}0:0:${uuids[1]}:${uuids[2]}:1:1"
       ;;
   esac

@@ -149,27 +149,39 @@ read_generation() {
   bitmap_uuid=${BASH_REMATCH[2]} is_consistent=${BASH_REMATCH[3]} was_up_to_date=${BASH_REMATCH[4]}
 }
 
-# The record says what DRBD's metadata cannot. One that was written for another disk counts as missing.
+# The record says what DRBD's metadata cannot:
 #   stage        empty, new (the first promotion of an empty disk has begun), adopted, copying (the master's
-#                data will replace it), master, ahead (it was master, and has answered that the peer lacks
-#                writes), standby, or failed (it has lost its disk)
+#                data will replace it), master, standby, or failed (it has lost its disk)
 #   epoch        in which the node last was master or held all of the master's data; 0 before
+#   lead         the second number of the position
 #   discardable  with this current UUID, the changes that the peer lacks were never acknowledged;
 #                `next` while DRBD makes that UUID
+#   identity     of the metadata and the cluster that it speaks of
 read_record() {
-  local recorded_disk=''
-  [[ ! -e $record_file ]] || read -r stage epoch discardable recorded_disk <"$record_file"
-  [[ $recorded_disk == "$DRBD_DISK" ]] || stage=none epoch=0 discardable=-
+  stage=none epoch=0 lead=0 discardable=- identity=- recorded_disk=''
+  [[ ! -e $record_file ]] || read -r stage epoch lead discardable identity recorded_disk <"$record_file"
 }
 
-# save_record STAGE EPOCH [DISCARDABLE]
+# While the resource is down, and has metadata. A record of other metadata or another cluster does not count.
+verify_record() {
+  local uuid cluster
+  uuid=$(drbdmeta_do read-dev-uuid) || fail "Cannot read the metadata of $DRBD_DISK."
+  cluster=$(cksum <secrets/replication) || exit 1
+  [[ $identity == "$uuid-${cluster%% *}" ]] ||
+    stage=none epoch=0 lead=0 discardable=- identity=$uuid-${cluster%% *} recorded_disk=''
+}
+
+# save_record STAGE EPOCH [LEAD [DISCARDABLE]]
 save_record() {
-  [[ "$stage $epoch $discardable" != "$1 $2 ${3:--}" ]] || return 0
-  stage=$1 epoch=$2 discardable=${3:--}
+  local line old=''
+  stage=$1 epoch=$2 lead=${3:-0} discardable=${4:--}
+  line="$stage $epoch $lead $discardable $identity $DRBD_DISK"
+  [[ ! -e $record_file ]] || read -r old <"$record_file"
+  [[ $line != "$old" ]] || return 0
   if [[ ! -d ${record_file%/*} ]]; then
     mkdir -p "${record_file%/*}" && sync -f "${record_file%/*}"
   fi
-  if ! { echo "$stage $epoch $discardable $DRBD_DISK" >"$record_file.$$" && sync "$record_file.$$" &&
+  if ! { echo "$line" >"$record_file.$$" && sync "$record_file.$$" &&
     mv "$record_file.$$" "$record_file" && sync "${record_file%/*}"; }; then
     fail "Cannot write $record_file."
   fi
