@@ -15,10 +15,11 @@ WITNESS_ADDRESS = "192.0.2.9"
 TIME = """\
 time {
   profile relaxed
-  election_timeout 4s
-  renew_interval 2s
-  lease_soft 16s
-  lease_hard 26s
+  heartbeat_interval 1500ms
+  election_timeout 6s
+  renew_interval 3s
+  lease_soft 24s
+  lease_hard 34s
   guard_budget 16s
 }
 """
@@ -44,12 +45,21 @@ cluster {{
         self.place.environment["KOI_PRIORITY"] = "normal"
         site.network.connect("w", SWITCH, f"{WITNESS_ADDRESS}/24")
         self.witness = self.place["w"]
+        self.leader: str | None = None
 
-    def start(self) -> None:
-        """The guests must be on."""
-        self.witness.configure(f"node {{\n  runner false\n  priority -1000\n}}\n{self.configuration}")
+    def start(self, witness_leads: bool = False) -> None:
+        """The guests must be on. A test is much faster if w, which is not emulated, leads."""
+        priority = 0 if witness_leads else -1000
+        self.witness.configure(f"node {{\n  runner false\n  priority {priority}\n}}\n{self.configuration}")
         self.witness.start()
         each(self.nodes.values(), self.start_node)
+        if witness_leads:
+            self.wait(self.pass_lead_to_witness, "w leads")
+
+    def pass_lead_to_witness(self) -> bool:
+        if self.status().get("leader") in self.nodes:
+            self.witness.koi("member", "transfer", "w")
+        return self.leader == "w"
 
     def start_node(self, node: Guest) -> None:
         node.write("/etc/koi/koi.conf", f"node {{ runner true }}\n{self.configuration}", "600")
@@ -59,7 +69,9 @@ cluster {{
         self.place.remove()
 
     def status(self) -> dict[str, Any]:
-        return self.witness.status() or {}
+        view: dict[str, Any] = self.witness.status() or {}
+        self.leader = view.get("leader")
+        return view
 
     def problems(self) -> str:
         return "\n".join(problem["text"] for problem in self.status().get("problems", []))
@@ -83,7 +95,8 @@ cluster {{
                     if node.vm:
                         print(node.attempt("journalctl -b -u koinode -o cat -n 80")[1], file=sys.stderr)
                 raise AssertionError(f"waited in vain until {what}: {self.status()}")
-            time.sleep(1)
+            # w passes each request on, and an emulated leader needs seconds for it.
+            time.sleep(1 if self.leader == "w" else 8)
         return found
 
     def master(self) -> Guest | None:

@@ -9,7 +9,7 @@ SLOW = True
 
 class WitnessTest(NfsOnDrbdCase):
     def test_1_one_apply_serves_nfs_from_empty_disks(self):
-        self.cluster.start()
+        self.cluster.start(witness_leads=True)
         self.cluster.settle()
         self.cluster.apply(definition())
         master = self.cluster.settle()

@@ -71,7 +71,7 @@ class SwitchTest(NfsOnDrbdCase):
         self.start_pacemaker(resources)
         self.start_client(lock=False)
         self.await_writes()
-        self.cluster.start()
+        self.cluster.start(witness_leads=True)
         self.cluster.settle()
         self.a.write("/root/cluster.conf", definition())
         code, said = self.a.attempt(f"cd /root; {apply}")
