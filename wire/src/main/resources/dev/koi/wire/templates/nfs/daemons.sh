@@ -21,6 +21,11 @@ daemon_runs() {
     read_process "$daemon_pid" && [[ $process_start == "$started" ]]
 }
 
+# is_suspended PID
+is_suspended() {
+  [[ $(<"/proc/$1/stat") == *") T "* ]]
+}
+
 # daemon_has_open NAME FILE
 daemon_has_open() {
   local descriptor

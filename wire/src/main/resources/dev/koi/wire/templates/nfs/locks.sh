@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154
 # Recovery of NFSv3 locks. statd records each client that locks in v3/sm. A new master moves the records to
 # v3/sm.bak, and tells those clients to reclaim their locks.
 
@@ -57,6 +57,17 @@ start_statd() {
   await_daemon rpc.statd statd_answers
 }
 
+lockd_in_grace() {
+  local ended
+  { read -r ended </proc/fs/lockd/nlm_end_grace; } 2>/dev/null && [[ $ended == N ]]
+}
+
+# Without statd a reclaim fails, and the client does not repeat it. The records may go then, because no new
+# lock is granted, and every holder is in sm.bak until the notifier sees the grace period's end.
+statd_must_outlast_lockd() {
+  lockd_in_grace && daemon_runs rpc.statd && ! is_suspended "$daemon_pid"
+}
+
 # When lockd stops, it has statd delete the records. So statd goes first, by SIGKILL: while its port is
 # still registered lockd's calls fail at once, and otherwise each waits for minutes. After a SIGTERM, which
 # empties the pid file, a statd without records registers a port again.
@@ -82,8 +93,8 @@ notify_for() {
 
 # The addresses come up after this service is promoted, and a client reclaims as soon as it is told.
 notify_clients() {
-  local address notified='' end=$((SECONDS + NFS_GRACE_SECONDS))
-  while ((SECONDS < end)); do
+  local address notified=''
+  while lockd_in_grace; do
     for address in $(present_addresses); do
       [[ "$notified " == *" $address "* ]] || { notify_for "$address" && notified+=" $address"; }
     done
