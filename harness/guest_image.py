@@ -33,8 +33,6 @@ WantedBy=multi-user.target
 ExecStart=
 ExecStart=udevadm trigger --subsystem-match=block --action=add
 """,
-    # On one emulated processor, a daemon with real-time priority starves its scripts.
-    "etc/systemd/system/koinode.service.d/guest.conf": "[Service]\nEnvironment=KOI_PRIORITY=normal\n",
     "etc/resolv.conf": "",
 }
 

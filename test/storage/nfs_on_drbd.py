@@ -41,7 +41,8 @@ def definition():
     (text,) = [block for block in blocks_of_page() if "template drbd" in block]
     text = re.sub(r"/dev/disk/by-id/\S+", DISK, text)
     text = text.replace("template drbd", "template drbd\n    peer_timeout 8")
-    return re.sub(r"template (drbd|filesystem|nfs)", r"\g<0>\n    status_timeout 3m", text)
+    slower = "\n    status_timeout 3m\n    status_interval 8s"
+    return re.sub(r"template (drbd|filesystem|nfs)", lambda found: found[0] + slower, text)
 
 
 class RoleWatch(threading.Thread):
