@@ -1,0 +1,315 @@
+"""The scripts of the template nfs, with the kernel's server and client and without koinode.
+
+Two servers with different host names mount one disk in turn.
+"""
+
+import shlex
+import unittest
+from pathlib import Path
+
+from harness.guests import Site, each
+
+SLOW = True
+
+TEMPLATES = Path(__file__).resolve().parents[2] / "wire/src/main/resources/dev/koi/wire/templates"
+VIP = "192.0.2.10"
+DISK = "/dev/disk/by-id/virtio-data"
+SHARE = "/srv/data/share 192.0.2.0/24(rw,no_root_squash)"
+FREE_UNITS = "systemctl disable --now nfs-server nfsdcld rpc-statd"
+MASTER, STANDBY, UNFIT = 90, 91, 93
+
+# Holds a lock, and writes through it and to numbered files. A write fails once its NFSv4 lock is lost.
+WRITER = """\
+import fcntl, itertools, os, sys, time
+version = sys.argv[1]
+os.makedirs(f"/mnt/{version}/{version}")
+os.chdir(f"/mnt/{version}/{version}")
+locked = os.open("lock", os.O_RDWR | os.O_CREAT | os.O_SYNC)
+fcntl.lockf(locked, fcntl.LOCK_EX)
+for number in itertools.count(1):
+    os.write(locked, b"%d\\n" % number)
+    with open(str(number), "w") as file:
+        print(number, file=file, flush=True)
+        os.fsync(file.fileno())
+    print(number, flush=True)
+    time.sleep(0.5)
+"""
+
+TRY_LOCK = """\
+import fcntl, sys
+for path in sys.argv[1:]:
+    try:
+        fcntl.lockf(open(path, "r+"), fcntl.LOCK_EX | fcntl.LOCK_NB)
+        print("free")
+    except BlockingIOError:
+        print("held")
+"""
+
+LATE_STOP = """\
+#!/bin/sh
+until grep -q POSIX.*WRITE.*:$(stat -c %i /srv/data/share/3/lock) /proc/locks ||
+    dmesg | grep 'cannot monitor'; do
+  sleep 1
+done
+exec /usr/sbin/rpc.nfsd "$@"
+"""
+
+site = a = b = client = None
+
+
+def setUpModule():
+    global site, a, b, client
+    site = Site(with_koi=False)
+    unittest.addModuleCleanup(site.close)
+    a, b, client = (site.add(name) for name in ("a", "b", "client"))
+    for server in a, b:
+        server.add_disk("data", shared=True)
+    site.power_on()
+    each([a, b], lambda server: server.run(f"{FREE_UNITS}; mkdir -p /srv/data"))
+    install()
+
+
+def install():
+    for file in [TEMPLATES / "common.sh", TEMPLATES / "server.sh", *(TEMPLATES / "nfs").iterdir()]:
+        for server in a, b:
+            server.write(f"/opt/nfs/{file.name}", file.read_text(), "755")
+    for guest in site.guests:
+        guest.write("/opt/writer.py", WRITER)
+        guest.write("/opt/try_lock.py", TRY_LOCK)
+
+
+class NfsCase(unittest.TestCase):
+    def setUp(self):
+        self.exports, self.threads = [SHARE], 4
+        self.variables = {
+            "KOI_GROUP": "default",
+            "KOI_SERVICE": "nfs",
+            "KOI_CLASS": "graceful",
+            "KOI_USER": "root",
+            "KOI_GROUP_MOUNTS": "/srv/other\n/srv/data",
+            "NFS_DIRECTORY": "/srv/data",
+            "NFS_VERSIONS": "3 4",
+            "NFS_LEASE_SECONDS": "15",
+            "NFS_GRACE_SECONDS": "30",
+        }
+        self.versions = []
+        a.run(f"mkfs.ext4 -q -F -m 0 {DISK}; sync")
+        self.addCleanup(self.clean_up)
+
+    def clean_up(self):
+        client.run("systemctl stop --no-block 'writer-*'")
+        if any(
+            server.vm and server.attempt("grep -qs '^[1-9]' /proc/fs/nfsd/threads")[0] == 0
+            for server in (a, b)
+        ):
+            client.run("systemctl stop 'writer-*'; umount -a -t nfs,nfs4")
+        elif self.versions:
+            client.power_off()  # its writers wait for a server
+        for server in a, b:
+            if server.vm:
+                server.run(f"{self.command('stop')}\nip address flush to {VIP}")
+                server.run("! mountpoint -q /srv/data || umount /srv/data")
+        each([guest for guest in site.guests if not guest.vm], lambda guest: guest.power_on())
+
+    def command(self, action, **changes):
+        settings = "".join(f"export.{number}={line}\n" for number, line in enumerate(self.exports, 1))
+        variables = self.variables | {"KOI_SETTINGS": f"{settings}threads={self.threads}\n"} | changes
+        words = shlex.join(f"{name}={value}" for name, value in variables.items())
+        return f"env -C /opt/nfs KOI_ACTION={action} {words} ./service"
+
+    def assert_answer(self, server, action, code, text="", **changes):
+        got, output = server.attempt(self.command(action, **changes))
+        self.assertEqual(got, code, output)
+        self.assertIn(text, output)
+        return output
+
+    def assert_master(self, server, text="exported folders"):
+        return self.assert_answer(server, "status", MASTER, text, KOI_IS_PROMOTED="1")
+
+    def mount_disk(self, server):
+        server.run(f"blockdev --flushbufs {DISK}; mount {DISK} /srv/data")
+
+    def promote(self, server, mark="metric 7040873"):
+        self.mount_disk(server)
+        server.run(self.command("promote"))
+        server.run(f"ip address add {VIP}/24 dev eth0 {mark}")
+        for guest in site.guests:
+            if guest.vm:
+                guest.run(f"ip neighbour flush to {VIP}")
+
+    def demote(self, server):
+        """In the order of a planned move. The disk must be free at once."""
+        server.run(f"{self.command('demote')}\numount /srv/data\nip address flush to {VIP}")
+        self.assert_answer(server, "status", STANDBY)
+
+    def await_end_of_grace(self, server):
+        server.until("! grep -q N /proc/fs/nfsd/v4_end_grace /proc/fs/lockd/nlm_end_grace")
+
+    def mount(self, guest, version, folder="/srv/data/share"):
+        source = shlex.quote(f"{VIP}:{folder}")
+        guest.run(f"mkdir -p /mnt/{version}; mount -o vers={version} {source} /mnt/{version}")
+
+    def start_writers(self, *versions):
+        self.versions = versions
+        for version in versions:
+            self.mount(client, version)
+            client.run(f""": >/run/acknowledged-{version}; : >/run/errors-{version}
+                systemd-run --quiet --collect --unit writer-{version} \\
+                    -p StandardError=append:/run/errors-{version} \\
+                    -p StandardOutput=append:/run/acknowledged-{version} python3 /opt/writer.py {version}""")
+        self.await_writes()
+
+    def await_writes(self):
+        """Returns the last acknowledged number of each writer."""
+        numbers = {}
+        for version in self.versions:
+            count = f"$(wc -l </run/acknowledged-{version})"
+            numbers[version] = int(client.run(f"echo {count}")) + 2
+            client.until(f"[ {count} -ge {numbers[version]} -o -s /run/errors-{version} ]")
+            self.assertEqual(client.run(f"cat /run/errors-{version}"), "", f"NFS {version}")
+        return numbers
+
+    def assert_clients_unharmed(self, server):
+        """The locks are tried on the server, because the client's kernel would refuse them by itself."""
+        self.await_end_of_grace(server)
+        for version, last in self.await_writes().items():
+            folder = f"/srv/data/share/{version}"
+            expected = [str(number) for number in range(1, last + 1)]
+            self.assertEqual(server.run(f"cd {folder}; cat $(seq {last})").split(), expected, version)
+            self.assertEqual(server.run(f"head -n {last} {folder}/lock").split(), expected, version)
+            if server.run(f"python3 /opt/try_lock.py {folder}/lock") != "held\n":
+                self.fail(f"the lock of NFS {version} is lost:\n{client.run('dmesg | tail -n 3')}")
+        self.assertNotIn("KOI_PROBLEM", self.assert_master(server))
+
+
+class Failover(NfsCase):
+    def test_after_a_cut_and_a_return_within_the_grace_period(self):
+        self.variables |= {"NFS_ADDRESSES": f"2001:db8::10,{VIP}", "NFS_GRACE_SECONDS": "60"}
+        b.write("/opt/late/rpc.nfsd", LATE_STOP, "755")
+        b.run("dmesg --clear")
+        self.promote(a, mark="")
+        self.start_writers("4.2", "3")
+
+        a.run(f"ip address flush to {VIP}; kill -KILL $(cut -d ' ' -f 1 /run/koi-nfs/*.process)")
+        self.assert_answer(a, "status", MASTER)
+        self.demote(a)
+        self.assert_answer(a, "stop", 0)
+        self.promote(b, mark="")
+        # The server's stop is held up until the NFSv3 client has tried to reclaim.
+        b.until("grep -q 'notified successfully' /run/koi-nfs/notifier.log")
+        b.run(f"PATH=/opt/late:$PATH {self.command('demote')}")
+        self.demote(b)
+        self.promote(a, mark="")
+        self.assert_clients_unharmed(a)
+
+    def test_a_terminated_statd_delays_no_demotion_and_loses_no_lock(self):
+        self.promote(a)
+        self.start_writers("3")
+        a.run("kill $(cat /run/rpc.statd.pid)")
+        a.until("[ ! -s /run/rpc.statd.pid ]")
+        self.assert_answer(a, "status", 1, "rpc.statd has ended", KOI_IS_PROMOTED="1")
+
+        a.run("dmesg --clear; rpcdebug -m nlm -s monitor")
+        self.demote(a)
+        log = a.run("rpcdebug -m nlm -c monitor; dmesg")
+        self.assertIn("NSM upcall RPC failed, status=-111", log)  # refused; a time-out takes minutes
+        self.promote(b)
+        self.assert_clients_unharmed(b)
+
+    def test_no_connection_of_an_earlier_promotion_is_left(self):
+        self.promote(a)
+        self.start_writers("4.2")
+        connections = "ss -Htn state connected sport = :2049"
+        client.pause()  # so that the connection is never closed
+        try:
+            self.demote(a)
+            self.assertIn(client.address, a.run(connections))
+            self.mount_disk(a)
+            self.assertEqual(a.run(f"{self.command('promote')}\n{connections}"), "")
+        finally:
+            a.run(f"ip address add {VIP}/24 dev eth0")
+            client.resume()
+        self.assert_clients_unharmed(a)
+
+    def test_version_4_alone_needs_no_rpcbind(self):
+        self.variables["NFS_VERSIONS"] = "4.1,4.2"
+        for server in a, b:
+            server.run("systemctl stop rpcbind.socket rpcbind")
+            self.addCleanup(server.run, "systemctl start rpcbind")
+        self.assert_answer(a, "check", 1, "systemctl enable --now rpcbind", NFS_VERSIONS="3")
+        self.promote(a)
+        self.assertEqual(
+            a.run("cat /proc/fs/nfsd/versions").split()[-5:], ["-3", "+4", "-4.0", "+4.1", "+4.2"]
+        )
+        self.start_writers("4.2")
+        self.demote(a)
+        self.promote(b)
+        self.assert_clients_unharmed(b)
+
+    def test_a_full_file_system_is_served(self):
+        self.promote(a)
+        self.mount(client, "4.2")
+        self.versions = ["4.2"]
+        client.run("echo kept >/mnt/4.2/file")
+        self.demote(a)
+        self.mount_disk(a)
+        a.run("for name in 1 2 3; do ! cat /dev/zero >/srv/data/share/$name; sync; done; umount /srv/data")
+        self.promote(b)
+        self.assertEqual(client.run("cat /mnt/4.2/file; rm /mnt/4.2/1"), "kept\n")
+
+
+class Refusals(NfsCase):
+    def assert_refused(self, cause, **changes):
+        for action in "check", "promote":
+            self.assert_answer(a, action, 1, cause, **changes)
+
+    def test_the_distributions_server_is_named_and_left_running(self):
+        self.mount_disk(a)
+        a.run("systemctl enable --now nfs-server")
+        self.addCleanup(a.run, FREE_UNITS)
+        self.assert_refused(f"not koi's runs. koi starts it itself, so run: {FREE_UNITS}")
+        a.run("exportfs -o ro client:/opt")
+        self.assert_refused("has exports")
+        self.assert_answer(a, "status", UNFIT, FREE_UNITS)
+        self.assert_answer(a, "stop", 0)
+        a.run("rpcinfo -T tcp 127.0.0.1 nfs 4; systemctl stop nfs-server")
+        self.assert_refused(f"runs, and is not koi's. koi starts it itself, so run: {FREE_UNITS}")
+        a.run("systemctl stop nfsdcld rpc-statd")
+        self.assert_answer(a, "check", 0, "nfs-server starts at boot")
+        a.run(FREE_UNITS)
+        self.assertEqual(self.assert_answer(a, "check", 0), "")
+        self.assertEqual(a.run("ls -A /srv/data"), "lost+found\n")
+
+    def test_the_empty_mount_point_is_not_exported(self):
+        self.assert_answer(a, "promote", 1, "No file system is mounted on /srv/data")
+        self.assertEqual(a.run("ls -A /srv/data"), "")
+        self.assert_answer(a, "status", STANDBY)
+        self.assert_answer(a, "check", 1, "mounts /srv/data", KOI_GROUP_MOUNTS="/srv/data2")
+
+    def test_a_second_service_leaves_the_first_alone(self):
+        self.promote(a)
+        cause = "The service default/nfs runs this node's NFS server"
+        self.assert_refused(cause, KOI_GROUP="other")
+        self.assert_answer(a, "status", UNFIT, cause, KOI_GROUP="other")
+        self.assert_answer(a, "stop", 0, KOI_GROUP="other")
+        self.assert_master(a)
+
+    def test_what_the_machine_or_the_group_lacks(self):
+        self.mount_disk(a)
+        self.assert_answer(a, "check", 1, "class crash-only", KOI_CLASS="crash-only")
+        self.assert_answer(a, "check", 1, "needs root", KOI_USER="nobody")
+        for section, key in ("exports", "rootdir"), ("nfsd", "host"), ("sm-notify", "outgoing-addr"):
+            a.write("/etc/nfs.conf.d/test.conf", f"[{section}]\n{key}=/x\n")
+            self.assert_refused(f"sets {key}")
+            a.run("rm /etc/nfs.conf.d/test.conf")
+
+        module = a.run("systemctl stop proc-fs-nfsd.mount; rmmod nfsd; modinfo -n nfsd").strip()
+        a.run(f"mv {module} /root/nfsd.module")
+        try:
+            self.assert_refused("The kernel has no module nfsd")
+            self.assert_answer(a, "status", UNFIT, "no module nfsd")
+        finally:
+            a.run(f"mv /root/nfsd.module {module}")
+        self.assertEqual(a.run("ls -A /srv/data"), "lost+found\n")
+        self.assert_answer(a, "promote", 0)
+        self.assert_master(a)
