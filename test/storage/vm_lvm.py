@@ -7,6 +7,8 @@ the host keeps. The tests share one cluster, and run in the order of their names
 import re
 import unittest
 
+import scsi_disk
+
 from harness import iscsi
 from harness.guest_cluster import GuestCluster
 from harness.guests import Site, each
@@ -66,8 +68,7 @@ class LvmClusterTest(unittest.TestCase):
         cls.cluster = GuestCluster(site, a, b)
         cls.addClassCleanup(cls.cluster.close)
         site.power_on()
-        iscsi.export(target, device)
-        each((a, b), lambda node: iscsi.log_in(node, target))
+        scsi_disk.connect((a, b), target, device)
         each((a, b), lambda node: node.write("/opt/writer.py", WRITER))
         a.run(
             f"""vgcreate data {iscsi.DISK}
@@ -75,7 +76,7 @@ class LvmClusterTest(unittest.TestCase):
             mkfs.ext4 -q /dev/data/files
             vgchange -an data"""
         )
-        cls.cluster.start()
+        cls.cluster.start(witness_leads=True)
 
     def written(self, node):
         """The files that it has acknowledged since its last boot."""

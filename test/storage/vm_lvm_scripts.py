@@ -36,8 +36,13 @@ class ScriptsTest(unittest.TestCase):
         cls.guest = site.add("a")
         for name in "one", "two", "three":
             cls.guest.add_disk(name)
+        # The serial port would take minutes for a program.
+        carrier = cls.guest.add_disk("guard")
+        guard = (debian.ROOT / "build/koi-guard").read_bytes()
+        with cls.guest.disks["guard"].open("r+b") as disk:
+            disk.write(guard)
         site.power_on()
-        cls.guest.write("/opt/koi-guard", (debian.ROOT / "build/koi-guard").read_bytes(), "755")
+        cls.guest.run(f"head -c {len(guard)} {carrier} >/opt/koi-guard; chmod +x /opt/koi-guard")
         install(cls.guest)
 
     def setUp(self):
