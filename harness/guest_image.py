@@ -8,6 +8,7 @@ import hashlib
 import lzma
 import os
 import shutil
+import unittest
 from pathlib import Path
 
 from harness import debian
@@ -93,6 +94,8 @@ def write_initrd(root: Path, folder: Path) -> None:
     for part in ("dev", "root"):
         (tree / part).mkdir(parents=True)
     shutil.copy("/bin/busybox", tree)
+    if b"ld-linux" in (tree / "busybox").read_bytes()[:4096]:
+        raise unittest.SkipTest("/bin/busybox is not static: install busybox-static")
     (tree / "init").write_text(INIT)
     (tree / "init").chmod(0o755)
     wanted = "virtio_pci virtio_blk virtio_net crc32c_generic ext4"
