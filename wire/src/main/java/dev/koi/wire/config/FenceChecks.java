@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Finds fence configurations that would fence the wrong machine, or none. */
 final class FenceChecks {
@@ -210,8 +211,14 @@ final class FenceChecks {
    * What depends on this machine. Warnings only: a file is often checked elsewhere than it is used.
    *
    * @param open which files everyone on this machine may read
+   * @param self null if this node's name is not known
    */
-  void checkMachine(Predicate<String> open) {
+  void checkMachine(Predicate<String> open, @Nullable NodeName self) {
+    FenceAgent own = self == null ? null : agents.get(self);
+    FenceSections.Section section = self == null ? null : sections.nodes().get(self);
+    if (own != null && section != null && ScsiFence.isAgent(own.program())) {
+      checkDisks(new ScsiFence(own), section.at());
+    }
     Set<String> programs = new HashSet<>();
     Set<String> files = new HashSet<>();
     Written command = values.written(FenceSettings.COMMAND);
@@ -224,12 +231,10 @@ final class FenceChecks {
       for (Map.Entry<String, Parameter> each : sections.effective(node.getValue()).entrySet()) {
         Position at = each.getValue().at();
         if (agent != null
+            && !ScsiFence.isAgent(agent.program())
             && each.getKey().equals(FenceSections.AGENT)
             && programs.add(agent.program())) {
           checkProgram(agent.program(), at);
-          if (ScsiFence.isAgent(agent.program()) && values.get(NodeSettings.RUNNER)) {
-            checkDisks(new ScsiFence(agent), at);
-          }
         } else if (FenceAgent.isSecret(each.getKey())
             && files.add(at.file())
             && open.test(at.file())) {
@@ -242,11 +247,10 @@ final class FenceChecks {
     }
   }
 
+  /** A reload refuses what is missing. A start does not, since a disk may be connected later. */
   private void checkDisks(ScsiFence fence, Position at) {
-    if (!isExecutable(fence.tool())) {
-      problems.warning(
-          at, "fence_scsi needs " + fence.tool() + ", which is missing: install sg3-utils");
-    }
+    requireProgram(fence.tool(), "sg3-utils", at);
+    requireProgram(fence.agent().program(), "fence-agents (Debian 13: fence-agents-scsi)", at);
     for (String device : fence.devices()) {
       if (device.matches("/dev/sd[a-z]+[0-9]*")) {
         problems.warning(
@@ -256,9 +260,20 @@ final class FenceChecks {
       } else if (!new File(device).exists()) {
         problems.warning(
             at,
-            "the fence device %s does not exist, so this node is no candidate for groups of class fence"
-                .formatted(device));
+            "the fence device %s does not exist on this machine: connect the disk, or correct `devices`"
+                .formatted(device),
+            Suspicion.POSSIBLE);
       }
+    }
+  }
+
+  private void requireProgram(String program, String source, Position at) {
+    if (!isExecutable(program)) {
+      problems.warning(
+          at,
+          "this node cannot register with the disk: %s is missing; install %s"
+              .formatted(program, source),
+          Suspicion.POSSIBLE);
     }
   }
 

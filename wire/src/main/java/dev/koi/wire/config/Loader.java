@@ -174,7 +174,8 @@ public final class Loader {
     FenceChecks fence = new FenceChecks(walk.values(), walk.fence(), problems);
     fence.checkText();
     if (onDisk) {
-      fence.checkMachine(open);
+      NodeName named = walk.values().find(NodeSettings.NAME);
+      fence.checkMachine(open, named == null ? otherwise : named);
     }
     Map<NodeName, FenceAgent> agents = walk.fence().agents();
     Configuration configuration =
