@@ -9,6 +9,8 @@ from harness.case import LONG_LEASE
 from harness.machines import now
 from store_case import StoreCase
 
+CLASS = "group default { class fence }\n"
+
 # The disk has a file for each registered machine, which holds its key, and one if it is reserved.
 SG_PERSIST = """\
 #!/bin/sh
@@ -20,6 +22,7 @@ for word; do
   esac
 done
 mine=key-$(hostname)
+while [ -e "slow-$(hostname)" ]; do touch waiting; sleep 0.1; done
 case "$*" in
   *--read-reservation*)
     [ -e reserved ] && echo "type: Write Exclusive, registrants only" || echo "NO reservation held" ;;
@@ -45,10 +48,11 @@ touch "$devices/reserved"
 """
 
 
-class ScsiFenceTest(StoreCase):
+class ScsiCase(StoreCase):
     """a and b run the service; c is a witness."""
 
     nodes = {"c": "runner false\n  priority -1000"}
+    rest = LONG_LEASE
 
     @classmethod
     def build(cls):
@@ -59,13 +63,38 @@ class ScsiFenceTest(StoreCase):
             path.write_text(text, encoding="ascii")
             path.chmod(0o755)
         defaults = f"agent {folder}/fence_scsi\ndevices {cls.disk}\nsg_persist_path {cls.tool}"
-        fence = f"fence {{\ndefaults {{\n{defaults}\n}}\nnode a {{ }}\nnode b {{ }}\n}}\n"
-        cls.rest = f"{LONG_LEASE}group default {{ class fence }}\n{fence}"
+        cls.fence = f"fence {{\ndefaults {{\n{defaults}\n}}\nnode a {{ }}\nnode b {{ }}\n}}\n"
         super().build()
-        cls.site["c"].configure(cls.site["c"].conf.read_text().replace(fence, ""))
 
     def registered(self):
         return sorted(path.name.removeprefix("key-") for path in self.disk.glob("key-*"))
+
+
+class ScsiDefinitionTest(ScsiCase):
+    def test_an_apply_with_a_wrong_device_changes_nothing_and_a_right_one_protects_the_group(self):
+        machine = self.site[self.settle()]
+        file, command = machine.folder / "etc/cluster.conf", ("apply", "--yes", "/etc/koi/cluster.conf")
+        file.write_text(CLASS + self.fence.replace(f"devices {self.disk}", "devices /dev/nowhere"))
+        refused = machine.koi(*command)
+        self.assertEqual(1, refused.returncode, refused.stdout)
+        self.assertIn("/dev/nowhere does not exist", refused.stdout)
+        self.assertEqual([], self.registered())
+
+        file.write_text(CLASS + self.fence)
+        self.obeyed(machine, *command)
+        self.eventually(lambda: self.registered() == ["a", "b"], "both are registered")
+        master, begin = self.settle(), now()
+        self.site[master].kill()
+        successor = self.promoted(begin, other_than=master).node
+        self.assertEqual([successor], self.registered())
+
+
+class ScsiFenceTest(ScsiCase):
+    @classmethod
+    def build(cls):
+        super().build()
+        for name, machine in cls.site.machines.items():
+            machine.configure(machine.conf.read_text() + CLASS + ("" if name == "c" else cls.fence))
 
     def calls(self):
         return (self.disk / "calls").read_text().splitlines()
@@ -93,6 +122,16 @@ class ScsiFenceTest(StoreCase):
         self.assertEqual(machine.name, self.settle())
         self.assertEqual([], self.site.log.moves(begin))
         self.assertEqual(calls, self.calls())
+
+    def test_a_demotion_without_cgroups_does_not_kill_a_check(self):
+        machine = self.site[self.settle()]
+        mark, slow = len(machine.said()), self.disk / f"slow-{machine.name}"
+        slow.touch()
+        self.eventually((self.disk / "waiting").exists, "a check waits for the disk")
+        self.obeyed(machine, "promote", "a" if machine.name == "b" else "b")
+        slow.unlink()
+        self.settle()
+        self.assertNotIn("Not a candidate", machine.said(mark))
 
     def test_a_disk_that_forgets_its_reservation_is_named_and_used(self):
         machine = self.site[self.settle()]

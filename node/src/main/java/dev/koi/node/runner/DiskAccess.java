@@ -39,7 +39,7 @@ record DiskAccess(boolean mayTake, boolean mustGiveUp, @Nullable ServiceProblem 
               Impact.DEGRADED,
               NO_CANDIDATE + why,
               standing.blockedBy() == null
-                  ? "wait: koi registers " + node + ", and " + retries
+                  ? "wait until " + node + " has registered; " + retries
                   : "koi registers %s once %s is demoted there and not in maintenance"
                       .formatted(node, standing.blockedBy()));
       case Result.Failed(String why) ->

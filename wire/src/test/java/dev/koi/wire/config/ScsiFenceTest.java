@@ -95,10 +95,12 @@ class ScsiFenceTest {
   void whatTheMachineLacksIsNamedAndRefusesAReload(@TempDir Path folder) throws IOException {
     String defaults = "devices /dev/nowhere,/dev/sdq\nsg_persist_path /nowhere/sg_persist";
     String text = text(defaults, "", "");
-    Path file = Files.writeString(folder.resolve("koi.conf"), text.substring(0, text.indexOf("fence {")));
+    Path file =
+        Files.writeString(folder.resolve("koi.conf"), text.substring(0, text.indexOf("fence {")));
     Review before = requireNonNull(Loader.load(List.of(file)).stated()).review();
     Loaded loaded = Loader.load(List.of(Files.writeString(file, text)));
-    assertThat(loaded.problems().toString()).contains("/dev/sdq may be another disk after a reboot");
+    assertThat(loaded.problems().toString())
+        .contains("/dev/sdq may be another disk after a reboot");
     assertThat(before.objectionsTo(requireNonNull(loaded.stated()).review()).toString())
         .contains("/nowhere/sg_persist is missing; install sg3-utils")
         .contains("/dev/nowhere does not exist");
