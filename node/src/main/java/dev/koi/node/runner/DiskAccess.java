@@ -11,16 +11,33 @@ import org.jspecify.annotations.Nullable;
  * What this node's SCSI registration allows its groups of class fence (SAFETY R9).
  *
  * @param problem for {@code koi status}; null if there is none
+ * @param exclusion why it is no candidate, if that is no fault; else null
  */
-record DiskAccess(boolean mayTake, boolean mustGiveUp, @Nullable ServiceProblem problem) {
+record DiskAccess(
+    boolean mayTake,
+    boolean mustGiveUp,
+    @Nullable ServiceProblem problem,
+    @Nullable String exclusion) {
 
   /** Of a group that needs no registration. */
-  static final DiskAccess UNRESTRICTED = new DiskAccess(true, false, null);
+  static final DiskAccess UNRESTRICTED = new DiskAccess(true, false, null, null);
 
   private static final String NO_CANDIDATE = "Not a candidate for groups of class fence: ";
 
   static DiskAccess of(DiskRegistration.Standing standing, NodeName node) {
-    return new DiskAccess(standing.candidate(), standing.mustGiveUp(), problem(standing, node));
+    ServiceProblem problem = problem(standing, node);
+    return new DiskAccess(standing.candidate(), standing.mustGiveUp(), problem, null);
+  }
+
+  /**
+   * Of a node that waits for a master whose epoch is older than class fence. A roll-out of that
+   * class reaches the master only after the standbys are healthy, so this must not be a fault.
+   */
+  static DiskAccess awaiting(NodeName master) {
+    String why = "it reserves the disk only after " + master + " has demoted";
+    String advice = "give " + master + " the same class and section fence";
+    return new DiskAccess(
+        false, true, new ServiceProblem(Impact.NOTICE, NO_CANDIDATE + why, advice), why);
   }
 
   private static @Nullable ServiceProblem problem(

@@ -75,13 +75,20 @@ final class DiskRegistrar {
       }
       disk = next;
     }
+    NodeName awaited = null;
     if (agreed != null && fence != null && next != null) {
       Action action = registration.step(facts(agreed, workers, fence), now);
+      boolean missing = registration.standing().last() instanceof DiskRegistration.Result.Missing;
+      Holder master = action != null || missing ? otherMaster(agreed, workers, fence) : null;
       if (action != null) {
-        perform(action, next, otherMaster(agreed, workers, fence));
+        perform(action, next, master == null ? null : master.name());
+      }
+      if (missing && master != null && master.timing().kind() != GroupClass.FENCE) {
+        awaited = master.name();
       }
     }
-    return publish(next == null && !registration.isRegistering() ? null : registration.standing());
+    boolean idle = next == null && !registration.isRegistering();
+    return publish(idle ? null : registration.standing(), awaited);
   }
 
   private static boolean isSameRegistration(ScsiFence a, ScsiFence b) {
@@ -112,7 +119,7 @@ final class DiskRegistrar {
    * A master that is not registered yet must be able to write until it has demoted. Its epoch may
    * be older than the group's class.
    */
-  private @Nullable NodeName otherMaster(
+  private @Nullable Holder otherMaster(
       Agreed agreed, Collection<GroupWorker> workers, Configuration.Fence fence) {
     for (Map.Entry<GroupName, GroupState> entry : agreed.groups().entrySet()) {
       GroupName name = entry.getKey();
@@ -127,7 +134,7 @@ final class DiskRegistrar {
       if (holder.timing().kind() == GroupClass.FENCE
           || Groups.timing(agreed, name, holder.timing()).kind() == GroupClass.FENCE
           || workers.stream().anyMatch(w -> w.group().equals(name) && w.hasClassFence())) {
-        return holder.name();
+        return holder;
       }
     }
     return null;
@@ -142,13 +149,14 @@ final class DiskRegistrar {
     }
   }
 
-  private boolean publish(DiskRegistration.@Nullable Standing next) {
-    if (Objects.equals(next, standing)) {
+  private boolean publish(DiskRegistration.@Nullable Standing next, @Nullable NodeName awaited) {
+    if (Objects.equals(next, standing) && awaited == null && access.exclusion() == null) {
       return false;
     }
     standing = next;
     DiskAccess before = access;
     access = next == null ? DiskAccess.UNRESTRICTED : DiskAccess.of(next, self.settings().name());
+    access = awaited == null ? access : DiskAccess.awaiting(awaited);
     ServiceProblem problem = access.problem();
     if (problem != null && !problem.text().equals(logged)) {
       logged = problem.text();

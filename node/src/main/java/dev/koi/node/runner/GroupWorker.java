@@ -1075,7 +1075,8 @@ final class GroupWorker {
     selfReport.conflict(assignment.conflict() == null ? null : assignment.conflict().problem());
     selfReport.replication(replica().report(now), replication.problems());
     boolean holds = holder.lease() != null;
-    selfReport.ties(ties.exclusion(holds), ties.problems());
+    String exclusion = ties.exclusion(holds);
+    selfReport.ties(exclusion == null ? diskAccess().exclusion() : exclusion, ties.problems());
     selfReport.disk(diskAccess().problem());
     boolean complete = update == null || !update.isIncomplete() || holder.lease() != null;
     boolean willing =
