@@ -9,7 +9,9 @@ import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.GroupConfig;
+import dev.koi.wire.config.ScsiFence;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,6 +56,9 @@ public final class LeaseGaps {
   /** Whether it loses the shared disks instead, and keeps running. */
   private final boolean losesDisks;
 
+  /** Null unless this node loses them. */
+  private final @Nullable FencedDisks fencedDisks;
+
   /** What would close a gap. */
   private final String remedy;
 
@@ -61,7 +66,7 @@ public final class LeaseGaps {
   private final boolean hasStore;
   private final Systemctl systemctl;
 
-  /** Runs a systemctl command. */
+  /** Runs a command of systemctl or LVM. */
   interface Systemctl {
     CommandOutput run(List<String> command) throws IOException;
   }
@@ -83,6 +88,9 @@ public final class LeaseGaps {
         kind == GroupClass.FENCE
             && fence != null
             && fence.agents().keySet().stream().anyMatch(fence::namesScsi);
+    ScsiFence own = losesDisks && fence != null ? fence.disk(configuration.node().name()) : null;
+    this.fencedDisks =
+        own == null ? null : new FencedDisks(own.devices(), Path.of("/sys/class/block"), systemctl);
     this.resets =
         kind == GroupClass.WATCHDOG || (kind == GroupClass.FENCE && !losesDisks) || guards.reboot();
     this.remedy = losesDisks ? "use a fence agent that switches the machine off" : RESET;
@@ -110,6 +118,11 @@ public final class LeaseGaps {
     }
     List<Leftover> leftovers = new ArrayList<>(options.leftovers());
     List<String> gaps = new ArrayList<>();
+    String unfenced =
+        fencedDisks == null || sharedDisk == null ? null : fencedDisks.gap(sharedDisk);
+    if (unfenced != null) {
+      gaps.add(unfenced);
+    }
     boolean onMaster = options.role() == null || options.role() == ServiceRole.MASTER;
     switch (options.type()) {
       case ServiceType.Systemd systemd when onMaster ->

@@ -18,6 +18,9 @@ public final class SharedDisks {
       Pattern.compile("(/dev/|(PART)?(UUID|LABEL)=|-[UL] ).+");
   private static final Pattern BIND = Pattern.compile("(^|,)r?bind(,|$)");
 
+  /** Before the name of one. */
+  static final String VOLUME_GROUP = "the volume group ";
+
   private SharedDisks() {}
 
   /**
@@ -48,7 +51,7 @@ public final class SharedDisks {
   private static @Nullable String volumeGroup(@Nullable String name, List<String> provided) {
     return name == null || provided.stream().anyMatch(SharedDisks::isDrbd)
         ? null
-        : "the volume group " + name;
+        : VOLUME_GROUP + name;
   }
 
   /** A provided device is named with the service that provides it. */

@@ -3,6 +3,7 @@ package dev.koi.wire.services;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.name.GroupName;
+import dev.koi.core.service.ServiceOptions;
 import dev.koi.wire.config.Loader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,6 +53,25 @@ class LeaseGapsTest {
         .singleElement()
         .asString()
         .contains("db.service runs a container", "switches the machine off");
+  }
+
+  @Test
+  void aSharedDiskThatFenceScsiDoesNotListIsNamed() throws IOException {
+    String text =
+        """
+        node { name a runner true }
+        cluster { password long-enough-secret electors a }
+        group default { class fence }
+        fence { node a { agent fence_scsi
+          devices /dev/null } }
+        """;
+    Path file = Files.writeString(folder.resolve("koi.conf"), text);
+    var gaps = new LeaseGaps(Loader.load(List.of(file), null).configuration(), GroupName.DEFAULT);
+    assertThat(gaps.ofService("data", ServiceOptions.DEFAULT, false, "/dev/null")).isEmpty();
+    assertThat(gaps.ofService("data", ServiceOptions.DEFAULT, false, "/dev/zero"))
+        .singleElement()
+        .asString()
+        .contains("can still write to /dev/zero");
   }
 
   private List<String> gaps(Map<String, String> units) throws IOException {
