@@ -1,6 +1,8 @@
 """A shared SCSI disk with persistent reservations: one guest exports it with the kernel's iSCSI target."""
 
-from harness.guests import Guest
+from collections.abc import Iterable
+
+from harness.guests import Guest, each
 
 TARGET = "iqn.2026-01.org.example:shared"
 SERIAL = "0123456789abcdef012345678"
@@ -29,11 +31,18 @@ def export(target: Guest, device: str) -> None:
     )
 
 
+def connect(initiators: Iterable[Guest], target: Guest, device: str) -> None:
+    export(target, device)
+    each(initiators, lambda initiator: log_in(initiator, target))
+
+
 def log_in(initiator: Guest, target: Guest) -> None:
     """Connects it to DISK, now and at each boot."""
     node = f"iscsiadm -m node -T {TARGET} -p {target.address}"
     initiator.run(
-        f"""echo InitiatorName=iqn.2026-01.org.example:{initiator.name} >/etc/iscsi/initiatorname.iscsi
+        f"""echo softdep iscsi_tcp post: sd_mod >/etc/modprobe.d/sd.conf # no udev rule loads it here
+        modprobe sd_mod
+        echo InitiatorName=iqn.2026-01.org.example:{initiator.name} >/etc/iscsi/initiatorname.iscsi
         systemctl restart iscsid
         {node} -o new
         {node} -o update -n node.startup -v automatic

@@ -7,8 +7,6 @@ the host keeps. The tests share one cluster, and run in the order of their names
 import re
 import unittest
 
-import scsi_disk
-
 from harness import iscsi
 from harness.guest_cluster import GuestCluster
 from harness.guests import Site, each
@@ -68,7 +66,7 @@ class LvmClusterTest(unittest.TestCase):
         cls.cluster = GuestCluster(site, a, b)
         cls.addClassCleanup(cls.cluster.close)
         site.power_on()
-        scsi_disk.connect((a, b), target, device)
+        iscsi.connect((a, b), target, device)
         each((a, b), lambda node: node.write("/opt/writer.py", WRITER))
         a.run(
             f"""vgcreate data {iscsi.DISK}

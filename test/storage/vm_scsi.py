@@ -8,8 +8,6 @@ import hashlib
 import re
 import unittest
 
-import scsi_disk
-
 from harness import iscsi
 from harness.guest_cluster import GuestCluster
 from harness.guests import Site
@@ -75,11 +73,11 @@ def setUpModule():
     cluster = GuestCluster(site, a, b)
     unittest.addModuleCleanup(cluster.close)
     site.power_on()
-    scsi_disk.connect([a, b], target, device)
+    iscsi.connect([a, b], target, device)
     a.run(f"mkfs.ext4 -q -E lazy_itable_init=0,lazy_journal_init=0 {iscsi.DISK}")
     for node in a, b:
         node.write("/opt/writer.py", WRITER)
-    cluster.start()
+    cluster.start(witness_leads=True)
     cluster.settle()
     cluster.apply(DEFINITION)
 

@@ -3,8 +3,6 @@
 import shlex
 import unittest
 
-import scsi_disk
-
 from harness import iscsi
 from harness.debian import ROOT
 from harness.guests import Site
@@ -26,7 +24,7 @@ def setUpModule():
     a, b, target = (site.add(name) for name in ("a", "b", "target"))
     device = target.add_disk("shared")
     site.power_on()
-    scsi_disk.connect([a, b], target, device)
+    iscsi.connect([a, b], target, device)
     for node in a, b:
         node.write("/opt/scsi", SCRIPT.read_text(), "755")
 
@@ -132,6 +130,16 @@ class ScsiKeysTest(unittest.TestCase):
         a.run(f"modprobe dm_mod; dmsetup create path --table '0 8 linear {iscsi.DISK} 0'")
         self.addCleanup(a.run, "dmsetup remove --retry path")
         self.assert_ends(FAILED, "multipath or LVM device", script(a, "register", "/dev/mapper/path"))
+
+    def test_one_path_of_a_multipath_device_is_refused(self):
+        a.run(f"modprobe dm_mod; dmsetup create path --uuid mpath-1 --table '0 8 linear {iscsi.DISK} 0'")
+        self.addCleanup(a.run, "dmsetup remove --retry path")
+        self.assert_ends(FAILED, "one path of a multipath device", script(a, "register"))
+
+    def test_no_registration_turns_persistence_off(self):
+        a.write("/opt/agent", f"#!/bin/sh\nfence_scsi && sg_persist -nc {iscsi.DISK} >/run/flags\n", "755")
+        self.assertEqual(0, script(a, "register", AGENT="/opt/agent")[0])
+        self.assertIn("(PTPL_A): 1", a.run("cat /run/flags"))
 
     def test_the_reservation_of_another_program_is_left_alone(self):
         persist(b, "--out --register-ignore --param-sark=77")

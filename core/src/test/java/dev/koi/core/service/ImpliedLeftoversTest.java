@@ -70,9 +70,19 @@ class ImpliedLeftoversTest {
     Map<String, String> variables = Map.of("DRBD_MINOR", "7");
     var options =
         new ServiceOptions(
-            new ServiceType.Scripts(), null, variables, null, Map.of(), null, 1, 1, null, List.of());
+            new ServiceType.Scripts(),
+            null,
+            variables,
+            null,
+            Map.of(),
+            null,
+            1,
+            1,
+            null,
+            List.of());
     assertThat(ImpliedLeftovers.of(options)).isEmpty();
-    assertThat(ImpliedLeftovers.of(options.withReplication(new ServiceOptions.Replicated(1, false))))
+    assertThat(
+            ImpliedLeftovers.of(options.withReplication(new ServiceOptions.Replicated(1, false))))
         .containsExactly(Leftover.named("/dev/drbd7"));
   }
 

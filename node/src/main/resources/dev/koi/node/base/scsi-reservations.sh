@@ -21,11 +21,14 @@ NOT_REGISTERED=10
 NOT_PERSISTENT=11
 
 # Exit codes of sg_persist.
+ILLEGAL_REQUEST=5
 UNIT_ATTENTION=6
 CONFLICT=24
 
 # Write exclusive, registrants only: the type that fence_scsi reserves with.
 TYPE=5
+
+NO_MULTIPATH='with multipath use a fence agent that switches the machine off'
 
 finish() {
   printf '%s\n' "$2"
@@ -58,11 +61,16 @@ require_devices() {
   for device; do
     [ -e "$device" ] || finish $FAILED "$device does not exist"
     # A command reaches only one path of such a device, and proves nothing about the others.
-    case $(readlink -f -- "$device") in
+    real=$(readlink -f -- "$device")
+    case $real in
       /dev/dm-* | /dev/mapper/*)
-        finish $FAILED "$device is a multipath or LVM device, which koi cannot fence: name the SCSI disk"
+        finish $FAILED "$device is a multipath or LVM device: for LVM name its disks; $NO_MULTIPATH"
         ;;
     esac
+    for holder in "/sys/class/block/${real##*/}"/holders/*/dm/uuid; do
+      [ -e "$holder" ] && read -r uuid <"$holder" || continue
+      case $uuid in mpath-*) finish $FAILED "$device is one path of a multipath device: $NO_MULTIPATH" ;; esac
+    done
   done
 }
 
@@ -88,6 +96,7 @@ is_registered() {
   set -- --out --register "--param-rk=$KOI_SCSI_KEY" "--param-sark=$KOI_SCSI_KEY"
   persist "$@" --param-aptpl && return
   [ "$code" != $CONFLICT ] || return 1
+  [ "$code" = $ILLEGAL_REQUEST ] || fail "verify the registration on"
   volatile=$device
   persist "$@" && return
   [ "$code" = $CONFLICT ] || fail "verify the registration on"
@@ -116,17 +125,28 @@ lock() {
   flock -n 9 || finish $FAILED "an earlier registration has not ended: it holds $KOI_SCSI_LOCK"
 }
 
+# Any registration without this option makes the device forget all keys when it loses its power.
+can_persist() {
+  for device; do
+    persist --in --report-capabilities || return 1
+    case $out in *"(PTPL_C): 1"*) ;; *) return 1 ;; esac
+  done
+}
+
 register() {
   require_program "$KOI_SCSI_AGENT" "fence-agents (Debian 13: fence-agents-scsi)"
   for device; do
     is_reserved || [ -z "$KOI_SCSI_MASTER" ] ||
       finish $NOT_REGISTERED "$device has no reservation, and a new one would lock $KOI_SCSI_MASTER out"
   done
-  said=$(printf %s "$KOI_SCSI_INPUT" | "$KOI_SCSI_AGENT" 2>&1) ||
+  aptpl=
+  ! can_persist "$@" || aptpl=--param-aptpl
+  said=$(printf '%s\n%s' "${aptpl:+aptpl=1}" "$KOI_SCSI_INPUT" | "$KOI_SCSI_AGENT" 2>&1) ||
     finish $FAILED "$KOI_SCSI_AGENT failed: $(printf %s "$said" | tr -s '\n ' '  ')"
   # fence_scsi 4.12 does nothing if the connection before a reboot holds the reservation with this key.
   for device; do
-    is_registered || persist --out --register-ignore "--param-sark=$KOI_SCSI_KEY" || fail "register on"
+    is_registered || persist --out --register-ignore "--param-sark=$KOI_SCSI_KEY" ${aptpl:+"$aptpl"} ||
+      fail "register on"
   done
 }
 
