@@ -68,8 +68,9 @@ require_devices() {
         ;;
     esac
     for holder in "/sys/class/block/${real##*/}"/holders/*/dm/uuid; do
-      [ -e "$holder" ] && read -r uuid <"$holder" || continue
-      case $uuid in mpath-*) finish $FAILED "$device is one path of a multipath device: $NO_MULTIPATH" ;; esac
+      if [ -e "$holder" ] && grep -q ^mpath- "$holder"; then
+        finish $FAILED "$device is one path of a multipath device: $NO_MULTIPATH"
+      fi
     done
   done
 }
