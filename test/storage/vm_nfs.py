@@ -54,6 +54,9 @@ done
 exec /usr/sbin/rpc.nfsd "$@"
 """
 
+USE_UP_BLOCKS = "for _ in 1 2 3; do ! cat /dev/zero >>filler; sync; done"
+USE_UP_INODES = "! touch filler-$HOSTNAME-{1..1024} 2>/dev/null; [ $(stat -f -c %d .) = 0 ]"
+
 site = a = b = client = None
 
 
@@ -124,7 +127,9 @@ class NfsCase(unittest.TestCase):
         return output
 
     def assert_master(self, server, text="exported folders"):
-        return self.assert_answer(server, "status", MASTER, text, KOI_IS_PROMOTED="1")
+        output = self.assert_answer(server, "status", MASTER, text, KOI_IS_PROMOTED="1")
+        self.assertEqual([line for line in output.splitlines() if not line.startswith("KOI_")], [])
+        return output
 
     def mount_disk(self, server):
         server.run(f"blockdev --flushbufs {DISK}; mount {DISK} /srv/data")
@@ -183,6 +188,19 @@ class NfsCase(unittest.TestCase):
 
 
 class Failover(NfsCase):
+    def test_clients_keep_writing_and_keep_their_locks_after_a_power_loss(self):
+        self.variables["NFS_VERSIONS"] = "3 4 4.0"
+        self.assert_answer(a, "check", 0, "an NFS 4.0 client can lose its locks at its second failover")
+        self.promote(b)
+        self.start_writers("4.2", "4.0", "3")
+
+        b.power_off()
+        self.promote(a)
+        self.assert_clients_unharmed(a)
+
+        client.run("systemctl stop 'writer-*'")
+        a.until("[ $(python3 /opt/try_lock.py /srv/data/share/*/lock | grep -c free) = 3 ]")
+
     def test_after_a_cut_and_a_return_within_the_grace_period(self):
         self.variables |= {"NFS_ADDRESSES": f"2001:db8::10,{VIP}", "NFS_GRACE_SECONDS": "60"}
         b.write("/opt/late/rpc.nfsd", LATE_STOP, "755")
@@ -246,16 +264,58 @@ class Failover(NfsCase):
         self.promote(b)
         self.assert_clients_unharmed(b)
 
-    def test_a_full_file_system_is_served(self):
+
+class FullFileSystem(NfsCase):
+    def move_when_full(self, source, target, fill, before=":"):
+        self.demote(source)
+        self.mount_disk(source)
+        source.run(f"{before}; (cd /srv/data/share; {fill}); umount /srv/data")
+        self.promote(target)
+
+    def test_each_failover_finds_blocks(self):
         self.promote(a)
         self.mount(client, "4.2")
         self.versions = ["4.2"]
         client.run("echo kept >/mnt/4.2/file")
-        self.demote(a)
+        for source, target in (a, b), (b, a):
+            self.move_when_full(source, target, USE_UP_BLOCKS)
+            self.assertNotIn("KOI_PROBLEM", self.assert_master(target))
+        self.assertEqual(client.run("cat /mnt/4.2/file; rm /mnt/4.2/filler"), "kept\n")
+
+    def test_without_inodes_and_then_without_a_reserve(self):
+        a.run(f"mkfs.ext4 -q -F -m 0 -N 1024 {DISK}; sync")
+        self.promote(a)
+        a.run("echo kept >/srv/data/share/file")
+        self.move_when_full(a, b, USE_UP_INODES)
+        self.assertNotIn("KOI_PROBLEM", self.assert_master(b))
+        self.assertEqual(b.run("ls /srv/data/.koi-nfs/reserve | wc -l"), "112\n")
+
+        self.move_when_full(b, a, USE_UP_INODES, before="rm -r /srv/data/.koi-nfs/reserve")
+        self.assert_master(a, "could not be written to /srv/data/.koi-nfs: No space left on device")
+        self.mount(client, "4.2")
+        self.assertEqual(client.run("cat /mnt/4.2/file"), "kept\n")
+        self.assertEqual(a.run("ls /srv/data/.koi-nfs/v4"), "")
+        a.run("cmp /srv/data/.koi-nfs/v3/state /run/koi-nfs/records/v3/state")
+
+
+class Master(NfsCase):
+    def test_a_link_in_place_of_an_export_is_not_followed(self):
+        self.exports.append("/srv/data/share/inner *(rw)")
         self.mount_disk(a)
-        a.run("for name in 1 2 3; do ! cat /dev/zero >/srv/data/share/$name; sync; done; umount /srv/data")
-        self.promote(b)
-        self.assertEqual(client.run("cat /mnt/4.2/file; rm /mnt/4.2/1"), "kept\n")
+        a.run("mkdir /srv/data/share; ln -s /etc /srv/data/share/inner; umount /srv/data")
+        self.promote(a)
+        cause = "/srv/data/share/inner is not exported: it passes a symbolic link"
+        self.assert_master(a, f"KOI_PROBLEM {cause}")
+        self.assertEqual(
+            client.run(f"showmount --no-headers -e {VIP}").split(), ["/srv/data/share", "192.0.2.0/24"]
+        )
+        self.threads = 6
+        self.assert_answer(a, "reload", 0)
+        self.assertIn(cause, self.assert_master(a, "exported folders: 1, threads: 6"))
+        self.assert_answer(a, "reload", 1, cause, KOI_SETTINGS=f"export.1={self.exports[1]}")
+        a.run("rm /srv/data/share/inner")
+        self.assert_answer(a, "reload", 0)
+        self.assertNotIn("KOI_PROBLEM", self.assert_master(a, "exported folders: 2"))
 
 
 class Refusals(NfsCase):
@@ -285,6 +345,13 @@ class Refusals(NfsCase):
         self.assertEqual(a.run("ls -A /srv/data"), "")
         self.assert_answer(a, "status", STANDBY)
         self.assert_answer(a, "check", 1, "mounts /srv/data", KOI_GROUP_MOUNTS="/srv/data2")
+
+    def test_a_control_character_in_an_export(self):
+        self.mount_disk(a)
+        for character in "\t", "\r", "\v":
+            self.exports = [f"/srv/data/share{character}*(rw,async) client"]
+            self.assert_refused("a tab or another control character")
+        self.assertEqual(a.run("ls -A /srv/data"), "lost+found\n")
 
     def test_a_second_service_leaves_the_first_alone(self):
         self.promote(a)

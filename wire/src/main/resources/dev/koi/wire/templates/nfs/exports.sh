@@ -61,6 +61,9 @@ check_client() {
 
 # Sets path and clients.
 split_export() {
+  # mountd splits at a tab too, and would read what follows as clients and options that nobody has checked.
+  [[ $line != *[[:cntrl:]]* ]] ||
+    fail "export ${line@Q}: it holds a tab or another control character. Separate its parts with spaces"
   [[ $line =~ ^\ *(\"([^\"]*)\"|([^\"\ ]+))\ +([^\ ].*)$ ]] ||
     bad_export "expected a folder and its clients, such as '$NFS_DIRECTORY/share 192.0.2.0/24(rw)'"
   path=${BASH_REMATCH[2]}${BASH_REMATCH[3]}
