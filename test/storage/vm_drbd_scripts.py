@@ -286,7 +286,8 @@ class SetUpTest(ScriptCase):
         self.assert_refused("but not the DRBD metadata that it had")
 
     def test_a_disk_may_grow_and_get_another_name(self):
-        a.run("truncate -s 16M /run/disk; losetup /dev/loop7 /run/disk; ln -sf /dev/loop7 /run/alias")
+        a.run("modprobe loop; truncate -s 16M /run/disk; losetup /dev/loop7 /run/disk")
+        a.run("ln -sf /dev/loop7 /run/alias")
         self.addCleanup(a.run, f"{RESET} losetup -d /dev/loop7; rm /run/disk")
         self.variables |= {"DRBD_DISK": "/dev/loop7", "DRBD_FORMAT": "ext4"}
         self.act(a, "start")

@@ -3,6 +3,7 @@ package dev.koi.wire.services;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.service.ImpliedLeftovers;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
@@ -56,7 +57,7 @@ public final class LeaseGaps {
   /** Whether it loses the shared disks instead, and keeps running. */
   private final boolean losesDisks;
 
-  /** Null unless this node loses them. */
+  /** Null unless it loses them. */
   private final @Nullable FencedDisks fencedDisks;
 
   /** What would close a gap. */
@@ -88,12 +89,21 @@ public final class LeaseGaps {
         kind == GroupClass.FENCE
             && fence != null
             && fence.agents().keySet().stream().anyMatch(fence::namesScsi);
-    ScsiFence own = losesDisks && fence != null ? fence.disk(configuration.node().name()) : null;
-    this.fencedDisks =
-        own == null ? null : new FencedDisks(own.devices(), Path.of("/sys/class/block"), systemctl);
+    this.fencedDisks = losesDisks && fence != null ? fencedDisks(fence, systemctl) : null;
     this.resets =
         kind == GroupClass.WATCHDOG || (kind == GroupClass.FENCE && !losesDisks) || guards.reboot();
     this.remedy = losesDisks ? "use a fence agent that switches the machine off" : RESET;
+  }
+
+  /** All nodes of the section have the same devices. */
+  private static @Nullable FencedDisks fencedDisks(Configuration.Fence fence, Systemctl programs) {
+    for (NodeName node : fence.agents().keySet()) {
+      ScsiFence disk = fence.disk(node);
+      if (disk != null) {
+        return new FencedDisks(disk.devices(), Path.of("/sys/class/block"), programs);
+      }
+    }
+    return null;
   }
 
   /** For the leftovers that koi.conf names: a sentence for each gap, with what would close it. */
