@@ -299,6 +299,31 @@ class FullFileSystem(NfsCase):
 
 
 class Master(NfsCase):
+    def test_a_reload_changes_exports_and_threads(self):
+        a.write("/etc/exports", "/etc *(ro,no_subtree_check)\n")
+        self.addCleanup(a.run, ": >/etc/exports; exportfs -r")
+        self.assert_answer(a, "check", 0, "/etc/exports.d list is not served")
+        self.promote(a)
+        self.start_writers("4.2")
+
+        self.exports.append('"/srv/data/$(new) folder/" -ro,fsid=7 client 198.51.100.0/255.255.255.0(rw)')
+        self.threads = 6
+        self.assert_master(a, "KOI_NOTICE The changed exports")
+        self.assert_answer(b, "reload", 0)
+        self.assert_answer(a, "reload", 0)
+        a.run("exportfs -r")
+        self.assertEqual(self.assert_master(a), "KOI_REPORT exported folders: 2, threads: 6\n")
+        for version in "4.1", "3":
+            self.mount(client, version, "/srv/data/$(new) folder")
+            self.assertIn("Read-only file system", client.run(f"! touch /mnt/{version}/file"))
+            client.run(f"umount /mnt/{version}")
+            for folder in "/etc", "/srv/data/.koi-nfs":
+                self.assertIn(folder, client.run(f"! mount -o vers={version} {VIP}:{folder} /mnt/{version}"))
+
+        self.demote(a)
+        self.promote(b)
+        self.assert_clients_unharmed(b)
+
     def test_a_link_in_place_of_an_export_is_not_followed(self):
         self.exports.append("/srv/data/share/inner *(rw)")
         self.mount_disk(a)
@@ -316,6 +341,39 @@ class Master(NfsCase):
         a.run("rm /srv/data/share/inner")
         self.assert_answer(a, "reload", 0)
         self.assertNotIn("KOI_PROBLEM", self.assert_master(a, "exported folders: 2"))
+
+    def test_status_fails_for_a_dead_part_and_promote_repairs_it(self):
+        self.promote(a)
+        pid = "$(cut -d ' ' -f 1 /run/koi-nfs/%s.process)"
+        for fault, text in [
+            (f"kill -KILL {pid % 'rpc.mountd'}", "rpc.mountd has ended"),
+            (f"kill -STOP {pid % 'nfsdcld'}", "was stopped by a signal"),
+            ("rpc.nfsd 0", "nfsd was stopped, and not by koi"),
+        ]:
+            a.run(fault)
+            self.assert_answer(a, "status", 1, text, KOI_IS_PROMOTED="1")
+            self.assert_answer(a, "promote", 0)
+            self.assert_master(a)
+
+        before = a.run(f"echo {pid % 'rpc.mountd'}")
+        self.assert_answer(a, "promote", 0)
+        self.assertEqual(a.run(f"echo {pid % 'rpc.mountd'}"), before)
+        self.assertEqual(a.run(f"ps -o user= {pid % 'rpc.statd'}"), "statd\n")
+
+        a.run("systemctl start nfsdcld")
+        self.addCleanup(a.run, "systemctl stop nfsdcld")
+        self.assert_answer(a, "status", 1, "is not koi's", KOI_IS_PROMOTED="1")
+        self.assert_answer(a, "demote", 0)
+        a.run("systemctl is-active nfsdcld")
+
+    def test_lost_locks_are_reported_when_the_address_does_not_come(self):
+        self.variables |= {"NFS_LEASE_SECONDS": "10", "NFS_GRACE_SECONDS": "10"}
+        self.promote(a)
+        self.start_writers("3")
+        self.demote(a)
+        self.promote(b, mark="")
+        status = self.command("status", KOI_IS_PROMOTED="1")
+        b.until(f"{status} | grep -q 'KOI_PROBLEM NFSv3 clients have lost'")
 
 
 class Refusals(NfsCase):
