@@ -366,6 +366,23 @@ class Master(NfsCase):
         self.assert_answer(a, "demote", 0)
         a.run("systemctl is-active nfsdcld")
 
+    def test_a_frozen_disk_is_no_failure_and_a_killed_demotion_is_repeated(self):
+        self.threads = 1
+        self.promote(a)
+        self.start_writers("4.2")
+        a.run("fsfreeze --freeze /srv/data")
+        try:
+            a.until("ps -C nfsd -o state= | grep -q D")
+            self.assert_master(a, "KOI_PROBLEM nfsd did not answer")
+            a.run(f"systemd-run --quiet --collect --unit demote {self.command('demote')}")
+            a.until("ps -C rpc.nfsd -o state= | grep -q '[DI]'")
+            a.run("systemctl kill --signal KILL demote")
+        finally:
+            a.run("fsfreeze --unfreeze /srv/data")
+        self.demote(a)
+        self.promote(b)
+        self.assert_clients_unharmed(b)
+
     def test_lost_locks_are_reported_when_the_address_does_not_come(self):
         self.variables |= {"NFS_LEASE_SECONDS": "10", "NFS_GRACE_SECONDS": "10"}
         self.promote(a)
@@ -374,6 +391,22 @@ class Master(NfsCase):
         self.promote(b, mark="")
         status = self.command("status", KOI_IS_PROMOTED="1")
         b.until(f"{status} | grep -q 'KOI_PROBLEM NFSv3 clients have lost'")
+
+    def test_a_master_that_mounts_with_version_3_frees_its_disk(self):
+        client.run("systemctl start nfs-server; mkdir -p /srv/own; exportfs -o ro,fsid=9 a:/srv/own")
+        self.addCleanup(client.run, "exportfs -u a:/srv/own")
+        self.promote(a)
+        self.start_writers("3")
+        a.run("mkdir -p /mnt/own; mount -o vers=3 client:/srv/own /mnt/own")
+        self.addCleanup(a.run, "umount /mnt/own")
+        cause = "/mnt/own is an NFSv3 mount with locks"
+        self.assert_master(a, f"KOI_PROBLEM {cause}")
+
+        a.run(f"ip address flush to {VIP}\n{self.command('demote')}\numount /srv/data")
+        self.assert_answer(a, "status", UNFIT, cause)
+        self.assert_answer(a, "status", STANDBY, NFS_VERSIONS="4")
+        self.promote(b)
+        self.assert_clients_unharmed(b)
 
 
 class Refusals(NfsCase):
