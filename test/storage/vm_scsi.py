@@ -16,7 +16,8 @@ SLOW = True
 
 DIRECTORY = "/srv/data"
 
-DEFINITION = f"""\
+# In koi.conf from the start: a new class restarts every node, which ends a `koi apply` that runs on w.
+SETTINGS = f"""\
 fence {{
   timeout 5m
   defaults {{
@@ -26,12 +27,18 @@ fence {{
   node a {{ }}
   node b {{ }}
 }}
+group default {{ class fence }}
+"""
+
+DEFINITION = f"""\
 group default {{
   class fence
   service data {{
     template filesystem
     device {iscsi.DISK}
     directory {DIRECTORY}
+    status_interval 8s
+    status_timeout 3m
   }}
   service writer {{
     type run
@@ -70,14 +77,14 @@ def setUpModule():
     unittest.addModuleCleanup(site.close)
     a, b, target = (site.add(name) for name in ("a", "b", "target"))
     device = target.add_disk("shared")
-    cluster = GuestCluster(site, a, b)
+    cluster = GuestCluster(site, a, b, settings=SETTINGS)
     unittest.addModuleCleanup(cluster.close)
     site.power_on()
     iscsi.connect([a, b], target, device)
     a.run(f"mkfs.ext4 -q -E lazy_itable_init=0,lazy_journal_init=0 {iscsi.DISK}")
     for node in a, b:
         node.write("/opt/writer.py", WRITER)
-    cluster.start(witness_leads=True)
+    cluster.start()
     cluster.settle()
     cluster.apply(DEFINITION)
 
