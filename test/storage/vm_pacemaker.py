@@ -39,6 +39,7 @@ system {
 RESOURCE = f"""\
 resource r0 {{
   device /dev/drbd0; disk {DISK}; meta-disk internal;
+  disk {{ c-plan-ahead 0; resync-rate 50M; }}
   net {{ ping-timeout 100; }}
   on a {{ address 192.0.2.1:7789; }}
   on b {{ address 192.0.2.2:7789; }}

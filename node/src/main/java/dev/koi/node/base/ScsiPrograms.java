@@ -86,11 +86,9 @@ public final class ScsiPrograms {
     command.addAll(own.devices());
     Map<String, String> environment = new HashMap<>(variables);
     environment.put("KOI_SCSI_SCRIPT", SCRIPT);
-    // Without cgroups, a program that names no tree is killed by the demotion of any group.
-    environment.put("KOI_TREE", "-");
     environment.put("KOI_SCSI_TOOL", own.tool());
     environment.put("KOI_SCSI_KEY", own.key());
-    return new Scripts.Launch(id, command, "/", environment, label, null);
+    return Scripts.Launch.ofNoGroup(id, command, environment, label);
   }
 
   private static String lock(String runDir) {

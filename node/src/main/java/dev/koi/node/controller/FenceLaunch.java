@@ -57,7 +57,7 @@ final class FenceLaunch {
       environment.put("KOI_FENCE_INPUT", agent.input());
       environment.put("KOI_FENCE_SECRETS", String.join("\n", agent.secrets()));
     }
-    return new Scripts.Launch(id, command, "/", environment, "fence " + node, null);
+    return Scripts.Launch.ofNoGroup(id, command, environment, "fence " + node);
   }
 
   /** For the log: without arguments and parameters, which may be passwords. */

@@ -3,6 +3,7 @@ package dev.koi.node.port;
 import dev.koi.core.handover.Session;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -104,6 +105,14 @@ public interface Scripts {
     public Launch {
       command = List.copyOf(command);
       environment = Map.copyOf(environment);
+    }
+
+    /** Without cgroups, a program that names no tree would be killed by the demotion of any group. */
+    public static Launch ofNoGroup(
+        long id, List<String> command, Map<String, String> environment, String label) {
+      Map<String, String> marked = new HashMap<>(environment);
+      marked.put("KOI_TREE", "-");
+      return new Launch(id, command, "/", marked, label, null);
     }
   }
 }

@@ -55,6 +55,13 @@ class FenceLaunchTest {
     assertThat(result.output).contains("fence_none");
   }
 
+  @Test
+  void anAgentBelongsToNoGroup() throws Exception {
+    Path agent = Files.writeString(folder.resolve("fence_tree"), "#!/bin/sh\necho $KOI_TREE\n");
+    assertThat(agent.toFile().setExecutable(true)).isTrue();
+    assertThat(run(agent.toString(), Map.of()).output).isEqualTo("-\n");
+  }
+
   private static Result run(String program, Map<String, String> parameters) throws Exception {
     var agents = Map.of(NODE, new FenceAgent(program, "off", parameters));
     var fence = new Configuration.Fence(List.of(), Duration.ofSeconds(30), agents);

@@ -85,6 +85,16 @@ class TreesTest {
   }
 
   @Test
+  void aProgramOfNoGroupIsInNoneOfItsTrees() throws Exception {
+    List<String> command = List.of("/bin/sh", "-c", "echo ready; exec sleep 1000");
+    scripts.launch(Launch.ofNoGroup(1, command, Map.of(), ""));
+    assertThat(line()).isEqualTo("ready");
+    assertThat(anyone(Epoch.NONE, true)).isFalse();
+    scripts.terminate(1);
+    assertThat(report(1).ending()).isEqualTo(new Ending.Signalled(15));
+  }
+
+  @Test
   void whatWasCutBeginsNoMoreButWhatTakesDownDoes() throws IOException {
     bench.armOver();
     launch(1, promoted(FIRST), "exit 0");
