@@ -9,6 +9,7 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.config.Configuration;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,6 +40,20 @@ class DiskFenceWitnessTest {
     assertThat(disk.calls)
         .filteredOn(call -> call.endsWith("fence") || call.startsWith("c"))
         .containsExactly(standby.name() + " fence");
+  }
+
+  @Test
+  void aRebootedMasterFencesItsEarlierBootWhileTheStandbyIsOff() {
+    SimNode master = far.master();
+    far.nodes.get(1 - master.index()).crash();
+    master.crash();
+    far.pass(Duration.ofSeconds(2));
+    master.powerOn();
+    master.startDaemon();
+    far.pass(Duration.ofSeconds(20));
+
+    assertThat(disk.calls).contains(master.name() + " fence");
+    assertThat(far.master()).isSameAs(master).matches(disk::mayWrite);
   }
 
   private void passLead(SimNode to) {

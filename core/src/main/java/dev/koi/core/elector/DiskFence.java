@@ -1,8 +1,11 @@
 package dev.koi.core.elector;
 
+import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
+import dev.koi.core.message.Card;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.Incarnation;
 import dev.koi.core.time.Moment;
 
 /**
@@ -26,5 +29,22 @@ final class DiskFence {
       return new Homecoming(at, name, desk).hasRebooted(holder, sign);
     }
     return at.now().waitedSince(sign).compareTo(holder.timing().electorWait()) > 0;
+  }
+
+  /**
+   * Whether this target could do its own fence as the leader. With any other agent it would switch
+   * itself off.
+   */
+  static boolean canFenceEarlierBoot(Agreed agreed, Card target) {
+    Incarnation running = target.incarnation();
+    return target.diskFence()
+        && agreed.groups().values().stream()
+            .filter(GroupState::fencing)
+            .map(GroupState::holder)
+            .anyMatch(
+                holder ->
+                    holder != null
+                        && holder.node().equals(running.node())
+                        && !holder.incarnation().boot().equals(running.boot()));
   }
 }

@@ -473,9 +473,13 @@ public final class Fencing {
   private static @Nullable Peer successor(Situation at, Means means) {
     NodeId self = at.settings().self();
     Peer first = null;
+    Peer rebooted = null;
     for (Peer peer : at.heard().freshElectors(at.now(), at.settings().patience())) {
-      boolean isTarget = at.agreed().fenceTargets().contains(peer.id());
-      if (peer.id().equals(self) || isTarget || !means.mayLead().test(peer)) {
+      if (peer.id().equals(self) || !means.mayLead().test(peer)) {
+        continue;
+      }
+      if (at.agreed().fenceTargets().contains(peer.id())) {
+        rebooted = DiskFence.canFenceEarlierBoot(at.agreed(), peer.card()) ? peer : rebooted;
         continue;
       }
       if (peer.id().compareTo(self) > 0) {
@@ -483,6 +487,6 @@ public final class Fencing {
       }
       first = first == null ? peer : first;
     }
-    return first;
+    return first == null ? rebooted : first;
   }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param machine on which it runs, null if it does not say
  * @param highWater what it has heard to be agreed, on its disk
  * @param supportedLevel the highest {@link FeatureLevel} that its program supports
+ * @param diskFence whether its own fence only takes the shared disks away
  */
 public record Card(
     Incarnation incarnation,
@@ -29,7 +30,25 @@ public record Card(
     Duration uptime,
     @Nullable Machine machine,
     HighWater highWater,
-    int supportedLevel) {
+    int supportedLevel,
+    boolean diskFence) {
+
+  /** Of a node without a disk fence. */
+  public Card(
+      Incarnation incarnation,
+      NodeName name,
+      boolean elector,
+      boolean runner,
+      int priority,
+      String version,
+      Duration uptime,
+      @Nullable Machine machine,
+      HighWater highWater,
+      int supportedLevel) {
+    this(
+        incarnation, name, elector, runner, priority, version, uptime, machine, highWater,
+        supportedLevel, false);
+  }
 
   /** Of a node that supports level 1 only. */
   public Card(
@@ -54,7 +73,8 @@ public record Card(
   /** The same at another age. */
   Card at(Duration newUptime) {
     return new Card(
-        incarnation, name, elector, runner, priority, version, newUptime, machine, highWater, supportedLevel);
+        incarnation, name, elector, runner, priority, version, newUptime, machine, highWater, supportedLevel,
+        diskFence);
   }
 
   public NodeId id() {

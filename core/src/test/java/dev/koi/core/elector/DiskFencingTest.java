@@ -3,70 +3,33 @@ package dev.koi.core.elector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.agreed.Change;
-import dev.koi.core.agreed.GroupState;
-import dev.koi.core.agreed.Proof;
+import dev.koi.core.agreed.HighWater;
 import dev.koi.core.elector.Fencing.Failure;
 import dev.koi.core.elector.Fencing.Output;
+import dev.koi.core.message.Card;
 import dev.koi.core.name.Cast;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.Incarnation;
+import dev.koi.core.name.NodeName;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/**
- * Node b holds db and mail, of class fence, and web, which is graceful. The leases end after 720
- * ms, 2,046 ms and 2,046 ms. The agent only takes the disk away.
- */
-class DiskFencingTest {
+/** With an agent that only takes the disk away. */
+class DiskFencingTest extends FencingCase {
 
-  private static final GroupName DB = new GroupName("db");
-  private static final GroupName MAIL = new GroupName("mail");
-  private static final GroupName WEB = new GroupName("web");
-  private static final Fencing.Means MEANS =
-      new Fencing.Means(Duration.ofSeconds(10), _ -> true, _ -> true, 2, _ -> true);
-
-  private final GroupCluster cluster =
-      new GroupCluster()
-          .run(
-              "nodes a b c",
-              "group db class=fence prefer=b",
-              "group mail class=fence prefer=b profile=normal",
-              "group web prefer=b profile=normal",
-              "+2200");
-  private final List<Output> outputs = new ArrayList<>();
-  private Fencing fencing = new Fencing(100);
-
-  private void pass(long millis) {
-    for (long passed = 0; passed < millis; passed += 20) {
-      cluster.run("+20");
-      for (Output output : fencing.lead(cluster.situation(), 1, cluster.pending, MEANS)) {
-        outputs.add(output);
-        if (output instanceof Output.Propose(Change change)) {
-          cluster.propose(change);
-        }
-      }
-    }
+  DiskFencingTest() {
+    super(true);
   }
 
   private List<Output.Launch> launches() {
-    return outputs.stream()
-        .filter(Output.Launch.class::isInstance)
-        .map(Output.Launch.class::cast)
-        .toList();
+    return all(Output.Launch.class);
   }
 
   private void succeed() {
     fencing.ended(launches().getLast().id(), null, cluster.now());
     pass(100);
-  }
-
-  private GroupState state(GroupName group) {
-    return cluster.agreed.group(group);
-  }
-
-  private boolean wasFreedByFence(GroupName group) {
-    return state(group).freed().stream().anyMatch(freed -> freed.proof() instanceof Proof.Fenced);
   }
 
   @Test
@@ -140,5 +103,22 @@ class DiskFencingTest {
     assertThat(launches()).isEmpty();
     assertThat(fencing.failure(own)).isEqualTo(new Failure.OwnMachine());
     assertThat(outputs).anyMatch(Output.HandOver.class::isInstance);
+  }
+
+  @Test
+  void onlyARebootedTargetWithADiskFenceIsAskedToFenceItself() {
+    cluster.run("b silent");
+    pass(900);
+    Incarnation rebooted = new Incarnation(Cast.node("b"), new UUID(0, 2), 1);
+    assertThat(canFenceItself(rebooted, true)).isTrue();
+    assertThat(canFenceItself(rebooted, false)).isFalse();
+    assertThat(canFenceItself(Cast.run("b", 2), true)).isFalse();
+  }
+
+  private boolean canFenceItself(Incarnation run, boolean diskFence) {
+    NodeName name = new NodeName("b");
+    Card card =
+        new Card(run, name, true, true, 0, "1", Duration.ZERO, null, HighWater.NONE, 3, diskFence);
+    return DiskFence.canFenceEarlierBoot(cluster.agreed, card);
   }
 }

@@ -3,50 +3,21 @@ package dev.koi.core.elector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.agreed.Change;
-import dev.koi.core.agreed.GroupState;
-import dev.koi.core.agreed.Proof;
 import dev.koi.core.elector.Fencing.Failure;
 import dev.koi.core.elector.Fencing.Output;
 import dev.koi.core.name.Cast;
-import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Node b holds db and mail, of class fence, and web, which is graceful. */
-class FencingTest {
+/** With an agent that switches the machine off. */
+class FencingTest extends FencingCase {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final GroupName DB = new GroupName("db");
-  private static final GroupName MAIL = new GroupName("mail");
-  private static final GroupName WEB = new GroupName("web");
-
-  private final GroupCluster cluster =
-      new GroupCluster()
-          .run(
-              "nodes a b c",
-              "group db class=fence prefer=b",
-              "group mail class=fence prefer=b profile=normal",
-              "group web prefer=b profile=normal",
-              "+2200");
-  private final List<Output> outputs = new ArrayList<>();
-  private Fencing fencing = new Fencing(100);
-  private Fencing.Means means = new Fencing.Means(TIMEOUT, _ -> true, 2, _ -> true);
-
-  private void pass(long millis) {
-    for (long passed = 0; passed < millis; passed += 20) {
-      cluster.run("+20");
-      for (Output output : fencing.lead(cluster.situation(), 1, cluster.pending, means)) {
-        outputs.add(output);
-        if (output instanceof Output.Propose(Change change)) {
-          cluster.propose(change);
-        }
-      }
-    }
+  FencingTest() {
+    super(false);
   }
 
   private void loseB() {
@@ -56,18 +27,6 @@ class FencingTest {
 
   private void end(long id, String failure) {
     outputs.addAll(fencing.ended(id, failure, cluster.now()));
-  }
-
-  private <T extends Output> List<T> all(Class<T> kind) {
-    return outputs.stream().filter(kind::isInstance).map(kind::cast).toList();
-  }
-
-  private GroupState state(GroupName group) {
-    return cluster.agreed.group(group);
-  }
-
-  private boolean wasFreedByFence(GroupName group) {
-    return state(group).freed().stream().anyMatch(freed -> freed.proof() instanceof Proof.Fenced);
   }
 
   @Test

@@ -135,6 +135,7 @@ public final class Self {
   }
 
   public Card card(HighWater highWater, Moment now) {
+    Configuration.Fence fence = configuration().fence();
     return new Card(
         incarnation,
         settings.name(),
@@ -145,7 +146,8 @@ public final class Self {
         uptime(now),
         settings.machine(),
         highWater,
-        settings.supportedLevel());
+        settings.supportedLevel(),
+        fence != null && fence.disk(settings.name()) != null);
   }
 
   public BullySettings bully() {

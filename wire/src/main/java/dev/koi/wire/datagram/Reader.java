@@ -219,7 +219,8 @@ final class Reader {
             new Epoch(p.getHighEpoch()),
             Fields.duration(p.getHighWaitNanos()),
             SpecFields.levelOrInitial(p.getHighLevel())),
-        SpecFields.levelOrInitial(p.getSupportedLevel()));
+        SpecFields.levelOrInitial(p.getSupportedLevel()),
+        p.getDiskFence());
   }
 
   private static Claim claim(Proto.Claim p) {

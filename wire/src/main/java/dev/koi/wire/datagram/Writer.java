@@ -250,6 +250,7 @@ final class Writer {
             .setVersion(card.version())
             .setUptimeNanos(Fields.nanos(card.uptime()))
             .setSupportedLevel(SpecFields.optionalLevel(card.supportedLevel()))
+            .setDiskFence(card.diskFence())
             .setHighLevel(SpecFields.optionalLevel(card.highWater().level()))
             .setHighEpoch(card.highWater().epoch().number())
             .setHighWaitNanos(Fields.nanos(card.highWater().electorWait()));

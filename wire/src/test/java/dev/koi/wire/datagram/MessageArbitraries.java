@@ -7,6 +7,7 @@ import static dev.koi.wire.datagram.AgreedArbitraries.RUNS;
 import static dev.koi.wire.datagram.AgreedArbitraries.TIMINGS;
 import static net.jqwik.api.Combinators.combine;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.lease.Arming;
 import dev.koi.core.lease.GroupClass;
@@ -171,7 +172,8 @@ final class MessageArbitraries {
         .as(
             (run, name, elects, priority, version, uptime, machine, highWater) ->
                 new Card(
-                    run, name, elects, !elects, priority, version, uptime, machine, highWater));
+                    run, name, elects, !elects, priority, version, uptime, machine, highWater,
+                    FeatureLevel.INITIAL, priority % 2 == 0));
   }
 
   private static Arbitrary<Claim> claims() {
