@@ -61,7 +61,8 @@ def setUpModule():
 
 def install(guest):
     for file in (*(TEMPLATES / "drbd").iterdir(), TEMPLATES / "common.sh"):
-        guest.write(f"/opt/drbd/{file.name}", file.read_text(), "755")
+        guest.write(f"/opt/check/{file.name}", file.read_text(), "755")
+    guest.run("cp -aT /opt/check /opt/drbd")
     guest.write("/opt/drbd/secrets/replication", "0123456789abcdef")
 
 
@@ -74,7 +75,8 @@ class ScriptCase(unittest.TestCase):
     def attempt(self, guest, action, **more):
         variables = {**self.variables, "KOI_NODE": guest.name, "KOI_ACTION": action, **more}
         words = " ".join(f"{name}={shlex.quote(str(value))}" for name, value in variables.items())
-        code, output = guest.attempt(f"cd /opt/drbd; {words} ./service 2>&1")
+        folder = "/opt/check" if action in ("check", "change") else "/opt/drbd"  # a check gets no secrets
+        code, output = guest.attempt(f"cd {folder}; {words} ./service 2>&1")
         return code, output.strip()
 
     def act(self, guest, action, **more):

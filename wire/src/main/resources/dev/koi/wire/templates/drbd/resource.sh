@@ -166,7 +166,11 @@ read_record() {
 verify_record() {
   local uuid cluster
   uuid=$(drbdmeta_do read-dev-uuid) || fail "Cannot read the metadata of $DRBD_DISK."
-  cluster=$(cksum <secrets/replication) || exit 1
+  if [[ $KOI_ACTION == check || $KOI_ACTION == change ]]; then
+    cluster=${identity#*-} # a check gets no secrets
+  else
+    cluster=$(cksum <secrets/replication) || exit 1
+  fi
   [[ $identity == "$uuid-${cluster%% *}" ]] ||
     stage=none epoch=0 lead=0 discardable=- identity=$uuid-${cluster%% *} recorded_disk=''
 }
