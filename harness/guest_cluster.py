@@ -28,10 +28,11 @@ T = TypeVar("T")
 
 
 class GuestCluster:
-    """With a `tiebreak`, w does not vote."""
+    """With a `tiebreak`, w only watches, and does not get the `settings`."""
 
     def __init__(self, site: Site, a: Guest, b: Guest, tiebreak: str = "", settings: str = "") -> None:
         self.site, self.nodes = site, {a.name: a, b.name: b}
+        self.settings, self.witness_votes = settings, not tiebreak
         electors = [*self.nodes] if tiebreak else [*self.nodes, "w"]
         self.configuration = f"""\
 cluster {{
@@ -40,7 +41,7 @@ cluster {{
   password "{machines.PASSWORD}"
   transport "{a.address}, {b.address}, {WITNESS_ADDRESS}"
 }}
-{TIME}{settings}"""
+{TIME}"""
         self.place = machines.Site(["w"], site.network)
         self.place.environment["KOI_PRIORITY"] = "normal"
         site.network.connect("w", SWITCH, f"{WITNESS_ADDRESS}/24")
@@ -50,7 +51,9 @@ cluster {{
     def start(self, witness_leads: bool = False) -> None:
         """The guests must be on. A test is much faster if w, which is not emulated, leads."""
         priority = 0 if witness_leads else -1000
-        self.witness.configure(f"node {{\n  runner false\n  priority {priority}\n}}\n{self.configuration}")
+        role = f"priority {priority}" if self.witness_votes else "elector false"
+        rest = self.configuration + (self.settings if self.witness_votes else "")
+        self.witness.configure(f"node {{\n  runner false\n  {role}\n}}\n{rest}")
         self.witness.start()
         each(self.nodes.values(), self.start_node)
         if witness_leads:
@@ -62,7 +65,7 @@ cluster {{
         return self.leader == "w"
 
     def start_node(self, node: Guest) -> None:
-        node.write("/etc/koi/koi.conf", f"node {{ runner true }}\n{self.configuration}", "600")
+        node.write("/etc/koi/koi.conf", f"node {{ runner true }}\n{self.configuration}{self.settings}", "600")
         node.run("mkdir -p /etc/koi/services; systemctl enable --now koinode; sync")
 
     def close(self) -> None:
@@ -71,14 +74,17 @@ cluster {{
     def status(self) -> dict[str, Any]:
         view: dict[str, Any] = self.witness.status() or {}
         self.leader = view.get("leader")
-        return view
+        # Without an answer of the leader, a node that only watches knows nothing of the services.
+        outdated = any("view may be out of date" in problem["text"] for problem in view.get("problems", []))
+        return {} if outdated and not self.witness_votes else view
 
     def problems(self) -> str:
         return "\n".join(problem["text"] for problem in self.status().get("problems", []))
 
     def koi(self, *words: str) -> str:
         """The output of a command on w that must succeed."""
-        done = self.witness.run("koi", *words, "--timeout", f"{PATIENCE}s", seconds=2 * PATIENCE)
+        limits = "-t", f"{PATIENCE}s", "--timeout", f"{PATIENCE}s"
+        done = self.witness.run("koi", *words, *limits, seconds=2 * PATIENCE)
         assert done.returncode == 0, f"koi {' '.join(words)} ended with {done.returncode}:\n{done.stdout}"
         return str(done.stdout)
 
@@ -96,11 +102,14 @@ cluster {{
                         print(node.attempt("journalctl -b -u koinode -o cat -n 80")[1], file=sys.stderr)
                 raise AssertionError(f"waited in vain until {what}: {self.status()}")
             # w passes each request on, and an emulated leader needs seconds for it.
-            time.sleep(1 if self.leader == "w" else 8)
+            time.sleep(1 if self.leader == "w" else 4)
         return found
 
     def master(self) -> Guest | None:
-        groups = self.status().get("groups", [])
+        return self.master_in(self.status())
+
+    def master_in(self, view: dict[str, Any]) -> Guest | None:
+        groups = view.get("groups", [])
         return next((self.nodes[group["master"]] for group in groups if group["phase"] == "Promoted"), None)
 
     def await_master(self, node: Guest) -> None:
@@ -114,6 +123,7 @@ cluster {{
 
         def well_master() -> Guest | None:
             view = self.status()
-            return self.master() if view and (view["verdict"] == "OK" or machines.only_late(view)) else None
+            is_well = view and (view["verdict"] == "OK" or machines.only_late(view))
+            return self.master_in(view) if is_well else None
 
         return self.wait(well_master, "the cluster is well")

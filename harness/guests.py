@@ -58,6 +58,10 @@ class Guest:
         self.disks[name] = file
         return f"/dev/disk/by-id/virtio-{name}"
 
+    def resize_disk(self, name: str, megabytes: int) -> None:
+        self.running().order("block_resize", device=name, size=megabytes << 20)
+        self.until(f"[ $(blockdev --getsize64 /dev/disk/by-id/virtio-{name}) = {megabytes << 20} ]")
+
     def power_on(self) -> None:
         assert self.vm is None, f"{self.name} is on"
         options = f"""-drive file=root.qcow2,if=none,id=root,cache=unsafe -device virtio-blk-pci,drive=root

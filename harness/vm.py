@@ -62,9 +62,9 @@ class VirtualMachine:
             self.streams.append(connection.makefile("rw", errors="replace"))
         return self.streams[-1]
 
-    def order(self, command: str) -> None:
+    def order(self, command: str, **arguments: object) -> None:
         """Has QEMU carry out a command of its monitor."""
-        self.monitor.write(json.dumps({"execute": command}))
+        self.monitor.write(json.dumps({"execute": command, "arguments": arguments}))
         self.monitor.flush()
         for line in self.monitor:
             message = json.loads(line)

@@ -10,7 +10,7 @@ from harness.guest_cluster import GuestCluster
 from harness.guests import Site, each
 
 PAGE = Path(__file__).resolve().parents[2] / "docs/from-pacemaker.md"
-DISK = "/dev/disk/by-id/virtio-data"
+DISK, SPARE = "/dev/disk/by-id/virtio-data", "/dev/disk/by-id/virtio-spare"
 
 # It holds a lock, and writes through it too: that fails once the lock is lost. Any error ends it.
 WRITER = """\
@@ -41,7 +41,7 @@ def definition():
     (text,) = [block for block in blocks_of_page() if "template drbd" in block]
     text = re.sub(r"/dev/disk/by-id/\S+", DISK, text)
     text = text.replace("template drbd", "template drbd\n    peer_timeout 8")
-    slower = "\n    status_timeout 3m\n    status_interval 8s"
+    slower = "\n    promote_timeout 10m\n    status_timeout 3m\n    status_interval 8s"
     return re.sub(r"template (drbd|filesystem|nfs)", lambda found: found[0] + slower, text)
 
 
@@ -76,6 +76,7 @@ class NfsOnDrbdCase(unittest.TestCase):
         cls.a, cls.b, cls.client = (cls.site.add(name) for name in ("a", "b", "client"))
         for node in (cls.a, cls.b):
             node.add_disk("data", 64)
+            node.add_disk("spare", 64)
         cls.cluster = cls.make_cluster()
         cls.addClassCleanup(cls.cluster.close)
         cls.site.power_on()
@@ -125,11 +126,12 @@ class NfsOnDrbdCase(unittest.TestCase):
         self.await_writes()
         return master, self.cluster.other(master)
 
-    def assert_disks_are_sound(self):
+    def assert_disks_are_sound(self, replaced=None):
         """After both have stopped, the disks are equal, and fsck finds nothing."""
+        disks = {node: SPARE if node is replaced else DISK for node in (self.a, self.b)}
         self.settle()
         self.cluster.koi("demote")
         each((self.a, self.b), lambda node: node.run("systemctl stop koinode"))
-        each((self.a, self.b), lambda node: node.run(f"e2fsck -fn {DISK}"))
-        digests = each((self.a, self.b), lambda node: node.run(f"head -c 63M {DISK} | cksum"))
+        each(disks, lambda node: node.run(f"e2fsck -fn {disks[node]}"))
+        digests = each(disks, lambda node: node.run(f"head -c 63M {disks[node]} | cksum"))
         self.assertEqual(digests[0], digests[1])

@@ -2,12 +2,26 @@
 
 import re
 
-from nfs_on_drbd import DISK, NfsOnDrbdCase, definition
+from nfs_on_drbd import DISK, SPARE, NfsOnDrbdCase, definition
 
 SLOW = True
 
+LOCAL_CONFIGURATION = """\
+node { runner true }
+cluster { password long-enough-secret }
+service { folder /root/local/services }
+"""
+
 
 class WitnessTest(NfsOnDrbdCase):
+    def test_0_local_services_are_added_one_by_one(self):
+        self.a.write("/root/local/koi.conf", LOCAL_CONFIGURATION, "600")
+        add = "koi -f /root/local/koi.conf service add"
+        self.a.run(f"{add} drbd {DISK} addresses=a=192.0.2.1,b=192.0.2.2 format=ext4")
+        self.a.run(f"{add} filesystem device=/dev/drbd0 directory=/srv/data")
+        self.assertEqual("", self.a.run(f"wipefs {DISK}"))
+        self.assertEqual(2, len(self.a.run("ls /root/local/services").split()))
+
     def test_1_one_apply_serves_nfs_from_empty_disks(self):
         self.cluster.start(witness_leads=True)
         self.cluster.settle()
@@ -59,6 +73,8 @@ class WitnessTest(NfsOnDrbdCase):
         master, standby = self.settle()
         standby.run("systemctl stop koinode")
         self.await_writes()
+        saved = standby.run(f"mount -t ext4 -o ro,noload {DISK} /mnt; cat /mnt/share/1; umount /mnt")
+        self.assertEqual("1\n", saved)
         # What `drbdadm primary --force` does to the metadata, without a second Primary.
         metadata = f"drbdmeta --force 0 v08 {DISK} internal"
         current = standby.run(f"{metadata} get-gi").split(":")[0]
@@ -70,5 +86,9 @@ class WitnessTest(NfsOnDrbdCase):
         self.cluster.koi("move", "default", standby.name)
         self.assert_serves(standby)
 
-    def test_8_fsck_finds_nothing(self):
-        self.assert_disks_are_sound()
+    def test_8_a_replaced_disk_is_copied_and_fsck_finds_nothing(self):
+        master, standby = self.settle()
+        change = "service", "set", "drbd", f"disk={SPARE}", "--node", standby.name, "--cluster"
+        self.cluster.koi(*change, "--yes", "--ready", "10m")
+        self.assertIs(master, self.cluster.settle())
+        self.assert_disks_are_sound(replaced=standby)

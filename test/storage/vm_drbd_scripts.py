@@ -268,6 +268,15 @@ class SetUpTest(ScriptCase):
         self.assertEqual(["0 1", "0 1"], each((a, b), self.final))
         self.assertEqual("later", self.stored(a))
 
+    def test_a_running_service_gets_only_an_empty_disk(self):
+        self.act(a, "start")
+        self.assertEqual("", self.act(a, "check", DRBD_DISK=SPARE))
+        a.run(f"mkfs.ext4 -q {SPARE}")
+        refusal = self.refusal(a, "check", DRBD_DISK=SPARE)
+        self.assertIn("holds ext4", refusal)
+        a.run(refusal.partition("erase it: ")[2])
+        self.assertEqual("", self.act(a, "check", DRBD_DISK=SPARE))
+
     def test_external_metadata_do_not_vouch_for_a_replaced_disk(self):
         self.variables |= {"DRBD_METADATA": SPARE, "DRBD_FORMAT": "ext4"}
         self.replicate()
@@ -286,6 +295,24 @@ class SetUpTest(ScriptCase):
         a.run(f"blkdiscard -qfz {DISK}")
         self.make_file_system(a, "foreign")
         self.assert_refused("but not the DRBD metadata that it had")
+
+    def test_a_mounted_device_is_enlarged(self):
+        self.variables["DRBD_FORMAT"] = "ext4"
+        self.replicate()
+        a.run("mount /dev/drbd0 /mnt; echo kept >/mnt/file")
+        for guest in (a, b):
+            guest.resize_disk("data", 40)
+            self.addCleanup(guest.resize_disk, "data", 24)
+        self.addCleanup(each, (a, b), lambda guest: guest.run(RESET))
+        a.run("drbdadm resize koi-files-drbd; resize2fs /dev/drbd0")
+        self.assertGreater(int(a.run("df --output=size /mnt | tail -n 1")), 30 << 10)
+        a.until("grep -q UpToDate/UpToDate /proc/drbd")
+        a.run("umount /mnt")
+        self.act(a, "demote")
+        each((a, b), lambda guest: self.act(guest, "stop"))
+        self.start_both()
+        self.promote(b, 2)
+        self.assertEqual("kept", self.file(b))
 
     def test_a_disk_may_grow_and_get_another_name(self):
         a.run("modprobe loop; truncate -s 16M /run/disk; losetup /dev/loop7 /run/disk")

@@ -121,7 +121,7 @@ class LvmClusterTest(unittest.TestCase):
         old = self.cluster.settle()
         new = self.cluster.other(old)
         old.run("lvcreate --name more --size 8M data; lvextend --size +16M data/files")
-        old.run(f"resize2fs /dev/data/files; koi move default {new.name} --yes --timeout 10m")
+        old.run(f"resize2fs /dev/data/files; koi move default {new.name} --yes -t 10m --timeout 10m")
         self.assert_only_master(new)
         self.assertEqual(["data-files", "data-more"], sorted(self.active(new)))
         self.assertEqual(80 << 20, int(new.run("blockdev --getsize64 /dev/data/files")))

@@ -45,6 +45,15 @@ for path in sys.argv[1:]:
         print("held")
 """
 
+HOLD_LOCKS = """\
+import fcntl, signal, sys
+files = [open(path, "w+") for path in sys.argv[1:]]
+for file in files:
+    fcntl.lockf(file, fcntl.LOCK_EX)
+open("/run/locked", "w").close()
+signal.pause()
+"""
+
 LATE_STOP = """\
 #!/bin/sh
 until grep -q POSIX.*WRITE.*:$(stat -c %i /srv/data/share/3/lock) /proc/locks ||
@@ -174,6 +183,20 @@ class NfsCase(unittest.TestCase):
             self.assertEqual(client.run(f"cat /run/errors-{version}"), "", f"NFS {version}")
         return numbers
 
+    def start_idle_holders(self, *versions):
+        self.versions = versions
+        for version in versions:
+            self.mount(client, version)
+        paths = [f"/mnt/{version}/lock-{version}" for version in versions]
+        holder = shlex.join(["python3", "-c", HOLD_LOCKS, *paths])
+        client.run(f"systemd-run --quiet --collect --unit writer-idle {holder}")
+        client.until("[ -e /run/locked ] && rm /run/locked")
+
+    def assert_idle_locks_held(self, server):
+        self.await_end_of_grace(server)
+        locks = server.run("python3 /opt/try_lock.py /srv/data/share/lock-*").split()
+        self.assertEqual(["held"] * len(self.versions), locks, client.run("dmesg | tail -n 3"))
+
     def assert_clients_unharmed(self, server):
         """The locks are tried on the server, because the client's kernel would refuse them by itself."""
         self.await_end_of_grace(server)
@@ -200,6 +223,20 @@ class Failover(NfsCase):
 
         client.run("systemctl stop 'writer-*'")
         a.until("[ $(python3 /opt/try_lock.py /srv/data/share/*/lock | grep -c free) = 3 ]")
+
+    def test_idle_clients_keep_their_locks(self):
+        self.variables |= {"NFS_LEASE_SECONDS": "20", "NFS_GRACE_SECONDS": "60"}
+        self.promote(b)
+        self.start_idle_holders("4.2", "3")
+        b.power_off()
+        self.promote(a)
+        self.assert_idle_locks_held(a)
+
+        b.power_on()
+        for source, target in (a, b), (b, a):
+            self.demote(source)
+            self.promote(target)
+        self.assert_idle_locks_held(a)
 
     def test_after_a_cut_and_a_return_within_the_grace_period(self):
         self.variables |= {"NFS_ADDRESSES": f"2001:db8::10,{VIP}", "NFS_GRACE_SECONDS": "60"}
@@ -284,15 +321,17 @@ class FullFileSystem(NfsCase):
 
     def test_without_inodes_and_then_without_a_reserve(self):
         a.run(f"mkfs.ext4 -q -F -m 0 -N 1024 {DISK}; sync")
+        self.variables["NFS_GRACE_SECONDS"] = "60"
         self.promote(a)
         a.run("echo kept >/srv/data/share/file")
+        self.start_idle_holders("4.2", "3")
         self.move_when_full(a, b, USE_UP_INODES)
         self.assertNotIn("KOI_PROBLEM", self.assert_master(b))
         self.assertEqual(b.run("ls /srv/data/.koi-nfs/reserve | wc -l"), "112\n")
 
         self.move_when_full(b, a, USE_UP_INODES, before="rm -r /srv/data/.koi-nfs/reserve")
         self.assert_master(a, "could not be written to /srv/data/.koi-nfs: No space left on device")
-        self.mount(client, "4.2")
+        self.assert_idle_locks_held(a)
         self.assertEqual(client.run("cat /mnt/4.2/file"), "kept\n")
         self.assertEqual(a.run("ls /srv/data/.koi-nfs/v4"), "")
         a.run("cmp /srv/data/.koi-nfs/v3/state /run/koi-nfs/records/v3/state")

@@ -50,6 +50,10 @@ resource r0 {{
 PROPERTIES = "property stonith-enabled=false\nop_defaults timeout=300s\n"
 
 
+def apply_command():
+    return f"cd /root; {blocks_of_page()[4].strip()} -t 15m --ready 10m --timeout 20m"
+
+
 class SwitchTest(NfsOnDrbdCase):
     def start_pacemaker(self, resources):
         for node in (self.a, self.b):
@@ -67,22 +71,27 @@ class SwitchTest(NfsOnDrbdCase):
         self.a.run("crm --force configure load update /root/resources.crm")
         self.a.until("crm_resource --locate --resource address 2>&1 | grep -q 'is running on'")
 
-    def test_koi_takes_over_and_the_client_keeps_its_mount(self):
-        resources, _, stop_resources, switch_off, apply = blocks_of_page()
-        self.start_pacemaker(resources)
+    def test_1_koi_starts_beside_pacemaker(self):
+        self.start_pacemaker(blocks_of_page()[0])
         self.start_client(lock=False)
         self.await_writes()
         self.cluster.start(witness_leads=True)
         self.cluster.settle()
+        self.await_writes()
+
+    def test_2_an_apply_while_pacemaker_runs_is_refused(self):
         self.a.write("/root/cluster.conf", definition())
-        code, said = self.a.attempt(f"cd /root; {apply}")
+        code, said = self.a.attempt(apply_command())
         self.assertEqual(1, code, said)
         self.assertIn("belongs to a resource that koi has not started", said)
+        self.await_writes()
 
+    def test_3_koi_takes_over_and_the_client_keeps_its_mount(self):
+        stop_resources, switch_off = blocks_of_page()[2:4]
         self.a.run(f"grep -q UpToDate/UpToDate /proc/drbd\n{stop_resources}")
         each((self.a, self.b), lambda node: node.run(switch_off))
         before = len(self.a.console()), len(self.b.console())
-        self.a.run(f"cd /root; {apply.strip()} --ready 10m --timeout 20m")
+        self.a.run(apply_command())
         master, standby = self.settle()
         self.assert_serves(master)
         later = self.a.console()[before[0] :] + self.b.console()[before[1] :]

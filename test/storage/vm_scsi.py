@@ -19,7 +19,7 @@ DIRECTORY = "/srv/data"
 # In koi.conf from the start: a new class restarts every node, which ends a `koi apply` that runs on w.
 SETTINGS = f"""\
 fence {{
-  timeout 5m
+  timeout 2m
   defaults {{
     agent fence_scsi
     devices {iscsi.DISK}

@@ -74,6 +74,9 @@ final class PlanCheck {
         }
       }
       check.conflicts();
+      if (plan.errors.isEmpty()) {
+        check.lostStorage();
+      }
     } finally {
       DurableFiles.deleteTree(root);
     }
@@ -181,9 +184,25 @@ final class PlanCheck {
     return variables;
   }
 
-  /** The services that the group would have after the change. */
-  private Collection<GroupStorage.Member> resultingMembers(GroupName group)
-      throws TemplateException, IOException {
+  /** A service that stays as it is may use the device or mount of one that changes. */
+  private void lostStorage() throws IOException {
+    for (GroupName group : plan.services.stream().map(ServicePlan::group).distinct().toList()) {
+      try {
+        GroupStorage next = new GroupStorage(resultingMembers(group));
+        for (var loss : new GroupStorage(installedMembers(group).values()).lostIn(next)) {
+          String text =
+              "it uses %s, which %s would no longer provide. Change or remove %s as well"
+                  .formatted(loss.path(), loss.provider(), loss.user());
+          plan.errors.add(new NodePlan.Finding(group + "/" + loss.user(), text));
+        }
+      } catch (TemplateException e) {
+        plan.error("", e);
+      }
+    }
+  }
+
+  private Map<ServiceName, GroupStorage.Member> installedMembers(GroupName group)
+      throws IOException {
     Map<ServiceName, GroupStorage.Member> members = new TreeMap<>();
     Path folder = plan.folders.get(group);
     if (folder != null) {
@@ -194,6 +213,13 @@ final class PlanCheck {
                 service.name().text(), service.priority(), service.template(), service.options()));
       }
     }
+    return members;
+  }
+
+  /** The services that the group would have after the change. */
+  private Collection<GroupStorage.Member> resultingMembers(GroupName group)
+      throws TemplateException, IOException {
+    Map<ServiceName, GroupStorage.Member> members = installedMembers(group);
     for (ServicePlan service : plan.services) {
       RenderedService wanted = service.wanted();
       if (!service.group().equals(group)) {

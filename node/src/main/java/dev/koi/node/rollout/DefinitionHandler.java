@@ -304,7 +304,7 @@ public final class DefinitionHandler implements RequestHandler {
         ? List.of()
         : List.of(
             new NodeHealth.Finding(
-                "revision %d of the cluster definition is on some nodes only: %s"
+                "revision %d of the cluster definition may be on some nodes only: %s"
                     .formatted(log.current(), failure),
                 "correct it, and run `koi apply` again",
                 true));

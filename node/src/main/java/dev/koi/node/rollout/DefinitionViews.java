@@ -64,7 +64,9 @@ final class DefinitionViews {
   private static String state(DefinitionLog log, Revision revision) {
     Rollout rollout = log.rollout();
     if (revision.number() != log.current()) {
-      return revision.failure() == null ? "replaced" : "taken-back";
+      // Of an earlier one, the log does not say whether it was taken back or only stopped.
+      String failed = revision.number() > log.current() ? "taken-back" : "failed";
+      return revision.failure() == null ? "replaced" : failed;
     }
     boolean rolling =
         rollout != null && rollout.phase() == Rollout.Phase.RUNNING && rollout.operation() == null;

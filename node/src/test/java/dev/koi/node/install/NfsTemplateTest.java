@@ -81,6 +81,16 @@ class NfsTemplateTest {
   }
 
   @Test
+  void itsMountIsNotRemovedWithoutIt() throws IOException {
+    node.apply(nfs(SHARE));
+
+    assertThat(errors(nfs(SHARE).replaceFirst("service disk.*", "")))
+        .containsExactly(
+            "it uses /d, which disk would no longer provide. Change or remove nfs as well");
+    assertThat(errors("group default { }")).isEmpty();
+  }
+
+  @Test
   void aSecondServiceIsRefusedInAnyGroup() throws IOException {
     String both = nfs(SHARE) + "group other { " + nfs(SHARE).replace("/d", "/e") + " }";
     String refusal = "only one service from the template nfs, and this one has default/nfs";

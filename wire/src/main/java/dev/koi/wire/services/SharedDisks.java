@@ -62,11 +62,14 @@ public final class SharedDisks {
         || (options != null && BIND.matcher(options).find())) {
       return null;
     }
+    return matches(provided, device) || isDrbd(device) ? null : device;
+  }
+
+  /** Whether one of the shell patterns names the device. */
+  public static boolean matches(List<String> patterns, String device) {
     Path path = Path.of(device);
-    boolean isProvided =
-        provided.stream()
-            .anyMatch(glob -> path.getFileSystem().getPathMatcher("glob:" + glob).matches(path));
-    return isProvided || isDrbd(device) ? null : device;
+    return patterns.stream()
+        .anyMatch(glob -> path.getFileSystem().getPathMatcher("glob:" + glob).matches(path));
   }
 
   private static boolean isDrbd(String device) {

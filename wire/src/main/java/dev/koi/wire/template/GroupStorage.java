@@ -6,9 +6,12 @@ import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.NestedMounts;
 import dev.koi.wire.services.SharedDisks;
 import dev.koi.wire.services.TemplateStamp;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +50,16 @@ public final class GroupStorage {
       String template = TemplateStamp.read(service.path()).map(TemplateStamp::template).orElse("");
       return of(service.name().text(), service.priority(), template, service.conf().options());
     }
+
+    private boolean provides(String path) {
+      return path.startsWith("/dev/")
+          ? SharedDisks.matches(devices, path)
+          : NestedMounts.of(options).stream().anyMatch(mount -> mount.name().equals(path));
+    }
   }
+
+  /** A device or mount point that a service uses, and the service that no longer provides it. */
+  public record Loss(String user, String path, String provider) {}
 
   private final List<Member> members;
 
@@ -71,6 +83,26 @@ public final class GroupStorage {
     List<String> provided =
         promotedBefore(service.priority()).flatMap(member -> member.devices().stream()).toList();
     return SharedDisks.of(service.template(), service.options(), provided);
+  }
+
+  /** What the services from templates would miss if the group had those members instead. */
+  public List<Loss> lostIn(GroupStorage next) {
+    List<Loss> losses = new ArrayList<>();
+    for (Member user : next.members) {
+      for (String path : new TreeSet<>(user.options().environment().values())) {
+        if (!user.template().isEmpty() && next.provider(path, user).isEmpty()) {
+          provider(path, user).ifPresent(name -> losses.add(new Loss(user.name(), path, name)));
+        }
+      }
+    }
+    return losses;
+  }
+
+  private Optional<String> provider(String path, Member user) {
+    return promotedBefore(user.priority())
+        .filter(member -> !member.name().equals(user.name()) && member.provides(path))
+        .map(Member::name)
+        .findFirst();
   }
 
   /**

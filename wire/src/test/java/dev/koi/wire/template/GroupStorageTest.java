@@ -51,6 +51,20 @@ class GroupStorageTest {
   }
 
   @Test
+  void aDeviceIsLostWithItsProviderUnlessItsUserChangesToo() {
+    GroupStorage.Member files =
+        member("files", 20, "filesystem", "environment { FS_DEVICE /dev/drbd0 }");
+    GroupStorage.Member otherFiles =
+        member("files", 20, "filesystem", "environment { FS_DEVICE /dev/drbd2 }");
+    GroupStorage.Member renamed = member("disk", 10, "drbd", "", "/dev/drbd0");
+
+    assertThat(storage.lostIn(new GroupStorage(List.of(files))))
+        .containsExactly(new GroupStorage.Loss("files", "/dev/drbd0", "mirror"));
+    assertThat(storage.lostIn(new GroupStorage(List.of(renamed, files)))).isEmpty();
+    assertThat(storage.lostIn(new GroupStorage(List.of(otherFiles)))).isEmpty();
+  }
+
+  @Test
   void aPatternTakesAPlainValueOrTheDefault() {
     ProvidedDevices devices =
         new ProvidedDevices(
