@@ -102,7 +102,7 @@ cluster {{
                         print(node.attempt("journalctl -b -u koinode -o cat -n 80")[1], file=sys.stderr)
                 raise AssertionError(f"waited in vain until {what}: {self.status()}")
             # w passes each request on, and an emulated leader needs seconds for it.
-            time.sleep(1 if self.leader == "w" else 4)
+            time.sleep(1 if self.leader == "w" else 8)
         return found
 
     def master(self) -> Guest | None:

@@ -12,6 +12,13 @@ from harness.guests import Site, each
 PAGE = Path(__file__).resolve().parents[2] / "docs/from-pacemaker.md"
 DISK, SPARE = "/dev/disk/by-id/virtio-data", "/dev/disk/by-id/virtio-spare"
 
+# A script takes a guest's processor for a second or two.
+SLOWER = {
+    "drbd": ["peer_timeout 8", "start_timeout 10m", "status_interval 8s"],
+    "filesystem": ["status_interval 1m"],
+    "nfs": ["status_interval 1m"],
+}
+
 # It holds a lock, and writes through it too: that fails once the lock is lost. Any error ends it.
 WRITER = """\
 import fcntl, itertools, os, sys, time
@@ -40,9 +47,10 @@ def definition():
     """The page's, for the guests' disk and their speed."""
     (text,) = [block for block in blocks_of_page() if "template drbd" in block]
     text = re.sub(r"/dev/disk/by-id/\S+", DISK, text)
-    text = text.replace("template drbd", "template drbd\n    peer_timeout 8")
-    slower = "\n    promote_timeout 10m\n    status_timeout 3m\n    status_interval 8s"
-    return re.sub(r"template (drbd|filesystem|nfs)", lambda found: found[0] + slower, text)
+    for template, keys in SLOWER.items():
+        lines = [f"template {template}", *keys, "promote_timeout 10m", "status_timeout 3m"]
+        text = text.replace(lines[0], "\n    ".join(lines))
+    return text
 
 
 class RoleWatch(threading.Thread):

@@ -37,7 +37,7 @@ group default {{
     template filesystem
     device {iscsi.DISK}
     directory {DIRECTORY}
-    status_interval 8s
+    status_interval 30s
     status_timeout 3m
   }}
   service writer {{
