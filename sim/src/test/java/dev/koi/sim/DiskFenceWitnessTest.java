@@ -56,10 +56,29 @@ class DiskFenceWitnessTest {
     assertThat(far.master()).isSameAs(master).matches(disk::mayWrite);
   }
 
+  @Test
+  void aWitnessThatKeepsTheLeadIsToldHowToPassItOn() {
+    SimScsiDisk shared = new SimScsiDisk("a", "b");
+    Distance other = DiskFenceTest.start(shared, s -> withPriorityZero(shared.configured(s)));
+    other.master();
+    Members.answer(other, Request.about(Command.MEMBER_TRANSFER, "c"), other.addresses());
+    other.pass(Duration.ofSeconds(1));
+
+    assertThat(Distance.line(other.ask(Request.of(Command.STATUS), other.addresses())))
+        .contains("c has no section with fence_scsi", "priority -1000");
+  }
+
   private void passLead(SimNode to) {
     Members.answer(far, Request.about(Command.MEMBER_TRANSFER, to.name()), far.addresses());
     far.pass(Duration.ofSeconds(1));
     assertThat(requireNonNull(to.inspect()).claim()).isInstanceOf(Claim.Leading.class);
+  }
+
+  /** The witness has the section too, as from a cluster definition. */
+  private static Settings withPriorityZero(Settings s) {
+    Configuration c = s.configuration();
+    Configuration.Node node = DistantWitnessTest.inRole(c.node(), s.name().text().equals("c"), 0);
+    return s.with(new Configuration(node, c.cluster(), c.service(), c.time(), c.fence()), s.keys());
   }
 
   private static Settings configured(Settings s) {

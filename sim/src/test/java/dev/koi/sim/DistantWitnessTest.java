@@ -167,6 +167,10 @@ class DistantWitnessTest {
   }
 
   static Configuration.Node inRole(Configuration.Node n, boolean witness) {
+    return inRole(n, witness, witness ? Configuration.Node.LOWEST_PRIORITY : 0);
+  }
+
+  static Configuration.Node inRole(Configuration.Node n, boolean witness, int priority) {
     return new Configuration.Node(
         n.name(),
         true,
@@ -177,7 +181,7 @@ class DistantWitnessTest {
         n.incrementPort(),
         n.logLevel(),
         n.forceRestart(),
-        witness ? Configuration.Node.LOWEST_PRIORITY : 0,
+        priority,
         n.stateDir(),
         n.runDir(),
         n.logfile(),

@@ -47,7 +47,7 @@ final class FenceProblems {
       }
     }
     return byCause.entrySet().stream()
-        .map(each -> finding(each.getValue(), each.getKey(), advice(each, fence, level)))
+        .map(each -> finding(each.getValue(), each.getKey(), advice(each, cluster, level)))
         .toList();
   }
 
@@ -56,13 +56,17 @@ final class FenceProblems {
   }
 
   private static String advice(
-      Map.Entry<String, List<String>> cause, Configuration.@Nullable Fence fence, int level) {
+      Map.Entry<String, List<String>> cause, ClusterView cluster, int level) {
+    Configuration.Fence fence = cluster.self().configuration().fence();
     NodeName node = new NodeName(cause.getValue().getFirst());
     String edit;
     if (fence == null || cause.getKey().equals(NO_AGENT)) {
       edit = "Add fence { node NAME { ... } } to";
     } else if (fence.disk(node) != null && level < FeatureLevel.DISK_FENCE) {
       return "Upgrade every node, then run `koi upgrade finalize`";
+    } else if (fence.disk(node) != null && !cluster.self().isRunner()) {
+      return "Write node { priority -1000 } in its koi.conf, so that it passes the lead on, then run"
+          + " `koi reconfigure` there";
     } else if (fence.namesScsi(node)) {
       edit = "Correct section fence of";
     } else {

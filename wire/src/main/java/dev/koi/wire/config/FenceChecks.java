@@ -5,6 +5,7 @@ import dev.koi.core.name.Tiebreak;
 import dev.koi.wire.config.FenceSections.Parameter;
 import dev.koi.wire.info.Position;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -263,7 +264,23 @@ final class FenceChecks {
             "the fence device %s does not exist on this machine: connect the disk, or correct `devices`"
                 .formatted(device),
             Suspicion.POSSIBLE);
+      } else if (isOtherDevice(device)) {
+        problems.warning(
+            at,
+            "the fence device %s is no SCSI disk: name the shared disk itself, and not a device of"
+                    .formatted(device)
+                + " LVM, multipath, NVMe or virtio-blk",
+            Suspicion.POSSIBLE);
       }
+    }
+  }
+
+  private static boolean isOtherDevice(String device) {
+    try {
+      String real = Path.of(device).toRealPath().toString();
+      return real.startsWith("/dev/") && !real.matches("/dev/(sd[a-z]+[0-9]*|sg[0-9]+)");
+    } catch (IOException _) {
+      return false; // it has just gone, which the registration reports
     }
   }
 

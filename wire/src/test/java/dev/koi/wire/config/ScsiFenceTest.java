@@ -93,7 +93,7 @@ class ScsiFenceTest {
 
   @Test
   void whatTheMachineLacksIsNamedAndRefusesAReload(@TempDir Path folder) throws IOException {
-    String defaults = "devices /dev/nowhere,/dev/sdq\nsg_persist_path /nowhere/sg_persist";
+    String defaults = "devices /dev/nowhere,/dev/sdq,/dev/null\nsg_persist_path /nowhere/sg_persist";
     String text = text(defaults, "", "");
     Path file =
         Files.writeString(folder.resolve("koi.conf"), text.substring(0, text.indexOf("fence {")));
@@ -103,6 +103,7 @@ class ScsiFenceTest {
         .contains("/dev/sdq may be another disk after a reboot");
     assertThat(before.objectionsTo(requireNonNull(loaded.stated()).review()).toString())
         .contains("/nowhere/sg_persist is missing; install sg3-utils")
-        .contains("/dev/nowhere does not exist");
+        .contains("/dev/nowhere does not exist")
+        .contains("/dev/null is no SCSI disk");
   }
 }
