@@ -1,5 +1,6 @@
 """Two guests that run koinode, and a third node `w` in a namespace, from which the tests watch them."""
 
+import json
 import sys
 import time
 from collections.abc import Callable
@@ -74,9 +75,15 @@ cluster {{
     def status(self) -> dict[str, Any]:
         view: dict[str, Any] = self.witness.status() or {}
         self.leader = view.get("leader")
-        # Without an answer of the leader, a node that only watches knows nothing of the services.
-        outdated = any("view may be out of date" in problem["text"] for problem in view.get("problems", []))
-        return {} if outdated and not self.witness_votes else view
+        return view if self.witness_votes else self.status_of_leader()
+
+    def status_of_leader(self) -> dict[str, Any]:
+        """An emulated leader answers too late for w, which has no view of its own without a vote."""
+        if self.leader not in self.nodes:
+            return {}
+        said = self.witness.koi("status", "-o", "json", "-t", "30s", "-H", self.nodes[self.leader].address)
+        view: dict[str, Any] = json.loads(said.stdout) if said.stdout.startswith("{") else {}
+        return view if view.get("observer") == view.get("leader") == self.leader else {}
 
     def problems(self) -> str:
         return "\n".join(problem["text"] for problem in self.status().get("problems", []))
