@@ -35,6 +35,7 @@ class VirtualMachine:
         """`options` are QEMU's and name the disks. `launcher` is a command that runs QEMU."""
         self.folder = folder
         self.log = folder / "console.log"
+        self.log.write_text("")  # until QEMU has started, it would show the boot before
         kernel += f" root=/dev/vda rw console=ttyS0 quiet printk.devkmsg=on {FAST_KERNEL}"
         kernel = " ".join(kernel.split())
         options += """ -accel tcg -cpu Westmere -smp 1 -m 1024 -nic none -display none -monitor none

@@ -8,7 +8,7 @@ SLOW = True
 
 LOCAL_CONFIGURATION = """\
 node { runner true }
-cluster { password long-enough-secret }
+cluster { password long-enough-secret  electors "a, b, w" }
 service { folder /root/local/services }
 """
 

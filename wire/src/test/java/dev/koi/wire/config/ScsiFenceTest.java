@@ -93,7 +93,8 @@ class ScsiFenceTest {
 
   @Test
   void whatTheMachineLacksIsNamedAndRefusesAReload(@TempDir Path folder) throws IOException {
-    String defaults = "devices /dev/nowhere,/dev/sdq,/dev/null\nsg_persist_path /nowhere/sg_persist";
+    String defaults =
+        "devices /dev/nowhere,/dev/sdq,/dev/null\nsg_persist_path /nowhere/sg_persist";
     String text = text(defaults, "", "");
     Path file =
         Files.writeString(folder.resolve("koi.conf"), text.substring(0, text.indexOf("fence {")));
