@@ -64,8 +64,8 @@ final class FenceProblems {
     } else if (fence.disk(node) != null && level < FeatureLevel.DISK_FENCE) {
       return "Upgrade every node, then run `koi upgrade finalize`";
     } else if (fence.disk(node) != null && !cluster.self().isRunner()) {
-      return "Write node { priority -1000 } in its koi.conf, so that it passes the lead on, then"
-                 + " run `koi reconfigure` there";
+      return "Write node { priority -1000 } in its koi.conf, so that it passes the lead on,"
+          + " then run `koi reconfigure` there";
     } else if (fence.namesScsi(node)) {
       edit = "Correct section fence of";
     } else {
