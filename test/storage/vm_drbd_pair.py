@@ -22,6 +22,7 @@ class FencedPairTest(NfsOnDrbdCase):
         cls.switch = PowerSwitch(cls.site.folder, lambda name: cls.cluster.nodes[name].power_off())
         cls.addClassCleanup(cls.switch.close)
         for node in (cls.a, cls.b):
+            cls.addClassCleanup(node.power_off)  # first: the switch waits until its serial lines are closed
             node.devices = f"""-chardev socket,id=power,path={cls.switch.socket},reconnect=1
                 -device isa-serial,chardev=power,index=2"""
         fence = "fence {\n  command /usr/local/sbin/power-off\n}\n"

@@ -49,6 +49,15 @@ resource r0 {{
 # The guests have no fence, and are slow.
 PROPERTIES = "property stonith-enabled=false\nop_defaults timeout=300s\n"
 
+# The agent nfsserver leaves these two running, and then cannot unmount /var/lib/nfs.
+STOP_WITH_SERVER = """\
+for unit in fsidd nfsdcld; do
+  mkdir -p /etc/systemd/system/$unit.service.d
+  printf '[Unit]\\nPartOf=nfs-server.service\\n' >/etc/systemd/system/$unit.service.d/part.conf
+done
+systemctl daemon-reload
+"""
+
 
 def apply_command():
     return f"cd /root; {blocks_of_page()[4].strip()} -t 15m --ready 10m --timeout 20m"
@@ -59,6 +68,7 @@ class SwitchTest(NfsOnDrbdCase):
         for node in (self.a, self.b):
             node.write("/etc/corosync/corosync.conf", COROSYNC)
             node.write("/etc/drbd.d/r0.res", RESOURCE)
+            node.run(STOP_WITH_SERVER)
             node.run("mkdir /srv/data; modprobe drbd; drbdadm create-md --force r0; drbdadm up r0")
         self.a.run(
             """drbdadm primary --force r0
