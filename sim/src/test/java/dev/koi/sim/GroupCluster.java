@@ -97,8 +97,11 @@ final class GroupCluster {
   }
 
   static Settings withGroups(Settings s, String sections) {
+    // Without a store the parser allows 16 groups.
+    String store = s.configuration().cluster().hasStore() ? "electors \"a, b, c\"\n" : "";
     Loaded loaded =
-        Loader.parse("koi.conf", "cluster {\npassword \"simulated cluster\"\n}\n" + sections);
+        Loader.parse(
+            "koi.conf", "cluster {\npassword \"simulated cluster\"\n" + store + "}\n" + sections);
     Configuration parsed =
         requireNonNull(loaded.configuration(), () -> loaded.problems().toString());
     Configuration c = s.configuration();

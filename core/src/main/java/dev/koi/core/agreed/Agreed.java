@@ -96,6 +96,15 @@ public record Agreed(
     PersistentMap.from(groups).differences(PersistentMap.from(earlier.groups), changed);
   }
 
+  /** A partial copy after so many changes of groups that it does not follow; see {@link RunnerScope}. */
+  public Agreed skipping(int changes) {
+    return new Agreed(revision + changes, maintenance, groups, wishes, fenceTargets, spec);
+  }
+
+  Agreed withGroups(SortedMap<GroupName, GroupState> next) {
+    return new Agreed(revision, maintenance, next, wishes, fenceTargets, spec);
+  }
+
   /** A change that does not fit: it was decided on another state. */
   public static final class Misfit extends IllegalStateException {
 

@@ -21,6 +21,9 @@ public final class FeatureLevel {
   /** Fencing by SCSI reservation: a node of a lower level does not register. */
   public static final int DISK_FENCE = 3;
 
+  /** A runner gets only the changes of its own groups; see {@link RunnerScope}. */
+  public static final int PARTIAL_STATE = 3;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = DEFINITION;
 

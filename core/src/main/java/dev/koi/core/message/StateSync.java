@@ -1,7 +1,9 @@
 package dev.koi.core.message;
 
+import dev.koi.core.agreed.HighWater;
 import dev.koi.core.raft.Bytes;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How the leader of a store at level 2 passes the agreed state to the other nodes. Changes and
@@ -13,11 +15,32 @@ public sealed interface StateSync extends Message.Sync {
    * Committed changes, in order. Each raises the revision by one.
    *
    * @param base the revision to which the first one applies
+   * @param omitted null if these are all changes that follow {@code base}
    */
-  record Changes(long base, List<Bytes> changes) implements StateSync {
+  record Changes(long base, List<Bytes> changes, @Nullable Omitted omitted) implements StateSync {
 
     public Changes {
       changes = List.copyOf(changes);
+    }
+
+    /** Without omissions. */
+    public Changes(long base, List<Bytes> changes) {
+      this(base, changes, null);
+    }
+  }
+
+  /**
+   * Changes of groups that the receiver cannot hold, which lie between or around those that it
+   * gets.
+   *
+   * @param highWater of all groups, for the receiver's state file (SAFETY E11)
+   */
+  record Omitted(int count, HighWater highWater) {
+
+    public Omitted {
+      if (count <= 0) {
+        throw new IllegalArgumentException("at least one change is omitted");
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package dev.koi.node.controller;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.ChangeHistory;
 import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Card;
 import dev.koi.core.message.Claim;
@@ -250,6 +251,11 @@ public final class HeartbeatExchange {
   /** See {@link StateReplication#follow}. */
   @Nullable Agreed stateOf(Peer leader, Moment now) {
     return replication.follow(leader, store.applied(), now);
+  }
+
+  /** See {@link StateReplication#omitted}. */
+  HighWater omittedHighWater() {
+    return replication.omitted();
   }
 
   boolean isCurrentWith(Peer leader) {

@@ -37,12 +37,12 @@ public final class PollResponder {
   private static final int PUSH_ATTEMPTS = 4;
 
   /**
-   * A new leader's pushes leave in batches, so that the polls that they cause fit its receive
-   * buffer.
+   * Pushes to runners that hold nothing leave in small batches. Otherwise the polls that they cause
+   * would reach a new leader ahead of the renewals, which have little time left.
    */
-  private static final int PUSH_BATCH = 128;
+  private static final int PUSH_BATCH = 8;
 
-  private static final Duration BATCH_PAUSE = Duration.ofMillis(5);
+  private static final Duration BATCH_PAUSE = Duration.ofMillis(20);
   private static final Duration PRUNE_EACH = Duration.ofSeconds(10);
 
   /** Of the runners that are cut off from the leader and hold nothing, one is proof enough. */
@@ -60,6 +60,9 @@ public final class PollResponder {
 
   /** Pushes that are due, and those that are due again at {@link #repeatAt}. */
   private final Set<NodeId> pushes = new LinkedHashSet<>();
+
+  /** Those to holders, which wait for no batch. */
+  private final Set<NodeId> urgent = new LinkedHashSet<>();
 
   private final Set<NodeId> repeats = new LinkedHashSet<>();
   private Moment pushAt;
@@ -151,6 +154,7 @@ public final class PollResponder {
     history = changes;
     if (changes == null) {
       pushes.clear();
+      urgent.clear();
       repeats.clear();
     } else if (!contacts.isEmpty() && (elected || before.revision() != current.revision())) {
       List<Change> news = elected ? null : changes.between(before.revision(), current.revision());
@@ -166,9 +170,11 @@ public final class PollResponder {
   /** Sends the pushes that are due. */
   public void step(Moment now) {
     if (!repeats.isEmpty() && !now.isBefore(repeatAt)) {
-      pushes.addAll(repeats);
+      repeats.forEach(this::enqueue);
       repeats.clear();
     }
+    urgent.forEach(id -> sendPush(id, now));
+    urgent.clear();
     if (pushes.isEmpty() || now.isBefore(pushAt)) {
       return;
     }
@@ -176,17 +182,33 @@ public final class PollResponder {
     for (Iterator<NodeId> each = pushes.iterator(); each.hasNext() && sent < PUSH_BATCH; ) {
       NodeId id = each.next();
       each.remove();
-      Contact contact = contacts.get(id);
-      if (contact != null && contact.attempts > 0) {
-        contact.attempts--;
-        contact.base = null; // it may be the base that was lost
-        send(id, contact, now);
-        sent++;
-        repeatAt = repeats.isEmpty() ? now.plus(self.heartbeat()) : repeatAt;
-        repeats.add(id);
-      }
+      sent += sendPush(id, now) ? 1 : 0;
     }
     pushAt = pushes.isEmpty() ? now : now.plus(BATCH_PAUSE);
+  }
+
+  /** Returns false if a poll has echoed the push meanwhile. */
+  private boolean sendPush(NodeId id, Moment now) {
+    Contact contact = contacts.get(id);
+    if (contact == null || contact.attempts == 0) {
+      return false;
+    }
+    contact.attempts--;
+    contact.base = null; // it may be the base that was lost
+    send(id, contact, now);
+    repeatAt = repeats.isEmpty() ? now.plus(self.heartbeat()) : repeatAt;
+    repeats.add(id);
+    return true;
+  }
+
+  private void enqueue(NodeId id) {
+    updateHolders(state);
+    if (holders.contains(id)) {
+      pushes.remove(id);
+      urgent.add(id);
+    } else {
+      pushes.add(id);
+    }
   }
 
   /** When {@link #step} is due. Repetitions go with the heartbeats. */
@@ -226,13 +248,7 @@ public final class PollResponder {
     }
   }
 
-  /** Holders come first: their renewals wait for a new leader. */
   private void push(Audience audience, long pulse) {
-    if (audience.everyone()) {
-      state.groups().values().stream()
-          .flatMap(group -> Stream.ofNullable(group.holder()))
-          .forEach(holder -> push(holder.node(), pulse));
-    }
     (audience.everyone() ? contacts.keySet() : audience.nodes()).forEach(id -> push(id, pulse));
   }
 
@@ -242,7 +258,7 @@ public final class PollResponder {
       contact.pushed = pulse;
       contact.attempts = PUSH_ATTEMPTS;
       repeats.remove(id);
-      pushes.add(id);
+      enqueue(id);
     }
   }
 
@@ -250,8 +266,9 @@ public final class PollResponder {
     if (latest == null) {
       return;
     }
-    if (history != null) {
-      replication.sendChanges(id, contact.revision, state.revision(), history, now);
+    Peer runner = contact.revision == state.revision() ? null : peers.heard().peer(id);
+    if (history != null && runner != null) {
+      replication.sendChanges(runner, contact.revision, state, history, now);
     }
     contact.revision = state.revision();
     Heartbeat answer = latest.every(contact.interval);

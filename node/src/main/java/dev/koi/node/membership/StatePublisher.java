@@ -4,6 +4,8 @@ import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.ChangeHistory;
 import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.HighWater;
+import dev.koi.core.agreed.RunnerScope;
 import dev.koi.core.message.StateSync;
 import dev.koi.core.raft.Bytes;
 import dev.koi.wire.datagram.SyncFields;
@@ -13,6 +15,7 @@ import dev.koi.wire.store.ProposalCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,11 @@ public final class StatePublisher {
   private long snapshotRevision;
   private byte[] snapshot = new byte[0];
 
+  /** Of {@link #highWaterSource}: every runner is told the same. */
+  private HighWater highWater = HighWater.NONE;
+
+  private Agreed highWaterSource = Agreed.EMPTY;
+
   /**
    * What to send to all nodes ahead of a heartbeat. Call it with every heartbeat, as a follower
    * too.
@@ -51,19 +59,24 @@ public final class StatePublisher {
     List<Change> changes = deltas(history, from, announced);
     List<StateSync.Changes> messages = new ArrayList<>();
     for (int done = 0; changes != null && done < changes.size(); ) {
-      messages.add(first(from + done, changes.subList(done, changes.size()), ANNOUNCEMENT_BYTES));
+      List<Change> rest = changes.subList(done, changes.size());
+      messages.add(first(from + done, rest, ANNOUNCEMENT_BYTES, state, _ -> false));
       done += messages.getLast().changes().size();
     }
     return messages;
   }
 
-  /** The next changes or the next page of a snapshot; null if the sender is not behind. */
+  /**
+   * The next changes or the next page of a snapshot; null if the sender is not behind.
+   *
+   * @param scope null if the sender needs the changes of all groups
+   */
   public @Nullable StateSync answer(
-      StateSync.Request request, Agreed state, ChangeHistory history) {
+      StateSync.Request request, @Nullable RunnerScope scope, Agreed state, ChangeHistory history) {
     if (request.revision() >= state.revision()) {
       return null;
     }
-    StateSync.Changes changes = changes(request.revision(), state.revision(), history);
+    StateSync.Changes changes = changes(request.revision(), scope, state, history);
     if (changes != null) {
       return changes;
     }
@@ -81,12 +94,23 @@ public final class StatePublisher {
   }
 
   /**
-   * The first page of the changes between two revisions; null if there are none, or they are not
-   * kept.
+   * The first page of the changes that lead from a revision to the state; null if there are none,
+   * or they are not kept.
    */
-  StateSync.@Nullable Changes changes(long from, long to, ChangeHistory history) {
+  StateSync.@Nullable Changes changes(
+      long from, @Nullable RunnerScope scope, Agreed state, ChangeHistory history) {
+    long to = state.revision();
     List<Change> changes = from == 0 || from >= to ? null : deltas(history, from, to);
-    return changes == null ? null : first(from, changes, PAGE_BYTES);
+    if (changes == null) {
+      return null;
+    }
+    // The present settings say nothing about changes that were made under earlier ones.
+    if (scope == null
+        || !RunnerScope.appliesTo(state.spec())
+        || changes.stream().anyMatch(Change.GroupDeclared.class::isInstance)) {
+      return first(from, changes, PAGE_BYTES, state, _ -> false);
+    }
+    return first(from, changes, PAGE_BYTES, state, change -> scope.mayOmit(state.spec(), change));
   }
 
   /**
@@ -117,17 +141,33 @@ public final class StatePublisher {
   }
 
   /** As many of the changes as fit, and at least one. */
-  private StateSync.Changes first(long base, List<Change> changes, int maxBytes) {
+  private StateSync.Changes first(
+      long base, List<Change> changes, int maxBytes, Agreed state, Predicate<Change> omit) {
     List<Bytes> encoded = new ArrayList<>();
+    int omitted = 0;
     int free = maxBytes;
     for (Change change : changes) {
-      Bytes bytes = encode(base + encoded.size(), change);
+      if (omit.test(change)) {
+        omitted++;
+        continue;
+      }
+      Bytes bytes = encode(base + omitted + encoded.size(), change);
       free -= bytes.size() + TAG_AND_LENGTH;
       if (free < 0 && !encoded.isEmpty()) {
         break;
       }
       encoded.add(bytes);
     }
-    return new StateSync.Changes(base, encoded);
+    return new StateSync.Changes(
+        base, encoded, omitted == 0 ? null : new StateSync.Omitted(omitted, highWater(state)));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the state is replaced when it changes
+  private HighWater highWater(Agreed state) {
+    if (state != highWaterSource) {
+      highWaterSource = state;
+      highWater = HighWater.of(state);
+    }
+    return highWater;
   }
 }

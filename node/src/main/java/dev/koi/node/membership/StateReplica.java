@@ -1,6 +1,9 @@
 package dev.koi.node.membership;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.HighWater;
+import dev.koi.core.agreed.RunnerScope;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.StateSync;
 import dev.koi.core.name.Incarnation;
@@ -30,6 +33,14 @@ public final class StateReplica {
 
   private Agreed state = Agreed.EMPTY;
 
+  /** Null while this node needs the state of all groups. */
+  private @Nullable RunnerScope scope;
+
+  /** Whether {@link #state} has only the groups of {@link #scope}. */
+  private boolean partial;
+
+  private HighWater omitted = HighWater.NONE;
+
   /** The store whose revisions {@link #state} counts, and the leader that is followed. */
   private @Nullable UUID cluster;
 
@@ -50,6 +61,19 @@ public final class StateReplica {
     this.retry = retry;
   }
 
+  /** Says which groups this node needs; null: all. A partial copy for others is fetched anew. */
+  public void needs(@Nullable RunnerScope next) {
+    if (partial && !Objects.equals(scope, next)) {
+      install(Agreed.EMPTY);
+    }
+    scope = next;
+  }
+
+  /** The highest epoch and W of the groups that a partial copy lacks (SAFETY E11). */
+  public HighWater omitted() {
+    return omitted;
+  }
+
   /**
    * The state as of the leader's latest heartbeat, or a later one.
    *
@@ -65,9 +89,9 @@ public final class StateReplica {
       changeLeader(leader, told.revision());
     }
     if (!leader.heartbeat().carriesExcerpt()) {
-      state = told;
+      install(told);
     } else if (log != null && log.revision() > state.revision()) {
-      state = log;
+      install(log);
     }
     if (state.revision() >= told.revision()) {
       currentPulse = leader.heartbeat().pulse();
@@ -116,22 +140,58 @@ public final class StateReplica {
    */
   public boolean receive(Peer from, StateSync.Changes message, Moment now) throws MalformedMessage {
     long known = state.revision() - message.base();
-    if (!isFrom(from) || state.revision() == 0 || known < 0 || known >= message.changes().size()) {
+    StateSync.Omitted gap = message.omitted();
+    // Among omitted changes, the revision of each remaining one is not known.
+    boolean continues = gap == null ? known >= 0 && known < message.changes().size() : known == 0;
+    if (!isFrom(from) || state.revision() == 0 || !continues) {
       return false;
     }
     try {
+      if (gap != null) {
+        skip(gap);
+      }
       for (Bytes bytes : message.changes().subList((int) known, message.changes().size())) {
         if (!(ProposalCodec.decode(bytes) instanceof Proposal.OfCluster proposal)) {
           throw new MalformedMessage("a change of the agreed state is a write to the store");
         }
-        state = state.replay(proposal.change());
+        if (state.revision() > 0) {
+          replay(proposal.change());
+        }
       }
     } catch (MalformedProposal | Agreed.Misfit e) {
-      state = Agreed.EMPTY;
+      install(Agreed.EMPTY);
       throw new MalformedMessage("a change of the agreed state: " + e.getMessage());
     }
     requestAt = requestAt == null ? null : now;
     return true;
+  }
+
+  private void skip(StateSync.Omitted gap) {
+    if (scope == null || !scope.acceptsOmissions(state)) {
+      install(Agreed.EMPTY);
+      return;
+    }
+    state = (partial ? state : scope.partial(state)).skipping(gap.count());
+    partial = true;
+    omitted = omitted.max(gap.highWater());
+  }
+
+  private void replay(Change change) {
+    Agreed next = partial && scope != null ? scope.replay(state, change) : state.replay(change);
+    if (next == null) {
+      install(Agreed.EMPTY);
+      return;
+    }
+    state = next;
+    if (partial && change instanceof Change.Granted grant) { // also one that was skipped
+      omitted = omitted.max(new HighWater(grant.epoch(), grant.holder().timing().electorWait()));
+    }
+  }
+
+  /** Replaces the copy with a complete one; after the empty one a snapshot is requested. */
+  private void install(Agreed complete) {
+    state = complete;
+    partial = false;
   }
 
   /**
@@ -154,7 +214,7 @@ public final class StateReplica {
     if (snapshot.size() >= page.size()) {
       byte[] whole = snapshot.toByteArray();
       dropSnapshot();
-      state = SyncFields.decodeState(whole);
+      install(SyncFields.decodeState(whole));
     }
     requestAt = now;
     return true;
@@ -163,7 +223,7 @@ public final class StateReplica {
   /** The leaders of one store agree on what each revision is, so the state outlasts an election. */
   private void changeLeader(Peer leader, long revision) {
     if (cluster == null || !cluster.equals(leader.home()) || state.revision() > revision) {
-      state = Agreed.EMPTY;
+      install(Agreed.EMPTY);
     }
     cluster = leader.home();
     source = leader.card().incarnation();

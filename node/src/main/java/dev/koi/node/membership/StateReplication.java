@@ -4,12 +4,15 @@ import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.ChangeHistory;
 import dev.koi.core.agreed.Excerpt;
 import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.HighWater;
+import dev.koi.core.agreed.RunnerScope;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.Card;
 import dev.koi.core.message.StateSync;
-import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
+import dev.koi.node.base.Settings;
 import dev.koi.wire.datagram.MalformedMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,8 @@ public final class StateReplication {
   private Agreed excerpt = Agreed.EMPTY;
   private Agreed excerpted = Agreed.EMPTY;
   private boolean excerptedAsLeader;
+
+  private @Nullable Settings scopeSource;
 
   public StateReplication(Self self, Post post) {
     this.self = self;
@@ -57,20 +62,41 @@ public final class StateReplication {
    * To a runner that polls, ahead of a heartbeat. It requests what does not fit, or is no longer
    * kept.
    */
-  void sendChanges(NodeId runner, long from, long to, ChangeHistory history, Moment now) {
-    StateSync.Changes changes = publisher.changes(from, to, history);
+  void sendChanges(Peer runner, long from, Agreed state, ChangeHistory history, Moment now) {
+    StateSync.Changes changes = publisher.changes(from, scopeOf(runner.card()), state, history);
     if (changes != null) {
-      post.to(runner, changes, now);
+      post.to(runner.id(), changes, now);
     }
+  }
+
+  /** See {@link StateReplica#omitted}. */
+  public HighWater omitted() {
+    return replica.omitted();
+  }
+
+  /** With a disk fence, a node must know every master that may use the disk (SAFETY R9). */
+  private static @Nullable RunnerScope scopeOf(Card card) {
+    return card.elector() || card.diskFence() || !card.supports(FeatureLevel.PARTIAL_STATE)
+        ? null
+        : new RunnerScope(card.id(), card.name());
   }
 
   /** See {@link StateReplica#follow}. */
   public @Nullable Agreed follow(Peer leader, @Nullable Agreed log, Moment now) {
     if (supportsDeltas()) {
+      updateScope(now);
       return replica.follow(leader, log, now);
     }
     Agreed told = leader.heartbeat().agreed();
     return told == null ? null : Excerpt.atLevelOne(told);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // settings are replaced as a whole
+  private void updateScope(Moment now) {
+    if (self.settings() != scopeSource) {
+      scopeSource = self.settings();
+      replica.needs(scopeOf(self.card(HighWater.NONE, now)));
+    }
   }
 
   /** See {@link StateReplica#isCurrent}. */
@@ -96,7 +122,9 @@ public final class StateReplication {
       case StateSync.Changes changes -> replica.receive(from, changes, now);
       case StateSync.Page page -> replica.receive(from, page, now);
       case StateSync.Request request -> {
-        StateSync answer = history == null ? null : publisher.answer(request, state, history);
+        RunnerScope scope = from.heartbeat().isPoll() ? scopeOf(from.card()) : null;
+        StateSync answer =
+            history == null ? null : publisher.answer(request, scope, state, history);
         if (answer != null) {
           post.to(from.id(), answer, now);
         }

@@ -7,6 +7,7 @@ import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Marks;
+import dev.koi.core.agreed.RunnerScope;
 import dev.koi.core.guard.Remains;
 import dev.koi.core.handover.GroupSnapshot;
 import dev.koi.core.handover.HandoverObstacle;
@@ -323,7 +324,9 @@ public final class GroupSupervisor {
     Agreed before = agreed;
     agreed = next;
     quorate = hasQuorum;
-    renewals.groupsInCluster(next.groups().size());
+    // A partial copy has the settings of all groups, but not their states.
+    renewals.groupsInCluster(
+        RunnerScope.appliesTo(next.spec()) ? next.spec().groups().size() : next.groups().size());
     if (hasQuorum) {
       memory.markMaintained(next.maintenance());
     }
@@ -646,7 +649,7 @@ public final class GroupSupervisor {
         }
       }
     }
-    List<GroupWorker> due = renewals.due(now, early ? now.plus(halfBeat) : now);
+    List<GroupWorker> due = renewals.due(now, early ? now.plus(halfBeat) : now, leader);
     List<Peer> fresh = due.isEmpty() ? List.of() : heard.freshElectors(now, self.patience());
     for (GroupWorker worker : due) {
       if (worker.hasLapsed(now)) {

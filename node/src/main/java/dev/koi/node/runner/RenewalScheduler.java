@@ -1,6 +1,7 @@
 package dev.koi.node.runner;
 
 import dev.koi.core.lease.RunnerLease;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.core.time.RoundTrip;
 import java.time.Duration;
@@ -20,9 +21,13 @@ final class RenewalScheduler {
 
   private static final Duration RETRY_PER_LEASE = Duration.ofNanos(250_000);
 
+  /** A repetition goes to every elector, and the followers pass it on. */
+  private static final Duration RETRY_PER_GROUP = Duration.ofMillis(1);
+
   private final Set<GroupWorker> holders = new LinkedHashSet<>();
   private RoundTrip roundTrip = RoundTrip.UNKNOWN;
   private int clusterGroups;
+  private @Nullable NodeId leader;
 
   /** Whether {@link #next} and {@link #shortestInterval} must be computed again. */
   private boolean stale;
@@ -73,10 +78,13 @@ final class RenewalScheduler {
    * The workers that must renew now.
    *
    * @param horizon regular renewals that are due by then are sent now
+   * @param followed the leader; a new one is asked at once for what the last has not answered
    */
-  List<GroupWorker> due(Moment now, Moment horizon) {
+  List<GroupWorker> due(Moment now, Moment horizon, @Nullable NodeId followed) {
     refresh();
-    if (next == null || horizon.isBefore(next)) {
+    boolean newLeader = followed != null && !followed.equals(leader);
+    leader = followed;
+    if (next == null || (horizon.isBefore(next) && !newLeader)) {
       return List.of();
     }
     Duration retry = retry();
@@ -90,8 +98,8 @@ final class RenewalScheduler {
     List<GroupWorker> due = new ArrayList<>();
     for (GroupWorker worker : holders) {
       Moment at = worker.renewAt(retry);
-      if (at != null
-          && (!now.isBefore(at) || (intervals.contains(interval(worker)) && worker.isAnswered()))) {
+      boolean early = worker.isAnswered() ? intervals.contains(interval(worker)) : newLeader;
+      if (at != null && (!now.isBefore(at) || early)) {
         due.add(worker);
       }
     }
@@ -99,7 +107,7 @@ final class RenewalScheduler {
   }
 
   /**
-   * When an unanswered renewal is repeated (SAFETY R2). Beyond 40 leases in the cluster the
+   * When an unanswered renewal is repeated (SAFETY R2). Beyond 10 groups in the cluster the
    * repetitions are spaced out: otherwise a slow leader gets so many that neither side catches up
    * again.
    */
@@ -107,7 +115,7 @@ final class RenewalScheduler {
     Duration spaced = RETRY_PER_LEASE.multipliedBy(holders.size());
     if (shortestInterval != null) {
       // The leases of other nodes never cost a short lease its three attempts in an interval.
-      Duration shared = RETRY_PER_LEASE.multipliedBy(clusterGroups);
+      Duration shared = RETRY_PER_GROUP.multipliedBy(clusterGroups);
       Duration longest = shortestInterval.dividedBy(3);
       shared = shared.compareTo(longest) < 0 ? shared : longest;
       spaced = shared.compareTo(spaced) > 0 ? shared : spaced;

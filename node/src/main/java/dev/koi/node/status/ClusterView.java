@@ -2,6 +2,7 @@ package dev.koi.node.status;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.RunnerScope;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
@@ -60,6 +61,15 @@ public interface ClusterView {
     return !self().isElector()
         && self().configuration().cluster().hasStore()
         && agreed().level() >= FeatureLevel.GROUPS;
+  }
+
+  /**
+   * Whether the leader may have omitted the group's changes, so that its holder is not known here.
+   */
+  default boolean mayLackStateOf(GroupName group) {
+    return !self().isElector()
+        && RunnerScope.appliesTo(agreed().spec())
+        && !new RunnerScope(self().id(), self().settings().name()).includes(agreed().spec(), group);
   }
 
   /** Whether the node's daemon is known to have ended. */

@@ -107,6 +107,9 @@ final class PhaseTracker {
   Phase phase(GroupName name, @Nullable Situation at, Moment now) {
     GroupState state = cluster.agreed().group(name);
     Holder holder = state.holder();
+    if (holder == null && cluster.mayLackStateOf(name)) {
+      return Phase.WAITING;
+    }
     if (holder == null) {
       return state.manual() ? Phase.MANUAL : Phase.VACANT;
     }

@@ -15,6 +15,7 @@ import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Proof;
+import dev.koi.core.agreed.RunnerScope;
 import dev.koi.core.agreed.Wish;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
@@ -26,6 +27,7 @@ import dev.koi.core.message.StateSync;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.raft.Bytes;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.datagram.MalformedMessage;
@@ -37,6 +39,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -44,6 +48,96 @@ import org.junit.jupiter.api.Test;
 class StateSyncTest {
 
   private static final Holder HOLDER = new Holder(B, Profile.NORMAL.lease(), null, null);
+  private static final Holder OTHER =
+      new Holder(Fixtures.run('e', 1), Profile.RELAXED.lease(), null, null);
+
+  @Test
+  void aRunnerOfOneAmongManyGroupsGetsOnlyItsOwnChangesAndTheHighestEpoch()
+      throws MalformedMessage {
+    Pair pair = scoped(0);
+    for (int i = 0; i < 202; i++) {
+      pair.toggle(group(7));
+    }
+    pair.toggle(group(0));
+    Agreed copy = pair.step();
+    assertThat(copy.revision()).isEqualTo(pair.state.revision());
+    assertThat(copy.groups()).isEqualTo(Map.of(group(0), pair.state.group(group(0))));
+    assertThat(pair.out.largest).as("bytes for 203 changes").isLessThan(300);
+    assertThat(pair.back.bytes).isZero();
+    assertThat(pair.replica.omitted().epoch()).isEqualTo(pair.state.group(group(7)).epoch());
+  }
+
+  @Test
+  void aPartialCopyIsFetchedAnewForAGroupThatItHasNotFollowedAndWhenAllAreNeeded()
+      throws MalformedMessage {
+    Pair pair = scoped(0);
+    pair.toggle(group(7));
+    assertThat(pair.step().groups()).doesNotContainKey(group(7));
+    pair.declare(group(7), "b");
+    assertThat(pair.settle().group(group(7))).isEqualTo(pair.state.group(group(7)));
+
+    pair.toggle(group(8));
+    assertThat(pair.step().groups()).doesNotContainKey(group(8));
+    pair.scope = null;
+    pair.replica.needs(null);
+    assertThat(pair.settle()).isEqualTo(pair.state);
+  }
+
+  @Test
+  void aHolderLearnsOfTheEndOfAGroupThatNoLongerListsIt() throws MalformedMessage {
+    Pair pair = scoped(0);
+    pair.toggle(group(0));
+    pair.toggle(group(7));
+    pair.step();
+    pair.declare(group(0), "e");
+    assertThat(pair.step().group(group(0)).isHeldBy(B.node())).isTrue();
+    pair.toggle(group(0));
+    assertThat(pair.settle().group(group(0))).isEqualTo(pair.state.group(group(0)));
+  }
+
+  @Test
+  void aPartialCopyHasTheCommittedStateOfItsGroupsWhateverIsLostOrRedeclared()
+      throws MalformedMessage {
+    int seeds = Boolean.getBoolean("koi.quick") ? 2 : 20;
+    for (int seed = 0; seed < seeds; seed++) {
+      Pair pair = scoped(seed);
+      Random random = new Random(seed);
+      pair.out.faulty = true;
+      pair.back.faulty = true;
+      int partial = 0;
+      for (int step = 0; step < 400; step++) {
+        for (int i = random.nextInt(4); i > 0; i--) {
+          pair.toggle(group(random.nextInt(6)));
+        }
+        if (random.nextInt(25) == 0) {
+          pair.declare(group(random.nextInt(6)), random.nextBoolean() ? "b" : "e");
+        }
+        Agreed copy = pair.step(); // compares the groups that the runner needs
+        partial += copy != null && copy.groups().size() < 45 ? 1 : 0;
+      }
+      assertThat(partial).as("steps with a partial copy").isGreaterThan(20);
+      pair.out.faulty = false;
+      pair.back.faulty = false;
+      assertThat(pair.needed(pair.settle())).isEqualTo(pair.needed(pair.state));
+    }
+  }
+
+  /** Runner b may hold only group 0 of 45, which is vacant. Another runner holds the rest. */
+  private static Pair scoped(long seed) throws MalformedMessage {
+    Pair pair = new Pair(seed, 0);
+    pair.commit(new Change.LevelRaised(3));
+    pair.scope = new RunnerScope(B.node(), new NodeName("b"));
+    pair.replica.needs(pair.scope);
+    pair.declare(group(0), "b");
+    for (int i = 1; i < 45; i++) {
+      pair.declare(group(i), "e");
+      pair.toggle(group(i));
+    }
+    assertThat(pair.settle()).isEqualTo(pair.state);
+    pair.back.bytes = 0;
+    pair.out.largest = 0;
+    return pair;
+  }
 
   @Test
   void aFollowerSeesOnlyCommittedStatesWhateverIsLostDuplicatedOrReordered()
@@ -97,7 +191,8 @@ class StateSyncTest {
     pair.commit(new Change.LevelRaised(3));
     pair.toggle(group(0));
     assertThat(pair.publisher.announce(pair.state, pair.history)).isEmpty();
-    assertThat(pair.publisher.answer(new StateSync.Request(0, 0, 0), pair.state, pair.history))
+    assertThat(
+            pair.publisher.answer(new StateSync.Request(0, 0, 0), null, pair.state, pair.history))
         .as("not the snapshot that was kept from before")
         .isInstanceOfSatisfying(
             StateSync.Page.class,
@@ -221,6 +316,11 @@ class StateSyncTest {
     final Map<Long, Agreed> committed = new HashMap<>();
     Agreed state = Agreed.EMPTY;
     @Nullable Agreed log;
+
+    /** Set for a runner that polls: it gets its own changes, ahead of each heartbeat. */
+    @Nullable RunnerScope scope;
+
+    long told;
     Incarnation run = A;
     UUID store = STORE;
     Heard heard = Heard.NOBODY;
@@ -252,9 +352,10 @@ class StateSyncTest {
 
     void toggle(GroupName name) {
       GroupState group = state.group(name);
+      Holder holder = scope == null || scope.includes(state.spec(), name) ? HOLDER : OTHER;
       commit(
           group.holder() == null
-              ? new Change.Granted(name, group.epoch().next(), HOLDER)
+              ? new Change.Granted(name, group.epoch().next(), holder)
               : new Change.Lapsed(name, group.epoch()));
     }
 
@@ -270,12 +371,17 @@ class StateSyncTest {
     @Nullable Agreed step() throws MalformedMessage {
       now = now.plus(Duration.ofMillis(10));
       for (Message request : back.take()) {
-        StateSync answer = publisher.answer((StateSync.Request) request, state, history);
+        StateSync answer = publisher.answer((StateSync.Request) request, scope, state, history);
         if (answer != null) {
           out.send(B.node(), answer, now);
         }
       }
-      publisher.announce(state, history).forEach(changes -> out.send(B.node(), changes, now));
+      if (scope == null) {
+        publisher.announce(state, history).forEach(changes -> out.send(B.node(), changes, now));
+      } else if (publisher.changes(told, scope, state, history) instanceof StateSync.Changes own) {
+        out.send(B.node(), own, now);
+      }
+      told = state.revision();
       out.send(B.node(), Fixtures.heartbeat(run, 2, store, Excerpt.of(state, true), ++pulse), now);
       for (Message message : out.take()) {
         if (message instanceof Heartbeat heartbeat) {
@@ -289,11 +395,47 @@ class StateSyncTest {
       Agreed copy = leader() == null ? null : replica.follow(leader(), log, now);
       if (copy != null) {
         current++;
-        assertThat(copy).isEqualTo(committed.get(copy.revision()));
+        assertThat(needed(copy)).isEqualTo(needed(committed.get(copy.revision())));
         assertThat(copy.revision())
             .isGreaterThanOrEqualTo(leader().heartbeat().agreed().revision());
       }
       return copy;
+    }
+
+    /** What the follower must know of a state: with a scope, its own groups and those it holds. */
+    Agreed needed(Agreed whole) {
+      if (scope == null) {
+        return whole;
+      }
+      SortedMap<GroupName, GroupState> groups = new TreeMap<>(whole.groups());
+      groups
+          .entrySet()
+          .removeIf(
+              g -> !scope.includes(whole.spec(), g.getKey()) && !g.getValue().isHeldBy(scope.id()));
+      return new Agreed(
+          whole.revision(),
+          whole.maintenance(),
+          groups,
+          whole.wishes(),
+          whole.fenceTargets(),
+          whole.spec());
+    }
+
+    void declare(GroupName name, String runner) {
+      GroupSpec any = GroupSpec.of(HOLDER.timing());
+      List<NodeName> runners = List.of(new NodeName(runner));
+      commit(
+          new Change.GroupDeclared(
+              name,
+              new GroupSpec(
+                  any.type(),
+                  any.origin(),
+                  any.timing(),
+                  runners,
+                  List.of(),
+                  null,
+                  any.resources(),
+                  false)));
     }
 
     @Nullable Agreed settle() throws MalformedMessage {

@@ -3,10 +3,12 @@ package dev.koi.wire.datagram;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.HighWater;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.ReportSync;
 import dev.koi.core.message.StateSync;
+import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.raft.Bytes;
 import dev.koi.wire.proto.Proto;
@@ -38,11 +40,7 @@ public final class SyncFields {
 
   static void write(Message.Sync message, Proto.Envelope.Builder envelope) {
     switch (message) {
-      case StateSync.Changes m ->
-          envelope.setStateChanges(
-              SyncProto.StateChanges.newBuilder()
-                  .setBase(m.base())
-                  .addAllChanges(m.changes().stream().map(SyncFields::bytes).toList()));
+      case StateSync.Changes m -> envelope.setStateChanges(changes(m));
       case StateSync.Request m ->
           envelope.setStateRequest(
               SyncProto.StateRequest.newBuilder()
@@ -72,10 +70,29 @@ public final class SyncFields {
     }
   }
 
+  private static SyncProto.StateChanges.Builder changes(StateSync.Changes message) {
+    SyncProto.StateChanges.Builder changes =
+        SyncProto.StateChanges.newBuilder()
+            .setBase(message.base())
+            .addAllChanges(message.changes().stream().map(SyncFields::bytes).toList());
+    StateSync.Omitted omitted = message.omitted();
+    if (omitted != null) {
+      changes
+          .setOmitted(omitted.count())
+          .setHighEpoch(omitted.highWater().epoch().number())
+          .setHighWaitNanos(Fields.nanos(omitted.highWater().electorWait()));
+    }
+    return changes;
+  }
+
   static Message read(SyncProto.StateChanges p) {
     Fields.require(p.getBase() >= 0, "a revision is less than 2^63");
+    HighWater highWater =
+        new HighWater(new Epoch(p.getHighEpoch()), Fields.duration(p.getHighWaitNanos()));
     return new StateSync.Changes(
-        p.getBase(), p.getChangesList().stream().map(SyncFields::bytes).toList());
+        p.getBase(),
+        p.getChangesList().stream().map(SyncFields::bytes).toList(),
+        p.getOmitted() == 0 ? null : new StateSync.Omitted(p.getOmitted(), highWater));
   }
 
   static Message read(SyncProto.StateRequest p) {

@@ -149,6 +149,9 @@ final class Samples {
   private static void ofDeltas(SortedMap<String, Message> all) {
     Bytes bytes = Bytes.wrap(new byte[] {1, 2, 3});
     all.put("state-changes", new StateSync.Changes(41, List.of(bytes, bytes)));
+    StateSync.Omitted omitted =
+        new StateSync.Omitted(200, new HighWater(new Epoch(77), Duration.ofMillis(2_046)));
+    all.put("state-changes-omitted", new StateSync.Changes(41, List.of(bytes), omitted));
     all.put("state-request", new StateSync.Request(41, 900, 8_192));
     all.put("state-page", new StateSync.Page(900, 8_195, 8_192, bytes));
     GroupReport group = resting(false).groups().getFirst().with(new GroupDigests(-1, 2));
