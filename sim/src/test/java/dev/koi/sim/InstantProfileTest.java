@@ -55,6 +55,32 @@ class InstantProfileTest {
 
   @Test
   @Tag("slow")
+  void aMasterOutlastsASilentLeaderWheneverThatFallsSilent() {
+    Site site = new Site(3, List.of(Distance.service("s", null, Distance.ALL)), true, true);
+    GroupCluster cluster =
+        new GroupCluster(site, world -> world.configures = InstantProfileTest::instant);
+    Distance world = cluster.world;
+    for (int offset = 0; offset < 35; offset++) {
+      String leader = cluster.status().leader();
+      String master = "a".equals(leader) ? "b" : "a";
+      cluster.move("default", master);
+      world.pass(Duration.ofMillis(500 + offset));
+      Long epoch = cluster.group("default").epoch();
+
+      world.said.clear();
+      world.cut(cluster.node(leader), true);
+      world.pass(Duration.ofMillis(500));
+      world.cut(cluster.node(leader), false);
+      world.pass(Duration.ofMillis(1_500));
+
+      assertThat(cluster.group("default").epoch()).as("%s", world.said).isEqualTo(epoch);
+      assertThat(world.master().name()).isEqualTo(master);
+    }
+    world.end();
+  }
+
+  @Test
+  @Tag("slow")
   void aRunnerThatIsNoElectorHoldsTheLease() {
     List<Shape.Service> services = List.of(Distance.service("s", null, Distance.ALL));
     Site site = new Site(4, 3, services, true, true, true, false, 0);

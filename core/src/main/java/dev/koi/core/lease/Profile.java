@@ -37,17 +37,18 @@ public record Profile(
 
   /**
    * For groups that only move addresses, on a quiet LAN with real-time priority. W is 220 ms. The holder
-   * rides out a stall of Lsoft - I, 95 ms, and the voters one of 80 ms. The longest election ends within W,
-   * so a silent leader costs no more than another node.
+   * rides out a stall of Lsoft - I, 95 ms. Two heartbeats fit into I, so every second one carries the round
+   * of a renewal. A silent leader is then missed at most 97 ms after the last answered renewal, which leaves
+   * 33 ms of the lease to elect the next.
    */
   public static final Profile INSTANT =
       new Profile(
           "instant",
           lease(35, 130, 150, 60),
-          millis(20),
+          millis(17),
           millis(1000),
           millis(500),
-          new Patience(millis(100), millis(150)));
+          new Patience(millis(70), millis(80)));
 
   /** Below a second without a network or disk to match is for people who measured theirs. */
   public static final Profile FAST =

@@ -244,6 +244,9 @@ final class Elections {
     if (objection == null && envelope.term() <= turn.ballot.term()) {
       objection = Objection.TERM_OVER;
     }
+    if (objection == null && goesFirst(turn, envelope, ask)) {
+      return; // the other asks again, and is answered then
+    }
     if (objection == null) {
       turn.send(envelope.from(), envelope.term(), new RaftMessage.PreVoted(true));
     } else {
@@ -251,6 +254,21 @@ final class Elections {
       turn.reply(envelope.from(), new RaftMessage.PreVoted(false));
       dropDelay(turn, objection);
     }
+  }
+
+  /**
+   * Two voters with equal logs whose requests have crossed would grant each other's, and then split the
+   * votes. So the one with the lower id leaves the other's unanswered until it repeats its own. That
+   * delays the other by one repetition at most.
+   */
+  private static boolean goesFirst(Turn turn, Envelope envelope, RaftMessage.PreVote ask) {
+    return turn.role instanceof Role.PreCandidate pre
+        && pre.times() == 1
+        && !pre.answers().containsKey(envelope.from())
+        && envelope.term() == turn.ballot.term() + 1
+        && ask.lastIndex() == turn.log.last()
+        && ask.lastTerm() == turn.log.lastTerm()
+        && turn.self().compareTo(envelope.from()) < 0;
   }
 
   /**

@@ -162,8 +162,8 @@ public final class Bounds {
       lines.add(
           WARNING
               + String.format(
-                  "a lost leader demotes this group: another answers after %s, the holder waits for"
-                      + " %s (time.lease_soft)",
+                  "a lost leader can demote this group: another answers within %s, the holder"
+                      + " waits for %s (time.lease_soft)",
                   text(outage.leaderless()), text(lease.soft())));
     } else {
       lines.add(

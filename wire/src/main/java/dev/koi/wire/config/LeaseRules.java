@@ -109,6 +109,10 @@ final class LeaseRules {
     Duration asked = values.find(TimeSettings.ELECTION);
     Profile.Patience election = asked == null ? profile().election() : Profile.Patience.of(asked);
     Duration least = heartbeat.multipliedBy(HEARTBEATS_TO_MISS);
+    boolean slowerHeartbeat = asked == null && election.shortest().compareTo(least) < 0;
+    if (slowerHeartbeat && profile().equals(Profile.INSTANT)) {
+      return Profile.Patience.of(least); // its time-out leaves no room for a slower heartbeat
+    }
     boolean counts = own != null || !values.get(ClusterSettings.ELECTORS).isEmpty();
     if (blamed != null && counts && election.shortest().compareTo(least) < 0) {
       problems.error(

@@ -73,7 +73,8 @@ final class TimeSettings {
           "of the profile",
           "With `cluster.electors`: how long the voters miss their leader before they elect another"
               + " one, at least; each draws a time between this and half or two thirds"
-              + " more. 4 heartbeat_intervals at least.");
+              + " more. 4 heartbeat_intervals at least. Profile `instant` draws between 70 and 80 ms, and"
+              + " goes by a slower heartbeat if one is set.");
 
   static final Setting<Duration> STATUS_INTERVAL =
       Setting.optional(

@@ -33,7 +33,7 @@ class BoundsTest {
   void fastProfileSaysThatALostLeaderDemotes() {
     assertThat(describe("time { profile fast }"))
         .anyMatch(line -> line.contains("elsewhere within 840ms"))
-        .anyMatch(line -> line.startsWith("warning: a lost leader demotes this group"));
+        .anyMatch(line -> line.startsWith("warning: a lost leader can demote this group"));
   }
 
   @Test

@@ -35,9 +35,20 @@ class ShortLeasesTest {
   void instantSaysWhatItNeedsAndWhatALostLeaderDoes() {
     assertThat(describe("time { profile instant }"))
         .anyMatch(line -> line.startsWith(NEEDS) && line.contains("a stall of 95ms"))
-        .anyMatch(line -> line.startsWith("warning: a lost leader demotes this group"))
+        .anyMatch(line -> line.startsWith("warning: a lost leader can demote this group"))
         .noneMatch(line -> line.contains("set time.profile instant"));
     assertThat(describe("time { profile fast }")).noneMatch(line -> line.contains("real-time"));
+  }
+
+  @Test
+  void instantWithASlowerHeartbeatWaitsForFourOfThem() {
+    String file =
+        "cluster { password \"twelve or more\"\nelectors \"a, b, c\" }\n"
+            + "time { profile instant\nheartbeat_interval 25ms }\n";
+    Loaded loaded = Loader.parse("koi.conf", file);
+    assertThat(loaded.configuration()).as("%s", loaded.problems()).isNotNull();
+    assertThat(loaded.configuration().time().election().shortest())
+        .isEqualTo(Duration.ofMillis(100));
   }
 
   @Test
