@@ -116,11 +116,12 @@ class Machine(demo.Node):
         self.cluster.log.killed(self.name)
 
     def helpers(self, role):
-        """The pids of its koi-guard processes of one role: "guard" or "launcher"."""
+        """The pids of its koi-guard processes of one role: "guard", "launcher" or "vip probe"."""
         found = []
+        words = role.encode().split()
         for pid in demo.marked(self.cluster.folder, self.name):
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # a script, which has ended
-                if Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0")[1:2] == [role.encode()]:
+                if Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0")[1 : 1 + len(words)] == words:
                     found.append(pid)
         return found
 

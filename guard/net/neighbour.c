@@ -181,6 +181,18 @@ struct probe probe_targets(struct neighbour_sockets sockets, struct targets targ
   return probe;
 }
 
+struct probe probe_until_unanswered(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos,
+    uint64_t end) {
+  for (;;) {
+    uint64_t next = read_clock(CLOCK_MONOTONIC) + nanos / PROBES;
+    struct probe probe = probe_targets(sockets, targets, nanos);
+    if (probe.result != PROBE_ANSWERED || read_clock(CLOCK_MONOTONIC) >= end) return probe;
+    /* The answers for the other addresses must not count against the next probe. */
+    do probe = await_claim(sockets, targets, next);
+    while (probe.result == PROBE_ANSWERED && read_clock(CLOCK_MONOTONIC) < end);
+  }
+}
+
 bool announce_target(struct neighbour_sockets sockets, const struct target *target) {
   return send_message(sockets, target, true);
 }

@@ -34,6 +34,10 @@ struct probe {
 /* Asks for all addresses at once, three times within `nanos`, until a host says that it has one of them. */
 struct probe probe_targets(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos);
 
+/* Repeats that probe until it goes unanswered, or until `end` (CLOCK_MONOTONIC). */
+struct probe probe_until_unanswered(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos,
+    uint64_t end);
+
 /* Sends a gratuitous ARP or an unsolicited neighbour advertisement. False: see errno. */
 bool announce_target(struct neighbour_sockets sockets, const struct target *target);
 

@@ -20,6 +20,7 @@ enum { DONE = 0, FAILED = 1, USAGE = 2, MASTER = 90, STANDBY = 91, NOT_READY = 9
 enum {
   PROBE_MS = 21, /* clients wait meanwhile; a host on the same link answers within a millisecond or two */
   LONGEST_PROBE_MS = 1000,
+  EARLY_PROBE_MS = 500, /* a master that takes longer to demote gains little from it */
   FIRST_REPEAT_MS = 125, /* of the announcement; the interval doubles */
   LAST_REPEAT_MS = 32 * 1000,
 };
@@ -72,7 +73,9 @@ static struct targets targets_of(const struct vip *vip, bool only_missing) {
   return targets;
 }
 
-static bool probe_for_duplicates(struct neighbour_sockets sockets, struct targets targets) {
+/* It is repeated for `patience` nanoseconds while a host answers. */
+static bool probe_for_duplicates(struct neighbour_sockets sockets, struct targets targets,
+    uint64_t patience) {
   const char *setting = getenv("KOI_VIP_PROBE_MS");
   char *end = "";
   long millis = setting == NULL ? PROBE_MS : strtol(setting, &end, 10);
@@ -80,7 +83,8 @@ static bool probe_for_duplicates(struct neighbour_sockets sockets, struct target
     return report(targets.items[0].name, "KOI_VIP_PROBE_MS is '%s': expected 1 to %d", setting,
         LONGEST_PROBE_MS);
   }
-  struct probe probe = probe_targets(sockets, targets, (uint64_t) millis * MILLI);
+  struct probe probe = probe_until_unanswered(sockets, targets, (uint64_t) millis * MILLI,
+      read_clock(CLOCK_MONOTONIC) + patience);
   if (probe.result == PROBE_FAILED) return report_errno(probe.target->name, "probe for duplicates");
   const unsigned char *m = probe.mac;
   return probe.result == PROBE_UNANSWERED
@@ -89,8 +93,9 @@ static bool probe_for_duplicates(struct neighbour_sockets sockets, struct target
 }
 
 static bool require_unused(const struct vip *vip, struct neighbour_sockets sockets) {
+  if (getenv("KOI_VIP_PROBED") != NULL) return true; /* by the verb probe, a moment ago */
   struct targets missing = targets_of(vip, true);
-  bool unused = missing.count == 0 || probe_for_duplicates(sockets, missing);
+  bool unused = missing.count == 0 || probe_for_duplicates(sockets, missing, 0);
   free(missing.items);
   return unused;
 }
@@ -180,6 +185,24 @@ static int promote(struct vip *vip) {
   close_neighbour_sockets(sockets);
   free(targets.items);
   return done ? DONE : FAILED;
+}
+
+/* The daemon goes by the line, because closing the sockets delays the exit by several milliseconds. */
+static int probe_early(struct vip *vip) {
+  if (!read_node(vip, true) || !place_all(vip, true)) return FAILED;
+  struct targets targets = targets_of(vip, false);
+  struct neighbour_sockets sockets;
+  bool opened = open_neighbour_sockets(targets, &sockets)
+      || report_errno(targets.items[0].name, "probe for duplicates");
+  bool unused =
+      opened && (targets.count == 0 || probe_for_duplicates(sockets, targets, EARLY_PROBE_MS * MILLI));
+  if (unused) {
+    puts("KOI_PROGRESS no host answers");
+    fflush(stdout);
+  }
+  close_neighbour_sockets(sockets);
+  free(targets.items);
+  return unused ? DONE : FAILED;
 }
 
 /* What is valid is removed even if another argument is not. */
@@ -321,6 +344,7 @@ static int watch(struct vip *vip) {
 static int run_verb(const char *verb, const struct vip_config *config) {
   static const struct { const char *name; int (*run)(struct vip *); } verbs[] = {
       {"promote", promote}, {"status", status}, {"monitor", monitor}, {"watch", watch}, {"check", check},
+      {"probe", probe_early},
   };
   for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++) {
     if (strcmp(verb, verbs[i].name) != 0) continue;
@@ -330,7 +354,7 @@ static int run_verb(const char *verb, const struct vip_config *config) {
     return code;
   }
   report(config->addresses[0].text,
-      "unknown action '%s': expected promote, demote, stop, status, monitor, watch or check", verb);
+      "unknown action '%s': expected promote, demote, stop, status, monitor, watch, check or probe", verb);
   return USAGE;
 }
 

@@ -1,5 +1,6 @@
 """Services of type vip in a cluster, as a client sees them."""
 
+import re
 import unittest
 
 from harness.case import LONG_LEASE, ClusterCase
@@ -79,6 +80,42 @@ class VipTest(ClusterCase):
         finally:
             ip(self.site, "client", f"address del {V4}/24 dev front")
         self.served()
+
+
+class EarlyProbeTest(ClusterCase):
+    """The probe takes 600 ms. A service below the address holds the demotion up while a file exists."""
+
+    rest = LONG_LEASE
+
+    @classmethod
+    def build(cls):
+        super().build()
+        add_vips(cls.site, [V4])
+        for machine in cls.site.machines.values():
+            services = machine.folder / "etc/services"
+            (services / "2-ipv4/service.conf").write_text(f"type vip\naddress {V4}\nprobe_time 600ms\n")
+            (services / "1-gate").mkdir()
+            wait = f"while [ -e {cls.site.folder}/hold ]; do sleep 0.01; done"
+            for action, body in (("promote", "exit 0"), ("demote", wait)):
+                (services / "1-gate" / action).write_text(f"#!/bin/sh\n{body}\n")
+                (services / "1-gate" / action).chmod(0o755)
+
+    def test_the_target_of_a_move_probes_while_the_master_demotes(self):
+        master = self.site[self.settle()]
+        target = self.site.others(master.name)[0]
+        marks = self.site.marks()
+        (self.site.folder / "hold").touch()
+        self.obeyed(master, "promote", target.name, "--no-wait")
+        self.eventually(lambda: target.helpers("vip probe"), "the target probes")
+        self.eventually(lambda: not target.helpers("vip probe"), "its probe ends")
+        self.assertEqual([], holders(self.site, V4))
+        (self.site.folder / "hold").unlink()
+
+        def promoted():
+            return re.search(r"master after (\d+) ms", target.said(marks[target.name]))
+
+        self.assertLess(int(self.eventually(promoted, "the target is master")[1]), 600)
+        self.assertEqual([target.name], holders(self.site, V4))
 
 
 if __name__ == "__main__":

@@ -234,6 +234,20 @@ class NeighboursTest(VipCase):
             self.assertEqual([], self.addresses("b"))
             self.assertEqual(self.mac("a"), self.ip("client", f"neighbour show {address}")[0]["lladdr"])
 
+    def test_an_early_probe_succeeds_only_once_nobody_answers(self):
+        both = (f"address {V4}", f"address {V6}")
+        self.succeed("a", "promote", *both)
+        refused = self.vip("b", "probe", *both)
+        self.assert_says(refused, 1, f"MAC address {self.mac('a')}")
+        self.assertNotIn("KOI_PROGRESS", refused[1])
+        self.succeed("a", "demote", *both)
+        self.assertEqual((0, "KOI_PROGRESS no host answers"), self.vip("b", "probe", *both))
+        self.assertEqual([], self.addresses("b"))
+
+    def test_promote_does_not_repeat_an_early_probe(self):
+        self.succeed("a", "promote", V4)
+        self.assertEqual((0, ""), self.on("b", "env", "KOI_VIP_PROBED=1", self.binary, "vip", "promote", V4))
+
     def test_the_probe_time_can_be_set_but_not_to_nothing(self):
         def promote(millis):
             return self.on("b", "env", f"KOI_VIP_PROBE_MS={millis}", self.binary, "vip", "promote", V4)

@@ -303,7 +303,7 @@ public record TypeAdapter(
     return command;
   }
 
-  private static List<String> guard(List<String> arguments) {
+  static List<String> guard(List<String> arguments) {
     return Stream.concat(Stream.of(GUARD), arguments.stream()).toList();
   }
 

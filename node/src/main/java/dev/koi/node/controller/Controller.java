@@ -13,6 +13,7 @@ import dev.koi.core.elector.LeaseServer.Confirmation;
 import dev.koi.core.elector.LeaseServer.Output;
 import dev.koi.core.elector.LeaseView;
 import dev.koi.core.elector.MaintenanceTimers;
+import dev.koi.core.elector.PlannedMove;
 import dev.koi.core.elector.Remembrance;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
@@ -288,6 +289,7 @@ public final class Controller {
             memory.heard(HighWater.of(next.group(name)));
           });
       memory.heard(HighWater.ofLevel(next.level()));
+      memory.heard(heartbeats.omittedHighWater());
     } else if (next.revision() != before.revision() || next.spec().hasManyGroups()) {
       next.groups().forEach(leases::copied);
       memory.heard(HighWater.of(next));
@@ -381,12 +383,26 @@ public final class Controller {
             state.setLeadership(
                 leadership().confirmed(answered.group(), answered.contested(), now));
         case Output.Propose proposal -> {
-          if (proposeUnlessPending(proposal.change(), now) && proposal.reason() != null) {
+          boolean proposed = proposeUnlessPending(proposal.change(), now);
+          if (proposed && proposal.reason() != null) {
             diary.note(proposal.reason());
+          }
+          if (proposed && proposal.change() instanceof Change.Released release) {
+            grantAfter(release, now);
           }
         }
         case Output.Send _, Output.Confirm _, Output.Freed _ -> leases.perform(output, view);
       }
+    }
+  }
+
+  /** See {@link PlannedMove}. */
+  private void grantAfter(Change.Released release, Moment now) {
+    Decision decision =
+        PlannedMove.grantAfter(release, state.situation(leadership(), now), agreement.pending());
+    if (decision != null) {
+      decision.reasons().forEach(diary::note);
+      decision.changes().forEach(change -> propose(change, now));
     }
   }
 

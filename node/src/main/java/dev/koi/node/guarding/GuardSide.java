@@ -328,7 +328,11 @@ public final class GuardSide {
    * @return whether it was to remove a leftover
    */
   public boolean removed(Event.Ended end, Moment now) {
-    return clearing.ended(end, now);
+    boolean removal = clearing.ended(end, now);
+    if (removal && clearing.isDone() && guarding.epoch().equals(emptied)) {
+      obey(guarding.isEmpty(), null); // the tree was empty before the removal began
+    }
+    return removal;
   }
 
   /**

@@ -30,6 +30,7 @@ import dev.koi.core.replica.StandbyState;
 import dev.koi.core.replication.DataRecord;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.rollout.GroupChange;
+import dev.koi.core.runner.EarlyProbe;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.Goal;
 import dev.koi.core.runner.GroupAddress;
@@ -190,7 +191,14 @@ final class GroupWorker {
     Scripts scripts = new WorkerScripts(ports.scripts(), group, serial);
     this.guards =
         new GuardSide(group, assignment.guarded(), watchmen, scripts, diary, before, remains);
-    this.launching = new Launching(scripts, ports.guards() != null, guards, group, diary.scripts());
+    this.launching =
+        new Launching(
+            scripts,
+            ports.guards() != null,
+            guards,
+            group,
+            diary.scripts(),
+            new EarlyProbes(scripts));
     this.hasGuards = ports.guards() != null;
     this.watchers = new ServiceWatchers(scripts);
     this.replication =
@@ -337,8 +345,19 @@ final class GroupWorker {
         guards.recover();
         feed(new RunnerInput.Recover(), now);
       }
+      if (isSuccessor(next) && !isSuccessor(before)) {
+        launching.probes().start(EarlyProbe.of(services, runner.settings()), watcherPlace());
+      }
     }
     return true;
+  }
+
+  /** Not with a gateway, where probes decide which node may be master (SAFETY P10). */
+  private boolean isSuccessor(@Nullable Orders told) {
+    return told != null
+        && !maintained
+        && self.configuration().cluster().gateway() == null
+        && EarlyProbe.isDue(told.state(), self.id());
   }
 
   /** How long this answer took; null if it answers no renewal of this worker. */
@@ -423,6 +442,9 @@ final class GroupWorker {
 
   /** A script has ended, or a program that removes a leftover. */
   void ended(Event.Ended end, Moment now) {
+    if (launching.probes().began(end.launch())) {
+      return;
+    }
     Ending.Report shown = secrets.hidden(end.report());
     ServiceName reloaded = update == null ? null : update.scripts().ended(end.launch(), shown);
     ServiceName watched = reloaded == null ? watchers.ended(end.launch()) : reloaded;
@@ -439,6 +461,10 @@ final class GroupWorker {
   }
 
   void progressed(long launch, String text, Moment now) {
+    if (launching.probes().began(launch)) {
+      launching.probes().unanswered(launch, now);
+      return;
+    }
     replica().progressed(launch, text, now);
     if (update != null) {
       update.scripts().progressed(launch, text, now);

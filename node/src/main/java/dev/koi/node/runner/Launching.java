@@ -23,7 +23,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Does what the runner of a group has decided: scripts begin in their trees, and are told of the lease. */
-record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName group, ScriptRuns runs) {
+record Launching(
+    Scripts scripts,
+    boolean guarded,
+    GuardSide guards,
+    GroupName group,
+    ScriptRuns runs,
+    EarlyProbes probes) {
 
   /** With {@code fence}, a package's promote calls the script's {@code fence} before its {@code start}. */
   void act(
@@ -68,6 +74,7 @@ record Launching(Scripts scripts, boolean guarded, GuardSide guards, GroupName g
     environment.put("KOI_LEASE_MS", Long.toString(tenure.millisLeft(now)));
     if (l.action() == Action.PROMOTE) {
       environment.putAll(replica.promoteVariables(l.service()));
+      environment.putAll(probes.take(l, now));
     }
     if (tenure.givingUp() == GiveUp.UNFIT) { // the group's runner cannot tell this from a recall
       environment.replace("KOI_REASON", DemoteReason.MOVE.word(), DemoteReason.FAILURE.word());
