@@ -27,7 +27,7 @@ from pathlib import Path
 from bench import report, scale_report, scale_traffic
 from bench.processes import cpu_seconds, guards, resident_mb
 from bench.scale_report import TARGET_RUNNERS, TARGET_SECONDS, Result
-from bench.scale_site import NORMAL, RELAXED, Site
+from bench.scale_site import LARGE_REAL_TIME, NORMAL, RELAXED, Site, if_allowed
 from harness.cluster import ROOT, Failure, Node, await_that
 
 SETTLE_SECONDS = 120
@@ -64,9 +64,11 @@ def observe(site: Site, seconds: float) -> None:
         site.records()
 
 
-def status_millis(site: Site, leader: Node) -> float:
+def status_millis(leader: Node) -> float:
+    """With a large fleet's priority: on a real elector the command does not wait for the runners."""
+    command = [*if_allowed(LARGE_REAL_TIME), str(ROOT / "bin/koi"), "-f", str(leader.conf), "status"]
     zero = time.monotonic()
-    done = site.cluster.koi(leader, "status")
+    done = subprocess.run(command, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     if done.returncode not in (0, 4):  # 4: degraded, as by late guards
         raise Failure(f"koi status ended with {done.returncode}: {done.stdout[:2000]}")
     return 1000 * (time.monotonic() - zero)
@@ -112,7 +114,7 @@ def measure(site: Site, rest: float, seconds: float) -> Result:
     port_datagrams, port_bytes = scale_traffic.by_port(sample)
     holding = set(site.records().holders().values())
     idle = [site.port_of[name] for name in site.runners if name not in holding]
-    status = statistics.median(status_millis(site, leader) for _ in range(3))
+    status = statistics.median(status_millis(leader) for _ in range(5))
     await_masters(site)
     false_failovers = site.records().demotions(idle_since)
 

@@ -110,6 +110,9 @@ def targets(results: list[Result]) -> list[tuple[str, bool]]:
                 ),
                 ("an idle runner adds at most 20 datagrams a second", r.runner_datagrams <= 20),
             ]
+            if (few := results[0]) is not r:
+                what = f"koi status takes at most 5 times as long as with {few.runners} runners"
+                checks.append((what, r.status_millis <= 5 * few.status_millis))
     return checks
 
 

@@ -1,5 +1,6 @@
 """The cluster of bench/scale: three real electors, and runners that are real daemons or light ones."""
 
+import contextlib
 import os
 import re
 import secrets
@@ -58,6 +59,20 @@ class Profile:
 
 
 NORMAL, RELAXED = Profile("normal", 0.15, 0.8, 2.046), Profile("relaxed", 0.5, 6, 23.47)
+
+
+def lower_compilers(pid: int) -> None:
+    """A failover makes the optimising compiler work. At real-time priority it takes the runners' core."""
+    for thread in Path(f"/proc/{pid}/task").iterdir():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # it has ended
+            if "C2 Compiler" in (thread / "comm").read_text():
+                os.sched_setscheduler(int(thread.name), os.SCHED_OTHER, os.sched_param(0))
+
+
+def if_allowed(priority: tuple[str, ...]) -> tuple[str, ...]:
+    """The prefix of a command, or none without the right to that priority."""
+    done = subprocess.run([*priority, "true"], stderr=subprocess.DEVNULL, check=False)
+    return priority if done.returncode == 0 else ()
 
 
 class Site:
@@ -157,11 +172,10 @@ class Site:
         heap = (768 if large else 256) + 2 * len(self.runners)
         launch = re.sub(r"-Xmx\S+", f"-Xms{heap}m -Xmx{heap}m {options}", launch)
         launch = re.sub(r"-XX:AOTCache=\S+", "", launch)
-        allowed = subprocess.run([*priority, "true"], stderr=subprocess.DEVNULL, check=False).returncode == 0
         with open(self.folder / "fleet.log", "ab") as log:
             self.fleet = subprocess.Popen(
                 [
-                    *(priority if allowed else ()),
+                    *if_allowed(priority),
                     "sh",
                     "-c",
                     launch,
@@ -177,6 +191,7 @@ class Site:
                 start_new_session=True,
             )
         self.ask_fleet(None)
+        lower_compilers(self.fleet.pid)
 
     def ask_fleet(self, command: str | None) -> str:
         assert self.fleet is not None and self.fleet.stdin is not None and self.fleet.stdout is not None

@@ -45,6 +45,7 @@ class Ratio:
 
 
 FAILOVER = (
+    Ratio("planned move", "move gap", "keepalived", "move gap", 3),
     Ratio("daemon killed", "killed takeover", "keepalived", "killed takeover", 0.5),
     Ratio("leader's daemon killed", "killed-leader takeover", "keepalived", "killed takeover", 0.5),
     Ratio("silent node", "silent gap", "keepalived", "silent gap", 2),
@@ -59,11 +60,23 @@ FAILOVER = (
     ),
 )
 COST = (
-    Ratio("idle CPU of an elector", "member cpu", "etcd", "member cpu", 1.5),
+    Ratio("idle CPU of an address node", "vip cpu", "Pacemaker", "vip cpu", 0.7),
+    Ratio("memory of a node", "vip memory", "Pacemaker", "vip memory", 1),
+    Ratio("idle CPU of an elector", "member cpu", "etcd", "member cpu", 1),
     Ratio("idle CPU of a runner", "runner cpu", "etcd", "member cpu", 0.5),
     Ratio("put with one client", "put latency", "etcd", "put latency", 1),
     Ratio("puts a second with 32 clients", "put rate", "etcd", "put rate", 2.5, at_least=True),
 )
+
+
+def no_gap(results: Results) -> Verdict:
+    """A demotion takes the address away for about 100 ms. A few milliseconds are the client's own delays."""
+    label = "silent leader that is not the master, longest outage"
+    koi = results.by_product("silent-leader-only gap").get("koi", Series())
+    if not koi.values:
+        return Verdict(label, "under 10 ms", "", judge(False, koi) if koi.failures else NOT_MEASURED)
+    longest = max(koi.values)
+    return Verdict(label, "under 10 ms", f"{longest:.0f} ms", judge(longest < 10, koi))
 
 
 def no_overlap(results: Results) -> Verdict:
@@ -89,6 +102,7 @@ def no_false_failover(results: Results) -> Verdict:
 def verdicts(results: Results) -> list[Verdict]:
     return [
         *(ratio.verdict(results) for ratio in FAILOVER),
+        no_gap(results),
         no_overlap(results),
         no_false_failover(results),
         *(ratio.verdict(results) for ratio in COST),
