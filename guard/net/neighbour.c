@@ -9,6 +9,7 @@
 #include <netinet/ip6.h>
 #include <netpacket/packet.h>
 #include <poll.h>
+#include <stdio.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
@@ -182,8 +183,8 @@ struct probe probe_targets(struct neighbour_sockets sockets, struct targets targ
 }
 
 struct probe probe_until_unanswered(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos,
-    uint64_t end) {
-  for (;;) {
+    uint64_t patience) {
+  for (uint64_t end = read_clock(CLOCK_MONOTONIC) + patience;;) {
     uint64_t next = read_clock(CLOCK_MONOTONIC) + nanos / PROBES;
     struct probe probe = probe_targets(sockets, targets, nanos);
     if (probe.result != PROBE_ANSWERED || read_clock(CLOCK_MONOTONIC) >= end) return probe;
@@ -191,6 +192,12 @@ struct probe probe_until_unanswered(struct neighbour_sockets sockets, struct tar
     do probe = await_claim(sockets, targets, next);
     while (probe.result == PROBE_ANSWERED && read_clock(CLOCK_MONOTONIC) < end);
   }
+}
+
+const char *answering_mac(const struct probe *probe, char text[MAC_TEXT_SIZE]) {
+  const unsigned char *m = probe->mac;
+  snprintf(text, MAC_TEXT_SIZE, "%02x:%02x:%02x:%02x:%02x:%02x", m[0], m[1], m[2], m[3], m[4], m[5]);
+  return text;
 }
 
 bool announce_target(struct neighbour_sockets sockets, const struct target *target) {

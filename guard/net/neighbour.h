@@ -34,9 +34,13 @@ struct probe {
 /* Asks for all addresses at once, three times within `nanos`, until a host says that it has one of them. */
 struct probe probe_targets(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos);
 
-/* Repeats that probe until it goes unanswered, or until `end` (CLOCK_MONOTONIC). */
+/* Repeats that probe until it goes unanswered, for `patience` nanoseconds at most. */
 struct probe probe_until_unanswered(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos,
-    uint64_t end);
+    uint64_t patience);
+
+/* The MAC address of the host that answered, as text. */
+enum { MAC_TEXT_SIZE = 3 * MAC_SIZE };
+const char *answering_mac(const struct probe *probe, char text[MAC_TEXT_SIZE]);
 
 /* Sends a gratuitous ARP or an unsolicited neighbour advertisement. False: see errno. */
 bool announce_target(struct neighbour_sockets sockets, const struct target *target);

@@ -83,13 +83,12 @@ static bool probe_for_duplicates(struct neighbour_sockets sockets, struct target
     return report(targets.items[0].name, "KOI_VIP_PROBE_MS is '%s': expected 1 to %d", setting,
         LONGEST_PROBE_MS);
   }
-  struct probe probe = probe_until_unanswered(sockets, targets, (uint64_t) millis * MILLI,
-      read_clock(CLOCK_MONOTONIC) + patience);
+  struct probe probe = probe_until_unanswered(sockets, targets, (uint64_t) millis * MILLI, patience);
   if (probe.result == PROBE_FAILED) return report_errno(probe.target->name, "probe for duplicates");
-  const unsigned char *m = probe.mac;
-  return probe.result == PROBE_UNANSWERED
-      || report(probe.target->name, "already in use on %s by the host with MAC address "
-          "%02x:%02x:%02x:%02x:%02x:%02x", probe.target->link->name, m[0], m[1], m[2], m[3], m[4], m[5]);
+  if (probe.result == PROBE_UNANSWERED) return true;
+  char mac[MAC_TEXT_SIZE];
+  return report(probe.target->name, "already in use on %s by the host with MAC address %s",
+      probe.target->link->name, answering_mac(&probe, mac));
 }
 
 static bool require_unused(const struct vip *vip, struct neighbour_sockets sockets) {

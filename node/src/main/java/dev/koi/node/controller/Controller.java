@@ -30,7 +30,9 @@ import dev.koi.node.events.Diary;
 import dev.koi.node.quorum.Agreement;
 import dev.koi.node.quorum.MetadataLog;
 import dev.koi.node.state.Memory;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,9 @@ public final class Controller {
   private final LeaseService leases;
   private final HeartbeatExchange heartbeats;
   private final PendingNotices notices;
+
+  /** Of {@link PlannedMove}. They are logged with their commit, and so after the demotion. */
+  private final Map<GroupName, Decision> earlyGrants = new HashMap<>();
 
   private Impasse impasse = Impasse.NONE;
   private final LeadYielding yielding = new LeadYielding();
@@ -242,6 +247,7 @@ public final class Controller {
       state.setTerm(agreement.term());
       state.setAgreed(begin.agreed());
       memory.heard(HighWater.of(begin.agreed()));
+      earlyGrants.clear();
       scheduler = new GroupScheduler();
       maintenanceTimers = new MaintenanceTimers();
       state.setLeadership(Leadership.begin(begin.agreed(), self.began(), begin.confirmed(), now));
@@ -272,6 +278,10 @@ public final class Controller {
         }
         state.setLeadership(leadership().replay(change, now));
         leases.committed(change);
+        Decision early = change instanceof Change.Granted g ? earlyGrants.remove(g.group()) : null;
+        if (early != null && early.changes().contains(change)) {
+          early.reasons().forEach(diary::note);
+        }
       }
     }
   }
@@ -401,7 +411,7 @@ public final class Controller {
     Decision decision =
         PlannedMove.grantAfter(release, state.situation(leadership(), now), agreement.pending());
     if (decision != null) {
-      decision.reasons().forEach(diary::note);
+      earlyGrants.put(release.group(), decision);
       decision.changes().forEach(change -> propose(change, now));
     }
   }

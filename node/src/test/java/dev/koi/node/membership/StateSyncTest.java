@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -378,8 +379,9 @@ class StateSyncTest {
       }
       if (scope == null) {
         publisher.announce(state, history).forEach(changes -> out.send(B.node(), changes, now));
-      } else if (publisher.changes(told, scope, state, history) instanceof StateSync.Changes own) {
-        out.send(B.node(), own, now);
+      } else {
+        Optional.ofNullable(publisher.changes(told, scope, state, history))
+            .ifPresent(own -> out.send(B.node(), own, now));
       }
       told = state.revision();
       out.send(B.node(), Fixtures.heartbeat(run, 2, store, Excerpt.of(state, true), ++pulse), now);
