@@ -43,8 +43,12 @@ class ShortLeasesTest {
   @Test
   void instantWithASlowerHeartbeatWaitsForFourOfThem() {
     String file =
-        "cluster { password \"twelve or more\"\nelectors \"a, b, c\" }\n"
-            + "time { profile instant\nheartbeat_interval 25ms }\n";
+        """
+        cluster { password "twelve or more"
+          electors "a, b, c" }
+        time { profile instant
+          heartbeat_interval 25ms }
+        """;
     Loaded loaded = Loader.parse("koi.conf", file);
     assertThat(loaded.configuration()).as("%s", loaded.problems()).isNotNull();
     assertThat(loaded.configuration().time().election().shortest())
