@@ -107,12 +107,13 @@ public final class HeartbeatManager {
     Duration renew = self.configuration().time().lease().renew();
     boolean early = renewalDue != null && now.plus(slack()).plus(slack()).isBefore(renewalDue);
     boolean justSent = now.since(sentAt).compareTo(slack()) < 0;
-    if (early || justSent || renew.compareTo(self.heartbeat().multipliedBy(2)) < 0) {
+    if (early || renew.compareTo(self.heartbeat().multipliedBy(2)) < 0) {
       return false;
     }
     renewalDue = now.plus(renew);
-    dueNow = true;
-    return true;
+    // A heartbeat that has just left is already in step.
+    dueNow |= !justSent;
+    return !justSent;
   }
 
   private Duration slack() {
