@@ -183,14 +183,14 @@ struct probe probe_targets(struct neighbour_sockets sockets, struct targets targ
 }
 
 struct probe probe_until_unanswered(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos,
-    uint64_t patience) {
-  for (uint64_t end = read_clock(CLOCK_MONOTONIC) + patience;;) {
-    uint64_t next = read_clock(CLOCK_MONOTONIC) + nanos / PROBES;
+    size_t repeats) {
+  for (uint64_t pause = nanos / PROBES;; pause *= 2, repeats -= targets.count) {
+    uint64_t next = read_clock(CLOCK_MONOTONIC) + pause;
     struct probe probe = probe_targets(sockets, targets, nanos);
-    if (probe.result != PROBE_ANSWERED || read_clock(CLOCK_MONOTONIC) >= end) return probe;
+    if (probe.result != PROBE_ANSWERED || repeats < targets.count) return probe;
     /* The answers for the other addresses must not count against the next probe. */
     do probe = await_claim(sockets, targets, next);
-    while (probe.result == PROBE_ANSWERED && read_clock(CLOCK_MONOTONIC) < end);
+    while (probe.result == PROBE_ANSWERED && read_clock(CLOCK_MONOTONIC) < next);
   }
 }
 

@@ -34,9 +34,9 @@ struct probe {
 /* Asks for all addresses at once, three times within `nanos`, until a host says that it has one of them. */
 struct probe probe_targets(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos);
 
-/* Repeats that probe until it goes unanswered, for `patience` nanoseconds at most. */
+/* Repeats that probe while it is answered, with doubling pauses and at most `repeats` further requests. */
 struct probe probe_until_unanswered(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos,
-    uint64_t patience);
+    size_t repeats);
 
 /* The MAC address of the host that answered, as text. */
 enum { MAC_TEXT_SIZE = 3 * MAC_SIZE };

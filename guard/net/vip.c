@@ -20,7 +20,7 @@ enum { DONE = 0, FAILED = 1, USAGE = 2, MASTER = 90, STANDBY = 91, NOT_READY = 9
 enum {
   PROBE_MS = 21, /* clients wait meanwhile; a host on the same link answers within a millisecond or two */
   LONGEST_PROBE_MS = 1000,
-  EARLY_PROBE_MS = 500, /* a master that takes longer to demote gains little from it */
+  EARLY_REPEATS = 3, /* switches with ARP inspection disable a port at 15 packets a second */
   FIRST_REPEAT_MS = 125, /* of the announcement; the interval doubles */
   LAST_REPEAT_MS = 32 * 1000,
 };
@@ -73,9 +73,7 @@ static struct targets targets_of(const struct vip *vip, bool only_missing) {
   return targets;
 }
 
-/* It is repeated for `patience` nanoseconds while a host answers. */
-static bool probe_for_duplicates(struct neighbour_sockets sockets, struct targets targets,
-    uint64_t patience) {
+static bool probe_for_duplicates(struct neighbour_sockets sockets, struct targets targets, size_t repeats) {
   const char *setting = getenv("KOI_VIP_PROBE_MS");
   char *end = "";
   long millis = setting == NULL ? PROBE_MS : strtol(setting, &end, 10);
@@ -83,7 +81,7 @@ static bool probe_for_duplicates(struct neighbour_sockets sockets, struct target
     return report(targets.items[0].name, "KOI_VIP_PROBE_MS is '%s': expected 1 to %d", setting,
         LONGEST_PROBE_MS);
   }
-  struct probe probe = probe_until_unanswered(sockets, targets, (uint64_t) millis * MILLI, patience);
+  struct probe probe = probe_until_unanswered(sockets, targets, (uint64_t) millis * MILLI, repeats);
   if (probe.result == PROBE_FAILED) return report_errno(probe.target->name, "probe for duplicates");
   if (probe.result == PROBE_UNANSWERED) return true;
   char mac[MAC_TEXT_SIZE];
@@ -193,8 +191,7 @@ static int probe_early(struct vip *vip) {
   struct neighbour_sockets sockets;
   bool opened = open_neighbour_sockets(targets, &sockets)
       || report_errno(targets.items[0].name, "probe for duplicates");
-  bool unused =
-      opened && (targets.count == 0 || probe_for_duplicates(sockets, targets, EARLY_PROBE_MS * MILLI));
+  bool unused = opened && (targets.count == 0 || probe_for_duplicates(sockets, targets, EARLY_REPEATS));
   if (unused) {
     puts("KOI_PROGRESS no host answers");
     fflush(stdout);

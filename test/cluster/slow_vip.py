@@ -83,7 +83,7 @@ class VipTest(ClusterCase):
 
 
 class EarlyProbeTest(ClusterCase):
-    """The probe takes 600 ms. A service below the address holds the demotion up while a file exists."""
+    """The probe takes a second. A service below the address holds the demotion up while a file exists."""
 
     rest = LONG_LEASE
 
@@ -93,7 +93,7 @@ class EarlyProbeTest(ClusterCase):
         add_vips(cls.site, [V4])
         for machine in cls.site.machines.values():
             services = machine.folder / "etc/services"
-            (services / "2-ipv4/service.conf").write_text(f"type vip\naddress {V4}\nprobe_time 600ms\n")
+            (services / "2-ipv4/service.conf").write_text(f"type vip\naddress {V4}\nprobe_time 1s\n")
             (services / "1-gate").mkdir()
             wait = f"while [ -e {cls.site.folder}/hold ]; do sleep 0.01; done"
             for action, body in (("promote", "exit 0"), ("demote", wait)):
@@ -114,7 +114,7 @@ class EarlyProbeTest(ClusterCase):
         def promoted():
             return re.search(r"master after (\d+) ms", target.said(marks[target.name]))
 
-        self.assertLess(int(self.eventually(promoted, "the target is master")[1]), 600)
+        self.assertLess(int(self.eventually(promoted, "the target is master")[1]), 1000)
         self.assertEqual([target.name], holders(self.site, V4))
 
 

@@ -244,6 +244,16 @@ class NeighboursTest(VipCase):
         self.assertEqual((0, "KOI_PROGRESS no host answers"), self.vip("b", "probe", *both))
         self.assertEqual([], self.addresses("b"))
 
+    def test_an_early_probe_that_is_answered_sends_four_requests(self):
+        self.succeed("a", "promote", V4)
+        listener = self.background("b", sys.executable, "-S", "-c", LISTENER, V4)
+        self.assertEqual("listening\n", listener.stdout.readline())
+        self.assertEqual(1, self.vip("b", "probe", V4)[0])
+        self.succeed("a", "demote", V4)
+        self.succeed("client", "promote", V4)  # its announcement follows the last answer
+        answers = list(iter(listener.stdout.readline, self.mac("client") + "\n"))
+        self.assertEqual([self.mac("a") + "\n"] * 4, answers)
+
     def test_promote_does_not_repeat_an_early_probe(self):
         self.succeed("a", "promote", V4)
         self.assertEqual((0, ""), self.on("b", "env", "KOI_VIP_PROBED=1", self.binary, "vip", "promote", V4))

@@ -7,7 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.name.GroupName;
+import dev.koi.node.base.Settings;
+import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Disk;
+import dev.koi.node.port.Event;
+import dev.koi.node.port.Reread;
+import dev.koi.wire.config.Changed;
+import dev.koi.wire.config.OnReload;
+import dev.koi.wire.config.PeersFile;
+import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.Stated;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Phase;
 import dev.koi.wire.api.Request;
@@ -72,6 +81,59 @@ class PartialStateTest {
         .filteredOn(group -> group.name().equals("g0"))
         .singleElement()
         .matches(group -> group.phase() == Phase.WAITING);
+  }
+
+  @Test
+  void aRunnerThatGetsADiskFenceRegistersOnlyWithTheStateOfAllGroups() {
+    String sections = section("own", "runners \"d\"") + sections(41, "runners \"b, c\"");
+    GroupCluster cluster = new GroupCluster(4, true, _ -> sections, UnaryOperator.identity());
+    SimScsiDisk disk = new SimScsiDisk("d");
+    SimNode runner = cluster.node("d");
+    Settings fenced = disk.configured(runner.settings(null));
+    Configuration next = GroupCluster.withGroups(fenced, sections).configuration();
+    cluster.ports =
+        (node, given) -> Exchanged.files(disk.connected(node, given), reading(runner, next));
+    List<Boolean> completeAtCall = new ArrayList<>();
+    disk.later =
+        effect -> {
+          completeAtCall.add(runner.inspect().agreed().groups().containsKey(OTHER));
+          cluster.world.timeline.after(Stage.MILLI, effect);
+        };
+    cluster.restart("d");
+    cluster.move("g0", "b");
+    cluster.move("g0", "c");
+    cluster.settle();
+    assertThat(runner.inspect().agreed().groups()).doesNotContainKey(OTHER);
+
+    runner.tell(new Event.Reload("the test"));
+    cluster.settle();
+    assertThat(disk.calls).contains("d register");
+    assertThat(completeAtCall).containsOnly(true);
+  }
+
+  /** Files in which the section {@code fence} is new. */
+  private static ConfigFiles reading(SimNode node, Configuration next) {
+    return new ConfigFiles() {
+      @Override
+      public void read(long ticket) {
+        Settings own = node.settings(null);
+        var fresh = new Reread.Fresh(next, Stated.NOTHING, own.name(), own.keys(), List.of());
+        node.tell(new Event.Reread(ticket, fresh));
+      }
+
+      @Override
+      public List<Changed> changes(Reread.Fresh fresh) {
+        return List.of(new Changed("fence", OnReload.IN_PLACE));
+      }
+
+      @Override
+      public void taken(Reread.Fresh fresh) {}
+
+      @Override
+      public void savePeers(PeersFile peers, long ticket) {
+        node.tell(new Event.FileSaved(ticket, null));
+      }
+    };
   }
 
   private static String sections(int count, String line) {

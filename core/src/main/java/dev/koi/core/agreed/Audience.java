@@ -28,6 +28,17 @@ public record Audience(boolean everyone, SortedSet<NodeId> nodes) {
       switch (change) {
         case Change.Granted c -> add(nodes, c.holder());
         case Change.Adopted c -> add(nodes, c.holder());
+        case Change.Steered c when c.target() != null -> {
+          add(nodes, before.group(c.group()).holder());
+          nodes.add(c.target());
+        }
+        case Change.Recalled c -> { // the target probes while the holder demotes
+          GroupState state = before.group(c.group());
+          add(nodes, state.holder());
+          if (state.target() != null) {
+            nodes.add(state.target());
+          }
+        }
         case Change.OfGroup c -> add(nodes, before.group(c.group()).holder());
         case Change.GroupDeclared c -> add(nodes, before.group(c.group()).holder());
         case Change.Wished c -> nodes.add(c.node());

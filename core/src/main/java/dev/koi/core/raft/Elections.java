@@ -177,6 +177,9 @@ final class Elections {
     if (candidate.asked() == null && turn.disk.ballotIsSafe()) {
       SortedMap<MemberId, Role.Answer> answers = new TreeMap<>(candidate.answers());
       answers.put(turn.self(), new Role.Answer(true, turn.timers.lastConfirmed()));
+      // The voters' disks may take as long as its own did.
+      Moment due = turn.now.plus(turn.settings.pace().shortest());
+      turn.timers = turn.timers.election(turn.timers.election().max(due));
       ask(turn, candidate, answers);
       leadIfElected(turn, answers);
     }

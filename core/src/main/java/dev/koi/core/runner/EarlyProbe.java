@@ -16,19 +16,23 @@ import java.util.TreeMap;
  * The duplicate probe of a virtual IP, made by the target of a planned move while the master still
  * demotes. If it goes unanswered, the {@code promote} that follows need not probe.
  *
- * @param command of koi-guard; it probes until nobody answers, for half a second at most
+ * @param command of koi-guard; it repeats its probe a few times while a host answers
+ * @param validFor how long after its end it counts
  */
-public record EarlyProbe(List<String> command, Map<String, String> environment) {
+public record EarlyProbe(List<String> command, Map<String, String> environment, Duration validFor) {
 
   /** Tells {@code promote} of an unanswered probe. */
   public static final String VARIABLE = "KOI_VIP_PROBED";
 
-  /** Half of what RFC 5227 lets pass between the last probe and the use of the address. */
-  private static final Duration VALID_FOR = Duration.ofSeconds(1);
+  /**
+   * Or the probe's own length. A master that demotes longer gains little, and one that did not
+   * answer because it was cut off may be back.
+   */
+  private static final Duration VALID_FOR = Duration.ofMillis(100);
 
   /** Whether the group is about to move to this node. */
   public static boolean isDue(GroupState state, NodeId self) {
-    return self.equals(state.target()) && state.holder() != null && !state.isHeldBy(self);
+    return self.equals(state.target()) && state.recall() != null && !state.isHeldBy(self);
   }
 
   /** The probes of the virtual IPs that are ready to be promoted. */
@@ -38,11 +42,13 @@ public record EarlyProbe(List<String> command, Map<String, String> environment) 
       if (state.goal() instanceof Goal.Up
           && service.phase() instanceof Phase.Started
           && service.spec().options().type() instanceof ServiceType.Vip vip) {
+        Duration length = vip.probeTime();
         probes.put(
             service.name(),
             new EarlyProbe(
                 TypeAdapter.guard(NetworkArguments.of(vip, "probe")),
-                service.spec().environment(group)));
+                service.spec().environment(group),
+                length == null || length.compareTo(VALID_FOR) < 0 ? VALID_FOR : length));
       }
     }
     return probes;
@@ -50,7 +56,7 @@ public record EarlyProbe(List<String> command, Map<String, String> environment) 
 
   /** Whether this probe, unanswered at that moment, replaces the one of a {@code promote}. */
   public boolean covers(List<String> promote, Moment unanswered, Moment now) {
-    return now.since(unanswered).compareTo(VALID_FOR) <= 0
+    return now.since(unanswered).compareTo(validFor) <= 0
         && addresses(promote).equals(addresses(command));
   }
 

@@ -151,6 +151,14 @@ class AgreedGroupsTest {
   }
 
   @Test
+  void theTargetOfAMoveLearnsOfTheRecallAtOnce() {
+    Change steered = new Change.Steered(DB, false, B);
+    Change recalled = new Change.Recalled(DB, ONE, Recall.MOVE);
+    assertThat(Audience.of(held.replay(steered), List.of(recalled)).nodes()).contains(A, B);
+    assertThat(Audience.of(held, List.of(steered, recalled)).nodes()).contains(A, B);
+  }
+
+  @Test
   void theNodeThatAChangeConcernsLearnsOfItAtOnce() {
     Map.<Change, List<NodeId>>of(
             granted(DEFAULT, "b"),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.raft.RaftMessage.PreVote;
 import dev.koi.core.raft.RaftMessage.PreVoted;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,17 @@ class CrossedElectionTest {
     assertThat(answer(a.hear("c", 2, new PreVote(1, 1)))).isNull();
     a.pass(10);
     assertThat(answer(a.hear("c", 2, new PreVote(1, 1)))).isEqualTo(new PreVoted(true));
+  }
+
+  @Test
+  void theTimeThatACandidatesOwnDiskTookIsLeftToTheVoters() {
+    a.slowDisk = true;
+    a.hear("c", 2, new PreVoted(true));
+    a.pass(120);
+    a.diskDone();
+    a.pass(120);
+    a.hear("c", 2, new RaftMessage.Voted(true, Duration.ZERO));
+    assertThat(a.state.role()).isInstanceOf(Role.Leader.class);
   }
 
   @Test

@@ -3,13 +3,14 @@ package dev.koi.core.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.time.Moment;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class EarlyProbeTest {
 
-  private final EarlyProbe probe = new EarlyProbe(command("probe", "192.0.2.10"), Map.of());
+  private final EarlyProbe probe = new EarlyProbe(command("probe", "192.0.2.10"), Map.of(), Duration.ofSeconds(1));
   private final Moment unanswered = Moment.ofMillis(5_000);
 
   private static List<String> command(String verb, String address) {
@@ -17,7 +18,7 @@ class EarlyProbeTest {
   }
 
   @Test
-  void itCoversAPromoteOfTheSameAddressForASecond() {
+  void itCoversAPromoteOfTheSameAddressWhileItIsValid() {
     List<String> promote = command("promote", "192.0.2.10");
     assertThat(probe.covers(promote, unanswered, Moment.ofMillis(6_000))).isTrue();
     assertThat(probe.covers(promote, unanswered, Moment.ofMillis(6_001))).isFalse();

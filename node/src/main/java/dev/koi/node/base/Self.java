@@ -135,7 +135,6 @@ public final class Self {
   }
 
   public Card card(HighWater highWater, Moment now) {
-    Configuration.Fence fence = configuration().fence();
     return new Card(
         incarnation,
         settings.name(),
@@ -147,7 +146,12 @@ public final class Self {
         settings.machine(),
         highWater,
         settings.supportedLevel(),
-        fence != null && fence.disk(settings.name()) != null);
+        hasDiskFence());
+  }
+
+  public boolean hasDiskFence() {
+    Configuration.Fence fence = configuration().fence();
+    return fence != null && fence.disk(settings.name()) != null;
   }
 
   public BullySettings bully() {

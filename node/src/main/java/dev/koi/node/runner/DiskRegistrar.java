@@ -59,7 +59,7 @@ final class DiskRegistrar {
   /**
    * Starts or kills a program if that is due. Returns whether {@link #access} has changed.
    *
-   * @param agreed null until a leader was heard
+   * @param agreed null until a leader has told the state of all groups
    */
   boolean step(@Nullable Agreed agreed, Collection<GroupWorker> workers, Moment now) {
     Configuration.Fence fence = self.configuration().fence();

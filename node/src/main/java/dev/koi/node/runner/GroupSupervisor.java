@@ -97,6 +97,9 @@ public final class GroupSupervisor {
   /** What a leader said last; null before the first. */
   private @Nullable Agreed agreed;
 
+  /** Whether {@link #agreed} may lack other groups, because it came before a disk fence did. */
+  private boolean partial;
+
   private boolean quorate;
   private boolean hearsLeader;
   private @Nullable NodeConditions conditions;
@@ -318,6 +321,9 @@ public final class GroupSupervisor {
   public void told(Agreed next, boolean hasQuorum, Moment now) {
     hearsLeader =
         next.revision() > 0; // else it knows nothing yet: this node may have to stay stopped
+    if (hearsLeader) {
+      partial = RunnerScope.appliesTo(next.spec()) && !self.hasDiskFence();
+    }
     if (!hearsLeader || (next == agreed && hasQuorum == quorate)) {
       return;
     }
@@ -665,7 +671,7 @@ public final class GroupSupervisor {
   }
 
   private void stepRegistrar(Moment now) {
-    if (stopping == null && registrar.step(agreed, workers.values(), now)) {
+    if (stopping == null && registrar.step(partial ? null : agreed, workers.values(), now)) {
       dirty.addAll(workers.values());
     }
   }

@@ -68,6 +68,8 @@ public interface ClusterView {
    */
   default boolean mayLackStateOf(GroupName group) {
     return !self().isElector()
+        && !agreed().groups().containsKey(group)
+        && !self().hasDiskFence()
         && RunnerScope.appliesTo(agreed().spec())
         && !new RunnerScope(self().id(), self().settings().name()).includes(agreed().spec(), group);
   }

@@ -362,14 +362,11 @@ public final class Diagnosis {
           Measurement measurement = own.measurement();
           scripts.put(node, measurement == null ? List.of() : measurement.scripts());
         });
-    Drift.of(settings)
-        .forEach(
-            d ->
-                add(
-                    "settings",
-                    null,
-                    differs(d),
-                    "make it the same in each koi.conf, then run `koi reconfigure NODE`"));
+    boolean mixed = facts.values().stream().map(NodeFacts::supportedLevel).distinct().count() > 1;
+    String advice =
+        (mixed ? "finish the upgrade first, because defaults differ between releases; if it remains, " : "")
+            + "make it the same in each koi.conf, then run `koi reconfigure NODE`";
+    Drift.of(settings).forEach(d -> add("settings", null, differs(d), advice));
     Drift.of(scripts)
         .forEach(
             d ->

@@ -2,6 +2,7 @@ package dev.koi.wire.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.wire.api.DoctorReport;
 import dev.koi.wire.api.NodeFacts;
 import dev.koi.wire.api.NodeFacts.FailedDelivery;
 import dev.koi.wire.api.NodeFacts.Item;
@@ -31,6 +32,7 @@ class DiagnosisTest {
     long roundTripMicros = 1000;
     long flushMicros = 500;
     int loss;
+    int supported = 2;
     boolean fullSize = true;
     String renew = "100ms";
     List<Item> scripts = List.of(new Item("web", "app/start", "11"));
@@ -54,7 +56,7 @@ class DiagnosisTest {
             new NodeFacts(
                 1,
                 name,
-                2,
+                supported,
                 at + offsetMicros,
                 at + i * gainedMicros,
                 null,
@@ -73,6 +75,12 @@ class DiagnosisTest {
   }
 
   private List<String> findings() {
+    return report().findings().stream()
+        .map(f -> f.check() + " " + f.node() + " " + f.text())
+        .toList();
+  }
+
+  private DoctorReport report() {
     Map<String, List<Sample>> samples =
         new TreeMap<>(
             Map.of(
@@ -92,9 +100,7 @@ class DiagnosisTest {
             List.of(),
             List.of(),
             level);
-    return Diagnosis.of(status, samples, silent).findings().stream()
-        .map(f -> f.check() + " " + f.node() + " " + f.text())
-        .toList();
+    return Diagnosis.of(status, samples, silent);
   }
 
   private void assertOnly(String start) {
@@ -160,6 +166,15 @@ class DiagnosisTest {
   void aSettingThatDiffers() {
     c.renew = "150ms";
     assertOnly("settings null time.renew_interval differs: 100ms on a, b; 150ms on c");
+  }
+
+  @Test
+  void settingsThatDifferBetweenReleasesMayBeDefaults() {
+    c.renew = "150ms";
+    c.supported = 3;
+    assertThat(report().findings())
+        .singleElement()
+        .matches(finding -> finding.next().startsWith("finish the upgrade first"));
   }
 
   @Test
