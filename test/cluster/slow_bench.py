@@ -9,7 +9,7 @@ from harness.machines import ROOT
 # Its daemons must keep their leases: see test/side_by_side.py.
 ALONE = True
 
-COMMANDS = ("cut -n 1", "failover -n 1", "garbage -n 1 --seconds 1 --rate 2000",
+COMMANDS = ("builds . -n 1", "cut -n 1", "failover -n 1", "garbage -n 1 --seconds 1 --rate 2000",
             "idle --rest 0 --seconds 1",
             "groups --only groups --groups 6 -n 1 --rest 1 --seconds 1", "kv --koi -n 1 --rounds 1",
             "postgresql -n 1", "rollout --nodes 4 --groups 3 -n 1", "vip -n 1",
@@ -21,5 +21,6 @@ class BenchTest(unittest.TestCase):
     def test_each_runs(self):
         for name, *words in map(str.split, COMMANDS):
             with self.subTest(name):
-                done = subprocess.run([ROOT / "bench" / name, *words], text=True, capture_output=True)
+                done = subprocess.run([ROOT / "bench" / name, *words], cwd=ROOT, text=True,
+                                      capture_output=True)
                 self.assertEqual(0, done.returncode, done.stderr)

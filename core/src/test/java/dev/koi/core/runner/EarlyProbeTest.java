@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 class EarlyProbeTest {
 
-  private final EarlyProbe probe = new EarlyProbe(command("probe", "192.0.2.10"), Map.of(), Duration.ofSeconds(1));
+  private final EarlyProbe probe =
+      new EarlyProbe(command("probe", "192.0.2.10"), Map.of(), Duration.ofSeconds(1));
   private final Moment unanswered = Moment.ofMillis(5_000);
 
   private static List<String> command(String verb, String address) {

@@ -364,7 +364,10 @@ public final class Diagnosis {
         });
     boolean mixed = facts.values().stream().map(NodeFacts::supportedLevel).distinct().count() > 1;
     String advice =
-        (mixed ? "finish the upgrade first, because defaults differ between releases; if it remains, " : "")
+        (mixed
+                ? "finish the upgrade first, because defaults differ between releases; if it"
+                    + " remains, "
+                : "")
             + "make it the same in each koi.conf, then run `koi reconfigure NODE`";
     Drift.of(settings).forEach(d -> add("settings", null, differs(d), advice));
     Drift.of(scripts)
