@@ -58,6 +58,18 @@ class VipTest(ClusterCase):
         self.assertNotEqual(0, self.site[successor].koi("promote", self.master).returncode)
         self.assertEqual(successor, self.served())
 
+    def test_a_refused_move_says_why_the_standby_is_not_ready(self):
+        standby = self.site.others(self.master)[0].name
+        self.site.network.unplug(standby, "front")
+
+        def cause():
+            return "the link of front is down" in self.site[standby].koi("status", "-o", "wide").stdout
+
+        self.eventually(cause, "the standby has noticed")
+        refused = self.site[self.master].koi("promote", standby)
+        self.assertEqual(1, refused.returncode)
+        self.assertIn("the link of front is down", refused.stdout)
+
     def test_the_guards_of_a_killed_daemon_remove_them_and_nothing_else(self):
         self.site[self.master].kill_daemon()
         self.served(other_than=self.master)

@@ -174,6 +174,7 @@ class ServiceDifferencesTest {
     assertStatus(
         Verdict.DEGRADED,
         "c: it lacks s, which others have in web: they are chosen first as master");
+    assertThat(cluster.move("web", "c")).contains("It lacks s, which other nodes have");
 
     cluster = new GroupCluster(section("web", "runners \"a, b\""));
     give("a", VIP, NEW_ADDRESS);

@@ -5,13 +5,17 @@ import static dev.koi.cli.definition.CommandDefinition.query;
 
 import dev.koi.cli.definition.CommandCatalog;
 import dev.koi.cli.definition.CommandDefinition;
+import dev.koi.cli.definition.Output;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.Renderer;
 import dev.koi.cli.definition.SharedOptions;
 import dev.koi.cli.render.UpgradeText;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import dev.koi.wire.api.UpgradeView;
 import java.util.List;
 
 /** The commands of a rolling upgrade. */
@@ -55,6 +59,7 @@ final class UpgradeCommands {
                     + "prevents 'koi upgrade finalize'.",
                 "koi upgrade status"),
         order(Command.UPGRADE_FINALIZE)
+            .renderer((answer, out) -> out.message(unlessLeaderIsOlder(answer, out)))
             .confirmOnTerminal(
                 _ -> "raise the feature level? No node can be downgraded afterwards.")
             .help(
@@ -63,5 +68,22 @@ final class UpgradeCommands {
                     + " refused while a node does not support the level. It cannot be undone: older"
                     + " versions of koi cannot join afterwards. On a terminal it asks first.",
                 "koi upgrade finalize"));
+  }
+
+  /** A leader of the level 2 release takes its own highest level for the end of the upgrade. */
+  private static Response unlessLeaderIsOlder(Response answer, Output out) {
+    if (!"The cluster is at feature level 2 already.".equals(answer.message())) {
+      return answer;
+    }
+    RequestSender sender = new RequestSender(out.world(), out.line().options());
+    Response status = sender.answer(Request.of(Command.UPGRADE_STATUS));
+    UpgradeView view = status.upgrade();
+    if (view == null) {
+      return status;
+    }
+    String older = UpgradeText.olderLeader(view);
+    return older == null
+        ? answer
+        : Response.refused(Refusal.NOT_ELIGIBLE, "The cluster stays at feature level 2: " + older);
   }
 }

@@ -9,6 +9,7 @@ import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import dev.koi.wire.api.UpgradeView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,6 +127,28 @@ class GroupCommandsTest {
   void aDaemonThatDoesNotKnowTheRequestIsNamedAsOlder() {
     answer = Response.refused(Refusal.MALFORMED, "there is no such command");
     assertThat(koi("drain b").err()).contains("runs an older koi");
+  }
+
+  @Test
+  void finalizeFailsWhileTheLeaderIsOlderThanAnotherNode() throws IOException {
+    for (int ofB : new int[] {2, 3}) {
+      List<UpgradeView.Node> nodes =
+          List.of(
+              new UpgradeView.Node("a", "voter", "0.1.0", 2, true),
+              new UpgradeView.Node("b", "voter", "0.2.0", ofB, true));
+      Response status = Response.upgrade(new UpgradeView(1, 2, 2, nodes, List.of()));
+      Response already = Response.done("The cluster is at feature level 2 already.");
+      daemon.close();
+      Files.deleteIfExists(folder.resolve("koi.sock"));
+      daemon =
+          new FakeDaemon(
+              folder, line -> List.of(ApiJson.write(line.contains("finalize") ? already : status)));
+
+      Run finalize = koi("upgrade finalize");
+      assertThat(finalize.code()).isEqualTo(ofB == 2 ? ExitCode.DONE : ExitCode.FAILED);
+      assertThat(finalize.err().contains("older koi than b")).isEqualTo(ofB == 3);
+      assertThat(koi("upgrade status").out().contains("older koi than b")).isEqualTo(ofB == 3);
+    }
   }
 
   @Test

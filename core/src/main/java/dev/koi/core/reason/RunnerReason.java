@@ -150,7 +150,7 @@ public sealed interface RunnerReason extends Reason {
     NOT_CONFIRMED("its demotion is not confirmed"),
     CUT("the group's processes were killed"),
     CLEAN_UP("the previous run did not end cleanly"),
-    TO_RECOVER("stop failed the last time");
+    TO_RECOVER("no stop has succeeded since it failed");
 
     private final String words;
 

@@ -8,6 +8,7 @@ import dev.koi.core.elector.Candidates;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.RankingMove;
 import dev.koi.core.elector.RankingResults;
+import dev.koi.core.elector.ServiceComparison;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
@@ -15,6 +16,7 @@ import dev.koi.core.message.Held;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.English;
 import dev.koi.core.status.Groups;
@@ -31,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The orders about the master of one group: promote, move, demote and elect. */
@@ -113,8 +116,20 @@ final class MasterOrders implements OrderType {
         lacks
             ? "it does not have that group"
             : English.of(fitness, peer.card().name().text(), group.text());
+    String details = fitness instanceof Fitness.NotReady ? lastOutput(peer.group(group)) : "";
     return Plan.refused(
-        Refusal.NOT_ELIGIBLE, peer.card().name() + " cannot be master" + of + " now: " + why);
+        Refusal.NOT_ELIGIBLE,
+        peer.card().name() + " cannot be master" + of + " now: " + why + details);
+  }
+
+  /** One line for each service whose scripts have printed something. */
+  private static String lastOutput(@Nullable GroupReport report) {
+    return report == null
+        ? ""
+        : report.services().stream()
+            .filter(service -> service.message() != null)
+            .map(service -> "\n" + service.name() + ": " + service.message())
+            .collect(Collectors.joining());
   }
 
   private static Plan steer(
@@ -162,6 +177,7 @@ final class MasterOrders implements OrderType {
           masterIs(cluster, group, target)
               + failback(group, cluster.nameOf(target))
               + outranked(group, target, now)
+              + lacking(group, target, now)
               + problemsOf(group, target));
     }
     GroupState state = cluster.agreed().group(group);
@@ -189,6 +205,18 @@ final class MasterOrders implements OrderType {
         ? "\nMore ranking checks fail there than on another node. If that lasts, they move the"
             + " group again in %d min.".formatted(RankingMove.PAUSE.toMinutes())
         : "";
+  }
+
+  private String lacking(GroupName group, NodeId master, Moment now) {
+    ServiceName service =
+        new ServiceComparison(
+                group, cluster.agreed(), cluster.heard(), cluster.self().patience(), now)
+            .lacking(master);
+    return service == null
+        ? ""
+        : "\nIt lacks "
+            + service
+            + ", which other nodes have; add it there, or move the group back.";
   }
 
   /** An administrator may choose a node whose services report a problem, and should know of it. */
