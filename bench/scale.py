@@ -12,8 +12,9 @@ end of the leases is taken as the earliest moment at which the leader may end on
 that came one interval before the loss. The records of the runners' scripts show whether a group ever had
 two masters.
 
-The default run takes about 15 minutes, and nothing else should run meanwhile. It prints a table and writes a
-plot. It exits with 1 if a group had two masters or, at 1,000 runners, a target is missed.
+The default run takes about 25 minutes, and nothing else should run meanwhile. It prints a table and writes a
+plot, also if a size overloads the machine. It exits with 1 then, if a group had two masters, or if a target
+is missed at 1,000 runners.
 """
 
 import argparse
@@ -161,7 +162,8 @@ def measure(site: Site, rest: float, seconds: float) -> Result:
 
 
 def measure_all(asked: argparse.Namespace) -> list[Result]:
-    results = []
+    """Up to the first size that fails, as one does that overloads the machine."""
+    results: list[Result] = []
     for runners in asked.sizes:
         print(f"bench/scale: {runners} runners", file=sys.stderr, flush=True)
         profile = NORMAL if runners <= asked.normal else RELAXED
@@ -169,9 +171,12 @@ def measure_all(asked: argparse.Namespace) -> list[Result]:
             try:
                 seconds = asked.target_seconds if runners >= TARGET_RUNNERS else asked.seconds
                 results.append(measure(site, asked.rest, seconds))
-            except Failure:
+            except Failure as failure:
                 print(site.complaints(), file=sys.stderr)
-                raise
+                if not results:
+                    raise
+                print(f"bench/scale: {runners} runners: {failure}", file=sys.stderr)
+                break
             finally:
                 if asked.logs:
                     site.copy_logs(asked.logs / str(runners))
@@ -192,7 +197,7 @@ def parse() -> argparse.Namespace:
         prog="bench/scale", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     add = parser.add_argument
-    add("--sizes", type=sizes, default="3,10,100,1000", help="numbers of runners (3,10,100,1000)")
+    add("--sizes", type=sizes, default="3,10,100,500,1000", help="numbers of runners (%(default)s)")
     add("--real", type=int, default=10, metavar="N", help="the largest size with real daemons (10)")
     add("--normal", type=int, default=250, metavar="N", help="the largest size with profile normal (250)")
     add("--short", action="store_true", help="about 3 minutes: the next three default to 5, 8 and 30")
@@ -234,6 +239,8 @@ def main() -> int:
     except KeyboardInterrupt:
         return 130
     checks = scale_report.targets(results)
+    if not asked.from_json:
+        checks += [(f"a run with {size:,} runners ends", False) for size in asked.sizes[len(results) :]]
     for what, met in checks:
         print(f"- {'met' if met else 'MISSED'}: {what}")
     print(f"\n{where}")

@@ -4,11 +4,15 @@ import json
 import subprocess
 import tempfile
 import unittest
+from argparse import Namespace
 from pathlib import Path
+from unittest import mock
 from xml.etree import ElementTree
 
+from bench.scale import measure_all
 from bench.scale_masters import Masters
 from harness.case import lacking
+from harness.cluster import Failure
 from harness.machines import ROOT
 
 # Its daemons must keep their leases: see test/side_by_side.py.
@@ -36,6 +40,14 @@ class ScaleTest(unittest.TestCase):
             again = scale("--from-json", saved, "--svg", plot)
             self.assertEqual(done.stdout.split("\n\n")[:2], again.stdout.split("\n\n")[:2])
             self.assertEqual(12, len(ElementTree.parse(plot).findall(".//{*}circle")))
+
+    def test_the_sizes_before_one_that_fails_are_kept(self):
+        asked = Namespace(sizes=[3, 10, 100], normal=9, real=9, rest=0, seconds=1, logs=None, json=None)
+        with (
+            mock.patch("bench.scale.Site", **{"return_value.__exit__.return_value": False}),
+            mock.patch("bench.scale.measure", side_effect=["of 3", Failure("overloaded"), "of 100"]),
+        ):
+            self.assertEqual(["of 3"], measure_all(asked))
 
     def test_a_promote_before_the_other_master_has_ended_is_an_overlap(self):
         masters = Masters({"a": "db", "b": "db", "c": "db", "d": "web"})
