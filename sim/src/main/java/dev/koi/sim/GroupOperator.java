@@ -252,10 +252,13 @@ final class GroupOperator {
     for (GroupName group : wanted.groups()) {
       Wish wish = spec.wish(group, id);
       if (wish.stopped()) {
-        repairs.add(
-            order(
-                group + " is stopped on " + name,
-                Request.ofGroup(Command.START, group.text(), name)));
+        // A node outside the group's runners refuses the order for that group.
+        GroupSpec settings = spec.group(group);
+        Request start =
+            settings == null || settings.allows(inspection.card().name())
+                ? Request.ofGroup(Command.START, group.text(), name)
+                : Request.about(Command.START, name);
+        repairs.add(order(group + " is stopped on " + name, start));
       }
     }
   }

@@ -30,6 +30,14 @@ class GroupSeedsTest {
 
   @Test
   @Tag("slow")
+  void aStopIsTakenBackOnANodeThatHasLeftTheRunners() {
+    Tally tally = run(3500011, 3500011, Duration.ofMinutes(10));
+
+    assertThat(tally.trials).isPositive();
+  }
+
+  @Test
+  @Tag("slow")
   void nothingIsViolatedWhateverAnAdministratorDoesMeanwhile() {
     Tally tally = run(1, 24, Duration.ofMinutes(3));
 
