@@ -129,6 +129,25 @@ class GroupWorkersTest {
   }
 
   @Test
+  void theMaintenanceOfARemovedGroupWithoutAMasterCanBeEnded() {
+    order(Request.ofGroup(Command.DEMOTE, "web", null));
+    order(Request.maintenance(true, "web", null, Duration.ZERO));
+    launched.clear();
+    sections.remove(WEB);
+    reconfigure();
+    assertThat(state(WEB).holder()).isNull();
+    assertThat(changes(WEB)).isEmpty();
+    assertThat(answer(Request.of(Command.STATUS))).contains("koi maintenance off --group web");
+    assertThat(answer(Request.ofGroup(Command.GROUP_SHOW, "web", null))).contains("\"code\":0");
+    assertThat(answer(Request.maintenance(false))).contains("still in maintenance: group web");
+
+    order(Request.maintenance(false, "web", null, Duration.ZERO));
+
+    assertThat(changes(WEB)).endsWith("/srv/web/s/stop");
+    assertThat(answer(Request.of(Command.STATUS))).doesNotContain("--group web");
+  }
+
+  @Test
   void aChangedFolderIsStoppedBeforeTheNewOneStarts() {
     launched.clear();
     sections.put(WEB, section("/srv/new", Profile.NORMAL));
@@ -289,6 +308,10 @@ class GroupWorkersTest {
   private void reconfigure() {
     far.nodes.forEach(node -> node.tell(new Event.Reload("SIGUSR1")));
     far.pass(SOON);
+  }
+
+  private String answer(Request request) {
+    return Distance.line(far.ask(request, far.addresses()));
   }
 
   private void order(Request request) {

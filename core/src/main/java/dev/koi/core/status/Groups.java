@@ -42,8 +42,9 @@ public final class Groups {
   private Groups() {}
 
   /**
-   * The declared groups, and removed ones while they are held. Beside other groups, {@code default}
-   * counts only if it has settings or a holder, or a runner reports it.
+   * The declared groups, and removed ones while they are held or their maintenance keeps a node from
+   * stopping them. Beside other groups, {@code default} counts only if it has settings or a holder,
+   * or a runner reports it.
    */
   public static SortedSet<GroupName> inUse(Agreed agreed, Heard heard) {
     SortedSet<GroupName> names = new TreeSet<>();
@@ -65,12 +66,19 @@ public final class Groups {
                 names.add(name);
               }
             });
-    for (Peer peer : heard.reporting(GroupName.DEFAULT)) {
-      if (peer.card().runner()) {
-        names.add(GroupName.DEFAULT);
+    for (GroupName name : agreed.spec().groupMaintenance().keySet()) {
+      if (isReportedByRunner(heard, name)) {
+        names.add(name);
       }
     }
+    if (isReportedByRunner(heard, GroupName.DEFAULT)) {
+      names.add(GroupName.DEFAULT);
+    }
     return names;
+  }
+
+  private static boolean isReportedByRunner(Heard heard, GroupName name) {
+    return heard.reporting(name).stream().anyMatch(peer -> peer.card().runner());
   }
 
   /** Whether a missing master is a fault. It is not if an administrator has arranged it. */

@@ -43,6 +43,16 @@ class GroupsTest {
   }
 
   @Test
+  void aRemovedGroupIsInUseWhileARunnerHasItInMaintenance() {
+    Agreed removed = agreed(declared(Specs.ANY_RUNNER.asRemoved()));
+    Agreed maintained = removed.replay(new Change.GroupMaintained(DB, true, 0));
+    NodeBuilder a = node("a", n -> n.group(DB));
+    assertThat(Groups.inUse(maintained, heard(a))).containsExactly(DB);
+    assertThat(Groups.inUse(maintained, Heard.NOBODY)).isEmpty();
+    assertThat(Groups.inUse(removed, heard(a))).isEmpty();
+  }
+
+  @Test
   void besideOtherGroupsDefaultCountsOnlyIfItIsHeldOrARunnerReportsIt() {
     Agreed vacant = agreed(new Change.Steered(DEFAULT, false, null));
     assertThat(Groups.inUse(vacant, Heard.NOBODY)).containsExactly(DEFAULT);

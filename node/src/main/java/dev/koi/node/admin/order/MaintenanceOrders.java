@@ -184,8 +184,9 @@ final class MaintenanceOrders implements OrderType {
   /** The groups and nodes with a maintenance of their own, such as "group web" and "node b". */
   private List<String> scopes(Agreed agreed) {
     List<String> left = new ArrayList<>();
+    Set<GroupName> inUse = Groups.inUse(agreed, cluster.heard());
     agreed.spec().groupMaintenance().keySet().stream()
-        .filter(agreed.spec()::isDeclared)
+        .filter(group -> agreed.spec().isDeclared(group) || inUse.contains(group))
         .forEach(group -> left.add("group " + group));
     agreed
         .spec()
