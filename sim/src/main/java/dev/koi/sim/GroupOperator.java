@@ -194,8 +194,7 @@ final class GroupOperator {
       }
     }
     for (GroupName group : agreed.spec().groupMaintenance().keySet()) {
-      // That of a removed group has no effect until the group is declared again.
-      if (agreed.spec().isDeclared(group) || agreed.group(group).holder() != null) {
+      if (agreed.spec().isDeclared(group) || needsStop(agreed, group)) {
         Request off = Request.maintenance(false, group.text(), null, Duration.ZERO);
         repairs.add(order(group + " is in maintenance", off));
       }
@@ -209,6 +208,12 @@ final class GroupOperator {
                 () -> reload(chance.pick(nodes), wanted)));
       }
     }
+    if (raised && lacksAddressOfDefault(agreed)) {
+      repairs.add(
+          new Repair(
+              "default is not declared as the files say",
+              () -> reload(chance.pick(nodes), wanted)));
+    }
     if (!repairs.isEmpty() && hasStaleDefault(agreed)) {
       // As the refusal advises: default's section comes back for one reload.
       GroupLayout withSection = wanted.withAddressIn(GroupName.DEFAULT);
@@ -217,6 +222,24 @@ final class GroupOperator {
               "default has settings of no file", () -> reload(chance.pick(nodes), withSection)));
     }
     return repairs;
+  }
+
+  /** Whether a removed group is held or promoted, or may keep the address from its next owner. */
+  private boolean needsStop(Agreed agreed, GroupName removed) {
+    GroupSpec settings = agreed.spec().groups().get(removed);
+    GroupName owner = wanted.addressOwner();
+    return agreed.group(removed).holder() != null
+        || nodes.stream().anyMatch(node -> node.scripts().isPromoted(removed))
+        || (settings != null
+            && !settings.resources().isEmpty()
+            && agreed.spec().isDeclared(owner)
+            && agreed.group(owner).holder() == null);
+  }
+
+  /** A start does not bring back removed settings, so status asks for {@code koi reconfigure}. */
+  private boolean lacksAddressOfDefault(Agreed agreed) {
+    GroupSpec settings = agreed.spec().groups().get(GroupName.DEFAULT);
+    return settings != null && settings.removed() && wanted.addressOwner().equals(GroupName.DEFAULT);
   }
 
   /** Whether default keeps the address by a section that no daemon has loaded any more. */
