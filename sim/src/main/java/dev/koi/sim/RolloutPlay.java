@@ -233,8 +233,12 @@ final class RolloutPlay implements Play {
       return "manual mode, maintenance or a stop is in force";
     }
     for (GroupName group : current.groups().keySet()) {
-      if (stage.master(group) == null
-          || nodes.stream().anyMatch(node -> node.isRunner() && !node.scripts().isStarted(group))) {
+      // A simulated service that has died can be promoted, and then works without a start.
+      SimNode master = stage.master(group);
+      if (master == null
+          || nodes.stream()
+              .filter(node -> node != master && node.isRunner())
+              .anyMatch(standby -> !standby.scripts().isStarted(group))) {
         return group + " lacks its master or a standby";
       }
     }

@@ -107,8 +107,9 @@ final class RolloutTrial {
   private static int allowedMoves(RolloutOperator.Change change, GroupName group) {
     boolean inPlace = change.request().options().inPlace();
     return switch (change.definition().files(group).flaw()) {
-      // The failure of another group takes this one back too.
-      case NONE -> inPlace ? 0 : change.definition().isBad() ? 2 : 1;
+      // The failure of another group takes this one back too. In place, it moves if its master is
+      // down then.
+      case NONE -> (inPlace ? 0 : 1) + (change.definition().isBad() ? 1 : 0);
       case CHECK, WRITE, START, RELOAD -> 0;
       case PROMOTE -> Integer.MAX_VALUE;
     };
