@@ -239,7 +239,9 @@ final class GroupOperator {
   /** A start does not bring back removed settings, so status asks for {@code koi reconfigure}. */
   private boolean lacksAddressOfDefault(Agreed agreed) {
     GroupSpec settings = agreed.spec().groups().get(GroupName.DEFAULT);
-    return settings != null && settings.removed() && wanted.addressOwner().equals(GroupName.DEFAULT);
+    return settings != null
+        && settings.removed()
+        && wanted.addressOwner().equals(GroupName.DEFAULT);
   }
 
   /** Whether default keeps the address by a section that no daemon has loaded any more. */

@@ -42,9 +42,9 @@ public final class Groups {
   private Groups() {}
 
   /**
-   * The declared groups, and removed ones while they are held or their maintenance keeps a node from
-   * stopping them. Beside other groups, {@code default} counts only if it has settings or a holder,
-   * or a runner reports it.
+   * The declared groups, and removed ones while they are held or their maintenance keeps a node
+   * from stopping them. Beside other groups, {@code default} counts only if it has settings or a
+   * holder, or a runner reports it.
    */
   public static SortedSet<GroupName> inUse(Agreed agreed, Heard heard) {
     SortedSet<GroupName> names = new TreeSet<>();
