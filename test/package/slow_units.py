@@ -48,9 +48,10 @@ class UnitsTest(unittest.TestCase):
     def sleepers(self):
         """The processes `sleep 7001`, seen from outside."""
         found = []
-        for procs in self.node.cgroup.glob("system.slice/**/cgroup.procs"):
+        # systemd removes a unit's cgroup at each restart. os.walk skips it then; Path.glob raises.
+        for folder, _, _ in os.walk(self.node.cgroup / "system.slice"):
             try:
-                pids = procs.read_text().split()
+                pids = Path(folder, "cgroup.procs").read_text().split()
                 found += [int(p) for p in pids if Path(f"/proc/{p}/cmdline").read_bytes().endswith(b"7001\0")]
             except OSError:  # it has just ended
                 continue
