@@ -176,11 +176,13 @@ def quick_start():
 
 
 class QuickStartTest(unittest.TestCase):
+    DEBIAN = 12
+
     def setUp(self):
         require("debootstrap", "ip", "nsenter", "unshare")
         if cgroup_mount() is None:
             self.skipTest("cgroup v2 is not mounted")
-        root = debian.minimal_root()
+        root = debian.minimal_root(self.DEBIAN)
         folder = Path(self.enterContext(tempfile.TemporaryDirectory(dir=debian.CACHE)))
         self.network = Network()
         self.addCleanup(self.network.remove)
@@ -317,3 +319,7 @@ class QuickStartTest(unittest.TestCase):
         self.assertEqual((before, stored), (node.run(files), node.run(state)))
         node.run("dpkg --install koi_*.deb && systemctl enable --now koinode")
         self.await_success(node, "koi local", status)
+
+
+class QuickStartOnDebian13Test(QuickStartTest):
+    DEBIAN = 13
