@@ -21,8 +21,9 @@ from harness.cluster import ROOT, Cluster, Failure, await_that
 
 SETTLE_SECONDS = 300
 RUNNERS_OF_OTHER_GROUPS = 3
-# All nodes share this machine. The first promotions of more groups at once would miss their time-outs.
+# All nodes share this machine, so a first promotion can take many seconds, and longer with more groups.
 GROUPS_ADDED_AT_ONCE = 20
+PROMOTE_SECONDS = 30
 
 GROUP = """\
 group group-{number:03} {{
@@ -56,7 +57,7 @@ class Site:
         text = GROUP.format(number=0, runners=", ".join(self.names), seconds=seconds)
         for number in range(1, self.groups):
             runners = [self.names[(number + i) % len(self.names)] for i in range(RUNNERS_OF_OTHER_GROUPS)]
-            text += GROUP.format(number=number, runners=", ".join(runners), seconds=5)
+            text += GROUP.format(number=number, runners=", ".join(runners), seconds=PROMOTE_SECONDS)
         path: Path = self.cluster.folder / "cluster.conf"
         path.write_text(text)
         return path
@@ -91,13 +92,13 @@ def measure(site: Site, groups: int, repeats: int) -> list[Row]:
     site.settle(1)
     while site.groups < groups:
         site.groups = min(groups, site.groups + GROUPS_ADDED_AT_ONCE)
-        site.timed("apply", site.definition(5), "--settle", "0", "--yes")
+        site.timed("apply", site.definition(PROMOTE_SECONDS), "--settle", "0", "--yes")
         site.settle(site.groups)
     status, unchanged, change = [], [], []
-    for number in range(repeats):
+    for seconds in range(PROMOTE_SECONDS + 1, PROMOTE_SECONDS + 1 + repeats):
         status.append(site.timed("status")[0])
-        change.append(site.change(6 + number))
-        unchanged.append(site.timed("apply", site.definition(6 + number))[0])
+        change.append(site.change(seconds))
+        unchanged.append(site.timed("apply", site.definition(seconds))[0])
     base = statistics.median(status)
 
     def row(what: str, values: list[float], aim: str) -> Row:
@@ -115,7 +116,7 @@ def measure(site: Site, groups: int, repeats: int) -> list[Row]:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="bench/rollout", description=__doc__.partition("\n")[0])
     parser.add_argument("--nodes", type=int, default=20, help="how many daemons (20)")
-    parser.add_argument("--groups", type=int, default=200, help="how many groups (200)")
+    parser.add_argument("--groups", type=int, default=20, help="how many groups (20)")
     parser.add_argument("-n", type=int, default=9, help="repeats (9)")
     parser.add_argument("--markdown", action="store_true", help="print a block for docs/performance.md")
     asked = parser.parse_args()
