@@ -6,6 +6,7 @@ loopback interface first, so it needs root. Prints two tables; --markdown as doc
 """
 
 import argparse
+import signal
 import socket
 import statistics
 import subprocess
@@ -89,6 +90,7 @@ def main():
     words.add_argument("--seconds", type=float, default=5, help="of each turn (default: 5)")
     words.add_argument("--markdown", action="store_true")
     asked = words.parse_args()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     cluster = three_nodes(STORE)
     port = free_ports(socket.SOCK_DGRAM, 1)[0]
     with tempfile.TemporaryDirectory() as folder:

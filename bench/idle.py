@@ -7,8 +7,10 @@ Nothing else should run. Prints a table; --markdown as docs/performance.md has i
 
 import argparse
 import re
+import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 from pathlib import Path
@@ -54,6 +56,7 @@ def main():
     words.add_argument("--seconds", type=float, default=30, help="for which it is measured (default: 30)")
     words.add_argument("--markdown", action="store_true")
     asked = words.parse_args()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     cluster, least = three_nodes(BULLY), []
     try:
         cluster.start()

@@ -6,8 +6,10 @@ loopback at the same time. The figures are the resident memory of each JVM, with
 
 import argparse
 import json
+import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 from pathlib import Path
@@ -90,6 +92,7 @@ def main() -> None:
     words.add_argument("--profile", default="normal", help="of all clusters (default: normal)")
     words.add_argument("--rest", type=float, default=120, help="seconds before it is measured (default: 120)")
     asked = words.parse_args()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     with tempfile.TemporaryDirectory(prefix="koi-witness-", dir="/tmp") as name:
         home = Path(name)
         folders = write_clusters(home, asked.clusters, asked.profile)

@@ -5,6 +5,7 @@ import unittest
 
 from harness.case import lacking
 from harness.machines import ROOT
+from harness.programs import finish
 
 # Its daemons must keep their leases: see test/side_by_side.py.
 ALONE = True
@@ -21,6 +22,6 @@ class BenchTest(unittest.TestCase):
     def test_each_runs(self):
         for name, *words in map(str.split, COMMANDS):
             with self.subTest(name):
-                done = subprocess.run([ROOT / "bench" / name, *words], cwd=ROOT, text=True,
-                                      capture_output=True)
+                done = finish(subprocess.Popen([ROOT / "bench" / name, *words], cwd=ROOT, text=True,
+                                               stdout=subprocess.PIPE, stderr=subprocess.PIPE))
                 self.assertEqual(0, done.returncode, done.stderr)

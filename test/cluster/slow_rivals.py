@@ -9,6 +9,7 @@ from pathlib import Path
 
 from harness.case import lacking
 from harness.machines import ROOT
+from harness.programs import finish
 
 # Its daemons must keep their leases: see test/side_by_side.py.
 ALONE = True
@@ -25,8 +26,8 @@ class RivalsTest(unittest.TestCase):
         command = [RIVALS, "--short", *words.split(), "--save", saved, "--chart", chart]
         environment = {key: value for key, value in os.environ.items() if key != "KOI_PRIORITY"}
         environment["TMPDIR"] = str(folder)
-        with subprocess.Popen(command, env=environment, text=True, stdout=subprocess.PIPE) as bench:
-            report = bench.communicate()[0]
+        bench = subprocess.Popen(command, env=environment, text=True, stdout=subprocess.PIPE)
+        report = finish(bench).stdout
         self.assertEqual(0, bench.returncode, report)
         self.assertEqual({saved, chart}, set(folder.iterdir()))
         self.assertEqual([], list(Path("/run/netns").glob(f"koi-{bench.pid}-*")))

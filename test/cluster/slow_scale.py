@@ -14,13 +14,15 @@ from bench.scale_masters import Masters
 from harness.case import lacking
 from harness.cluster import Failure
 from harness.machines import ROOT
+from harness.programs import finish
 
 # Its daemons must keep their leases: see test/side_by_side.py.
 ALONE = True
 
 
 def scale(*words):
-    return subprocess.run([ROOT / "bench/scale", *words], text=True, capture_output=True, check=False)
+    command = [ROOT / "bench/scale", *words]
+    return finish(subprocess.Popen(command, text=True, stdout=subprocess.PIPE, stderr=subprocess.PIPE))
 
 
 class ScaleTest(unittest.TestCase):

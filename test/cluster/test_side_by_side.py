@@ -104,3 +104,24 @@ class RunnerTest(unittest.TestCase):
         )
         self.assertEqual(1, self.summary()[0])
         self.assertTrue((self.folder / "cleaned").exists())
+
+    def test_an_interrupted_test_lets_its_program_clean_up(self):
+        self.module(
+            "test_a",
+            """
+            import subprocess
+            from harness.programs import finish
+            # It prints more than a pipe holds, so it interrupts the test only once that is reading.
+            PROGRAM = '''
+                trap 'mkdir cleaned; exit' TERM
+                head -c 2000000 /dev/zero
+                kill $PPID
+                for second in $(seq 60); do sleep 1; done
+            '''
+            class T(unittest.TestCase):
+                def test_interrupted(self):
+                    finish(subprocess.Popen(["sh", "-c", PROGRAM], text=True, stdout=subprocess.PIPE))
+            """,
+        )
+        self.assertEqual(1, self.summary()[0])
+        self.assertTrue((self.folder / "cleaned").exists())
