@@ -10,7 +10,7 @@ Real runners start at once, light ones as processor time allows. After a rest, t
 any demotion is a false failover. Then half the masters lose power at once, and at last the leader does. The
 end of the leases is taken as the earliest moment at which the leader may end one: its wait after a renewal
 that came one interval before the loss. The records of the runners' scripts show whether a group ever had
-two masters.
+two masters. Of several rounds, the table gives the median, and for counts of what went wrong the highest.
 
 The default run takes about 25 minutes, and nothing else should run meanwhile. It prints a table and writes a
 plot, also if a size overloads the machine. It exits with 1 then, if a group had two masters, or if a target
@@ -161,27 +161,34 @@ def measure(site: Site, rest: float, seconds: float) -> Result:
     )
 
 
+def measure_size(asked: argparse.Namespace, runners: int, round_number: int) -> Result:
+    print(f"bench/scale: round {round_number}, {runners} runners", file=sys.stderr, flush=True)
+    with Site(runners, runners > asked.real, NORMAL if runners <= asked.normal else RELAXED) as site:
+        try:
+            seconds = asked.target_seconds if runners >= TARGET_RUNNERS else asked.seconds
+            return measure(site, asked.rest, seconds)
+        except Failure:
+            print(site.complaints(), file=sys.stderr)
+            raise
+        finally:
+            if asked.logs:
+                site.copy_logs(asked.logs / (f"{runners}-{round_number}" if asked.n > 1 else str(runners)))
+
+
 def measure_all(asked: argparse.Namespace) -> list[Result]:
-    """Up to the first size that fails, as one does that overloads the machine."""
+    """Each round goes up to the first size that fails, as one does that overloads the machine."""
     results: list[Result] = []
-    for runners in asked.sizes:
-        print(f"bench/scale: {runners} runners", file=sys.stderr, flush=True)
-        profile = NORMAL if runners <= asked.normal else RELAXED
-        with Site(runners, runners > asked.real, profile) as site:
+    for round_number in range(1, asked.n + 1):
+        for runners in asked.sizes:
             try:
-                seconds = asked.target_seconds if runners >= TARGET_RUNNERS else asked.seconds
-                results.append(measure(site, asked.rest, seconds))
+                results.append(measure_size(asked, runners, round_number))
             except Failure as failure:
-                print(site.complaints(), file=sys.stderr)
                 if not results:
                     raise
                 print(f"bench/scale: {runners} runners: {failure}", file=sys.stderr)
                 break
-            finally:
-                if asked.logs:
-                    site.copy_logs(asked.logs / str(runners))
-        if asked.json:
-            scale_report.save(asked.json, results, report.where())
+            if asked.json:
+                scale_report.save(asked.json, results, report.where())
     return results
 
 
@@ -198,6 +205,7 @@ def parse() -> argparse.Namespace:
     )
     add = parser.add_argument
     add("--sizes", type=sizes, default="3,10,100,500,1000", help="numbers of runners (%(default)s)")
+    add("-n", type=int, default=1, help="rounds, each with new clusters of all sizes (1)")
     add("--real", type=int, default=10, metavar="N", help="the largest size with real daemons (10)")
     add("--normal", type=int, default=250, metavar="N", help="the largest size with profile normal (250)")
     add("--short", action="store_true", help="about 3 minutes: the next three default to 5, 8 and 30")
@@ -214,6 +222,8 @@ def parse() -> argparse.Namespace:
     asked = parser.parse_args()
     if asked.rest < 0 or min(asked.seconds, asked.target_seconds) <= 0:
         parser.error("--seconds and --target-seconds must be positive, and --rest not negative")
+    if asked.n < 1:
+        parser.error("-n must be at least 1")
     for path in (asked.svg, asked.json):
         if path is not None and path.parent != ROOT / "build" and not path.parent.is_dir():
             parser.error(f"cannot write {path}: {path.parent} is not a folder")
@@ -230,6 +240,7 @@ def main() -> int:
             subprocess.run([ROOT / "bin/build"], check=True)
             scale_traffic.enter_namespace()
             results, where = measure_all(asked), report.where()
+        results = scale_report.summaries(results)
         print(scale_report.table(results, asked.markdown), end="\n\n")
         asked.svg.parent.mkdir(exist_ok=True)
         asked.svg.write_text(scale_report.plot(results))
@@ -240,7 +251,9 @@ def main() -> int:
         return 130
     checks = scale_report.targets(results)
     if not asked.from_json:
-        checks += [(f"a run with {size:,} runners ends", False) for size in asked.sizes[len(results) :]]
+        complete = {result.runners for result in results if result.rounds == asked.n}
+        incomplete = [size for size in asked.sizes if size not in complete]
+        checks += [(f"a run with {size:,} runners ends", False) for size in incomplete]
     for what, met in checks:
         print(f"- {'met' if met else 'MISSED'}: {what}")
     print(f"\n{where}")

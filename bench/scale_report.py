@@ -2,9 +2,11 @@
 
 import json
 import math
+import statistics
 from collections.abc import Callable
 from dataclasses import asdict, dataclass
 from pathlib import Path
+from typing import Any
 
 TARGET_RUNNERS = 1000
 TARGET_SECONDS = 600
@@ -37,6 +39,32 @@ class Result:
     overlaps: int
     runners_cpu_percent: float
     runners_late_millis: int | None
+    rounds: int = 1
+
+
+# A median would hide what went wrong in a single round.
+HIGHEST = ("false_failovers", "dropped", "moved_with_leader", "overlaps", "runners_late_millis")
+
+
+def summary(rounds: list[Result]) -> Result:
+    """Of the rounds of one size."""
+    fields: dict[str, Any] = {}
+    for name, first in asdict(rounds[0]).items():
+        values = [getattr(result, name) for result in rounds]
+        if first is None or isinstance(first, str):
+            fields[name] = first
+        elif name in HIGHEST:
+            fields[name] = max(values)
+        elif isinstance(first, float):
+            fields[name] = statistics.median(values)
+        else:
+            fields[name] = statistics.median_low(values)
+    return Result(**{**fields, "rounds": len(rounds)})
+
+
+def summaries(results: list[Result]) -> list[Result]:
+    sizes = sorted({result.runners for result in results})
+    return [summary([result for result in results if result.runners == size]) for size in sizes]
 
 
 def save(path: Path, results: list[Result], where: str) -> None:
@@ -56,6 +84,7 @@ def load(path: Path) -> tuple[list[Result], str]:
 
 ROWS: list[tuple[str, Callable[[Result], str]]] = [
     ("runners", lambda r: f"{r.runners:,}"),
+    ("rounds", lambda r: f"{r.rounds}"),
     ("kind of runner", lambda r: "light" if r.light else "real"),
     ("profile", lambda r: r.profile),
     ("groups", lambda r: f"{r.groups}"),

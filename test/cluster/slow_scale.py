@@ -5,12 +5,14 @@ import subprocess
 import tempfile
 import unittest
 from argparse import Namespace
+from dataclasses import fields, replace
 from pathlib import Path
 from unittest import mock
 from xml.etree import ElementTree
 
 from bench.scale import measure_all
 from bench.scale_masters import Masters
+from bench.scale_report import Result, summaries
 from harness.case import lacking
 from harness.cluster import Failure
 from harness.machines import ROOT
@@ -44,12 +46,28 @@ class ScaleTest(unittest.TestCase):
             self.assertEqual(12, len(ElementTree.parse(plot).findall(".//{*}circle")))
 
     def test_the_sizes_before_one_that_fails_are_kept(self):
-        asked = Namespace(sizes=[3, 10, 100], normal=9, real=9, rest=0, seconds=1, logs=None, json=None)
+        asked = Namespace(n=2, sizes=[3, 10, 100], normal=9, real=9, rest=0, seconds=1, logs=None, json=None)
+        outcomes = ["of 3", Failure("overloaded"), "of 3", "of 10", Failure("overloaded")]
         with (
             mock.patch("bench.scale.Site", **{"return_value.__exit__.return_value": False}),
-            mock.patch("bench.scale.measure", side_effect=["of 3", Failure("overloaded"), "of 100"]),
+            mock.patch("bench.scale.measure", side_effect=outcomes),
         ):
-            self.assertEqual(["of 3"], measure_all(asked))
+            self.assertEqual(["of 3", "of 3", "of 10"], measure_all(asked))
+
+    def test_rounds_give_the_median_but_do_not_hide_a_single_overlap(self):
+        zeros = Result(*(0 for _ in fields(Result)))
+        base = replace(zeros, runners=3, profile="normal", runners_late_millis=None)
+        results = [
+            replace(base, status_millis=900.0),
+            replace(base, runners=10),
+            replace(base, status_millis=100.0, overlaps=1),
+            replace(base, status_millis=200.0),
+        ]
+        expected = [
+            replace(base, rounds=3, status_millis=200.0, overlaps=1),
+            replace(base, rounds=1, runners=10),
+        ]
+        self.assertEqual(expected, summaries(results))
 
     def test_a_promote_before_the_other_master_has_ended_is_an_overlap(self):
         masters = Masters({"a": "db", "b": "db", "c": "db", "d": "web"})
