@@ -5,8 +5,10 @@ import tempfile
 import textwrap
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from harness import parts
+from harness.programs import finish
 
 RUNNER = Path(__file__).resolve().parents[1] / "run"
 IMPORTS = "import os, signal, unittest\nfrom harness.tiers import also_quick, slow\n"
@@ -106,22 +108,11 @@ class RunnerTest(unittest.TestCase):
         self.assertTrue((self.folder / "cleaned").exists())
 
     def test_an_interrupted_test_lets_its_program_clean_up(self):
-        self.module(
-            "test_a",
-            """
-            import subprocess
-            from harness.programs import finish
-            # It prints more than a pipe holds, so it interrupts the test only once that is reading.
-            PROGRAM = '''
-                trap 'mkdir cleaned; exit' TERM
-                head -c 2000000 /dev/zero
-                kill $PPID
-                for second in $(seq 60); do sleep 1; done
-            '''
-            class T(unittest.TestCase):
-                def test_interrupted(self):
-                    finish(subprocess.Popen(["sh", "-c", PROGRAM], text=True, stdout=subprocess.PIPE))
-            """,
-        )
-        self.assertEqual(1, self.summary()[0])
-        self.assertTrue((self.folder / "cleaned").exists())
+        script = "trap 'exit 7' TERM; echo ready; while :; do sleep 0.1; done"
+        process = self.enterContext(subprocess.Popen(["sh", "-c", script], text=True, stdout=subprocess.PIPE))
+        self.addCleanup(process.kill)
+        process.stdout.readline()
+        process.communicate = mock.Mock(wraps=process.communicate)
+        process.communicate.side_effect = [KeyboardInterrupt, mock.DEFAULT]
+        self.assertRaises(KeyboardInterrupt, finish, process)
+        self.assertEqual(7, process.returncode)
