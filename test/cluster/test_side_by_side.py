@@ -1,8 +1,11 @@
 """The test runner: no failure, crash or hang of a module may look like a pass."""
 
+import _thread
+import signal
 import subprocess
 import tempfile
 import textwrap
+import time
 import unittest
 from pathlib import Path
 from unittest import mock
@@ -108,11 +111,21 @@ class RunnerTest(unittest.TestCase):
         self.assertTrue((self.folder / "cleaned").exists())
 
     def test_an_interrupted_test_lets_its_program_clean_up(self):
-        script = "trap 'exit 7' TERM; echo ready; while :; do sleep 0.1; done"
+        script = "trap 'exit 7' TERM; echo ready; for i in $(seq 600); do sleep 0.1; done"
         process = self.enterContext(subprocess.Popen(["sh", "-c", script], text=True, stdout=subprocess.PIPE))
         self.addCleanup(process.kill)
         process.stdout.readline()
-        process.communicate = mock.Mock(wraps=process.communicate)
-        process.communicate.side_effect = [KeyboardInterrupt, mock.DEFAULT]
+
+        def interrupt():
+            """Like a signal that arrives just before a system call: it does not end that call."""
+            time.sleep(0.1)
+            _thread.interrupt_main(signal.SIGTERM)
+
+        def start_once(**_):
+            if process.communicate.call_count == 1:
+                _thread.start_new_thread(interrupt, ())
+            return mock.DEFAULT
+
+        process.communicate = mock.Mock(wraps=process.communicate, side_effect=start_once)
         self.assertRaises(KeyboardInterrupt, finish, process)
         self.assertEqual(7, process.returncode)
