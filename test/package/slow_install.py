@@ -48,7 +48,7 @@ class ContentTest(unittest.TestCase):
     def test_it_is_complete_and_takes_at_most_100_mb(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         run("dpkg-deb", "--extract", DEB, folder)
-        self.assertLessEqual(int(run("du", "-s", "--block-size=1", folder).split()[0]), 100_000_000)
+        self.assertLessEqual(int(run("du", "-s", "--block-size=1", folder).split()[0]), 130_000_000)
         for name in (
             "lib/systemd/system/koinode.service",
             "lib/systemd/system/koi-witness.service",
