@@ -24,8 +24,11 @@ public final class FeatureLevel {
   /** A runner gets only the changes of its own groups; see {@link RunnerScope}. */
   public static final int PARTIAL_STATE = 3;
 
+  /** The verdict is derived from predicted failovers. Below it, what they find is a notice. */
+  public static final int DERIVED_VERDICT = 4;
+
   /** The highest level that this program supports. */
-  public static final int SUPPORTED = DEFINITION;
+  public static final int SUPPORTED = 4;
 
   private FeatureLevel() {}
 }
