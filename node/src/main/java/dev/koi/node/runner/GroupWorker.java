@@ -198,7 +198,8 @@ final class GroupWorker {
             guards,
             group,
             diary.scripts(),
-            new EarlyProbes(scripts));
+            new EarlyProbes(scripts),
+            () -> orders == null ? 0 : orders.level());
     this.hasGuards = ports.guards() != null;
     this.watchers = new ServiceWatchers(scripts);
     this.replication =

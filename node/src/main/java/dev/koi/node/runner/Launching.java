@@ -20,6 +20,7 @@ import dev.koi.node.port.Scripts;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Does what the runner of a group has decided: scripts begin in their trees, and are told of the lease. */
@@ -29,7 +30,8 @@ record Launching(
     GuardSide guards,
     GroupName group,
     ScriptRuns runs,
-    EarlyProbes probes) {
+    EarlyProbes probes,
+    IntSupplier featureLevel) {
 
   /** With {@code fence}, a package's promote calls the script's {@code fence} before its {@code start}. */
   void act(
@@ -72,6 +74,9 @@ record Launching(
     Map<String, String> environment = new TreeMap<>(l.environment());
     environment.put("KOI_MASTER", master == null ? "" : master.text());
     environment.put("KOI_LEASE_MS", Long.toString(tenure.millisLeft(now)));
+    if (l.action() == Action.STATUS) {
+      environment.put("KOI_FEATURE_LEVEL", Integer.toString(featureLevel.getAsInt()));
+    }
     if (l.action() == Action.PROMOTE) {
       environment.putAll(replica.promoteVariables(l.service()));
       environment.putAll(probes.take(l, now));
