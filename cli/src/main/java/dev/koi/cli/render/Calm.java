@@ -94,7 +94,9 @@ public final class Calm {
   }
 
   private static List<StatusView.Problem> withoutAges(List<StatusView.Problem> problems) {
-    return problems.stream().map(p -> new StatusView.Problem(p.text(), p.node(), null, p.next())).toList();
+    return problems.stream()
+        .map(p -> new StatusView.Problem(p.text(), p.node(), null, p.next(), p.notice(), p.effect()))
+        .toList();
   }
 
   private static StatusView.Group of(StatusView.Group group) {

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** The PROBLEMS block that ends several commands' output. */
+/** The blocks PROBLEMS and NOTICES that end several commands' output. */
 final class ProblemsText {
 
   private static final String NEXT = "  next: ";
@@ -14,20 +14,31 @@ final class ProblemsText {
 
   /** Appends nothing if there is no problem. */
   static void appendTo(StringBuilder out, List<StatusView.Problem> problems, Look look) {
+    block(out, "PROBLEMS", problems.stream().filter(each -> !each.notice()).toList(), look);
+    block(out, "NOTICES", problems.stream().filter(StatusView.Problem::notice).toList(), look);
+  }
+
+  private static void block(
+      StringBuilder out, String title, List<StatusView.Problem> problems, Look look) {
     if (problems.isEmpty()) {
       return;
     }
-    out.append('\n').append(Ink.HEADER.paint("PROBLEMS", look)).append('\n');
+    out.append('\n').append(Ink.HEADER.paint(title, look)).append('\n');
+    StatusView.Problem cause = null;
     for (StatusView.Problem problem : problems) {
       String node = problem.node();
+      if (problem.effect() && cause != null) {
+        String where = node == null || node.equals(cause.node()) ? "" : node + ": ";
+        WhyText.paragraph(out, "  effect: ", where + problem.text(), look);
+        continue;
+      }
+      cause = problem;
       String text =
           Words.oneLine((node == null ? "" : node + ": ") + problem.text() + age(problem, look));
       out.append(look.wide() ? text : Words.fold(text, look.width(), 2)).append('\n');
       String next = problem.next();
       if (next != null) {
-        String line = Words.oneLine(next);
-        String whole = look.wide() ? line : Words.foldBehind(NEXT.length(), line, look.width());
-        out.append(NEXT).append(whole).append('\n');
+        WhyText.paragraph(out, NEXT, next, look);
       }
     }
   }

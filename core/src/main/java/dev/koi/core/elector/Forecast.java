@@ -6,6 +6,7 @@ import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.agreed.Proof;
 import dev.koi.core.collect.PersistentMap;
+import dev.koi.core.gateway.GatewayVote;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
@@ -18,6 +19,7 @@ import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.Succession;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -60,16 +62,60 @@ public final class Forecast {
    * holds.
    */
   public static Forecast ofLoss(Situation at, NodeId node) {
-    Forecast forecast = new Forecast(at);
-    forecast.hear(at.heard().silenced(node, at.now(), at.settings().patience()));
+    return ofLoss(at, node, null);
+  }
+
+  private static Forecast ofLoss(Situation at, NodeId node, @Nullable Peer caughtUpWith) {
     List<GroupName> held = heldBy(at, node);
+    Forecast forecast = new Forecast(afterLeaseWait(at, held));
+    forecast.hear(at.heard().silenced(node, at.now(), at.settings().patience()));
     for (GroupName name : held) {
       GroupState group = at.agreed().group(name);
       if (!at.agreed().maintenance(name) && (group.fencing() || Elector.isEndedByTime(at, name))) {
-        forecast.release(name, new Proof.Fenced(), null);
+        ReplicaReport master =
+            caughtUpWith == null ? null : GroupReplicas.report(caughtUpWith, name);
+        forecast.release(name, new Proof.Fenced(), master == null ? null : master.position());
       }
     }
     return forecast.run(held);
+  }
+
+  /**
+   * The same, with all that the master wrote on each standby that follows. The nodes read their
+   * positions at different times, so under load the reported ones would give another answer each
+   * second.
+   */
+  public static Forecast ofLossWithoutLag(Situation at, NodeId node) {
+    return ofLoss(at, node, at.heard().peer(node));
+  }
+
+  /** The configured waits are over, and nobody answers for the addresses of the lost groups. */
+  private static Situation afterLeaseWait(Situation at, List<GroupName> lost) {
+    ElectorSettings was = at.settings();
+    Backing backing = was.backing();
+    if (backing instanceof Backing.Promises promises && promises.gateway() != null) {
+      backing =
+          new Backing.Promises(
+              promises.quorum(), new GatewayVote(promises.gateway().counts(), lost));
+    }
+    ElectorSettings settings =
+        new ElectorSettings(
+            was.self(),
+            backing,
+            was.heartbeat(),
+            was.timing(),
+            Duration.ZERO,
+            Duration.ZERO,
+            Duration.ZERO,
+            was.failureMemory());
+    return new Situation(
+        settings,
+        at.agreed(),
+        at.heard(),
+        at.leadership(),
+        at.everyone(),
+        at.now(),
+        at.wallMillis());
   }
 
   /** The changes of an order are committed. The outcomes are those of {@code groups}. */
@@ -167,7 +213,7 @@ public final class Forecast {
         highest = highest.max(report.position());
       }
     }
-    for (Peer peer : at.heard().peers().values()) {
+    for (Peer peer : at.heard().reporting(name)) {
       ReplicaReport r = GroupReplicas.report(peer, name);
       if (r != null) {
         boolean current = r.follows(group.epoch()) || r.isMasterOf(group.epoch());

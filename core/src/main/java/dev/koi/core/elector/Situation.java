@@ -46,6 +46,13 @@ public record Situation(
         && followers() < 2;
   }
 
+  /** Whether the node has echoed none of this leader's heartbeats for W, although it had the time. */
+  public boolean isUnheardBy(Peer peer) {
+    Duration wait = settings.timing().electorWait();
+    return now.since(leadership.since().max(peer.firstHeardAt())).compareTo(wait) > 0
+        && !leadership.isRecent(peer.heartbeat().echo(), wait, now);
+  }
+
   /** Electors that follow this leader, itself included. */
   int followers() {
     int followers = 0;

@@ -62,7 +62,8 @@ final class FailoverSteps {
     }
     for (Told doubt : ending.of(What.UNCONFIRMED, What.CUT).all()) {
       if (!doubt.equals(fencing)) {
-        add(doubt.happening().what(), from, doubt.at(), doubt, true);
+        String what = doubt.happening().what();
+        add(what, from, doubt.at(), doubt, what.equals(What.UNCONFIRMED.word()));
       }
     }
     if (fencing != null) {

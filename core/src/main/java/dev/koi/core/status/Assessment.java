@@ -2,23 +2,22 @@ package dev.koi.core.status;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.FeatureLevel;
-import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
-import dev.koi.core.elector.Candidates;
-import dev.koi.core.elector.Elector;
+import dev.koi.core.elector.Backing;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.ServiceComparison;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
-import dev.koi.core.lease.Timing;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.Tiebreak;
+import dev.koi.core.pair.PairGroups;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.replication.Risk;
@@ -29,20 +28,22 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The verdict on a cluster and its causes. OK means that every group has a master and that a
- * failover would work.
+ * The verdict on a cluster and its causes. OK means that every group has a master, that no node
+ * reports a fault, and that {@link SingleLosses} predicts what the user chose.
  *
  * @param causes what stands between the cluster and OK, apart from quorum, maintenance and missing
  *     masters
+ * @param notices causes that count only from {@link FeatureLevel#DERIVED_VERDICT} on, because an
+ *     upgrade waits for OK after each node
  */
-public record Assessment(Level level, List<Cause> causes) {
+public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
 
   public Assessment {
     causes = List.copyOf(causes);
+    notices = List.copyOf(notices);
   }
 
   /** The first that applies counts, but maintenance of single groups or nodes only replaces OK. */
@@ -71,6 +72,15 @@ public record Assessment(Level level, List<Cause> causes) {
 
     /** The group has standbys, and the quorum would be lost with its master's machine. */
     record QuorumNeedsMaster(GroupName group) implements Cause {}
+
+    /** The quorum would be lost with this elector, and the masters on other nodes would stop. */
+    record QuorumNeedsNode(NodeId node) implements Cause {}
+
+    /** Both sides of a network partition could have a quorum. */
+    record QuorumTooSmall() implements Cause {}
+
+    /** The master's lease would not end by time, so only proof of its death frees the group. */
+    record EpochPinned(GroupName group, NodeId master) implements Cause {}
 
     record DemotionUnconfirmed(GroupName group) implements Cause {}
 
@@ -110,6 +120,7 @@ public record Assessment(Level level, List<Cause> causes) {
    * @param founding the store does not exist yet
    * @param confirmed the observer leads, and has a quorum
    * @param voting the nodes that count for the quorum, of those that were ever heard
+   * @param tiebreak that of the store
    */
   public record Electors(
       int known,
@@ -118,7 +129,23 @@ public record Assessment(Level level, List<Cause> causes) {
       boolean founding,
       boolean hasLeader,
       boolean confirmed,
-      Set<NodeId> voting) {
+      Set<NodeId> voting,
+      Tiebreak tiebreak) {
+
+    /** How many more electors could fail after this node; negative if the quorum ends with it. */
+    public int spareWithout(NodeId node, Situation at) {
+      Peer lost = at.heard().peer(node);
+      if (lost != null && tiebreak.usesStore()) {
+        boolean takesOver =
+            heard == 2
+                && tiebreak == Tiebreak.FENCE
+                && !PairGroups.maintenanceForbidsFence(at.agreed(), lost.card().name());
+        return takesOver || !node.equals(at.settings().self()) ? 0 : -1;
+      }
+      boolean counts =
+          lost != null && voting.contains(node) && lost.isFresh(at.now(), at.settings().patience());
+      return heard - (counts ? 1 : 0) - Math.max(1, needed);
+    }
 
     /** Whether the loss of any elector would end the quorum. */
     boolean areAllNeeded() {
@@ -130,10 +157,9 @@ public record Assessment(Level level, List<Cause> causes) {
    * What the observer knows.
    *
    * @param promoted the groups whose holder is known to be promoted
-   * @param replaced silent nodes whose name another node has taken over
+   * @param replaced silent nodes that were removed, or whose name another node has taken over
    * @param faulty nodes with a problem that endangers a failover
    * @param situation null unless the observer leads
-   * @param lease what the observer's configuration would grant
    * @param patience how long a node may be silent
    */
   public record Facts(
@@ -145,13 +171,29 @@ public record Assessment(Level level, List<Cause> causes) {
       Set<NodeId> replaced,
       SortedSet<NodeId> faulty,
       @Nullable Situation situation,
-      Timing lease,
       Duration patience,
       Moment now) {}
 
   public static Assessment of(Facts facts) {
     List<Cause> causes = causes(facts);
-    return new Assessment(level(facts, causes), causes);
+    List<Cause> notices = List.of();
+    if (facts.agreed().level() < FeatureLevel.DERIVED_VERDICT) {
+      notices = causes.stream().filter(cause -> wasOk(cause, facts.agreed())).toList();
+      causes.removeAll(notices);
+    }
+    return new Assessment(level(facts, causes), causes, notices);
+  }
+
+  /** Whether the releases up to feature level 3 said OK despite it. */
+  private static boolean wasOk(Cause cause, Agreed agreed) {
+    return switch (cause) {
+      case Cause.QuorumNeedsNode _, Cause.QuorumTooSmall _, Cause.EpochPinned _ -> true;
+      case Cause.GrantBlocked blocked -> !(blocked.obstacle() instanceof Obstacle.OtherBackend);
+      case Cause.NoStandby none ->
+          none.standbys().keySet().stream()
+              .allMatch(node -> SingleLosses.isSetAside(agreed, none.group(), node));
+      default -> false;
+    };
   }
 
   private static Level level(Facts facts, List<Cause> causes) {
@@ -215,8 +257,6 @@ public record Assessment(Level level, List<Cause> causes) {
       }
     }
     facts.faulty().forEach(node -> causes.add(new Cause.NodeFault(node)));
-    Situation at = facts.situation();
-    Candidates candidates = at == null ? null : new Candidates(at);
     for (GroupName group : facts.groups()) {
       GroupState state = facts.agreed().group(group);
       new ServiceComparison(group, facts.agreed(), facts.heard(), facts.patience(), facts.now())
@@ -235,24 +275,16 @@ public record Assessment(Level level, List<Cause> causes) {
           causes.add(new Cause.NotReleased(group, holder.node()));
         }
       } else if (promoted) {
-        Obstacle obstacle = at == null ? null : Elector.otherBackend(at, group);
-        if (obstacle != null) {
-          causes.add(new Cause.GrantBlocked(group, obstacle));
-        }
-        SortedMap<NodeId, Fitness> standbys = standbys(group, facts, candidates);
-        Cause absent = standbys.isEmpty() ? absentStandbys(group, holder, runners, facts) : null;
-        if (absent != null && at != null) {
-          causes.add(absent);
-        }
-        if (!standbys.isEmpty() && standbys.values().stream().noneMatch(Candidates::mayServe)) {
-          causes.add(new Cause.NoStandby(group, standbys));
-        }
-        if (!standbys.isEmpty()
-            && electors.areAllNeeded()
-            && electors.voting().stream().anyMatch(state::isHeldBy)) {
-          causes.add(new Cause.QuorumNeedsMaster(group));
-        }
         risks(group, facts).forEach(risk -> causes.add(new Cause.ReplicationRisk(group, risk)));
+      }
+    }
+    Situation at = facts.situation();
+    if (at != null) {
+      causes.addAll(SingleLosses.of(facts, at));
+      if (at.settings().backing() instanceof Backing.Promises promises
+          && promises.gateway() == null
+          && 2 * Math.max(1, promises.quorum()) <= electors.known()) {
+        causes.add(new Cause.QuorumTooSmall());
       }
     }
     return causes;
@@ -296,83 +328,5 @@ public record Assessment(Level level, List<Cause> causes) {
         && !group.stray()
         && !unconfirmed
         && !group.isImpaired();
-  }
-
-  /**
-   * The standbys up to the first that could take over. A node that was stopped, drained or put into
-   * maintenance is not expected to.
-   */
-  private static SortedMap<NodeId, Fitness> standbys(
-      GroupName group, Facts facts, @Nullable Candidates candidates) {
-    SortedMap<NodeId, Fitness> standbys = new TreeMap<>();
-    for (Peer peer : Groups.concerned(facts.agreed(), group, facts.heard())) {
-      if (!facts.agreed().group(group).isHeldBy(peer.id())
-          && peer.isFresh(facts.now(), facts.patience())
-          && !isExcused(group, peer.id(), facts.agreed())
-          && !isExcluded(peer.group(group))) {
-        Fitness fitness =
-            candidates == null
-                ? reportedFitness(peer, group, Groups.timing(facts.agreed(), group, facts.lease()))
-                : candidates.fitness(peer, group);
-        standbys.put(peer.id(), fitness);
-        if (Candidates.mayServe(fitness)) {
-          break;
-        }
-      }
-    }
-    return standbys;
-  }
-
-  private static boolean isExcluded(@Nullable GroupReport report) {
-    return report != null && report.exclusion() != null;
-  }
-
-  private static boolean isExcused(GroupName group, NodeId node, Agreed agreed) {
-    return agreed.wish(group, node).stopped()
-        || agreed.spec().drained().contains(node)
-        || agreed.maintenance(group, node);
-  }
-
-  /** Why a group has no standby at all; null if the administrator has arranged that. */
-  private static @Nullable Cause absentStandbys(
-      GroupName group, Holder holder, List<Peer> runners, Facts facts) {
-    Agreed agreed = facts.agreed();
-    if (Groups.isRunByCommand(agreed, group)) {
-      return null;
-    }
-    GroupSpec spec = agreed.spec().group(group);
-    if (spec != null && !spec.runners().isEmpty()) {
-      List<NodeName> absent =
-          spec.runners().stream()
-              .filter(name -> facts.heard().called(name).stream().noneMatch(p -> p.card().runner()))
-              .toList();
-      return absent.isEmpty() ? null : new Cause.RunnersAbsent(group, absent);
-    }
-    // A runner of the first release cannot have a named group.
-    boolean lacking =
-        Groups.concerned(agreed, group, facts.heard()).size() == 1
-            && runners.stream()
-                .anyMatch(
-                    peer ->
-                        !peer.id().equals(holder.node())
-                            && peer.card().supports(FeatureLevel.GROUPS)
-                            && !Groups.isStarting(agreed, peer, facts.now())
-                            && !isExcused(group, peer.id(), agreed));
-    return lacking ? new Cause.OnlyOnMaster(group, holder.node()) : null;
-  }
-
-  /** The part of a runner's fitness that a follower can know. */
-  private static Fitness reportedFitness(Peer peer, GroupName name, Timing lease) {
-    GroupReport group = peer.group(name);
-    if (group == null) {
-      return new Fitness.NoReport();
-    }
-    if (group.state() != NodeState.SLAVE || !group.ready()) {
-      return new Fitness.NotReady(group.state().word());
-    }
-    if (name.equals(GroupName.DEFAULT) && !lease.kind().isAtLeast(peer.guards().asked())) {
-      return new Fitness.ClassTooWeak(lease.kind(), peer.guards().asked());
-    }
-    return peer.guards().keep(lease) ? new Fitness.Fit() : new Fitness.CannotKeep(lease.kind());
   }
 }

@@ -58,6 +58,12 @@ class FailoverAssemblyTest {
   }
 
   @Test
+  void aCutIsNoFailedStep() {
+    Failover cut = failover("10400 a cut 1\n10900 c released 1 a\n" + B_TAKES_OVER);
+    assertThat(cut.steps()).anyMatch(step -> step.name().equals("cut") && !step.failed());
+  }
+
+  @Test
   void theOutageOfALostNodeCountsFromItsLastRenewal() {
     Failover lost = failover("10400 b silent a\n10900 c lapsed 1 a silence=900\n" + B_TAKES_OVER);
     assertThat(summary(lost)).isEqualTo("node-lost at 10000: a to b in 1100");

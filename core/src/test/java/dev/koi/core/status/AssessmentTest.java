@@ -6,14 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.FeatureLevel;
-import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.Specs;
 import dev.koi.core.agreed.Wish;
 import dev.koi.core.heard.NodeBuilder;
-import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Safeguards;
-import dev.koi.core.lease.Timing;
-import dev.koi.core.lease.Watchdog;
 import dev.koi.core.message.Held;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.ReportBuilder;
@@ -24,6 +20,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.Tiebreak;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.replication.ReplicaReport;
@@ -51,6 +48,7 @@ class AssessmentTest {
   private static final Change DB_MAINTENANCE = new Change.GroupMaintained(DB, true, 0);
   private static final Change MANUAL = new Change.Steered(DB, true, null);
   private static final Change RELEASED = new Change.Released(DB, ONE, Cast.run("a"));
+  private static final Change FINALIZED = new Change.LevelRaised(FeatureLevel.DERIVED_VERDICT);
   private static final Cause FOLLOWER = new Cause.ViewUnconfirmed();
 
   @Test
@@ -138,42 +136,47 @@ class AssessmentTest {
   }
 
   @Test
-  void aFollowerJudgesStandbysByTheirReports() {
-    Timing crashOnly = Specs.LEASE.as(GroupClass.CRASH_ONLY, new Watchdog(Duration.ZERO));
-    Consumer<NodeBuilder> asksForFence =
-        node -> node.guards = Safeguards.NONE.asking(GroupClass.FENCE);
-    assertDegraded(
-        k -> k.seenByFollower().standbys(node -> node.group(DB).state = NodeState.LIVE),
-        FOLLOWER,
-        noStandby(DB, new Fitness.NotReady("Live")));
-    assertDegraded(
-        k ->
-            k.seenByFollower()
-                .with(declared(Specs.runners("a", "b", "c")))
-                .standbys(n -> n.groups.clear()),
-        FOLLOWER,
-        noStandby(DB, new Fitness.NoReport()));
-    assertDegraded(
-        k -> k.seenByFollower().with(declared(GroupSpec.of(crashOnly))),
-        FOLLOWER,
-        noStandby(DB, new Fitness.CannotKeep(GroupClass.CRASH_ONLY)));
-    assertDegraded(k -> k.seenByFollower().standbys(asksForFence), FOLLOWER);
-    assertThat(
-            new ObservedCluster(GroupName.DEFAULT)
-                .seenByFollower()
-                .standbys(asksForFence)
-                .assess()
-                .causes())
-        .as("a node's file names the class of default only")
-        .containsExactly(
-            FOLLOWER,
-            noStandby(
-                GroupName.DEFAULT,
-                new Fitness.ClassTooWeak(GroupClass.GRACEFUL, GroupClass.FENCE)));
+  void whatOnlyThePredictionFindsIsANoticeUntilTheUpgradeIsFinalized() {
+    Change[] drains = {new Change.Drained(B, true), new Change.Drained(C, true)};
+    assertNew(k -> k.with(drains), noStandby(DB, new Fitness.Drained()));
+    assertNew(
+        k -> k.with(new Change.GroupWished(DB, B, STOPPED), new Change.GroupWished(DB, C, STOPPED)),
+        noStandby(DB, new Fitness.Stopped(false)));
+    assertNew(
+        k -> k.runner(_ -> {}).standbys(node -> node.runner = false).a.elector = false,
+        new Cause.QuorumNeedsNode(B),
+        new Cause.QuorumNeedsNode(C));
+    assertNew(
+        k -> k.c.group(DB).resting = true,
+        new Cause.GrantBlocked(DB, new ElectorReason.Obstacle.PromotedElsewhere(C)));
   }
 
   @Test
-  void drainedAndStoppedStandbysAreNotExpectedToTakeOver() {
+  void whatTheUserChoseStaysOkAfterTheUpgrade() {
+    assertOk(k -> k.with(FINALIZED));
+    assertOk(k -> k.with(FINALIZED, new Change.Drained(B, true)));
+    assertOk(k -> k.with(FINALIZED).keepOnly(k.a));
+    assertOk(k -> k.with(FINALIZED, declared(Specs.runners("a"))).standbys(n -> n.groups.clear()));
+    assertOk(
+        k -> {
+          k.tiebreak = Tiebreak.MANUAL;
+          k.with(FINALIZED).keepOnly(k.a, k.b);
+        });
+    assertLevel(
+        Level.MAINTENANCE,
+        k -> k.with(FINALIZED, new Change.Drained(B, true), new Change.NodeMaintained(C, true, 0)));
+  }
+
+  private static void assertNew(Consumer<ObservedCluster> change, Cause... causes) {
+    assertOk(change);
+    assertThat(assess(change).notices()).containsExactlyInAnyOrder(causes);
+    Assessment finalized = assess(change.andThen(k -> k.with(FINALIZED)));
+    assertThat(finalized.causes()).containsExactlyInAnyOrder(causes);
+    assertThat(finalized.level()).isEqualTo(Level.DEGRADED);
+  }
+
+  @Test
+  void drainedAndStoppedStandbysDoNotStopAnUpgrade() {
     Change[] excuses = {new Change.Drained(B, true), new Change.Wished(C, STOPPED)};
     assertOk(k -> k.with(excuses).standbys(node -> node.group(DB).ready = false));
     assertOk(k -> k.with(excuses).standbys(node -> node.groups.clear()));

@@ -19,6 +19,7 @@ import dev.koi.core.message.NodeState;
 import dev.koi.core.name.Cast;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.Tiebreak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,6 +44,7 @@ final class ObservedCluster {
   final Set<NodeId> replaced = new TreeSet<>();
   final SortedSet<NodeId> faulty = new TreeSet<>();
   Agreed agreed;
+  Tiebreak tiebreak = Tiebreak.NONE;
   boolean founding;
   boolean hasLeader = true;
   boolean leads = true;
@@ -95,20 +97,20 @@ final class ObservedCluster {
   Assessment assess() {
     Heard heard = NodeBuilder.heard(nodes.toArray(NodeBuilder[]::new));
     Set<NodeId> voting = heard.electors().stream().map(Peer::id).collect(Collectors.toSet());
-    int needed = needsAllElectors ? voting.size() : voting.size() / 2 + 1;
+    int majority = tiebreak.usesStore() ? 1 : voting.size() / 2 + 1;
+    int needed = needsAllElectors ? voting.size() : majority;
     int fresh = heard.freshElectors(NOW, PATIENCE).size();
     return Assessment.of(
         new Assessment.Facts(
             heard,
             agreed,
             new Assessment.Electors(
-                voting.size(), fresh, needed, founding, hasLeader, leads, voting),
+                voting.size(), fresh, needed, founding, hasLeader, leads, voting, tiebreak),
             Groups.inUse(agreed, heard),
             promoted,
             replaced,
             faulty,
             leads ? situation(heard) : null,
-            Specs.LEASE,
             PATIENCE,
             NOW));
   }

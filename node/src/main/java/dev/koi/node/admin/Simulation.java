@@ -12,11 +12,9 @@ import dev.koi.core.lease.GroupClass;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.name.GroupName;
-import dev.koi.core.name.MemberId;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
-import dev.koi.core.pair.PairGroups;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.ElectorReason.Preference;
@@ -26,6 +24,7 @@ import dev.koi.core.status.Groups;
 import dev.koi.node.admin.order.Plan;
 import dev.koi.node.admin.order.Plans;
 import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.ElectorCount;
 import dev.koi.node.status.GroupNames;
 import dev.koi.node.status.ReplicaProblems;
 import dev.koi.wire.api.Command;
@@ -95,7 +94,8 @@ final class Simulation {
 
   private Response kill(Peer peer) {
     NodeName name = peer.card().name();
-    int spare = peer.card().elector() ? spareElectors(name) : 1;
+    int spare =
+        peer.card().elector() ? ElectorCount.of(cluster, at.now()).spareWithout(peer.id(), at) : 1;
     if (spare < 0) {
       for (GroupName group : Groups.inUse(at.agreed(), at.heard())) {
         Holder holder = at.agreed().group(group).holder();
@@ -138,29 +138,6 @@ final class Simulation {
             .forEach(each -> warnings.add("On " + other.card().name() + ": " + each.text() + "."));
       }
     }
-  }
-
-  /** How many more electors could fail after this one; negative if the quorum is lost. */
-  private int spareElectors(NodeName lost) {
-    List<NodeName> left =
-        at.heard().freshElectors(at.now(), cluster.self().patience()).stream()
-            .map(peer -> peer.card().name())
-            .filter(name -> !name.equals(lost))
-            .toList();
-    ClusterView.StoreMember member = cluster.storeMember();
-    if (member == null) {
-      return left.size() - Math.max(1, cluster.quorumSize());
-    }
-    var members = member.raft().members();
-    long voters = members.voters().stream().map(MemberId::name).filter(left::contains).count();
-    if (members.pair().isSet()) {
-      boolean takesOver =
-          voters > 0
-              && members.pair().tiebreak() == Tiebreak.FENCE
-              && !PairGroups.maintenanceForbidsFence(at.agreed(), lost);
-      return takesOver || !lost.equals(member.id().name()) ? 0 : -1;
-    }
-    return (int) voters - members.majority();
   }
 
   /** What the loss of a standby means to the groups that keep their master. */

@@ -91,7 +91,7 @@ final class ClassProblems {
           ProblemList.problem(
               "unguarded: a daemon that is killed or paused leaves its services running",
               peer.card().name().text(),
-              "set node.guard to on"));
+              "set node.guard to on").asNotice());
     }
   }
 
@@ -118,7 +118,7 @@ final class ClassProblems {
                         + TimingText.of(here),
                     cluster.self().settings().name().text(),
                     "a recent change applies from the next grant; otherwise set the same values on every"
-                        + " node"));
+                        + " node").asNotice());
           }
         });
   }

@@ -117,6 +117,15 @@ public interface ClusterView {
 
   List<Duplicate> duplicates(Moment now);
 
+  /** Whether this node leads, and has heard the peer for a while without being heard by it. */
+  default boolean isDeaf(Peer peer, Moment now) {
+    if (peer.id().equals(self().id()) || peer.heartbeat().hears().contains(self().id())) {
+      return false;
+    }
+    Situation at = situation(now);
+    return at != null && at.isUnheardBy(peer);
+  }
+
   default boolean isQuorateLeader(Moment now) {
     return claim(now) instanceof Claim.Leading leading && leading.quorate();
   }

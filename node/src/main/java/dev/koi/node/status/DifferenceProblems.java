@@ -114,7 +114,7 @@ final class DifferenceProblems {
             .anyMatch(
                 digest -> digest.name().equals(subject.service()) && !digest.edited().isEmpty());
     if (!explained) {
-      add(
+      notice(
           "%sThe scripts of %s come from another release of koi than those on %s"
               .formatted(GroupNames.prefix(group), subject.service(), subject.reference()),
           "upgrade every node; if this lasts, run `%s` on both"
@@ -125,7 +125,7 @@ final class DifferenceProblems {
   private void edited(ServiceDigest digest) {
     List<String> paths = digest.edited().stream().map(name -> digest.name() + "/" + name).toList();
     if (!paths.isEmpty()) {
-      add(
+      notice(
           "%s%s %s edited, so upgrades do not refresh the scripts of %s"
               .formatted(
                   GroupNames.prefix(group),
@@ -158,6 +158,10 @@ final class DifferenceProblems {
   private static String ifIntended(String line) {
     return "; if it is meant to differ, add the line \"%s\" to %s in the services folder of a node with it"
         .formatted(line, ServiceDigester.NODE_SPECIFIC_FILE);
+  }
+
+  private void notice(String text, String next) {
+    problems.add(ProblemList.problem(text, peer.card().name().text(), next).asNotice());
   }
 
   private void add(String text, String next) {

@@ -3,6 +3,7 @@ package dev.koi.node.status;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.English;
 import dev.koi.core.status.Assessment.Cause;
 import dev.koi.wire.api.StatusView.Problem;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the causes of a verdict that concern no single service, replica or elector. */
@@ -34,12 +36,29 @@ final class FailoverProblems {
     if (causes.contains(new Cause.ViewUnconfirmed()) && leader != null) {
       all.add(problems.unconfirmedView(leader));
     }
+    problems.neededElectors(causes).ifPresent(all::add);
     problems.found.forEach(
         (problem, groups) -> {
           String text = problem.text().replace(GROUPS, GroupNames.list(groups));
           all.add(new Problem(text, problem.node(), null, problem.next()));
         });
     return all;
+  }
+
+  private Optional<Problem> neededElectors(List<Cause> causes) {
+    List<NodeName> names = new ArrayList<>();
+    for (Cause cause : causes) {
+      if (cause instanceof Cause.QuorumNeedsNode(NodeId node)) {
+        names.add(cluster.nameOf(node));
+      }
+    }
+    String text =
+        "The quorum needs %s: without %s, every master stops"
+            .formatted(
+                GroupNames.list(names.stream().sorted().toList()),
+                names.size() == 1 ? "it" : "any one");
+    String next = "run three electors, of which a majority is needed (docs/witness.md)";
+    return names.isEmpty() ? Optional.empty() : Optional.of(ProblemList.problem(text, null, next));
   }
 
   private Problem unconfirmedView(NodeId leader) {
@@ -68,7 +87,17 @@ final class FailoverProblems {
           blocked.group(),
           "A failover of " + GROUPS + " would wait: " + English.of(blocked.obstacle(), this::name),
           null,
-          "write the same store section on every elector, or stop that one");
+          blocked.obstacle() instanceof Obstacle.OtherBackend
+              ? "write the same store section on every elector, or stop that one"
+              : "do not stop the master; `koi why` says what each standby lacks");
+    } else if (cause instanceof Cause.EpochPinned(GroupName group, NodeId master)) {
+      add(
+          group,
+          "A failover of "
+              + GROUPS
+              + " would wait for `koi confirm-dead`: its lease does not end by time",
+          name(master),
+          "wait for the next renewal after a maintenance; if it lasts, see the log there");
     } else if (cause instanceof Cause.OnlyOnMaster(GroupName group, NodeId master)) {
       add(
           group,

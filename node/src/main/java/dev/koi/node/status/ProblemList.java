@@ -4,6 +4,7 @@ import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Elector;
+import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
@@ -14,11 +15,12 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.English;
 import dev.koi.core.replication.Blocker;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Clock;
 import dev.koi.wire.api.StatusView.Problem;
 import dev.koi.wire.config.Configuration;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -42,7 +44,6 @@ final class ProblemList {
 
   List<Problem> list(List<Finding> own, SortedSet<GroupName> groups, Moment now) {
     List<Problem> problems = new ArrayList<>();
-    masterless(problems, groups, now);
     problems.addAll(new StoreProblems(cluster).list(now));
     problems.addAll(DuplicateProblems.of(cluster, now));
     silent(problems, now);
@@ -59,12 +60,12 @@ final class ProblemList {
               "run `koi status` on an elector"));
     }
     if (!cluster.self().configuration().cluster().hasStore()) {
-      promises(problems);
+      promises(problems, now);
       stores(problems, self);
     }
     new ClassProblems(cluster).list(problems, groups, now);
-    problems.addAll(GroupProblems.ofNodes(cluster));
-    problems.addAll(GroupProblems.of(cluster, groups, now));
+    problems.addAll(notices(GroupProblems.ofNodes(cluster)));
+    problems.addAll(notices(GroupProblems.of(cluster, groups, now)));
     problems.addAll(DifferenceProblems.of(cluster, groups, now));
     problems.addAll(RankingProblems.of(cluster, groups, now));
     return problems;
@@ -73,7 +74,6 @@ final class ProblemList {
   /** Only what concerns these groups. */
   List<Problem> ofGroups(SortedSet<GroupName> groups, Moment now) {
     List<Problem> problems = new ArrayList<>();
-    masterless(problems, groups, now);
     unconfirmed(problems, groups, now);
     new ServiceProblems(cluster).list(problems, groups, now);
     problems.addAll(GroupProblems.of(cluster, groups, now));
@@ -82,13 +82,15 @@ final class ProblemList {
     return problems;
   }
 
-  private void masterless(List<Problem> problems, SortedSet<GroupName> groups, Moment now) {
+  /** The missing leader, or the groups without a master. These follow from the other problems. */
+  List<Problem> masterless(SortedSet<GroupName> groups, Moment now) {
+    List<Problem> problems = new ArrayList<>();
     Situation at = cluster.situation(now);
     if (at == null) {
       if (!cluster.hearsLeader(now) && cluster.foundingWait() == null) {
         problems.add(problem("no leader is heard", null, leaderless(cluster, now)));
       }
-      return;
+      return problems;
     }
     Map<Problem, List<GroupName>> byCause = new LinkedHashMap<>();
     for (GroupName group : groups) {
@@ -104,6 +106,7 @@ final class ProblemList {
           String next = cause.next();
           problems.add(problem(text, null, next == null ? null : GroupNames.filledIn(next, names)));
         });
+    return problems;
   }
 
   /** What helps when no leader is heard. */
@@ -169,11 +172,19 @@ final class ProblemList {
     for (Peer peer : cluster.heard().peers().values()) {
       NodeName name = peer.card().name();
       if (!peer.isFresh(now, cluster.self().patience())) {
-        problems.add(unheard(peer, now));
+        if (!FormerNodes.isHidden(cluster, peer, now)) {
+          problems.add(unheard(peer, now));
+        }
         continue;
       }
       names.merge(name, 1, Integer::sum);
-      if (peer.card().elector() && peer.isMute(now)) {
+      if (cluster.isDeaf(peer, now)) {
+        problems.add(
+            problem(
+                "it is heard, but receives nothing from " + cluster.self().settings().name(),
+                name.text(),
+                "check that its firewall and the network let UDP in to node.port"));
+      } else if (peer.card().elector() && peer.isMute(now)) {
         problems.add(
             problem(
                 "just started: this elector does not count for a lease yet",
@@ -193,26 +204,28 @@ final class ProblemList {
   private Problem unheard(Peer peer, Moment now) {
     Instant since = clock.wall().minus(now.since(peer.heardAt())).truncatedTo(ChronoUnit.SECONDS);
     String name = peer.card().name().text();
-    if (isReplaced(peer, now)) {
-      return new Problem(
-          "an earlier node of this name is not heard",
-          name,
-          since,
-          "no action is needed if its state was lost or its disk replaced: it is forgotten in 30 minutes");
+    if (cluster.heard().named(name).filter(other -> !other.id().equals(peer.id())).isPresent()) {
+      return new Problem("an earlier node of this name is not heard", name, since, null);
     }
     return cluster.isGone(peer.id())
         ? new Problem("its koinode has exited, but its machine is up", name, since,
             "start koinode there; the log there says why it ended")
         : new Problem("not heard", name, since,
-            "check its machine, its koinode and the network to it");
+            "check its machine, its koinode and the network to it" + forgetting(peer));
   }
 
-  /** It is silent, and another one that is heard goes by its name: it begins anew, with an empty state. */
-  boolean isReplaced(Peer peer, Moment now) {
-    Duration patience = cluster.self().patience();
-    return !peer.isFresh(now, patience)
-        && cluster.heard().called(peer.card().name()).stream()
-            .anyMatch(other -> other.isFresh(now, patience));
+  /** A replica set waits for a silent member until it is told not to. */
+  private String forgetting(Peer peer) {
+    for (GroupReport report : Groups.reports(peer)) {
+      ReplicaSet set = cluster.agreed().group(report.group()).replicas();
+      if (set != null
+          && cluster.agreed().group(report.group()).holder() != null
+          && !set.master().id().equals(peer.id())
+          && set.members().contains(GroupReplicas.replica(peer))) {
+        return ReplicaProblems.forgetting(report.group(), peer.card().name());
+      }
+    }
+    return "";
   }
 
   /** What the holder reports itself, {@link ServiceProblems} tells. */
@@ -300,12 +313,9 @@ final class ProblemList {
     }
   }
 
-  private void promises(List<Problem> problems) {
+  private void promises(List<Problem> problems, Moment now) {
     int quorum = cluster.self().configuration().cluster().quorum();
-    int electors = 0;
-    for (Peer peer : cluster.heard().peers().values()) {
-      electors += peer.card().elector() ? 1 : 0;
-    }
+    int electors = ElectorCount.view(cluster, now).known();
     if (2 * Math.max(1, quorum) <= electors) {
       problems.add(
           problem(
@@ -332,6 +342,10 @@ final class ProblemList {
               self,
               "write cluster.electors there as on the others, and restart it"));
     }
+  }
+
+  static List<Problem> notices(List<Problem> problems) {
+    return problems.stream().map(Problem::asNotice).toList();
   }
 
   static Problem problem(String text, @Nullable String node, @Nullable String next) {

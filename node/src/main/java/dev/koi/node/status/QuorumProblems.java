@@ -21,11 +21,12 @@ final class QuorumProblems {
         && electors.heard() == 2) {
       return List.of(
           new Problem(
-              "The tiebreak is manual: if the leader is lost, failover waits for `koi"
-                  + " confirm-dead`",
-              null,
-              null,
-              null));
+                  "The tiebreak is manual: if the leader is lost, failover waits for `koi"
+                      + " confirm-dead`",
+                  null,
+                  null,
+                  null)
+              .asNotice());
     }
     if (cluster.self().configuration().cluster().gateway() != null) {
       return List.of(); // its own findings say why the gateway does not count

@@ -11,27 +11,14 @@ import dev.koi.core.reason.ReplicationWords;
 import dev.koi.core.replication.Blocker;
 import dev.koi.core.replication.Condition;
 import dev.koi.core.replication.Risk;
-import dev.koi.core.status.Assessment;
 import dev.koi.wire.api.StatusView.Problem;
 import dev.koi.wire.text.LagAmounts;
-import java.util.ArrayList;
 import java.util.List;
 
 /** What status says about the replication of groups, with the command that helps. */
 public final class ReplicaProblems {
 
   private ReplicaProblems() {}
-
-  /** The risks among the causes of a verdict. */
-  static List<Problem> of(List<Assessment.Cause> causes) {
-    List<Problem> problems = new ArrayList<>();
-    for (Assessment.Cause cause : causes) {
-      if (cause instanceof Assessment.Cause.ReplicationRisk(GroupName group, Risk risk)) {
-        problems.add(problem(group, risk));
-      }
-    }
-    return problems;
-  }
 
   /** The text and the next step of a risk. */
   public static Problem problem(GroupName group, Risk risk) {
@@ -72,9 +59,12 @@ public final class ReplicaProblems {
     };
   }
 
+  static String forgetting(GroupName group, NodeName node) {
+    return "; if it is gone for good, run `koi replica forget " + group + " " + node + "`";
+  }
+
   private static String advice(GroupName group, Risk.StandbyUnusable risk) {
-    String forget =
-        "; if it is gone for good, run `koi replica forget " + group + " " + risk.node() + "`";
+    String forget = forgetting(group, risk.node());
     if (risk.condition() instanceof Condition.NotHeard) {
       return "start the node" + forget;
     }

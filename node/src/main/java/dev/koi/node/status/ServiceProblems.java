@@ -35,7 +35,10 @@ final class ServiceProblems {
     Situation at = cluster.situation(now);
     for (Peer peer : cluster.heard().peers().values()) {
       String node = peer.card().name().text();
-      if (Groups.isStarting(cluster.agreed(), peer, now) && peer.isFresh(now, cluster.self().patience())) {
+      if (!peer.isFresh(now, cluster.self().patience())) {
+        continue; // its report is out of date, and its silence is the problem
+      }
+      if (Groups.isStarting(cluster.agreed(), peer, now)) {
         problems.add(
             ProblemList.problem(
                 "just started: it has not reported its services yet",
@@ -48,7 +51,8 @@ final class ServiceProblems {
         }
         String of = GroupNames.prefix(group.group());
         for (ServiceProblem problem : group.problems()) {
-          problems.add(ProblemList.problem(of + problem.text(), node, problem.advice()));
+          Problem found = ProblemList.problem(of + problem.text(), node, problem.advice());
+          problems.add(problem.impact() == ServiceProblem.Impact.NOTICE ? found.asNotice() : found);
         }
         if (!group.has(ServiceProblem.Impact.BLOCKS_FAILOVER)) {
           leftover(problems, peer, group);

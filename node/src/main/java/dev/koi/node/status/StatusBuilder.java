@@ -13,7 +13,6 @@ import dev.koi.core.message.RankingCheck;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
-import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
 import dev.koi.core.status.Assessment;
 import dev.koi.core.status.Groups;
@@ -35,7 +34,6 @@ import dev.koi.wire.config.TiebreakText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,7 +85,7 @@ public final class StatusBuilder {
     List<StatusView.Node> nodes = new ArrayList<>();
     Map<NodeId, List<Path>> paths = cluster.paths(now).stream().collect(Collectors.groupingBy(Path::peer));
     for (Peer peer : heard().peers().values()) {
-      if (only.isEmpty() || only.get().id().equals(peer.id())) {
+      if (only.isEmpty() ? !FormerNodes.isHidden(cluster, peer, now) : only.get().id().equals(peer.id())) {
         nodes.add(node(peer, paths.getOrDefault(peer.id(), List.of()), names, views, summary, now));
       }
     }
@@ -127,9 +125,8 @@ public final class StatusBuilder {
     boolean detailed = request.command() == Command.GROUP_SHOW;
     List<StatusView.Problem> found = new ArrayList<>();
     if (detailed) {
-      found.addAll(problems.ofGroups(names, now));
       Assessment.Facts facts = facts(names, now);
-      found.addAll(withoutFailover(Assessment.of(facts), facts));
+      found.addAll(withConsequences(problems.ofGroups(names, now), Assessment.of(facts), facts));
     }
     List<GroupsView.Entry> entries = new ArrayList<>();
     for (GroupName name : names) {
@@ -185,15 +182,13 @@ public final class StatusBuilder {
   }
 
   private Assessment.Facts facts(SortedSet<GroupName> groups, Moment now) {
-    boolean led = cluster.hearsLeader(now);
-    StatusView.Electors electors = electors(now);
     Situation at = cluster.situation(now);
     SortedSet<GroupName> promoted = new TreeSet<>(groups);
     promoted.removeIf(group -> phases.phase(group, at, now) != Phase.PROMOTED);
     SortedSet<NodeId> replaced = new TreeSet<>();
     SortedSet<NodeId> faulty = new TreeSet<>();
     for (Peer peer : heard().peers().values()) {
-      if (problems.isReplaced(peer, now)) {
+      if (FormerNodes.includes(cluster, peer, now)) {
         replaced.add(peer.id());
       } else if (healthOf(peer, now).endangersFailover()) {
         faulty.add(peer.id());
@@ -202,20 +197,12 @@ public final class StatusBuilder {
     return new Assessment.Facts(
         heard(),
         cluster.agreed(),
-        new Assessment.Electors(
-            electors.known(),
-            electors.heard(),
-            cluster.quorumSize(),
-            !led && (cluster.foundingWait() != null || cluster.usesEtcd()),
-            led || at != null,
-            cluster.isQuorateLeader(now),
-            voting()),
+        ElectorCount.of(cluster, now),
         groups,
         promoted,
         replaced,
         faulty,
         at,
-        self().configuration().time().lease(),
         patience(),
         now);
   }
@@ -233,22 +220,23 @@ public final class StatusBuilder {
 
   private List<StatusView.Problem> problems(Assessment assessment, Assessment.Facts facts) {
     Moment now = facts.now();
-    Set<StatusView.Problem> all =
-        new LinkedHashSet<>(problems.list(health.ownFindings(now), facts.groups(), now));
-    all.addAll(withoutFailover(assessment, facts));
+    List<StatusView.Problem> found = problems.list(health.ownFindings(now), facts.groups(), now);
     for (Peer peer : heard().fresh(now, patience())) {
-      all.addAll(HealthProblems.of(peer.card().name().text(), healthOf(peer, now)));
+      found.addAll(HealthProblems.of(peer.card().name().text(), healthOf(peer, now)));
     }
-    return List.copyOf(all);
+    List<StatusView.Problem> all = withConsequences(found, assessment, facts);
+    boolean well =
+        assessment.level() == Assessment.Level.OK || assessment.level() == Assessment.Level.OK_ASYNCHRONOUS;
+    return well ? all.stream().map(StatusView.Problem::asNotice).distinct().toList() : all;
   }
 
-  private List<StatusView.Problem> withoutFailover(Assessment assessment, Assessment.Facts facts) {
-    List<StatusView.Problem> found = new ArrayList<>(HealthProblems.ofStandbys(assessment.causes(), cluster));
-    found.addAll(FailoverProblems.of(assessment.causes(), cluster));
-    found.addAll(ReplicaProblems.of(assessment.causes()));
-    found.addAll(ReplicaNotices.of(facts));
-    found.addAll(QuorumProblems.of(assessment.causes(), facts.electors(), cluster));
-    return found;
+  private List<StatusView.Problem> withConsequences(
+      List<StatusView.Problem> found, Assessment assessment, Assessment.Facts facts) {
+    List<StatusView.Problem> all = new ArrayList<>(found);
+    all.addAll(QuorumProblems.of(assessment.causes(), facts.electors(), cluster));
+    all.addAll(problems.masterless(facts.groups(), facts.now()));
+    all.addAll(ProblemList.notices(ReplicaNotices.of(facts)));
+    return ProblemOrder.of(all, Consequences.of(assessment, cluster));
   }
 
   private NodeHealth healthOf(Peer peer, Moment now) {
@@ -258,35 +246,8 @@ public final class StatusBuilder {
     return peer.report() == null ? NodeHealth.NONE : peer.report().health();
   }
 
-  private Set<NodeId> voting() {
-    List<NodeName> listed = self().configuration().cluster().electors();
-    Set<NodeId> voting = new TreeSet<>();
-    for (Peer peer : heard().electors()) {
-      boolean counts = listed.isEmpty() || listed.contains(peer.card().name());
-      if (cluster.storeMember() == null ? counts : StoreProblems.isVoter(peer, cluster)) {
-        voting.add(peer.id());
-      }
-    }
-    return voting;
-  }
-
-  /** Of a store its voters, or, while this node knows none, those whom the file lists. */
   private StatusView.Electors electors(Moment now) {
-    StatusView.Electors voters = StoreProblems.voters(cluster, now);
-    if (voters != null) {
-      return voters;
-    }
-    List<NodeName> listed = self().configuration().cluster().electors();
-    int all = listed.size();
-    int fresh = 0;
-    for (Peer peer : heard().electors()) {
-      boolean keeps = peer.id().equals(self().id()) || peer.heartbeat().seat() != null;
-      boolean counts = listed.isEmpty() || (listed.contains(peer.card().name()) && keeps);
-      boolean known = peer.card().elector() && !problems.isReplaced(peer, now);
-      all += listed.isEmpty() && known ? 1 : 0;
-      fresh += counts && peer.card().elector() && peer.isFresh(now, patience()) ? 1 : 0;
-    }
-    return new StatusView.Electors(all, fresh);
+    return ElectorCount.view(cluster, now);
   }
 
   private StatusView.Node node(

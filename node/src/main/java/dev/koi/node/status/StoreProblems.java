@@ -132,7 +132,7 @@ final class StoreProblems {
   private void silent(StoreMember member, List<Problem> problems, Moment now) {
     for (Peer peer : cluster.heard().fresh(now, cluster.self().patience())) {
       MemberId id = member(peer, member);
-      if (id != null && isSilent(id, member, now)) {
+      if (id != null && isSilent(id, member, now) && !cluster.isDeaf(peer, now)) {
         problems.add(
             new Problem(
                 "it takes no part in the store, and is heard",

@@ -123,8 +123,10 @@ public final class WhyBuilder {
               "The leader has no quorum, so it renews and grants no lease",
               "start koinode on the other electors, or repair the network to them"));
     }
-    problems
-        .ofGroups(new TreeSet<>(List.of(name)), at.now())
+    SortedSet<GroupName> only = new TreeSet<>(List.of(name));
+    problems.masterless(only, at.now()).forEach(p -> blockers.add(blocker(p)));
+    problems.ofGroups(only, at.now()).stream()
+        .filter(p -> !p.notice())
         .forEach(p -> blockers.add(blocker(p)));
     if (holder == null) {
       Obstacle obstacle = Elector.obstacle(at, name);
@@ -198,7 +200,7 @@ public final class WhyBuilder {
     Candidates candidates = new Candidates(at);
     List<WhyView.Node> nodes = new ArrayList<>();
     for (Peer peer : at.heard().peers().values()) {
-      if (problems.isReplaced(peer, at.now())) {
+      if (FormerNodes.includes(cluster, peer, at.now())) {
         continue;
       }
       String node = peer.card().name().text();

@@ -136,13 +136,28 @@ public record StatusView(
    * @param node where, null when it is about the whole
    * @param since null when it has always been so, as with a configuration
    * @param next what to do about it, null when nothing needs to be done
+   * @param notice whether it leaves the verdict as it is; notices come last
+   * @param effect whether it follows from the last problem before it that is no effect
    */
   @Json
   public record Problem(
-      String text, @Nullable String node, @Nullable Instant since, @Nullable String next) {
+      String text, @Nullable String node, @Nullable Instant since, @Nullable String next,
+      boolean notice, boolean effect) {
 
     public Problem {
       Checks.present(text, "problems.text");
+    }
+
+    public Problem(String text, @Nullable String node, @Nullable Instant since, @Nullable String next) {
+      this(text, node, since, next, false, false);
+    }
+
+    public Problem asNotice() {
+      return new Problem(text, node, since, next, true, false);
+    }
+
+    public Problem asEffect() {
+      return new Problem(text, node, since, next, false, true);
     }
   }
 

@@ -54,9 +54,14 @@ function table(titles, rows) {
 
 /** @param {Problem} problem @param {string | null} group the one that it is about, if that is known */
 export function problemItem(problem, group = null) {
+  if (problem.effect) {
+    const where = problem.node ? `Effect on ${problem.node}: ` : "Effect: ";
+    return element("li", { class: "effect" }, where, ...message(problem.text));
+  }
   return element(
     "li",
-    {},
+    problem.notice ? { class: "is-notice" } : {},
+    problem.notice ? "Notice: " : null,
     problem.node ? element("strong", {}, `${problem.node}: `) : null,
     ...message(problem.text),
     problem.next && element("div", {}, "Next: ", ...message(problem.next)),

@@ -71,6 +71,7 @@ function showStatus(shown) {
     `Seen from ${shown.observer} · leader ${shown.leader ?? "none"} · ${electors}${store}`,
   );
   byId("problems-section").hidden = shown.problems.length === 0;
+  setText(byId("problems-title"), shown.problems.every((each) => each.notice) ? "Notices" : "Problems");
   // The buttons of a problem depend on the role.
   const problems = shown.problems.map((problem) => ({ problem, role: tokenRole() }));
   syncChildren(byId("problems"), problems, ({ problem }) => problemItem(problem));

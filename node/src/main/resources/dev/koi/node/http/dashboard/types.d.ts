@@ -2,6 +2,8 @@
 
 type Role = "viewer" | "operator" | "admin";
 interface Problem {
+  notice?: boolean;
+  effect?: boolean;
   text: string;
   node?: string | null;
   next: string | null;
