@@ -17,12 +17,12 @@ import picocli.CommandLine.Parameters;
 @CommandLine.Command(name = "exec")
 final class ExecCommand implements Callable<Integer>, Documented {
 
-  static final List<String> EXIT_CODES =
+  private static final List<String> EXIT_CODES =
       List.of(
-          "75:(exec) the group is not promoted on this node",
-          "126:(exec) the command cannot be executed",
-          "127:(exec) the command was not found",
-          "137:(exec) the command was killed, as it is when the lease ends");
+          "75:the group is not promoted on this node",
+          "126:the command cannot be executed",
+          "127:the command was not found",
+          "137:the command was killed, as it is when the lease ends");
 
   private final Options options;
   private final World world;

@@ -25,7 +25,8 @@ final class KeyValueCommands {
   private static final String NO_FOLDER = "8:(kv list, kv export) there is no such folder";
   private static final String NO_KEY = "9:(kv get, kv unset) there is no such key";
 
-  static final List<String> EXIT_CODES = List.of(ALREADY, FALSE, NOTHING, NO_FOLDER, NO_KEY);
+  private static final List<String> EXIT_CODES =
+      List.of(ALREADY, FALSE, NOTHING, NO_FOLDER, NO_KEY);
 
   private static final Argument KEY = Argument.text("KEY", "A path such as a/b/c.");
   private static final Argument FOLDER = KEY.optional("A path such as a/b/c (default: all).");

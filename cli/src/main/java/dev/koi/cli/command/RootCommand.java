@@ -1,13 +1,10 @@
 package dev.koi.cli.command;
 
 import dev.koi.cli.definition.Documented;
-import dev.koi.cli.definition.ExitCodes;
 import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.World;
 import dev.koi.wire.api.ExitCode;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -48,24 +45,14 @@ final class RootCommand implements Callable<Integer>, Documented {
     return new Page(
         Purpose.OTHER,
         "Shows and controls a koi high-availability cluster.",
-        "koi status  # the state of the cluster, from any node",
-        "koi why  # why each group has its master, or none",
         "koi move db b  # make node b the master of group db",
         "koi -H 10.0.0.2 status  # ask a remote node, with the key of koi.conf",
-        "koi move --help  # the arguments and options of a command");
+        "koi move --help  # the arguments and options of a command",
+        "koi help  # what each command does");
   }
 
   @Override
   public boolean asksDaemon() {
     return true;
-  }
-
-  @Override
-  public List<String> exitCodes() {
-    List<String> codes = new ArrayList<>(ExitCodes.WITH_DAEMON);
-    codes.add("4:(status) any verdict but OK and MAINTENANCE; (doctor) findings");
-    codes.addAll(KeyValueCommands.EXIT_CODES);
-    codes.addAll(ExecCommand.EXIT_CODES);
-    return codes;
   }
 }

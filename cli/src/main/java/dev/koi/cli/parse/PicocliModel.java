@@ -122,6 +122,9 @@ public final class PicocliModel {
         .forEach(option -> koi.getCommandSpec().addOption(spec(option)));
     complete(koi.getCommandSpec());
     HelpText.arrange(koi);
+    if (!arguments.contains("help")) {
+      HelpOverview.install(koi);
+    }
     return koi;
   }
 

@@ -117,8 +117,20 @@ class ArgumentsTest {
   }
 
   @Test
+  void theHelpLeadsWithDailyUseAndLeavesDetailsToTheCommands() {
+    String help = Run.koi("--help").out();
+    assertThat(help.lines()).hasSizeLessThanOrEqualTo(60).allMatch(line -> line.length() <= 80);
+    assertThat(help.lines().skip(5).limit(8).map(line -> line.strip().split(" ", 2)[0]))
+        .containsExactly("status", "why", "failovers", "doctor", "apply", "move", "drain", "undrain");
+    assertThat(help).contains("koi help").doesNotContain("--force", "--no-wait", "(kv", "137");
+    assertThat(help.split("\\s+", -1))
+        .containsAll(CommandTree.koi().words().stream().map(CommandTree::name).toList());
+    assertThat(Run.koi("kv", "if", "--help").out()).contains("--force", "does not hold");
+  }
+
+  @Test
   void theListOfCommandsHasOneShortLineForEach() {
-    List<String> lines = Run.koi("--help").out().lines().toList();
+    List<String> lines = Run.koi("help").out().lines().toList();
     assertThat(lines).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));
     for (CommandTree command : CommandTree.koi().words()) {
       assertThat(lines)

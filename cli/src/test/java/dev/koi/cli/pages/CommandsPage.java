@@ -3,6 +3,7 @@ package dev.koi.cli.pages;
 import dev.koi.cli.command.CommandTree;
 import dev.koi.cli.command.CommandTree.Example;
 import dev.koi.cli.command.CommandTree.Option;
+import dev.koi.cli.definition.ExitCodes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,10 +24,7 @@ final class CommandsPage {
 
       Options may stand anywhere. Any node may be asked: it passes on what another one has to answer. An
       order waits until it is done and says what happened then; `--no-wait` does not wait, and `--timeout`
-      gives up waiting.
-
-      | exit code | meaning |
-      |---|---|
+      gives up waiting. All commands have these exit codes, unless their sections say otherwise.
       """;
 
   private static final String COLOURS =
@@ -44,10 +42,7 @@ final class CommandsPage {
 
   static String text(CommandTree koi) {
     StringBuilder out = new StringBuilder(HEAD);
-    for (String code : koi.exitCodes()) {
-      int colon = code.indexOf(':');
-      out.append("| ").append(code, 0, colon).append(" | ").append(code.substring(colon + 1)).append(" |\n");
-    }
+    exitCodes(koi.exitCodes(), out);
     List<Option> common = common(koi);
     out.append(COLOURS);
     options(common, out);
@@ -116,6 +111,19 @@ final class CommandsPage {
     if (!own.isEmpty()) {
       out.append('\n');
       options(own, out);
+    }
+    List<String> codes = new ArrayList<>(command.exitCodes());
+    codes.removeAll(ExitCodes.WITH_DAEMON);
+    if (!codes.isEmpty()) {
+      exitCodes(codes, out);
+    }
+  }
+
+  private static void exitCodes(List<String> codes, StringBuilder out) {
+    out.append("\n| exit code | meaning |\n|---|---|\n");
+    for (String code : codes) {
+      int colon = code.indexOf(':');
+      out.append("| ").append(code, 0, colon).append(" | ").append(code.substring(colon + 1)).append(" |\n");
     }
   }
 
