@@ -1,0 +1,48 @@
+"""bin/docs with the real MkDocs."""
+
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+@unittest.skipUnless(shutil.which("mkdocs"), "mkdocs is missing")
+class SiteTest(unittest.TestCase):
+    def build(self, page):
+        """A manual with this one page, and a source file beside it."""
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.root / "docs").mkdir()
+        (self.root / "docs/README.md").write_text("# Index\n\n## Start\n\n- [A page](page.md)\n")
+        (self.root / "docs/page.md").write_text(f"# A page\n\n{page}\n")
+        (self.root / "Main.java").write_text("class Main {}\n")
+        command = [sys.executable, ROOT / "dist/manual/build_site.py", self.root]
+        return subprocess.run(command, capture_output=True, text=True, check=False)
+
+    def test_the_manual_builds_with_a_tab_for_each_kind_and_needs_no_other_host(self):
+        subprocess.run([ROOT / "bin/docs"], check=True)
+        html = (ROOT / "build/site/concepts.html").read_text(encoding="utf-8")
+        tabs = re.findall(r"md-tabs__link[^>]*>\s*([\w-]+)", html)
+        self.assertEqual(["Home", "Start", "How-to", "Explanation", "Reference", "Internals"], tabs)
+        self.assertNotRegex(html, r'<(script|link|img)[^>]*"(https?:)?//')
+
+    def test_a_missing_page_source_image_or_heading_fails_the_build(self):
+        for link in ("[x](gone.md)", "[x](../gone.java)", "![x](gone.svg)", "[x](README.md#gone)"):
+            with self.subTest(link=link):
+                built = self.build(link)
+                self.assertEqual(1, built.returncode)
+                self.assertRegex(built.stderr, "broken link in .*page.*gone")
+
+    def test_lists_tables_and_links_to_sources_read_as_on_a_forge(self):
+        steps = "Steps:\n1. One\n\n   ```sh\n   run\n   ```\n2. Two\n   - [inner](../Main.java)\n"
+        built = self.build(steps + "\n| a | b |\n|---|---|\n| `on\\|off` | c |")
+        self.assertEqual(0, built.returncode, built.stderr)
+        html = (self.root / "build/site/page.html").read_text(encoding="utf-8")
+        (items,) = re.findall(r"(?s)<ol>.*?</ol>", html)
+        self.assertRegex(items, r'(?s)One.*<pre.*run.*Two.*<ul>.*"repository/Main.java.html"')
+        self.assertIn("<code>on|off</code>", html)
+        self.assertTrue((self.root / "build/site/repository/Main.java.html").exists())
