@@ -13,6 +13,7 @@ PATTERNS = {
     "postgresql": ["*/slow_postgresql*", "*/slow_pair_postgresql"],
     "redis": ["*/slow_redis*", "*/slow_replication*"],
     "definition": ["*/slow_definition*"],
+    "manual": ["*/slow_manual*"],
     "package": ["package/*"],
     "services": ["*/slow_*template*", "*/slow_service*", "*/slow_vip*", "*/slow_leftover*", "*/slow_*fence*"],
     "etcd": ["*/slow_etcd*", "*/slow_backends*"],

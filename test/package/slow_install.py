@@ -16,6 +16,7 @@ from harness.container import Container, cgroup_mount
 from harness.debian import ROOT, eventually, require, run
 from harness.etcd_site import EtcdSite
 from harness.network import Network
+from walkthrough import Walkthrough
 
 ALONE = True
 
@@ -60,6 +61,7 @@ class ContentTest(unittest.TestCase):
             "usr/share/bash-completion/completions/koi",
             "usr/share/zsh/vendor-completions/_koi",
             "usr/share/doc/koi/docs/quick-start.md",
+            "usr/share/doc/koi/examples/redis/cluster.conf",
         ):
             self.assertTrue((folder / name).is_file(), name)
         sbom = json.loads((folder / "usr/share/doc/koi/sbom.cdx.json").read_text())
@@ -165,16 +167,6 @@ class TarballTest(unittest.TestCase):
         self.assertTrue(etcd.keys())
 
 
-def quick_start():
-    """The commands of docs/quick-start.md, as pairs of where they run and their lines."""
-    steps = []
-    for section in (ROOT / "docs/quick-start.md").read_text(encoding="utf-8").split("\n## ")[1:]:
-        for block in re.findall(r"^```sh\n(.*?)^```", section, re.MULTILINE | re.DOTALL):
-            commands = re.findall(r"^.*<<END\n(?:.*\n)*?END$|^.+$", block, re.MULTILINE)
-            steps.append((re.match(r".*\(on (.*)\)\n", section)[1], commands))
-    return steps
-
-
 class QuickStartTest(unittest.TestCase):
     DEBIAN = 12
 
@@ -205,29 +197,13 @@ class QuickStartTest(unittest.TestCase):
     def holders(self, nodes):
         return [node for node in nodes if f" {VIP}/" in run("ip", "-n", node.namespace, "address")]
 
-    def follow_the_quick_start(self):
-        """Returns the commands of the check, which may have to be repeated."""
-        *steps, (where, check) = quick_start()
-        self.assertEqual("any node", where)
-        places = {
-            "every node": self.nodes,
-            "the first node": self.nodes[:1],
-            "the other nodes": self.nodes[1:],
-        }
-        tokens = []
-        for where, lines in steps:
-            for node in places[where]:
-                for line in lines:
-                    said = node.run(line.replace("TOKEN", tokens.pop(0)) if "TOKEN" in line else line)
-                    tokens += re.findall(r"koi join .*?(koi1-\S+)", said)
-        return check
-
     def await_success(self, node, *lines):
         for line in lines:
             eventually(lambda line=line: node.attempt(line).returncode == 0, f"{line} on {node.name}")
 
     def test_nginx_survives_the_loss_of_the_master_an_upgrade_and_the_removal(self):
-        status, request = self.follow_the_quick_start()
+        Walkthrough("quick-start.md", {node.name: node for node in self.nodes}).until("## 5.")
+        status, request = "koi status", f"curl --fail --max-time 2 http://{VIP}/"
         for node in self.nodes:
             self.await_success(node, status, request)
             self.assertIn("nginx", node.run(request))

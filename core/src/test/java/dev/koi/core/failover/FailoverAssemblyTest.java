@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The causes, steps and outages of "koi failovers" in docs/troubleshooting.md. */
+/** The causes, steps and outages of "koi failovers" in docs/reference/failovers.md. */
 class FailoverAssemblyTest {
 
   private static final String A_IS_MASTER = "0 a promoted 1\n";

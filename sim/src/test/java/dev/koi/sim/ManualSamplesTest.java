@@ -1,0 +1,129 @@
+package dev.koi.sim;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.cli.render.FailoversText;
+import dev.koi.cli.render.Look;
+import dev.koi.cli.render.SimulationText;
+import dev.koi.cli.render.StatusText;
+import dev.koi.cli.render.WhyText;
+import dev.koi.core.lease.Profile;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.ExplainRequest;
+import dev.koi.wire.api.Request;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The manual's samples that are marked "simulated" are what a simulated cluster prints. {@code
+ * -Dkoi.rewrite=true} replaces the outdated ones.
+ */
+class ManualSamplesTest {
+
+  private static final Pattern SAMPLE =
+      Pattern.compile("(?s)(<!-- simulated: ([^\n]*) -->\n```console\n\\$ [^\n]*\n)(.*?)(?=```)");
+
+  private static final List<Shape.Service> SERVICES =
+      List.of(
+          Distance.service("nginx", 60, Distance.ALL), Distance.service("ip", 80, Distance.ALL));
+
+  private final GroupCluster cluster =
+      new GroupCluster(
+          new Site(3, 3, SERVICES, true, true, true, false, 0, null, Profile.NORMAL), _ -> {});
+
+  @Test
+  void theSamplesAreCurrent() throws IOException {
+    Map<String, String> outputs = outputs();
+    Set<String> shown = new TreeSet<>();
+    for (Path page : pages()) {
+      String text = Files.readString(page);
+      SAMPLE.matcher(text).results().forEach(sample -> shown.add(sample.group(2)));
+      String current =
+          SAMPLE
+              .matcher(text)
+              .replaceAll(
+                  sample -> {
+                    String output = requireNonNull(outputs.get(sample.group(2)), sample.group(2));
+                    boolean holds = withoutTimes(output).equals(withoutTimes(sample.group(3)));
+                    return Matcher.quoteReplacement(
+                        holds ? sample.group() : sample.group(1) + output);
+                  });
+      if (Boolean.getBoolean("koi.rewrite") && !current.equals(text)) {
+        Files.writeString(page, current);
+      }
+      assertThat(page).as("run this test with -Dkoi.rewrite=true").hasContent(current);
+    }
+    assertThat(shown).isEqualTo(outputs.keySet());
+  }
+
+  private static List<Path> pages() throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of("../docs"))) {
+      return files.filter(file -> file.toString().endsWith(".md")).toList();
+    }
+  }
+
+  /** Any change to the daemon shifts the simulation's times, which outdates no sample. */
+  private static String withoutTimes(String output) {
+    return output.replaceAll("[\\d.]+ m?s\\b|\\d\\d:[\\d:.]+", "TIME").replaceAll("\\s+", " ");
+  }
+
+  /** The master b is lost and returns; then b and c are lost. */
+  private Map<String, String> outputs() {
+    Map<String, String> outputs = new TreeMap<>();
+    cluster.settle();
+    cluster.order(Request.about(Command.MEMBER_TRANSFER, "a"));
+    cluster.move("default", "b");
+    cluster.settle();
+    Request kill =
+        Request.ofExplain(
+            Command.SIMULATE, null, "b", new ExplainRequest(null, ExplainRequest.KILL));
+    outputs.put(
+        "simulate", SimulationText.render(requireNonNull(cluster.ask(kill).simulate()), look()));
+
+    lose("b");
+    outputs.put("status without b", StatusText.render(cluster.status(), look()));
+    outputs.put("failovers", failovers(ExplainRequest.USUAL, false));
+    outputs.put("last failover", failovers(1, true));
+
+    cluster.node("b").powerOn();
+    cluster.node("b").startDaemon();
+    cluster.settle();
+    outputs.put(
+        "why", WhyText.render(requireNonNull(cluster.ask(Request.of(Command.WHY)).why()), look()));
+
+    lose("b", "c");
+    outputs.put("status without a quorum", StatusText.render(cluster.status(), look()));
+    return outputs;
+  }
+
+  private void lose(String... nodes) {
+    List.of(nodes).forEach(node -> cluster.node(node).crash());
+    cluster.world.pass(Duration.ofSeconds(8));
+  }
+
+  private String failovers(int last, boolean detailed) {
+    Request request =
+        Request.ofExplain(Command.FAILOVERS, null, null, new ExplainRequest(last, null));
+    return FailoversText.render(
+        requireNonNull(cluster.ask(request).failovers()), detailed, ZoneOffset.UTC, look());
+  }
+
+  private Look look() {
+    Instant now = Instant.parse("2026-01-01T00:00:00Z").plusNanos(cluster.world.timeline.now());
+    return new Look(now, 80, false, false);
+  }
+}

@@ -1,0 +1,191 @@
+"""The start pages, the how-to pages and the examples, on Debian 13 machines with the .deb."""
+
+import json
+import re
+import shutil
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+from harness import debian
+from harness.container import Container, cgroup_mount
+from harness.debian import ROOT, eventually, require
+from harness.network import Network
+from walkthrough import Walkthrough
+
+ALONE = True
+
+
+class ManualCase(unittest.TestCase):
+    def setUp(self):
+        require("debootstrap", "ip", "nft", "nsenter", "unshare")
+        if cgroup_mount() is None:
+            self.skipTest("cgroup v2 is not mounted")
+        self.root = debian.backup_root(13)
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(dir=debian.CACHE)))
+        (self.folder / "backups").mkdir()
+        self.network = Network()
+        self.addCleanup(self.network.remove)
+        self.machines = {}
+
+    def tearDown(self):
+        for machine in self.running()[:1]:
+            print(machine.attempt("koi status; koi failovers").stdout, file=sys.stderr)
+
+    def new_machines(self, names):
+        for name in names:
+            disk = Path(tempfile.mkdtemp(dir=self.folder))
+            machine = self.machines[name] = Container(name, self.root, disk, self.network.machine(name))
+            self.addCleanup(machine.cut_power)
+            machine.share(self.folder / "backups", "/mnt/backups")
+            shutil.copy(debian.deb(), machine.home)
+            shutil.copytree(ROOT / "examples", machine.home / "examples")
+            self.power_on(name)
+        return [self.machines[name] for name in names]
+
+    def power_on(self, name):
+        self.network.connect(name, "lan", f"192.0.2.{'abc'.index(name) + 1}/24")
+        self.machines[name].boot()
+
+    def power_off(self, name):
+        self.network.disconnect(name, "lan")
+        self.machines[name].cut_power()
+
+    def running(self):
+        return [machine for machine in self.machines.values() if machine.init]
+
+    def where(self, command):
+        return [machine.name for machine in self.running() if machine.attempt(command).returncode == 0]
+
+    def page(self, name, **options):
+        return Walkthrough(name, self.machines, **options)
+
+    def await_ok(self):
+        self.running()[0].run("koi status --wait 5m")
+
+    def lose_b_and_finish(self, page):
+        page.until("Now cut")
+        self.assertEqual(["b"], self.where("ip address | grep 192.0.2.10/"))
+        self.power_off("b")
+        page.finish()
+        self.power_on("b")
+        self.await_ok()
+
+    def apply_example(self, name):
+        self.machines["a"].run(f"koi apply examples/{name}/cluster.conf --yes")
+        self.await_ok()
+
+
+class WebTest(ManualCase):
+    def test_three_machines_their_failover_and_a_unit(self):
+        a, _, _ = self.new_machines("abc")
+        self.lose_b_and_finish(self.page("quick-start.md"))
+        self.assertIn("node-lost", a.run("koi failovers"))
+        self.network.lossy("b", "lan", 10)
+        self.page("how-to/why-the-master-moved.md").finish()
+        self.network.heal()
+        self.await_ok()
+
+        active = "systemctl is-active worker.service"
+        page = self.page("how-to/systemd-service.md").until("Then let the program crash")
+        self.assertEqual(["b"], self.where(active))
+        page.until("Delete the group")
+        eventually(lambda: self.where(active) in (["a"], ["c"]), "the unit runs on another node")
+        eventually(lambda: "service-failed" in a.run("koi failovers"), "the cause is recorded")
+        a.run("sed -i '/^revision /d; /^group jobs/,$d' cluster.conf")
+        page.finish()
+        self.assertEqual([], self.where(active))
+
+    def test_two_machines(self):
+        self.network.connect("router", "lan", "192.0.2.254/24")
+        a, b = self.new_machines("ab")
+        page = self.page("start/two-machines.md").until("Copy the key to `b`")
+        b.run(f"umask 077; cat >/etc/koi/koi.key <<'END'\n{a.run('cat /etc/koi/koi.key')}END")
+        self.lose_b_and_finish(page)
+
+
+class ExamplesTest(ManualCase):
+    def test_a_unit_as_the_first_service_then_scripts_then_redis(self):
+        a, b, _ = self.new_machines("abc")
+        self.page("quick-start.md").until("## 3.")
+        self.await_ok()
+        self.page("how-to/systemd-service.md").until("Then let the program crash")
+
+        self.apply_example("scripts")
+        runs = "pgrep -f '^/usr/bin/sleep infinity'"
+        for name in "ab":
+            a.run(f"koi move default {name}")
+            self.assertEqual([name], self.where(runs))
+        b.run("kill -9 $(cat /run/worker.pid)")
+        eventually(lambda: self.where(runs) in (["a"], ["c"]), "the program runs on another node")
+        self.await_ok()
+
+        self.apply_example("redis")
+        self.assertEqual([], self.where(runs))
+        client = "REDISCLI_AUTH=$(cat /etc/koi/services/50-redis/secrets/client) redis-cli -h 192.0.2.10"
+        self.assertEqual("OK\n2\n", a.run(f"printf 'SET k v\\nWAIT 2 0\\n' | {client}"))
+
+
+class PostgresqlTest(ManualCase):
+    def new_machines(self, names):
+        """With the server that Debian's package starts, which the shared root lacks."""
+        machines = super().new_machines(names)
+        for machine in machines:
+            machine.run('pg_createcluster --start "$(ls /usr/lib/postgresql)" main')
+            machine.run("chown postgres /mnt/backups")
+        return machines
+
+    def sql(self, statement, address="192.0.2.10"):
+        return self.machines["a"].run(f'psql postgresql://app:change-me@{address}/app -Atqc "{statement}"')
+
+    def test_backups_a_failover_a_setting_and_the_example(self):
+        a, _, _ = self.new_machines("abc")
+        page = self.page("start/postgresql.md").until("## 6.")
+        info = "runuser -u postgres -- pgbackrest --repo1-path=/mnt/backups --output=json info"
+        eventually(lambda: any(each["backup"] for each in json.loads(a.run(info))), "the first backup", 300)
+        self.lose_b_and_finish(page)
+
+        page = self.page("how-to/change-a-setting.md").until("Add this line")
+        line = re.search(r"```\n(.*)\n```", page.rest)[1]
+        a.run(f"sed -i '/template postgresql/a {line}' cluster.conf")
+        page.until("## Go back")
+        self.assertEqual("16MB\n", self.sql("SHOW work_mem"))
+        page.finish()
+        self.assertEqual("4MB\n", self.sql("SHOW work_mem"))
+
+        self.apply_example("postgresql")
+        self.assertEqual("t\n", self.sql("SELECT pg_is_in_recovery() FROM notes", "192.0.2.11"))
+
+    def test_patching_a_replacement_and_a_lost_quorum(self):
+        a, _, _ = self.new_machines("abc")
+        self.page("start/postgresql.md").until("## 5.")
+        for name in "acb":
+            self.patch(name)
+
+        self.power_off("b")
+        self.new_machines("b")
+        self.page("how-to/replace-a-machine.md").finish()
+        a.run("koi move default b")
+        self.assertEqual("still here\n", self.sql("SELECT note FROM notes"))
+        self.await_ok()
+
+        for name in "bc":
+            self.power_off(name)
+        eventually(lambda: "NO QUORUM" in a.attempt("koi status").stdout, "the quorum is lost")
+        self.page("how-to/lost-quorum.md").finish()
+        self.assertEqual("still here\n", self.sql("UPDATE notes SET note = note RETURNING note"))
+
+    def patch(self, name):
+        def for_this_node(text):
+            # A container ends at its reboot, and would take the shell with it before that has answered.
+            later = "systemd-run --on-active=1 --timer-property=AccuracySec=1ms systemctl reboot"
+            return re.sub(r"\bb\b", name, text).replace("systemctl reboot", later)
+
+        page = self.page("how-to/patch-all-nodes.md", edit=for_this_node).until("## 2.")
+        self.assertNotIn(name, self.where("ip address | grep 192.0.2.10/"))
+        page.until("## 3.")
+        self.machines[name].process.wait(300)
+        self.power_off(name)
+        self.power_on(name)
+        page.finish()

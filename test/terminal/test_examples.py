@@ -1,0 +1,27 @@
+"""The examples that repeat a page's definition. The test of that page applies it."""
+
+import re
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+PAGES = {
+    "web-pair": "start/two-machines.md",
+    "systemd": "how-to/systemd-service.md",
+    "nfs-on-drbd": "from-pacemaker.md",
+}
+
+
+class ExamplesTest(unittest.TestCase):
+    def test_each_is_the_definition_of_its_page(self):
+        for name, page in PAGES.items():
+            example = (ROOT / "examples" / name / "cluster.conf").read_text(encoding="utf-8")
+            definition = re.escape(example.partition("\n\n")[2])
+            text = (ROOT / "docs" / page).read_text(encoding="utf-8")
+            self.assertRegex(text, f"(<<END|```)\n{definition}(END|```)\n")
+
+    def test_the_slow_tier_applies_all_others(self):
+        test = (ROOT / "test/package/slow_manual.py").read_text(encoding="utf-8")
+        applied = re.findall(r'apply_example\("(.*)"\)', test)
+        names = [file.parent.name for file in ROOT.glob("examples/*/cluster.conf")]
+        self.assertCountEqual(names, [*PAGES, *applied])
