@@ -10,7 +10,7 @@ from harness.debian import ROOT
 BLOCK = re.compile(r"^```(sh|console)\n(.*?)^```\n(?:\n```text\n(.*?)^```\n)?", re.MULTILINE | re.DOTALL)
 COMMAND = re.compile(r"^.*<<END\n(?:.*\n)*?END$|^[^#\n].*$", re.MULTILINE)
 # These change nothing, so a reader who was too quick repeats them.
-QUESTION = re.compile(r'koi (status|why|failovers|doctor)[^&]*$|curl |psql \S+ -c "SELECT')
+QUESTION = re.compile(r'koi (status|why|failovers|doctor)[^&]*$|curl |psql \S+ -Atc "SELECT')
 # Exit code 4 reports a state of the cluster, which the page may be about.
 REPORTS = ("koi status", "koi why", "koi doctor")
 REWRITE = os.environ.get("KOI_REWRITE") == "1"

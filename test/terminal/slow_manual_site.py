@@ -18,7 +18,7 @@ class SiteTest(unittest.TestCase):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         (self.root / "docs").mkdir()
         (self.root / "docs/README.md").write_text("# Index\n\n## Start\n\n- [A page](page.md)\n")
-        (self.root / "docs/page.md").write_text(f"# A page\n\n{page}\n")
+        (self.root / "docs" / "page.md").write_text(f"# A page\n\n{page}\n")
         (self.root / "Main.java").write_text("class Main {}\n")
         command = [sys.executable, ROOT / "dist/manual/build_site.py", self.root]
         return subprocess.run(command, capture_output=True, text=True, check=False)
