@@ -100,13 +100,13 @@ class FailoverReadinessTest {
   }
 
   @Test
-  void oneNodeAloneAndStandbysThatWereStoppedByOrderAreOk() {
+  void oneNodeAloneIsOkAndAMasterWhoseStandbysWereStoppedIsNot() {
     assertEverywhere(Distance.alone(1, Distance.ALL), Verdict.OK);
     Distance far = new Distance(1);
     for (SimNode standby : standbys(far)) {
       assertThat(Members.answer(far, Request.about(Command.STOP, standby.name())).code()).isZero();
     }
-    assertEverywhere(far, Verdict.OK);
+    assertEverywhere(far, Verdict.DEGRADED);
   }
 
   @Test
