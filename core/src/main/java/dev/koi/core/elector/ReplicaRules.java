@@ -7,6 +7,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.replication.Blocker;
 import dev.koi.core.replication.Condition;
+import dev.koi.core.replication.DrainedStandbys;
 import dev.koi.core.replication.LagLimit;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaReport;
@@ -168,8 +169,10 @@ final class ReplicaRules {
       }
     }
     timers = new ReplicaTimers(null, unusable, timers.recorded());
-    SetChanges.Step step = SetChanges.next(set, replicas.heard(), overdue);
-    awaitsPositions = step.awaitsPositions();
+    DrainedStandbys drained =
+        DrainedStandbys.of(set, replicas.heard(), at.agreed().spec().drained());
+    SetChanges.Step step = SetChanges.next(set, replicas.heard(), overdue, drained.relieved());
+    awaitsPositions = step.awaitsPositions() || drained.awaitsPositions();
     return step.next() == null && set.lagLimit() != null ? recordPosition(set) : step.next();
   }
 

@@ -136,8 +136,10 @@ public final class SetChanges {
    * The next change while the set's epoch is held.
    *
    * @param overdue the standbys whose {@link #grace} is over
+   * @param relieved the standbys that shall not acknowledge, because enough others do
    */
-  public static Step next(ReplicaSet set, HeardReplicas heard, Set<Replica> overdue) {
+  public static Step next(
+      ReplicaSet set, HeardReplicas heard, Set<Replica> overdue, Set<Replica> relieved) {
     ReplicaReport master = heard.report(set.master());
     if (master == null || !master.isMasterOf(set.epoch())) {
       return new Step(null, false);
@@ -159,6 +161,7 @@ public final class SetChanges {
     }
     SyncAssignment sync = set.sync();
     SortedSet<Replica> standbys = wantedStandbys(set, heard, overdue, policy);
+    standbys.removeAll(relieved);
     int caughtUp = caughtUp(set, heard, master);
     int wanted = wantedCount(policy, standbys);
     // Writes would stall if the master had to wait for a standby that is still far behind.

@@ -166,7 +166,7 @@ class SetChangesTest {
   }
 
   private static ReplicaSet next(ReplicaSet set, Map<Replica, ReplicaReport> reports) {
-    return SetChanges.next(set, heard(reports), Set.of()).next();
+    return SetChanges.next(set, heard(reports), Set.of(), Set.of()).next();
   }
 
   private static HeardReplicas heard(Map<Replica, ReplicaReport> reports) {

@@ -10,6 +10,7 @@ import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView;
@@ -72,7 +73,8 @@ final class GroupProblems {
               .toList();
       String text =
           "Drained: it takes no group"
-              + (held.isEmpty() ? "" : ", and still holds " + GroupNames.list(held));
+              + (held.isEmpty() ? "" : ", and still holds " + GroupNames.list(held))
+              + acknowledged(agreed, node);
       problems.add(
           new Problem(
               text, name, null, "run `koi undrain " + name + "` when it may take groups again"));
@@ -93,6 +95,26 @@ final class GroupProblems {
                       "run `koi maintenance off --node " + name + "` to end it"));
             });
     return problems;
+  }
+
+  /** A service without a {@code sync} script cannot be told to stop counting on a standby. */
+  private static String acknowledged(Agreed agreed, NodeId node) {
+    List<GroupName> groups = new ArrayList<>();
+    agreed
+        .groups()
+        .forEach(
+            (name, state) -> {
+              ReplicaSet set = state.replicas();
+              if (set != null
+                  && set.required() > 0
+                  && set.sync().standbys().size() > set.required()
+                  && set.sync().standbys().stream().anyMatch(each -> each.id().equals(node))) {
+                groups.add(name);
+              }
+            });
+    return groups.isEmpty()
+        ? ""
+        : "; a failover of " + GroupNames.list(groups) + " waits if only it has the last writes";
   }
 
   /** For this node's report: the groups of its koi.conf that wait for the feature level. */
