@@ -39,6 +39,7 @@ _koi_value() {
     --settle) echo 'nothing' ;;
     --since) echo 'nothing' ;;
     --tiebreak) echo 'nothing' ;;
+    --timeline) echo 'nothing' ;;
     --timeout) echo 'nothing' ;;
     --to) echo 'nothing' ;;
     --ttl) echo 'nothing' ;;
@@ -167,7 +168,7 @@ _koi_options() {
     'koi replica reinit') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --ready --reason --secret -t --timeout --yes' ;;
     'koi replica prune') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait --node -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi replica backup') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi replica restore') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait --node -o --output -p --port --ready --reason --secret -t --timeout --to --yes' ;;
+    'koi replica restore') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait --node -o --output -p --port --ready --reason --secret -t --timeline --timeout --to --yes' ;;
     'koi replica forget') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi apply') echo '-c --color -d --debug --dry-run -f --file --force -h --help -H --host --id --in-place --local -C --no-color --no-wait -o --output -p --port --ready --reason --secret --settle -t --timeout --yes' ;;
     'koi export') echo '-c --color -d --debug -f --file --force -h --help -H --host --id --local -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;

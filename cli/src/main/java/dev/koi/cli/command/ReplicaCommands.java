@@ -34,6 +34,14 @@ final class ReplicaCommands {
               + " offset it is in this machine's zone. 'latest' is the end of the archive.",
           (_, _) -> {});
 
+  private static final OptionDefinition TIMELINE =
+      new OptionDefinition(
+          List.of("--timeline"),
+          List.of("NUMBER"),
+          "The history to follow, if the archive has several that went on side by side. koi then"
+              + " refuses a restore without it, and names them.",
+          (_, _) -> {});
+
   private ReplicaCommands() {}
 
   static List<CommandCatalog.Entry> all() {
@@ -86,6 +94,7 @@ final class ReplicaCommands {
         operation("restore")
             .options(
                 TO,
+                TIMELINE,
                 SharedOptions.NODE.describedAs(
                     "The node that restores, if the group has no master."))
             .options(RolloutFlags.ofOperation(true))
@@ -136,6 +145,17 @@ final class ReplicaCommands {
     String to =
         RestoreTime.parse(
             line.options().values(TO).getLast(), ZoneId.systemDefault(), Instant.now());
-    return new Operation.Restore(to, Epoch.NONE, Operation.Stage.PREPARE);
+    Long timeline =
+        line.options().has(TIMELINE) ? timeline(line.options().values(TIMELINE).getLast()) : null;
+    return new Operation.Restore(to, Epoch.NONE, Operation.Stage.PREPARE, timeline);
+  }
+
+  /** Leading zeros are refused, because the names of WAL files have the number in hexadecimal. */
+  static Long timeline(String text) {
+    if (!text.matches("[1-9][0-9]{0,8}")) {
+      throw new IllegalArgumentException(
+          "--timeline: expected a decimal number such as 17, found '" + text + "'");
+    }
+    return Long.valueOf(text);
   }
 }

@@ -27,6 +27,12 @@ public final class FeatureLevel {
   /** The verdict is derived from predicted failovers. Below it, what they find is a notice. */
   public static final int DERIVED_VERDICT = 4;
 
+  /** A replica set's history marks the grants that a lag limit allowed. */
+  public static final int LOSSY_BRANCHES = 4;
+
+  /** A restore of a service's data may name a timeline. */
+  public static final int RESTORE_TIMELINE = 4;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = 4;
 

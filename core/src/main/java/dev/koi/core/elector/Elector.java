@@ -2,6 +2,7 @@ package dev.koi.core.elector;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.GrantScope;
 import dev.koi.core.agreed.GroupSpec;
@@ -712,7 +713,8 @@ public final class Elector {
       case Succession.Grant grant -> {
         Epoch epoch = ground.next(group, highest(name, group));
         NodeId to = grant.to().id();
-        ReplicaSet set = SetChanges.granted(replicas.trusted(), epoch, grant, replicas.heard());
+        boolean marksLoss = at.agreed().level() >= FeatureLevel.LOSSY_BRANCHES;
+        ReplicaSet set = SetChanges.granted(replicas.trusted(), epoch, grant, replicas.heard(), marksLoss);
         grantTo(name, epoch, Objects.requireNonNull(at.heard().peer(to)), set);
         if (grant.mayLose()) {
           reasons.add(new ElectorReason.LossAccepted(name, epoch, to, replicas.survey().entries()));

@@ -383,7 +383,8 @@ public final class ReplicaRunner {
     return outdated
             || !set.mayFollow(agreed.epoch(), self, service.settings().has(ReplicaAction.SYNC))
         ? null
-        : new ReplicaTask.Follow(set.epoch(), set.master(), set.limit(lineage));
+        : new ReplicaTask.Follow(
+            set.epoch(), set.master(), set.limit(lineage), set.mayLackWritesOf(lineage));
   }
 
   private boolean isDue(RetryTimer timer, Moment now) {
@@ -751,7 +752,7 @@ public final class ReplicaRunner {
       case ReplicaSnapshot.Master(long assignment) ->
           master = MasterRole.resume(held, data, assignment);
       case ReplicaSnapshot.Standby(Epoch epoch, Replica followed) ->
-          following = new ReplicaTask.Follow(epoch, followed, null);
+          following = new ReplicaTask.Follow(epoch, followed, null, false);
     }
   }
 }

@@ -26,8 +26,10 @@ public sealed interface ReplicaTask {
    * Makes the replica a standby of the master.
    *
    * @param limit up to where its data is part of the master's history; null if all of it is
+   * @param keepsData whether what the master lacks may have been acknowledged
    */
-  record Follow(Epoch epoch, Replica master, @Nullable Position limit) implements ReplicaTask {}
+  record Follow(Epoch epoch, Replica master, @Nullable Position limit, boolean keepsData)
+      implements ReplicaTask {}
 
   /**
    * Tells the master which standbys acknowledge writes, and for which nodes to keep its log.
@@ -65,6 +67,7 @@ public sealed interface ReplicaTask {
       case Follow f -> {
         variables.put("KOI_MASTER", f.master().name().text());
         variables.put("KOI_EPOCH", f.epoch().toString());
+        variables.put("KOI_KEEP_DATA", f.keepsData() ? "1" : "0");
       }
       case Sync sync -> {
         variables.put("KOI_SYNC_STANDBYS", words(sync.assignment().names()));

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastBackup in seconds since 1970; 0 if there is no backup, null if it does not say
  * @param archiverFailing null if it does not archive its log
  * @param setAside the copies of data that are no longer in use
+ * @param soleCopies those of them that may hold acknowledged writes which the master lacks
+ * @param withoutBackups whether it says that it can neither take a backup nor restore one
  */
 public record ReplicaFacts(
     @Nullable String restartPending,
@@ -26,17 +28,28 @@ public record ReplicaFacts(
     @Nullable SortedMap<String, Integer> settings,
     @Nullable Long lastBackup,
     @Nullable Boolean archiverFailing,
-    List<String> setAside) {
+    List<String> setAside,
+    List<String> soleCopies,
+    boolean withoutBackups) {
 
   public static final ReplicaFacts NONE =
-      new ReplicaFacts(null, false, null, null, null, List.of());
+      new ReplicaFacts(null, false, null, null, null, List.of(), List.of(), false);
 
   public ReplicaFacts {
     settings = settings == null ? null : Collections.unmodifiableSortedMap(new TreeMap<>(settings));
     setAside = List.copyOf(setAside);
+    soleCopies = List.copyOf(soleCopies);
   }
 
-  /** The settings that differ from the other's; none unless both name theirs. */
+  /** Whether only a restart would apply the configured value of this setting. */
+  private boolean awaitsRestart(String setting) {
+    return restartPending != null && List.of(restartPending.split("[,; ]+", -1)).contains(setting);
+  }
+
+  /**
+   * The settings that differ from the other's; none unless both name theirs. One whose restart is
+   * pending is left out, since that is reported.
+   */
   public List<String> settingsOtherThan(ReplicaFacts other) {
     SortedMap<String, Integer> own = settings;
     SortedMap<String, Integer> theirs = other.settings;
@@ -45,6 +58,9 @@ public record ReplicaFacts(
     }
     SortedSet<String> names = new TreeSet<>(own.keySet());
     names.addAll(theirs.keySet());
-    return names.stream().filter(name -> !Objects.equals(own.get(name), theirs.get(name))).toList();
+    return names.stream()
+        .filter(name -> !Objects.equals(own.get(name), theirs.get(name)))
+        .filter(name -> !awaitsRestart(name) && !other.awaitsRestart(name))
+        .toList();
   }
 }

@@ -50,8 +50,16 @@ public record ReplicaSet(
     this(version, epoch, master, start, promoted, members, required, sync, history, null);
   }
 
-  /** Data from before {@code epoch} belongs to its history only up to {@code position}. */
-  public record Branch(Epoch epoch, Position position) {}
+  /**
+   * Data from before {@code epoch} belongs to its history only up to {@code position}.
+   *
+   * @param lossy whether a lag limit has given up acknowledged writes beyond that position
+   */
+  public record Branch(Epoch epoch, Position position, boolean lossy) {
+    public Branch(Epoch epoch, Position position) {
+      this(epoch, position, false);
+    }
+  }
 
   public ReplicaSet {
     members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
@@ -95,6 +103,17 @@ public record ReplicaSet(
         .map(Branch::position)
         .min(Comparator.naturalOrder())
         .orElse(null);
+  }
+
+  /**
+   * Whether data of this lineage may hold acknowledged writes that the master lacks (SAFETY D9). A
+   * grant without a proof branches at zero. Below level 4 no branch is marked as lossy, so each one
+   * counts while replication is asynchronous.
+   */
+  public boolean mayLackWritesOf(Epoch lineage) {
+    return history.stream()
+        .filter(branch -> branch.epoch().isAfter(lineage))
+        .anyMatch(branch -> branch.position().isZero() || branch.lossy() || lagLimit != null);
   }
 
   /** How many members must answer so that one of them holds every acknowledged write. */

@@ -43,9 +43,14 @@ public final class SetChanges {
    * The set that is committed with a grant.
    *
    * @param before the agreed set, also an outdated one; null if there is none
+   * @param marksLoss whether the feature level allows {@link ReplicaSet.Branch#lossy}
    */
   public static ReplicaSet granted(
-      @Nullable ReplicaSet before, Epoch epoch, Succession.Grant grant, HeardReplicas heard) {
+      @Nullable ReplicaSet before,
+      Epoch epoch,
+      Succession.Grant grant,
+      HeardReplicas heard,
+      boolean marksLoss) {
     Replica master = grant.to();
     ReplicationPolicy policy = Objects.requireNonNull(heard.report(master)).policy();
     SortedSet<Replica> members = new TreeSet<>();
@@ -71,7 +76,8 @@ public final class SetChanges {
         if (!policy.hasSyncScript() && !formerMasterReaches(before, grant, heard)) {
           required = Math.max(0, required - 1); // SAFETY D3
         }
-        history = branched(before.history(), new ReplicaSet.Branch(epoch, grant.start()));
+        boolean lossy = marksLoss && grant.lag() != null;
+        history = branched(before.history(), new ReplicaSet.Branch(epoch, grant.start(), lossy));
       }
     }
     members.addAll(standbys);
@@ -111,13 +117,22 @@ public final class SetChanges {
 
   private static List<ReplicaSet.Branch> branched(
       List<ReplicaSet.Branch> before, ReplicaSet.Branch latest) {
-    List<ReplicaSet.Branch> history = new ArrayList<>(before);
-    history.removeIf(
-        branch -> branch.position().reaches(latest.position())); // the latest limits more
-    history.add(latest);
+    List<ReplicaSet.Branch> history = new ArrayList<>();
+    boolean lossy = latest.lossy();
+    for (ReplicaSet.Branch branch : before) {
+      if (branch.position().reaches(latest.position())) {
+        lossy |= branch.lossy(); // the latest limits more, and takes its place
+      } else {
+        history.add(branch);
+      }
+    }
+    history.add(new ReplicaSet.Branch(latest.epoch(), latest.position(), lossy));
     if (history.size() > MAX_BRANCHES) {
       ReplicaSet.Branch oldest = history.removeFirst();
-      history.set(0, new ReplicaSet.Branch(history.getFirst().epoch(), oldest.position()));
+      ReplicaSet.Branch next = history.getFirst();
+      history.set(
+          0,
+          new ReplicaSet.Branch(next.epoch(), oldest.position(), oldest.lossy() || next.lossy()));
     }
     return history;
   }

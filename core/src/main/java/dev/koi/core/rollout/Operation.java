@@ -47,8 +47,9 @@ public record Operation(
    *
    * @param to a time in UTC, or {@code latest}
    * @param epoch the group's when it began
+   * @param timeline the history to follow; null if the service chooses it
    */
-  public record Restore(String to, Epoch epoch, Stage stage) {}
+  public record Restore(String to, Epoch epoch, Stage stage, @Nullable Long timeline) {}
 
   /** The stages of a restore. Each is stored before it begins, so a new leader continues there. */
   public enum Stage {
@@ -93,6 +94,9 @@ public record Operation(
       variables.put("KOI_RESTORE", restore.stage().name().toLowerCase(Locale.ROOT));
       variables.put("KOI_RESTORE_TO", restore.to());
       variables.put("KOI_RESTORE_ID", Long.toString(id));
+      if (restore.timeline() != null) {
+        variables.put("KOI_RESTORE_TIMELINE", restore.timeline().toString());
+      }
     }
     return variables;
   }
@@ -104,6 +108,7 @@ public record Operation(
 
   Operation in(Stage next) {
     Restore was = Objects.requireNonNull(restore);
-    return new Operation(verb, service, group, node, new Restore(was.to(), was.epoch(), next));
+    return new Operation(
+        verb, service, group, node, new Restore(was.to(), was.epoch(), next, was.timeline()));
   }
 }

@@ -1,6 +1,7 @@
 package dev.koi.core.rollout;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.Situation;
@@ -10,9 +11,12 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.replication.HeardReplicas;
 import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaFacts;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -60,6 +64,20 @@ public final class ReplicaOperations {
         replicated.put(name, replicas);
       }
     }
+    List<GroupName> able =
+        replicated.entrySet().stream()
+            .filter(
+                each ->
+                    mayDo(
+                        asked.verb(),
+                        each.getValue().heard().reports().values().stream()
+                            .map(ReplicaReport::facts)
+                            .toList()))
+            .map(Map.Entry::getKey)
+            .toList();
+    if (!able.isEmpty()) {
+      replicated.keySet().retainAll(able);
+    }
     if (replicated.size() > 1) {
       return new Refused(
           "the groups %s have a replicated service: name one with --group"
@@ -73,6 +91,12 @@ public final class ReplicaOperations {
     GroupName group = replicated.firstKey();
     return new ReplicaOperations(at, asked, group, replicated.firstEntry().getValue().heard())
         .resolve();
+  }
+
+  /** Only a service that says so is ruled out: one that is down may be the one to restore. */
+  static boolean mayDo(Operation.Verb verb, Collection<ReplicaFacts> replicas) {
+    return (verb != Operation.Verb.BACKUP && verb != Operation.Verb.RESTORE)
+        || replicas.stream().noneMatch(ReplicaFacts::withoutBackups);
   }
 
   private Outcome resolve() {
@@ -102,6 +126,11 @@ public final class ReplicaOperations {
 
   /** The master can archive its latest writes first, and nothing moves. */
   private Outcome restore(@Nullable NodeName master) {
+    Operation.Restore restore = Objects.requireNonNull(asked.restore());
+    if (restore.timeline() != null && at.agreed().level() < FeatureLevel.RESTORE_TIMELINE) {
+      return new Refused(
+          "--timeline needs feature level 4: upgrade all nodes, then run `koi upgrade finalize`");
+    }
     NodeName node = asked.node();
     if (master != null && node != null && !master.equals(node)) {
       return new Refused(
@@ -117,14 +146,14 @@ public final class ReplicaOperations {
           .equals(master == null ? Objects.requireNonNullElse(node, replica.name()) : master)) {
         objection = objection(replica);
         if (objection == null) {
-          Operation.Restore restore = Objects.requireNonNull(asked.restore());
           return new Accepted(
               new Operation(
                   asked.verb(),
                   null,
                   group,
                   replica.name(),
-                  new Operation.Restore(restore.to(), state.epoch(), Operation.Stage.PREPARE)));
+                  new Operation.Restore(
+                      restore.to(), state.epoch(), Operation.Stage.PREPARE, restore.timeline())));
         }
       }
     }
@@ -171,6 +200,16 @@ public final class ReplicaOperations {
         .formatted(operation.node());
   }
 
+  static List<String> deletions(ReplicaFacts facts, NodeName node) {
+    String warning = "; it may hold acknowledged writes that the master lacks";
+    return facts.setAside().stream()
+        .map(
+            copy ->
+                "%s on %s is deleted%s"
+                    .formatted(copy, node, facts.soleCopies().contains(copy) ? warning : ""))
+        .toList();
+  }
+
   /** What the user must agree to before one node's step. */
   static List<String> consequences(Operation operation, Peer peer, GroupName group) {
     NodeName node = peer.card().name();
@@ -180,9 +219,7 @@ public final class ReplicaOperations {
       case REINIT ->
           List.of(
               "the data of %s on %s is replaced by a copy of the master's".formatted(group, node));
-      case PRUNE ->
-          (replica == null ? List.<String>of() : replica.facts().setAside())
-              .stream().map(copy -> copy + " on " + node + " is deleted").toList();
+      case PRUNE -> deletions(replica == null ? ReplicaFacts.NONE : replica.facts(), node);
       case RESTORE ->
           List.of(
               ("group %s stops for a moment, and returns to %s on all nodes;"

@@ -180,7 +180,8 @@ final class RestoreRollout {
   }
 
   static String goal(Operation operation) {
-    String to = Objects.requireNonNull(operation.restore()).to();
-    return to.equals("latest") ? "the end of the archive" : to;
+    Operation.Restore restore = Objects.requireNonNull(operation.restore());
+    return (restore.to().equals("latest") ? "the end of the archive" : restore.to())
+        + (restore.timeline() == null ? "" : " (timeline " + restore.timeline() + ")");
   }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the {@link ReplicaFacts} from the output of a {@code status}. */
@@ -19,9 +20,10 @@ public final class FactLines {
   private static final String BACKUP = "KOI_BACKUP";
   private static final String ARCHIVER = "KOI_ARCHIVER";
   private static final String SET_ASIDE = "KOI_SET_ASIDE";
+  private static final String SOLE_COPY = "KOI_SOLE_COPY";
 
   private static final List<String> KEYWORDS =
-      List.of(COMPARE, RESTART_PENDING, RESTART_ORDER, BACKUP, ARCHIVER, SET_ASIDE);
+      List.of(COMPARE, RESTART_PENDING, RESTART_ORDER, BACKUP, ARCHIVER, SET_ASIDE, SOLE_COPY);
 
   /** The facts travel in each report of the group. */
   private static final int MAX_SET_ASIDE = 10;
@@ -42,13 +44,19 @@ public final class FactLines {
     }
     String compared = last(COMPARE, lines);
     String archiver = last(ARCHIVER, lines);
+    List<String> sole = all(SOLE_COPY, lines).stream().limit(MAX_SET_ASIDE).toList();
     return new ReplicaFacts(
         last(RESTART_PENDING, lines),
         "master-first".equals(last(RESTART_ORDER, lines)),
         compared == null ? null : settings(compared),
         number(last(BACKUP, lines)),
         archiver == null ? null : Boolean.valueOf(!archiver.equals("ok")),
-        all(SET_ASIDE, lines).stream().limit(MAX_SET_ASIDE).toList());
+        Stream.concat(sole.stream(), all(SET_ASIDE, lines).stream())
+            .distinct()
+            .limit(MAX_SET_ASIDE)
+            .toList(),
+        sole,
+        "none".equals(last(BACKUP, lines)));
   }
 
   private static SortedMap<String, Integer> settings(String words) {

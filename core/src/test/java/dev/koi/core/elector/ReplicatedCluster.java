@@ -196,7 +196,8 @@ final class ReplicatedCluster {
   }
 
   private void beginRestore(String[] w) {
-    var restore = new Operation.Restore("record " + w[1], Epoch.NONE, Operation.Stage.PREPARE);
+    var restore =
+        new Operation.Restore("record " + w[1], Epoch.NONE, Operation.Stage.PREPARE, null);
     var asked =
         new Operation(
             Operation.Verb.RESTORE, null, null, w.length > 2 ? new NodeName(w[2]) : null, restore);

@@ -27,7 +27,7 @@ class BackupRunnerTest {
     var settings =
         new ServiceOptions.Replicated(
             1, false, List.of(ReplicaAction.values()), true, true, null, schedule);
-    var facts = new ReplicaFacts(null, false, null, lastBackup, null, List.of());
+    var facts = new ReplicaFacts(null, false, null, lastBackup, null, List.of(), List.of(), false);
     var service =
         new ReplicatedService(
             ReplicaFixture.SPEC, settings, ReplicatedService.Stage.PROMOTED, false, facts);

@@ -49,10 +49,20 @@ class ReplicaRunnerTest extends ReplicaFixture {
   }
 
   @Test
+  void followIsToldToKeepDataAfterAnAcceptedLoss() {
+    granted(2, B, 0, 1);
+    exit(0, "100");
+    assertThat(task().variables()).containsEntry("KOI_KEEP_DATA", "1");
+  }
+
+  @Test
   void aStandbyIsFollowingOnlyOnceItsLineageIsOnDisk() {
     granted(2, B, 90, 1);
     exit(0, "100");
-    assertThat(task().variables()).containsEntry("KOI_MASTER", "b").containsEntry("KOI_EPOCH", "2");
+    assertThat(task().variables())
+        .containsEntry("KOI_MASTER", "b")
+        .containsEntry("KOI_EPOCH", "2")
+        .containsEntry("KOI_KEEP_DATA", "0");
 
     diskHangs = true;
     exit(0);

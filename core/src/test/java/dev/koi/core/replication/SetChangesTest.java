@@ -22,6 +22,35 @@ class SetChangesTest {
   private static final Epoch EPOCH = new Epoch(1);
 
   @Test
+  void aGrantWithoutProofPutsAllEarlierDataAtStake() {
+    assertThat(grant(steady(), 2, 50).mayLackWritesOf(EPOCH)).isFalse();
+    assertThat(steady().mayLackWritesOf(Epoch.NONE)).as("data from before koi").isTrue();
+    for (var lossy :
+        List.of(
+            new Succession.Grant(A, Position.of(50), true),
+            new Succession.Grant(A, Position.of(50), false, 0L))) {
+      ReplicaSet set =
+          SetChanges.granted(steady(), new Epoch(2), lossy, heard(Map.of(A, master(1))), true);
+      assertThat(grant(set, 3, 60).mayLackWritesOf(new Epoch(2))).isFalse();
+      for (int epoch = 3; epoch < 20; epoch++) {
+        assertThat(set.mayLackWritesOf(EPOCH)).as("%s before epoch %d", lossy, epoch).isTrue();
+        set = grant(set, epoch, 47 + epoch);
+      }
+    }
+  }
+
+  @Test
+  void belowLevel4TheLagLimitStandsInForTheMark() {
+    var lagging = new Succession.Grant(A, Position.of(50), false, 7L);
+    ReplicaSet set =
+        SetChanges.granted(steady(), new Epoch(2), lagging, heard(Map.of(A, master(1))), false)
+            .with(new LagLimit(9, null));
+    assertThat(set.history()).noneMatch(ReplicaSet.Branch::lossy);
+    assertThat(set.mayLackWritesOf(EPOCH)).isTrue();
+    assertThat(set.mayLackWritesOf(new Epoch(2))).isFalse();
+  }
+
+  @Test
   void aShortenedHistoryNeverRaisesALimit() {
     ReplicaSet set = null;
     for (int epoch = 1; epoch <= 30; epoch++) {
@@ -134,12 +163,13 @@ class SetChangesTest {
     var grant = new Succession.Grant(B, Position.of(150), false);
     var withoutB = heard(Map.of(A, answering(second, 100), C, answering(second, 120)));
     for (var reports : List.of(standbys, all)) {
-      ReplicaSet set = SetChanges.granted(steady(), second, grant, heard(reports));
+      ReplicaSet set = SetChanges.granted(steady(), second, grant, heard(reports), true);
       assertThat(Survey.of(set, second, withoutB, new TreeMap<>()).threshold()).isNull();
     }
 
     all.put(A, answering(EPOCH, 150));
-    assertThat(SetChanges.granted(steady(), second, grant, heard(all)).required()).isEqualTo(1);
+    assertThat(SetChanges.granted(steady(), second, grant, heard(all), true).required())
+        .isEqualTo(1);
   }
 
   private static ReplicaReport answering(Epoch vacancy, long position) {
@@ -162,7 +192,7 @@ class SetChangesTest {
 
   private static ReplicaSet grant(ReplicaSet before, int epoch, long start) {
     var grant = new Succession.Grant(A, Position.of(start), false);
-    return SetChanges.granted(before, new Epoch(epoch), grant, heard(Map.of(A, master(1))));
+    return SetChanges.granted(before, new Epoch(epoch), grant, heard(Map.of(A, master(1))), true);
   }
 
   private static ReplicaSet next(ReplicaSet set, Map<Replica, ReplicaReport> reports) {

@@ -6,15 +6,48 @@ import dev.koi.core.agreed.Agreed;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.replication.ReplicaFacts;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReplicaOperationsTest {
   private static String stopped(Operation.Stage stage, Epoch began) {
-    Operation.Restore restore = new Operation.Restore("latest", began, stage);
+    Operation.Restore restore = new Operation.Restore("latest", began, stage, null);
     return ReplicaOperations.resultOfStopping(
         new Operation(
             Operation.Verb.RESTORE, null, new GroupName("db"), new NodeName("a"), restore),
         Agreed.EMPTY);
+  }
+
+  @Test
+  void onlyAServiceThatSaysItHasNoBackupsIsPassedOver() {
+    var cache =
+        List.of(
+            ReplicaFacts.NONE,
+            new ReplicaFacts(null, false, null, null, null, List.of(), List.of(), true));
+    assertThat(ReplicaOperations.mayDo(Operation.Verb.RESTORE, cache)).isFalse();
+    assertThat(ReplicaOperations.mayDo(Operation.Verb.BACKUP, cache)).isFalse();
+    assertThat(ReplicaOperations.mayDo(Operation.Verb.PRUNE, cache)).isTrue();
+    assertThat(ReplicaOperations.mayDo(Operation.Verb.RESTORE, List.of(ReplicaFacts.NONE)))
+        .isTrue();
+  }
+
+  @Test
+  void pruneSaysWhichCopyMayBeTheOnlyOne() {
+    var facts =
+        new ReplicaFacts(null, false, null, null, null, List.of("/x", "/y"), List.of("/y"), false);
+    assertThat(ReplicaOperations.deletions(facts, new NodeName("a")))
+        .containsExactly(
+            "/x on a is deleted",
+            "/y on a is deleted; it may hold acknowledged writes that the master lacks");
+  }
+
+  @Test
+  void theChosenTimelineReachesEveryStage() {
+    var restore = new Operation.Restore("latest", Epoch.NONE, Operation.Stage.PREPARE, 17L);
+    var operation = new Operation(Operation.Verb.RESTORE, null, null, null, restore);
+    assertThat(operation.in(Operation.Stage.INSTALL).variables(1))
+        .containsEntry("KOI_RESTORE_TIMELINE", "17");
   }
 
   @Test

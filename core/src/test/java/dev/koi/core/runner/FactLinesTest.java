@@ -19,13 +19,21 @@ class FactLinesTest {
                 "KOI_BACKUP 1700000000",
                 "KOI_ARCHIVER failing",
                 "KOI_SET_ASIDE /a b",
-                "KOI_SET_ASIDE /c",
+                "KOI_SOLE_COPY /c",
                 "KOI_REPORT primary"));
     assertThat(facts)
         .isEqualTo(
             new ReplicaFacts(
-                "max_connections", true, null, 1_700_000_000L, true, List.of("/a b", "/c")));
+                "max_connections",
+                true,
+                null,
+                1_700_000_000L,
+                true,
+                List.of("/c", "/a b"),
+                List.of("/c"),
+                false));
     assertThat(FactLines.read(List.of("KOI_ARCHIVER ok")).archiverFailing()).isFalse();
+    assertThat(FactLines.read(List.of("KOI_BACKUP none")).withoutBackups()).isTrue();
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.ServiceChange;
+import dev.koi.core.rollout.Target;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.definition.RenderedService;
@@ -117,7 +118,7 @@ final class PlanCheck {
           warnings.addAll(ServicePlanner.check(templated.template(), variables));
         }
       }
-      warnings.addAll(validate(wanted, staged));
+      warnings.addAll(validate(service, wanted, staged));
       warnings.forEach(warning -> plan.warnings.add(service.place() + ": " + real.apply(warning)));
     } catch (TemplateException e) {
       throw new TemplateException(real.apply(String.valueOf(e.getMessage())));
@@ -149,19 +150,21 @@ final class PlanCheck {
   }
 
   /** Runs the service's own test of its files, and returns its warnings. */
-  private List<String> validate(RenderedService wanted, Path staged)
+  private List<String> validate(ServicePlan service, RenderedService wanted, Path staged)
       throws TemplateException, IOException {
     Path script = staged.resolve(VALIDATE);
     if (!Files.isExecutable(script)) {
       return List.of();
     }
+    Map<String, String> variables = variables(VALIDATE, wanted);
+    Set<String> changed = service.changedNames();
+    if (changed != null) {
+      variables.put("KOI_CHANGED", String.join("\n", changed));
+    }
+    variables.put("KOI_CATCH_UP", plan.target.mode() == Target.Mode.CATCH_UP ? "1" : "0");
     try {
       return new ServiceScript(plan.node.guard(), wanted.conf().options())
-          .run(
-              staged,
-              VALIDATE,
-              variables(VALIDATE, wanted),
-              value -> staged(value, wanted, staged));
+          .run(staged, VALIDATE, variables, value -> staged(value, wanted, staged));
     } catch (TemplateException e) {
       if (wanted.conf().options().role() != ServiceRole.MASTER) {
         throw e;

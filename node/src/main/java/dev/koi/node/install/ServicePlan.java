@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,35 @@ record ServicePlan(
 
   String place() {
     return group + "/" + change.service();
+  }
+
+  /**
+   * The variables and files that the definition changes; null if the service is new to it on this
+   * node, or gets another user.
+   */
+  @Nullable Set<String> changedNames() throws IOException {
+    ServiceMarker marker = installed == null ? null : installed.marker();
+    if (installed == null || marker == null || wanted == null) {
+      return null;
+    }
+    ServiceOptions before = installed.options();
+    ServiceOptions after = wanted.conf().options();
+    if (!Objects.equals(before.user(), after.user())) {
+      return null;
+    }
+    Map<String, String> hashes = new TreeMap<>();
+    wanted.files().forEach((name, file) -> hashes.put(name, file.hash()));
+    Set<String> names = differingKeys(marker.files(), hashes);
+    names.remove(ServiceConf.FILE_NAME);
+    names.addAll(differingKeys(before.environment(), after.environment()));
+    return names;
+  }
+
+  private static Set<String> differingKeys(Map<String, String> one, Map<String, String> other) {
+    Set<String> keys = new TreeSet<>(one.keySet());
+    keys.addAll(other.keySet());
+    keys.removeIf(key -> Objects.equals(one.get(key), other.get(key)));
+    return keys;
   }
 
   /**

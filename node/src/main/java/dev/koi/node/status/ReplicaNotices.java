@@ -2,19 +2,25 @@ package dev.koi.node.status;
 
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.replication.LagLimit;
-import dev.koi.core.replication.Replica;
-import dev.koi.core.replication.ReplicaReport;
+import dev.koi.core.replication.ReplicaFacts;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.status.Assessment;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.text.LagAmounts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 /** What status says about replicas without changing the verdict. */
 final class ReplicaNotices {
   private static final int MAX_NAMES = 8;
+
+  /** Begins a name in {@code KOI_COMPARE} that stands for a file instead of a setting. */
+  private static final String FILE = "/";
 
   private ReplicaNotices() {}
 
@@ -27,25 +33,77 @@ final class ReplicaNotices {
               ? null
               : GroupReplicas.of(
                   group, facts.agreed(), facts.heard(), facts.patience(), facts.now());
-      ReplicaReport master =
-          set == null || replicas == null ? null : replicas.heard().report(set.master());
       if (set != null && set.lagLimit() != null) {
         notices.add(asynchronous(group, set.lagLimit()));
       }
-      if (set != null && replicas != null && master != null) {
-        replicas
-            .heard()
-            .reports()
-            .forEach(
-                (node, report) -> {
-                  List<String> names = report.facts().settingsOtherThan(master.facts());
-                  if (!names.isEmpty()) {
-                    notices.add(differing(group, node, set.master(), names));
-                  }
-                });
+      if (set != null && replicas != null) {
+        SortedMap<NodeName, ReplicaFacts> said = new TreeMap<>();
+        replicas.heard().reports().forEach((node, report) -> said.put(node.name(), report.facts()));
+        notices.addAll(of(group, set.master().name(), said));
       }
     }
     return notices;
+  }
+
+  static List<StatusView.Problem> of(
+      GroupName group, NodeName master, SortedMap<NodeName, ReplicaFacts> replicas) {
+    List<StatusView.Problem> notices = new ArrayList<>();
+    ReplicaFacts ofMaster = replicas.getOrDefault(master, ReplicaFacts.NONE);
+    replicas.forEach(
+        (node, facts) -> {
+          List<String> names = new ArrayList<>(facts.settingsOtherThan(ofMaster));
+          for (String file : names.stream().filter(name -> name.startsWith(FILE)).toList()) {
+            names.remove(file);
+            if (compares(facts, file) && compares(ofMaster, file)) {
+              notices.add(differingFile(group, node, master, file.substring(FILE.length())));
+            }
+          }
+          if (!names.isEmpty()) {
+            notices.add(differing(group, node, master, names));
+          }
+        });
+    String holders = nodesWith(ReplicaFacts::setAside, replicas);
+    if (!holders.isEmpty()) {
+      notices.add(setAside(group, holders, nodesWith(ReplicaFacts::soleCopies, replicas)));
+    }
+    return notices;
+  }
+
+  /** The scripts of an earlier release name no files. */
+  private static boolean compares(ReplicaFacts facts, String name) {
+    return facts.settings() != null && facts.settings().containsKey(name);
+  }
+
+  private static String nodesWith(
+      Function<ReplicaFacts, List<String>> copies, SortedMap<NodeName, ReplicaFacts> replicas) {
+    return String.join(
+        ", ",
+        replicas.entrySet().stream()
+            .filter(each -> !copies.apply(each.getValue()).isEmpty())
+            .map(each -> each.getKey().text())
+            .toList());
+  }
+
+  private static StatusView.Problem setAside(GroupName group, String holders, String soleHolders) {
+    String text = "Former data of %s is set aside on %s".formatted(group, holders);
+    if (!soleHolders.isEmpty()) {
+      text += soleHolders.equals(holders) ? ", and" : "; that on " + soleHolders;
+      text += " may hold acknowledged writes that the master lacks";
+    }
+    return ProblemList.problem(
+        text,
+        null,
+        "`koi replica list` shows it, and `koi replica prune --group %s` deletes it"
+            .formatted(group));
+  }
+
+  private static StatusView.Problem differingFile(
+      GroupName group, NodeName node, NodeName master, String file) {
+    return ProblemList.problem(
+        "The node's own %s for %s differs from that of the master %s"
+            .formatted(file, group, master),
+        node.text(),
+        "move the lines that must survive a failover into the service's file " + file);
   }
 
   private static StatusView.Problem asynchronous(GroupName group, LagLimit limit) {
@@ -59,7 +117,7 @@ final class ReplicaNotices {
   }
 
   private static StatusView.Problem differing(
-      GroupName group, Replica node, Replica master, List<String> names) {
+      GroupName group, NodeName node, NodeName master, List<String> names) {
     String more = names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "";
     return ProblemList.problem(
         "The replica of %s runs with other settings than the master %s: %s%s"
@@ -68,7 +126,7 @@ final class ReplicaNotices {
                 master,
                 String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES))),
                 more),
-        node.name().text(),
+        node.text(),
         "unless that is intended, put them into the service's `settings`, and remove them from the"
             + " nodes' own files");
   }

@@ -81,6 +81,23 @@ class ServiceInstallTest {
   }
 
   @Test
+  void validateIsToldWhatTheDefinitionChanges() throws IOException {
+    String text =
+        app(
+            "script validate { text \"#!/bin/sh\\necho ${KOI_CHANGED-all} $KOI_CATCH_UP; exit 1\" }"
+                + " file a { text 1 } secret b { text %d } environment { X 1 Y %<d }");
+    CopyPlan added = node.plan(text.formatted(1));
+    PlanCheck.run(added);
+    assertThat(added.errors).map(NodePlan.Finding::text).containsExactly("all 0");
+
+    node.apply(text.formatted(1));
+    node.write(APP + "/a", "edited");
+    CopyPlan changed = node.plan(text.formatted(2));
+    PlanCheck.run(changed);
+    assertThat(changed.errors).map(NodePlan.Finding::text).containsExactly("Y b 0");
+  }
+
+  @Test
   void aRankingCheckGetsANewScriptWithoutARestart() throws IOException {
     String check = "service app { script status { text %s } on_failure %s }";
     node.apply(check.formatted("old", "fail"));

@@ -56,6 +56,7 @@ public final class ReplicationFields {
       b.addHistory(
           ReplicationProto.ReplicaSet.Branch.newBuilder()
               .setEpoch(branch.epoch().number())
+              .setLossy(branch.lossy())
               .setPosition(position(branch.position())));
     }
     LagLimit limit = set.lagLimit();
@@ -91,7 +92,10 @@ public final class ReplicationFields {
         p.getRequired(),
         new SyncAssignment(p.getSyncNumber(), standbys, p.getSyncCount()),
         p.getHistoryList().stream()
-            .map(b -> new ReplicaSet.Branch(new Epoch(b.getEpoch()), position(b.getPosition())))
+            .map(
+                b ->
+                    new ReplicaSet.Branch(
+                        new Epoch(b.getEpoch()), position(b.getPosition()), b.getLossy()))
             .toList(),
         p.hasLagLimit() ? lagLimit(p.getLagLimit()) : null);
   }
@@ -177,7 +181,9 @@ public final class ReplicationFields {
         ReplicationProto.ReplicaFacts.newBuilder()
             .setRestartPending(Objects.requireNonNullElse(facts.restartPending(), ""))
             .setMasterFirst(facts.masterFirst())
-            .addAllSetAside(facts.setAside());
+            .addAllSetAside(facts.setAside())
+            .addAllSoleCopies(facts.soleCopies())
+            .setWithoutBackups(facts.withoutBackups());
     if (facts.settings() != null) {
       b.setNamesSettings(true);
       facts
@@ -207,7 +213,9 @@ public final class ReplicationFields {
         p.getNamesSettings() ? settings : null,
         p.hasLastBackup() ? Long.valueOf(p.getLastBackup()) : null,
         p.hasArchiverFailing() ? Boolean.valueOf(p.getArchiverFailing()) : null,
-        p.getSetAsideList());
+        p.getSetAsideList(),
+        p.getSoleCopiesList(),
+        p.getWithoutBackups());
   }
 
   private static ReplicationProto.ReplicaReport.State state(ReplicaReport.State state) {

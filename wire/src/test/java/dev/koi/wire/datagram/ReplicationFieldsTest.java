@@ -45,8 +45,16 @@ class ReplicationFieldsTest {
   void whatLevel3AddsComesBackAndZeroDiffersFromNothing() {
     for (ReplicaFacts facts :
         List.of(
-            new ReplicaFacts(null, false, new TreeMap<>(), 0L, false, List.of()),
-            new ReplicaFacts("x", true, new TreeMap<>(Map.of("a", -1)), 5L, true, List.of("/b")))) {
+            new ReplicaFacts(null, false, new TreeMap<>(), 0L, false, List.of(), List.of(), false),
+            new ReplicaFacts(
+                "x",
+                true,
+                new TreeMap<>(Map.of("a", -1)),
+                5L,
+                true,
+                List.of("/b"),
+                List.of("/b"),
+                true))) {
       var policy = new ReplicationPolicy(0, false, true, false, 0L);
       var report =
           new ReplicaReport(

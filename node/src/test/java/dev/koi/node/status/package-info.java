@@ -1,0 +1,5 @@
+/** Tests of what status says. */
+@NullMarked
+package dev.koi.node.status;
+
+import org.jspecify.annotations.NullMarked;
