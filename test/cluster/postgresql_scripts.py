@@ -36,6 +36,7 @@ class Replica:
             "KOI_DEMO_NODE": self.name,
             "KOI_NODE": self.name,
             "KOI_EPOCH": "1",
+            "KOI_SERVICE": "postgresql",
             "POSTGRES": str(PROGRAMS / "postgres"),
             "PGDATA": str(self.data),
             "PGPORT": str(self.port),
@@ -78,7 +79,7 @@ class Replica:
         """What it prints, without the digests of the settings."""
         code = code or (90 if master is self else 91)
         output = self.run("./status", code=code, KOI_MASTER=master.name, **variables)
-        return re.sub("KOI_COMPARE .*\n", "", output)
+        return re.sub("(KOI_COMPARE .*|KOI_BACKUP none)\n", "", output)
 
     def await_problem(self, master, text, **variables):
         def found():
@@ -142,6 +143,7 @@ class ScriptsCase(unittest.TestCase):
         self.addCleanup(shutil.rmtree, folder)
         folder.chmod(0o755)
         shutil.copytree(TEMPLATE, folder / "service")
+        shutil.copy(TEMPLATE.parent / "certificates.sh", folder / "service")
         (folder / "scratch").mkdir()
         shutil.chown(folder / "scratch", "postgres")
         (folder / "service/secrets").mkdir()

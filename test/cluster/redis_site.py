@@ -20,6 +20,7 @@ from redis_client import Client
 KIND = os.environ.get("KOI_TEST_TEMPLATE", "redis")
 TEMPLATES = "wire/src/main/resources/dev/koi/wire/templates"
 RELEASED_TEMPLATES = "cli/src/main/resources/dev/koi/cli/templates"
+SHARED_FILES = ("common.sh", "certificates.sh")
 RELEASE = "2a4f82ef"
 
 
@@ -48,7 +49,7 @@ class Replica:
 
     def install(self, *names):
         for name in names or template_files():
-            shutil.copy(ROOT / TEMPLATES / ("" if name == "common.sh" else "redis") / name, self.service)
+            shutil.copy(ROOT / TEMPLATES / ("" if name in SHARED_FILES else "redis") / name, self.service)
 
     def install_release(self):
         for name in ("redis/service", "redis/instance.sh", "redis/history.sh", "common.sh"):

@@ -77,7 +77,7 @@ class AdministrationTest(PostgresqlCase):
         created = "SELECT count(*) FROM pg_class WHERE relname = 't'"
         self.eventually(lambda: site.psql(standby, created) == "1", "the standby has the table", PATIENCE)
         site.psql(standby, "SELECT pg_promote(false)")
-        self.await_status(master, "Former data directories")
+        self.await_status(master, "Former data of default")
         self.assertEqual(master, site.await_replicating())
         self.assertEqual("7", site.psql(standby, "TABLE t"))
         copy = max(site.data(standby).parent.glob("main.old-*"))

@@ -248,11 +248,13 @@ class ForeignPrimaryTest(ScriptsCase):
 
         older = b.folder / "data.old-20200101T000000Z"
         b.run("mkdir", older, b.folder / "data.old-mine")
+        b.run("mkdir", newer := b.folder / "data.old-20210101T000000Z")
+        b.run("touch", older / "koi_expires", newer / "koi_expires")
         b.follow(a, KEEP_ASIDE=1)
         self.await_rows(b, "1 2")
-        kept = sorted(copy.name for copy in b.set_aside())
-        self.assertEqual((2, False), (len(kept), older.exists()))
-        self.assertRegex(b.status(a), f"KOI_NOTICE Former data directories .*: {kept[0]}\n")
+        kept = sorted(b.set_aside())
+        self.assertEqual((3, newer), (len(kept), kept[0]))
+        self.assertIn(f"KOI_SOLE_COPY {kept[1]}\n", b.status(a))
 
 
 class ArchiveTest(ScriptsCase):

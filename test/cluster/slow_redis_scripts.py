@@ -4,11 +4,15 @@ import contextlib
 import os
 import shutil
 import signal
+import socket
 import subprocess
 import unittest
 
+from dated_certificates import issue
 from redis_client import Refused
 from redis_site import KIND, ScriptsCase, await_that, template_files
+
+from harness.machines import demo
 
 DAMAGED = (0, 1, 0)
 
@@ -311,7 +315,33 @@ class RoleChangeTest(ScriptsCase):
             self.b.follow(self.a)
         self.assertEqual(4, len(self.b.set_aside()))
         self.assertTrue(of_release.exists())
-        self.assertRegex(self.b.run("status", 91), f"KOI_NOTICE .*{self.b.set_aside()[-1].name} and 3 older")
+        report = self.b.run("status", 91)
+        self.assertEqual((3, 1), (report.count("KOI_SET_ASIDE"), report.count("KOI_SOLE_COPY")))
+
+    def test_writes_that_a_promotion_gave_up_outlast_keep_aside(self):
+        self.form(self.b)
+        self.a.demote()
+        self.b.promote(2)
+        self.b.write(1, "alone", 0)
+        self.b.demote()
+        for epoch in (3, 4, 5):
+            self.a.crash()
+            self.a.run("start")
+            self.a.promote(epoch)
+            self.b.variables.update(REDIS_KEEP_ASIDE=1, KOI_KEEP_DATA=int(epoch == 3))
+            self.b.follow(self.a)
+        self.assertEqual(2, len(self.b.set_aside()))
+        kept = self.b.set_aside()[0]
+        self.assertTrue(any(b"alone0" in file.read_bytes() for file in kept.glob("appendonlydir/*")))
+        self.assertIn(f"KOI_SOLE_COPY {kept}\n", self.b.run("status", 91))
+
+    def test_expired_certificate_for_clients_is_a_problem(self):
+        certificate, key = issue(self.a.service, "a", -1)
+        port = demo.free_ports(socket.SOCK_STREAM, 1)[0]
+        self.a.configure(f"tls-port {port}", "tls-auth-clients no")
+        self.a.configure(f"tls-cert-file {certificate}", f"tls-key-file {key}")
+        self.form()
+        self.assertRegex(self.a.run("status", 90, KOI_FEATURE_LEVEL=4), "KOI_PROBLEM .*a.crt expired on")
 
     def test_servers_and_files_of_the_release_are_taken_over(self):
         for replica in (self.a, self.b, self.c):

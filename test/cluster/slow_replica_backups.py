@@ -187,8 +187,8 @@ class ArchiveTest(BackupCase):
         self.operate("reinit", node, "--yes", "--no-wait")
         self.eventually(lambda: "cloning" in self.site[node].said()[since:], "the master is copied", 180)
         self.await_replicating()
-        (kept,) = self.site.data(node).parent.glob("main.old-*")
-        self.assertTrue((kept / "real").exists())
+        self.assertEqual(1, len(list(self.site.data(node).parent.glob("main.old-*/real"))))
+        self.assertEqual([], list(self.site.data(node).parent.glob("main.old-0000*")))
         self.eventually(lambda: not self.is_rolling(), "the order has ended")
         self.doCleanups()
 
@@ -349,7 +349,7 @@ class RestoreTest(BackupCase):
         return "a restore of its data has begun" in self.problems() or "could lose" in self.problems()
 
 
-class LostClusterTest(BackupCase):
+class LostClusterCase(BackupCase):
     """All nodes are new, and only the repository is left."""
 
     def setUp(self):
@@ -377,6 +377,29 @@ class LostClusterTest(BackupCase):
     def tearDown(self):
         """There is no writer."""
 
+
+class RehearsalTest(LostClusterCase):
+    def test_rehearsal_restores_and_writes_nothing_to_the_stanza(self):
+        def files():
+            return {path: path.stat().st_mtime_ns for path in self.repository.rglob("*")}
+
+        before = files()
+        self.site.install(self.times, services=False)
+        self.settle()
+        self.apply(self.definition("rehearsal true"))
+        for timeline, cause in (("9", "has no timeline 9"), ("0A", "expected a decimal number")):
+            refused = self.operate("restore", "--to", "latest", "--timeline", timeline, "--yes", code=1)
+            self.assertIn(cause, refused["message"])
+        self.operate("restore", "--to", "latest", "--yes")
+        self.switch_wal(self.await_replicating())
+        self.assertEqual("7", self.everywhere("SELECT id FROM saved"))
+        self.await_problem("is a rehearsal")
+        self.assertIn("takes no backup", self.operate("backup", code=1)["message"])
+        self.assertIn("comes from a rehearsal", self.apply(self.definition(), "--yes", code=1)["message"])
+        self.assertEqual(before, files())
+
+
+class LostClusterTest(LostClusterCase):
     def test_new_cluster_takes_the_definition_and_then_the_data(self):
         self.site.install(self.times, services=False)
         self.settle()

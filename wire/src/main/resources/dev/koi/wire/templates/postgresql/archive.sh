@@ -34,7 +34,7 @@ spool_file() {
 
 # Needs the final position. A power cut can lose a .ready file, so a complete segment counts without one.
 spool_unarchived_wal() {
-  was_last_master && [ ! -e "$UNSHARED" ] || return 0
+  was_last_master && [ ! -e "$UNSHARED" ] && [ "$REHEARSAL" = false ] || return 0
   read_setting archive_mode
   [ "$configured" = on ] || return 0
   own_timeline=$(printf %08X "$timeline")
@@ -58,6 +58,8 @@ offer_received_wal() {
   history_file "$newest_timeline"
   history=
   [ ! -f "$history_path" ] || history=$(cat "$history_path")
+  # The last segment of another cluster's timeline says nothing about this one's.
+  is_in_history $((0x0${archived%????????????????})) 0 "$history" "$newest_timeline" || archived=
   set --
   for marker in "$PGDATA"/pg_wal/archive_status/*.done; do
     file=${marker##*/}
@@ -76,6 +78,32 @@ offer_received_wal() {
     set -- "$@" "$marker"
   done
   [ $# = 0 ] || rm -f "$@"
+}
+
+# Sets `archived_timeline` to the highest one in the stanza, as `status` has last seen it; false unless that
+# is above this node's. The repository is not asked, since it may hang.
+is_archive_ahead() {
+  { read -r archived_timeline <"$STATE/archived_timeline"; } 2>/dev/null || return 1
+  find_newest_timeline
+  [ "$archived_timeline" -gt "$newest_timeline" ]
+}
+
+# Before a promotion, which takes the first number that has no history file. Needs read_control.
+# A standby ignores a history without its own timeline, but only once its recovery has begun.
+skip_archived_timelines() {
+  is_archive_ahead || return 0
+  [ "$phase" = starting ] || [ "$control_state" != 'in production' ] || return 0
+  while is_running && [ "$phase" = starting ]; do
+    read_recovery_point
+    case $recovery_point in 'WAL segment'*) break ;; esac
+    sleep 0.1
+  done
+  while [ "$newest_timeline" -lt "$archived_timeline" ]; do
+    newest_timeline=$((newest_timeline + 1))
+    history_file "$newest_timeline"
+    : >"$PGDATA/pg_wal/archive_status/${history_path##*/}.done"
+    echo '# unknown' >"$history_path"
+  done
 }
 
 # expand_archive_command TEMPLATE PATH: sets `expanded`, with %p, %f and %% replaced as the server does.

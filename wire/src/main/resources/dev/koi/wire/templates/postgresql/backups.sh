@@ -25,6 +25,10 @@ look_at_repository() (
   if [ "$repository" = ok ] && [ "$stanza_id" = "$system_id" ]; then
     outcome=ok
     [ -e "$PGDATA/$stanza_marker" ] || : >"$PGDATA/$stanza_marker"
+    if read_highest_timeline; then
+      echo "$highest_timeline" >"$STATE/repository.new"
+      mv -f "$STATE/repository.new" "$STATE/archived_timeline"
+    fi
   elif [ "$repository" = ok ]; then
     read_version
     if [ "$stanza_version" -lt "$version" ]; then outcome=older; else outcome=foreign; fi
@@ -45,7 +49,12 @@ look_at_repository() (
 # Sets `repository_state`.
 check_backups() {
   repository_state=ok
-  [ -n "${STANZA:-}" ] || return 0
+  [ -n "${STANZA:-}" ] || echo 'KOI_BACKUP none'
+  if [ "$REHEARSAL" = true ] && [ "$state" = primary ]; then
+    notice "This cluster is a rehearsal: it archives no WAL and takes no backups" \
+      "to keep its data, remove the parameter rehearsal and give it a stanza of its own"
+  fi
+  writes_to_stanza || return 0
   { { read -r repository_state last _ && read -r cause; } <"$STATE/repository"; } 2>/dev/null ||
     repository_state=new last=-
   interval=$REPOSITORY_INTERVAL_MS
@@ -80,6 +89,11 @@ check_backups() {
         "after pg_upgrade, run \`koi replica backup\`; else use another stanza, or that version"
       ;;
     ok)
+      if [ "$state" = primary ] && is_archive_ahead; then
+        text="Another server has written timeline $archived_timeline to the stanza $STANZA"
+        level4_problem "$text, and this database is on timeline $newest_timeline" \
+          "stop that server; then run \`koi restart $KOI_SERVICE\` and \`koi replica backup\`"
+      fi
       if [ "$last" = 0 ] && [ "$state" = primary ]; then
         notice "There is no backup yet" "unless one is in progress, run \`koi replica backup\`"
       fi

@@ -35,7 +35,7 @@ write_master_histories() {
 
 # archive_has_wal OFFSET: whether the archive has the segment with this position of the master's history.
 archive_has_wal() {
-  find_fetch_command "$PGDATA" || return 1
+  [ "$REHEARSAL" = false ] && find_fetch_command "$PGDATA" || return 1
   on=$master_timeline
   while read -r parent switch _; do
     case $parent in [0-9]*) ;; *) continue ;; esac
@@ -68,7 +68,7 @@ start_fetching_standby() {
 # Puts the latest backup in place of the data directory. False if the master has to be copied instead: also
 # with tablespaces, which the replay would create among the former data, and if this backup has failed before.
 clone_from_backup() {
-  [ -n "${STANZA:-}" ] && [ ! -e "$STATE/backup_tried" ] || return 1
+  writes_to_stanza && [ ! -e "$STATE/backup_tried" ] || return 1
   [ "$(echo 'SELECT count(*) FROM pg_tablespace' | run_psql 60 "$conninfo")" = 2 ] || return 1
   read_repository
   [ "$stanza_id" = "$master_id" ] && choose_backup "$master_history" "$master_timeline" || return 1

@@ -24,13 +24,21 @@ pgbackrest_command() {
   fi
 }
 
+# The wait ends with the archiver, or it would archive the file after this node has become a standby.
+print_archive_command() (
+  pgbackrest_command "$PGDATA"
+  shell_quote "$UNSHARED"
+  printf '%s; %s\n' "while test -e $quoted; do sleep 0.2; test -e /proc/\$PPID/cwd || exit 1; done" \
+    "exec $command archive-push %p"
+)
+
 print_cluster_settings() {
-  if [ -n "${STANZA:-}" ]; then
-    pgbackrest_command "$PGDATA"
-    shell_quote "$UNSHARED"
+  if writes_to_stanza; then
     setting archive_mode on
     setting archive_library ''
-    setting archive_command "while test -e $quoted; do sleep 0.2; done; exec $command archive-push %p"
+    setting archive_command "$(print_archive_command)"
+  elif [ "$REHEARSAL" = true ]; then
+    setting archive_mode off
   fi
   if [ -n "${TLS_CERT:-}" ]; then
     setting ssl on

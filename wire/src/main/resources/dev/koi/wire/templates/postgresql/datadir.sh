@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154
 # Creates and replaces the data directory. A new one is built in $STATE/new and renamed when it is complete.
-# Only that unfinished copy is ever deleted, and former directories beyond KEEP_ASIDE or by order.
+# Only that unfinished copy is ever deleted, and former directories by order. KEEP_ASIDE limits only those
+# that have the file koi_expires, because the master had all their acknowledged commits.
 
 # has_numbered_object PATH...: whether one is named after an object that was created since initdb.
 has_numbered_object() {
@@ -59,14 +60,15 @@ install_tablespaces() {
 # install_directory DIRECTORY NAME: see install_tablespaces.
 install_directory() {
   stop_server fast 60000
-  # A backup that has never followed a master counts as the oldest, so that KEEP_ASIDE spares the real data.
-  if [ -e "$STATE/from_backup" ]; then year=0000; else year=%Y; fi
-  rm -f "$STATE/from_backup"
-  while aside=$PGDATA.old-$(date -u "+$year%m%dT%H%M%SZ") && [ -e "$aside" ]; do sleep 0.2; done
+  while aside=$PGDATA.old-$(date -u +%Y%m%dT%H%M%SZ) && [ -e "$aside" ]; do sleep 0.2; done
   if [ -d "$PGDATA" ] && ! is_empty "$PGDATA"; then
+    rm -f "$PGDATA/koi_expires" "$PGDATA/koi_unused" # somebody may have moved it back
     mv -T "$PGDATA" "$aside"
+    if [ -e "$REDUNDANT" ]; then : >"$aside/koi_expires"; fi
+    if [ -e "$STATE/from_backup" ]; then : >"$aside/koi_unused"; fi
     echo "Moved the previous data directory to $aside. Remove it when you no longer need it."
   fi
+  rm -f "$STATE/from_backup" "$REDUNDANT"
   install_tablespaces "$@"
   mv -T "$1" "$PGDATA"
   sync "${PGDATA%/*}/" "$STATE"
@@ -145,11 +147,17 @@ is_fresh_clone() {
   [ -f "$STATE/cloned" ] && read -r epoch <"$STATE/cloned" && [ "$epoch" = "$KOI_EPOCH" ]
 }
 
-# remove_former_directories KEEP: removes all but so many, the oldest first.
+# remove_former_directories [KEEP]: all of them, or of those that expire all but so many, the oldest first.
+# A backup that has never followed a master counts as the oldest.
 remove_former_directories() {
-  keep=$1
-  set -- "$PGDATA".old-[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z
-  while [ $# -gt "$keep" ] && [ -d "$1" ]; do
+  keep=${1:-}
+  set --
+  for former in "$PGDATA".old-[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z; do
+    [ -d "$former" ] || continue
+    [ -z "$keep" ] || [ -e "$former/koi_expires" ] || continue
+    if [ -e "$former/koi_unused" ]; then set -- "$former" "$@"; else set -- "$@" "$former"; fi
+  done
+  while [ $# -gt "${keep:-0}" ]; do
     echo "Removing $1"
     remove_directory "$1"
     shift

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2034,SC2154
-# What `status` says about pending restarts, settings and logical slots. The server is asked every 10 s.
+# What `status` says about pending restarts, settings, certificates, collations and logical slots.
+# The server is asked every 10 s.
 
 # Stores the answer of facts.sql. False if the server does not answer; sets `configuration_error`.
 ask_facts() {
@@ -16,11 +17,22 @@ ask_facts() {
     facts="$facts${NEWLINE}unapplied"
   fi
   if find_managed_settings; then facts="$facts${NEWLINE}managed $managed"; fi
+  rules=${facts#*"${NEWLINE}rules "} loaded=${facts%%"${NEWLINE}rules "*}
+  facts="own_rules $(print_own_rules "${rules%%"$NEWLINE"*}" | cksum)$NEWLINE$facts"
+  if [ -n "${TLS_CERT:-}" ]; then
+    facts=$facts$NEWLINE$(report_certificates "$STATE/certificates" "${loaded##* }" \
+      "\`koi reload ${KOI_SERVICE:-}\`" "$TLS_CERT" "${TLS_CA:-}")
+  fi
   { printf '%s\n' "$facts" >"$STATE/facts"; } 2>/dev/null || : # the disk is full, which is reported
 }
 
+# print_own_rules FILE: those that koi has not written. Rules for replication often name the other nodes.
+print_own_rules() {
+  awk '/ # koi$/ { next } { sub(/[#\r].*/, "") } NF && $2 != "replication" { $1 = $1; print }' "$1"
+}
+
 print_facts() {
-  pending=
+  pending='' own_rules=''
   if [ ! "/proc/$pid/exe" -ef "$POSTGRES" ]; then
     case $(readlink "/proc/$pid/exe") in *' (deleted)') pending='its program was replaced' ;; esac
   fi
@@ -28,7 +40,13 @@ print_facts() {
     case $key in
       pending) pending=$value${pending:+; $pending} ;;
       order) echo "KOI_RESTART_ORDER $value" ;;
-      compare) echo "KOI_COMPARE $value" ;;
+      own_rules) own_rules="/pg_hba.conf=${value%% *} " ;;
+      compare) echo "KOI_COMPARE $own_rules$value" ;;
+      KOI_*) printf '%s %s\n' "$key" "$value" ;;
+      collation)
+        notice "Indexes may be wrong on $KOI_NODE: its collation version is not that of the database $value" \
+          "once all nodes have the same system, run REINDEX and ALTER DATABASE NAME REFRESH COLLATION VERSION"
+        ;;
       overridden)
         report=notice also=
         case ${STANZA:+$value} in *archive_[clm]*) report=problem also=", and take a backup" ;; esac
@@ -36,7 +54,7 @@ print_facts() {
           "run ALTER SYSTEM RESET for each there, then \`koi reload $KOI_SERVICE\`$also"
         ;;
       unapplied)
-        [ -z "${KOI_SETTINGS:-}" ] ||
+        [ -z "${KOI_SETTINGS:-}${STANZA:-}" ] ||
           notice "PostgreSQL on $KOI_NODE has not read the service's settings" \
             "run \`koi reload $KOI_SERVICE\`"
         ;;

@@ -2,6 +2,8 @@
 SELECT format('hba %s, line %s: %s', current_setting('hba_file'), line_number, error)
   FROM pg_hba_file_rules WHERE error IS NOT NULL LIMIT 1;
 
+SELECT 'loaded ' || extract(epoch FROM pg_conf_load_time()) || E'\nrules ' || current_setting('hba_file');
+
 -- Reading the files marks, in this session, what only a restart would apply.
 SELECT count(*) FROM pg_file_settings \gset
 
@@ -31,5 +33,9 @@ SELECT 'logical ' || string_agg(slot_name, ', ' ORDER BY slot_name) FROM pg_repl
     THEN temporary AND to_jsonb(slot) ->> 'synced' = 'true'
     ELSE NOT temporary AND slot_name !~ '^pg_\d+_sync_'
       AND NOT (:logical_slots AND to_jsonb(slot) ->> 'failover' = 'true') END;
+
+SELECT 'collation ' || string_agg(translate(quote_ident(datname), E'\r\n', '  '), ', ' ORDER BY datname)
+  FROM (SELECT datname FROM pg_database WHERE datallowconn AND datcollversion IS NOT NULL
+    AND datcollversion IS DISTINCT FROM pg_database_collation_actual_version(oid) ORDER BY 1 LIMIT 5) AS few;
 
 SELECT 'patroni' WHERE :patroni_runs;

@@ -11,6 +11,11 @@ notice() {
   printf 'KOI_NOTICE %s\nKOI_ADVICE %s\n' "$1" "$2"
 }
 
+# level4_problem TEXT ADVICE: it must not change the verdict before `koi upgrade finalize`.
+level4_problem() {
+  if [ "${KOI_FEATURE_LEVEL:-0}" -ge 4 ]; then problem "$@"; else notice "$@"; fi
+}
+
 # has_lasted CONDITION MILLISECONDS [VALUE]: whether it has been seen for that long, with the same value,
 # since it was last cleared. Also true if the time cannot be stored.
 has_lasted() {
@@ -97,6 +102,10 @@ check_archiver() {
   if [ ! -e "$waiting" ]; then
     clear_condition archiver
     [ "$archiver" = off ] || echo 'KOI_ARCHIVER ok'
+  elif [ -e "$UNSHARED" ]; then
+    clear_condition archiver
+    echo 'KOI_ARCHIVER ok'
+    notice "$KOI_NODE archives no WAL until a standby follows it" "bring a standby back"
   elif has_lasted archiver "$((STALL_LIMIT_MS * 2))" "${waiting##*/}" || is_archiver_failing; then
     echo 'KOI_ARCHIVER failing'
     problem "WAL archiving fails or hangs on $KOI_NODE, and pg_wal grows" \
@@ -153,17 +162,11 @@ check_access_rules() {
 }
 
 check_set_aside() {
-  copies=
   for copy in "$PGDATA".old-*; do
-    if has_user_data "$copy"; then
-      copies="${copies:+$copies, }${copy##*/}"
-      echo "KOI_SET_ASIDE $copy"
-    fi
+    has_user_data "$copy" || continue
+    if [ -e "$copy/koi_expires" ]; then echo "KOI_SET_ASIDE $copy"; else echo "KOI_SOLE_COPY $copy"; fi
   done
   if [ -e "$RESTORED/koi_restored" ]; then echo "KOI_SET_ASIDE $RESTORED"; fi
-  [ -n "$copies" ] || return 0
-  notice "Former data directories take space in ${PGDATA%/*} on $KOI_NODE: $copies" \
-    "run \`koi replica prune\` when you no longer need them; the parameter keep_aside limits their number"
 }
 
 # Sets `crash` to the cause if the server that koi started last has ended by itself.

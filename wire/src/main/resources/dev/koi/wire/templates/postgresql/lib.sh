@@ -44,7 +44,10 @@ RESTORED=$STATE/restored
 UNSHARED=$STATE/unshared
 # See catchup.sh.
 FETCHING=$STATE/fetching
+# Exists while the data directory is about to be replaced, and has nothing that the master lacks.
+REDUNDANT=$STATE/redundant
 : "${LOGICAL_SLOTS:=false}"
+: "${REHEARSAL:=false}"
 if [ -d /var/log/postgresql ] && [ -w /var/log/postgresql ] && [ "$CONFIG_DIR" = "$DEBIAN_CONFIG" ]; then
   LOG=${DEBIAN_CONFIG%/*}
   LOG=/var/log/postgresql/postgresql-${LOG##*/}-${DEBIAN_CONFIG##*/}.log
@@ -70,6 +73,26 @@ STALL_LIMIT_MS=$((${STALL_SECONDS:-20} * 1000))
 read_clock() {
   read -r now _ </proc/uptime
   now=$((${now%.*} * 1000 + (1${now#*.} - 100) * 10))
+}
+
+# capture COMMAND...: sets `output` to its standard output, and `errors` to its standard error. A warning
+# must not be taken for a part of the answer, nor for the cause of a failure. It needs no room on a disk.
+capture() {
+  capture_code=0
+  errors=$({
+    output=$("$@") || capture_code=$?
+    printf '<koi output>%s' "$output"
+    exit "$capture_code"
+  } 2>&1) || capture_code=$?
+  output=${errors#*<koi output>} errors=${errors%%<koi output>*}
+  [ "$capture_code" != 0 ] || return 0
+  errors=$(printf %s "$errors" | awk '!/^(DETAIL|HINT):/ { warning = /^WARNING:/ } !warning')
+  return "$capture_code"
+}
+
+# Whether this cluster archives into pgBackRest's stanza. A rehearsal only restores from it.
+writes_to_stanza() {
+  [ -n "${STANZA:-}" ] && [ "$REHEARSAL" = false ]
 }
 
 # seconds MILLISECONDS: prints them as `timeout` wants them.

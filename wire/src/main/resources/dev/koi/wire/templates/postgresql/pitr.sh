@@ -10,44 +10,58 @@ utc() {
 
 # archived_history TIMELINE: prints its history file.
 archived_history() {
-  [ "$1" = 1 ] || pgbackrest_ask repo-get "archive/$STANZA/$archive_id/$(printf %08X "$1").history"
+  [ "$1" = 1 ] || pgbackrest_ask repo-get --log-level-console=off \
+    "archive/$STANZA/$archive_id/$(printf %08X "$1").history"
 }
 
 # Whether this node's server is a primary of the stanza's database. Sets `timeline`.
 is_archiving_primary() {
-  has_database && is_ready && read_control && [ "$system_id" = "$stanza_id" ] && ask_position &&
-    [ "$role" = primary ]
+  writes_to_stanza && has_database && is_ready && read_control && [ "$system_id" = "$stanza_id" ] &&
+    ask_position && [ "$role" = primary ]
+}
+
+# read_history TIMELINE: sets `history`.
+read_history() {
+  history=$(archived_history "$1" 2>/dev/null) ||
+    fail "The archive lacks timeline $1. \`koi status\` says whether archiving fails."
 }
 
 # Sets `target_timeline` and its `history` to the one that was in use at the target time; also
 # `target_seconds`, `current_timeline` and `highest_timeline`. Each restore has noted in its history file
-# which timeline it ended, and when.
+# which timeline it ended, and when. Sets `archived` to the last segment of that history, and `running` to
+# whether this node is the primary of the database.
 choose_timeline() {
   target_seconds=
   [ "$KOI_RESTORE_TO" = latest ] || target_seconds=$(date -d "$KOI_RESTORE_TO" +%s)
-  files=$(pgbackrest_ask repo-ls --filter='^[0-9A-F]{8}\.history$' "archive/$STANZA/$archive_id" 2>&1) ||
-    fail "The archive cannot be listed: $files"
-  files=${files##*"$NEWLINE"}
-  highest_timeline=$((0x0${files%.history}))
-  highest_timeline=$((highest_timeline > 1 ? highest_timeline : 1))
-  current_timeline=$highest_timeline
-  if is_archiving_primary; then current_timeline=$timeline; fi
+  read_highest_timeline || fail "The archive cannot be listed: $errors"
+  current_timeline=${KOI_RESTORE_TIMELINE:-$highest_timeline} running=false
+  [ "$current_timeline" -le "$highest_timeline" ] ||
+    fail "--timeline: the archive has no timeline $current_timeline. Its highest is $highest_timeline."
+  if is_archiving_primary; then current_timeline=$timeline running=true; fi
   highest_timeline=$((current_timeline > highest_timeline ? current_timeline : highest_timeline))
-  earlier=$current_timeline
+  earlier=${KOI_RESTORE_TIMELINE:-$current_timeline}
+  read_arrivals
+  if [ -z "${KOI_RESTORE_TIMELINE:-}" ]; then
+    read_history "$earlier"
+    refuse_ambiguity "$earlier" "$history" "$running" "$target_seconds"
+  fi
   while [ -n "$earlier" ]; do
     target_timeline=$earlier
-    history=$(archived_history "$target_timeline" 2>&1) ||
-      fail "The archive lacks timeline $target_timeline. \`koi status\` says whether archiving fails."
+    read_history "$target_timeline"
     earlier=$(printf '%s\n' "$history" | awk -v time="$target_seconds" -v own="$target_timeline" '
       time != "" && $1 == "#" && $2 == "restored" && $4 > time + 0 && $7 < own + 0 { print $7; exit }')
   done
+  # An earlier timeline may go on beyond its end in this history; check_end_of_archive allows for that.
+  archived=$(printf %s "$arrivals" | while read -r _ on _ segment; do
+    if is_in_history "$on" 0 "$history" "$target_timeline"; then echo "$segment"; fi
+  done | sort | tail -n 1)
 }
 
 # Sets `tablespaces` to lines of OID FOLDER for those of the backup. The replay would create any other in its
 # own folder, over the files of the running server.
 read_tablespaces() {
-  listing=$(pgbackrest_ask info "--set=$backup" 2>&1) || fail "The backup $backup cannot be read: $listing"
-  tablespaces=$(printf '%s\n' "$listing" | sed -n 's|^ *.* (\([0-9]*\)) => \(/.*\)|\1 \2|p')
+  capture pgbackrest_ask info "--set=$backup" || fail "The backup $backup cannot be read: $output$errors"
+  tablespaces=$(printf '%s\n' "$output" | sed -n 's|^ *.* (\([0-9]*\)) => \(/.*\)|\1 \2|p')
   for link in "$PGDATA"/pg_tblspc/*; do
     [ -L "$link" ] || continue
     case $NEWLINE$tablespaces in *"$NEWLINE${link##*/} "*) continue ;; esac
@@ -81,12 +95,13 @@ EOF
     for waiting in "$PGDATA"/pg_wal/archive_status/*.ready; do break; done
     waiting=${waiting##*/}
     if ! advances "archiving ${waiting%.ready}"; then
-      [ "$KOI_RESTORE_TO" != latest ] || fail "Archiving fails, so the latest writes would be lost. See $LOG."
+      [ "$KOI_RESTORE_TO" != latest ] || [ "$target_timeline" != "$timeline" ] ||
+        fail "Archiving fails, so the latest writes would be lost. See $LOG."
       return 0 # the target may be earlier
     fi
     sleep 0.1
   done
-  archived=$segment
+  if [ "$target_timeline" = "$timeline" ]; then archived=$segment; fi
 }
 
 restore_files() {
@@ -201,6 +216,8 @@ install_restored() {
       echo "# restored at $(date +%s) from timeline $ended" >>"$file"
     : >"$RESTORED/standby.signal"
     rm -f "$RESTORED/koi_diverged" "$RESTORED/koi_independent" "$RESTORED/koi_room"
+    rm -f "$REDUNDANT" "$RESTORED/koi_rehearsal"
+    if [ "$REHEARSAL" = true ]; then echo "$STANZA" >"$RESTORED/koi_rehearsal"; fi
     sync "$file" "$RESTORED"
     install_directory "$RESTORED" koi-restored
   fi

@@ -42,17 +42,20 @@ relay_pgbackrest() {
 
 # Asks the repository. Sets `repository` to ok, missing (it has no such stanza) or the cause of a failure;
 # `stanza_id`, `stanza_version` and `archive_id` for the stanza's current database; `archived` to the last
-# WAL segment; and `backups` to lines of LABEL TYPE END-TIME TIMELINE END-LSN BYTES, the oldest first.
+# WAL segment; and `backups` to lines of LABEL TYPE END-TIME TIMELINE END-LSN BYTES END-SEGMENT,
+# the oldest first.
 read_repository() {
   stanza_id='' stanza_version='' archive_id='' archived='' backups=''
-  if ! info=$(pgbackrest_ask info --output=json 2>&1); then
+  if ! capture pgbackrest_ask info --output=json; then
+    info=$output$errors
     info=${info##*ERROR: }
     repository=${info%%"$NEWLINE"*}
     : "${repository:=it does not answer}"
     return 0
   fi
   # The keys of each object are sorted, and the lists are in the order of time.
-  info=$(printf '%s\n' "$info" | grep -oE -e '"database":\{"id":[0-9]+|"id":"[0-9.]+-[0-9]+","max":[^,]*' \
+  info=$(printf '%s\n' "$output" | grep -oE -e '"database":\{"id":[0-9]+' \
+    -e '"id":"[0-9.]+-[0-9]+","max":[^,]*' \
     -e '"(label|type|version)":"[^"]*"|"(archive|lsn|timestamp)":\{[^}]*\}|\},"size":[0-9]+' \
     -e '\{"id":[0-9]+,"repo-key":[0-9]+,"system-id":[0-9]+|"code":[0-9]+|"message":"([^"\\]|\\.)*"' |
     awk -F '[":,{}]+' '
@@ -60,12 +63,15 @@ read_repository() {
       $2 == "id" && $4 == "max" { max[$3] = $5 }
       $2 == "id" && $4 == "repo-key" && $5 == 1 { current = $3; system_id = $7; named = 1 }
       $2 == "version" && named { version = $3; named = 0 }
-      $2 == "archive" { timeline = substr($6, 1, 8) }
+      $2 == "archive" { timeline = substr($6, 1, 8); segment = $6 }
       $2 == "size" { size = $3 }
       $2 == "label" { label = $3 }
       $2 == "lsn" { lsn = $6 }
       $2 == "timestamp" { time = $6 }
-      $2 == "type" { of[++n] = database; backup[n] = label " " $3 " " time " " timeline " " lsn " " size }
+      $2 == "type" {
+        of[++n] = database
+        backup[n] = label " " $3 " " time " " timeline " " lsn " " size " " segment
+      }
       $2 == "code" { code = $3 }
       $2 == "message" && code == 99 && failure == "" { failure = substr($0, 12, length($0) - 12) }
       END {
@@ -84,6 +90,22 @@ $info
 EOF
 }
 
+# list_archive FOLDER PATTERN [OPTION...]: as capture, for a folder of the current database's archive.
+list_archive() {
+  listed=archive/$STANZA/$archive_id$1 pattern=$2
+  shift 2
+  capture pgbackrest_ask repo-ls --log-level-console=off --log-level-stderr=error "--filter=$pattern" \
+    "$@" "$listed"
+}
+
+# Sets `highest_timeline` from the archive's history files. Needs read_repository.
+read_highest_timeline() {
+  list_archive '' '^[0-9A-F]{8}\.history$' || return 1
+  output=${output##*"$NEWLINE"}
+  highest_timeline=$((0x0${output%.history}))
+  highest_timeline=$((highest_timeline > 1 ? highest_timeline : 1))
+}
+
 # repository_option NAME: prints what pgBackRest's configuration says, or its default.
 repository_option() {
   pgbackrest_ask help info "$1" 2>/dev/null |
@@ -93,7 +115,9 @@ repository_option() {
 # Fails with the cause unless this node can use the repository.
 check_repository() {
   if [ -f pgbackrest.conf ]; then
-    slip=$(pgbackrest_ask --log-level-console=warn info 2>&1 | sed -n 's/.*WARN: configuration file //p')
+    # It says that before it turns to the repository, which may hang.
+    slip=$(pgbackrest_seconds=5 pgbackrest_run --log-level-console=warn info 2>&1 |
+      sed -n 's/.*WARN: configuration file //p')
     [ -z "$slip" ] || fail "pgbackrest.conf $slip"
   fi
   read_repository
@@ -103,7 +127,7 @@ check_repository() {
   esac
   if [ "$(repository_option repo-type)" = posix ] && [ -z "$(repository_option repo-host)" ]; then
     folder=$(repository_option repo1-path)
-    { [ -d "$folder" ] && [ -w "$folder" ]; } ||
+    { [ -d "$folder" ] && { [ -w "$folder" ] || ! writes_to_stanza; }; } ||
       fail "The repository of pgBackRest, $folder, is no folder that $(id -un) can write. Is it mounted?"
   fi
 }
@@ -144,7 +168,7 @@ prepare_stanza() {
 # that leads to this timeline, and has ended before that time; false if there is none.
 choose_backup() {
   backup=
-  while read -r label _ time on end bytes; do
+  while read -r label _ time on end bytes _; do
     [ -n "$bytes" ] && [ "$time" -lt "${3:-$((time + 1))}" ] || continue
     parse_lsn "$end"
     if is_in_history $((0x$on)) "$offset" "$1" "$2"; then

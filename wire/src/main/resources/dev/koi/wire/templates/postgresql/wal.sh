@@ -78,10 +78,11 @@ scan_newer_timelines() {
   while [ "$candidate" -gt "$1" ]; do
     history_file "$candidate"
     if [ -f "$history_path" ]; then
+      offset= # see skip_archived_timelines for a file without a parent
       while read -r parent switch _; do
         case $parent in [0-9]*) parse_lsn "$switch" ;; esac
       done <"$history_path"
-      if scan_wal "$candidate" "$offset"; then return 0; fi
+      if [ -n "$offset" ] && scan_wal "$candidate" "$offset"; then return 0; fi
     fi
     candidate=$((candidate - 1))
   done

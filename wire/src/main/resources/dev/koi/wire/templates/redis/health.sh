@@ -1,8 +1,12 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # shared with `service`
 # The action `status`. It runs all the time, so a healthy server is asked over one connection.
 
+# shellcheck source-path=SCRIPTDIR/..
+. ./certificates.sh
+
 readonly SETTINGS='appendonly appendfsync no-appendfsync-on-rewrite replica-read-only replica-priority port
-  bind replica-ignore-maxmemory replica-ignore-disk-write-errors repl-ping-replica-period'
+  bind replica-ignore-maxmemory replica-ignore-disk-write-errors repl-ping-replica-period
+  tls-port tls-cert-file tls-ca-cert-file'
 
 # It changes nothing, since the key does not exist, but it is refused whenever a client's write would be.
 readonly WRITE_PROBE='SET __koi__:probe 0 XX'
@@ -202,6 +206,17 @@ check_listeners() {
   done
 }
 
+# The administrator's settings may offer TLS to clients. CONFIG SET reloads a file without a trace, so a
+# changed file is taken to be in use.
+check_certificates() {
+  local paths
+  ! has_setting tls-port 0 && [[ $reply =~ $'\ntls-cert-file\n'([^$'\n']+) ]] || return 0
+  paths=("${BASH_REMATCH[1]}")
+  [[ ! $reply =~ $'\ntls-ca-cert-file\n'([^$'\n']+) ]] || paths+=("${BASH_REMATCH[1]}")
+  report_certificates koi.certificates "$(stat -L --printf '%i:%z,' -- "${paths[@]}")" \
+    "\`koi restart ${KOI_SERVICE-}\`" "${paths[@]}"
+}
+
 # Whether this replica could serve as master.
 check_readiness() {
   local limit=${info[maxmemory]:-0} applied=${info[slave_repl_offset]:-0} before=''
@@ -277,7 +292,9 @@ status() {
   fi
   [[ ${info[loading]} == 0 ]] ||
     problem "The server is loading its data, and clients get the error LOADING." "Wait until it has loaded."
+  check_certificates
   report_set_aside
+  echo 'KOI_BACKUP none'
   if [[ ! /proc/${info[process_id]}/exe -ef $REDIS_SERVER ]] &&
     [[ $(readlink "/proc/${info[process_id]}/exe") == *' (deleted)' ]]; then
     echo "KOI_RESTART_PENDING its program was replaced"

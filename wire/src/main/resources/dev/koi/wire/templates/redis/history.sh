@@ -174,6 +174,12 @@ restore_if_untouched() {
   info[run_id]=$live_run_id
 }
 
+# Whether the master is known to have every confirmed write of this node. That is not so for adopted data,
+# for data that was changed by hand, and after a promotion that may have lost writes.
+is_redundant() {
+  [[ ${KOI_KEEP_DATA-} != 1 && $term != "$UNRANKED_TERM" && ($state != unknown || $term != *-0) ]]
+}
+
 # set_aside [damaged]: keeps the present files under set-aside/. The server replaces files and never rewrites
 # them, so hard links are enough. Sets `aside` to the new folder.
 set_aside() {
@@ -183,20 +189,16 @@ set_aside() {
     fail "Cannot set the data aside in $REDIS_DATA/$target."
   cp -al appendonlydir "$target" 2>/dev/null || cp -a --remove-destination appendonlydir "$target" ||
     fail "Cannot set the data aside in $REDIS_DATA/$target."
-  # Adopted and damaged data may be the only copy of much more than a master's last writes.
-  [[ $term == "$UNRANKED_TERM" || ${1-} == damaged ]] || : >"$target/expires"
+  if [[ ${1-} != damaged ]] && is_redundant; then : >"$target/expires"; fi
   sync "$target"/appendonlydir/* "$target/appendonlydir" "$target" set-aside . || exit 1
   aside=$target
 }
 
-# Only after a complete synchronisation. Without keep_aside, only the sets with a file `expires` are deleted.
+# Only after a complete synchronisation. Only the sets with a file `expires` count.
 prune_set_aside() {
-  local copies=(set-aside/*-epoch-*) keep=${REDIS_KEEP_ASIDE-}
-  if [[ ! $keep =~ ^[1-9][0-9]*$ ]]; then
-    keep=$DEFAULT_KEEP_ASIDE
-    copies=(set-aside/*-epoch-*/expires)
-    copies=("${copies[@]%/expires}")
-  fi
+  local copies=(set-aside/*-epoch-*/expires) keep=${REDIS_KEEP_ASIDE-}
+  [[ $keep =~ ^[1-9][0-9]*$ ]] || keep=$DEFAULT_KEEP_ASIDE
+  copies=("${copies[@]%/expires}")
   while ((${#copies[@]} > keep)); do
     echo "Deleting $REDIS_DATA/${copies[0]}, because keep_aside is $keep."
     rm -rf "${copies[0]}"
@@ -205,12 +207,11 @@ prune_set_aside() {
 }
 
 report_set_aside() {
-  local copies=(set-aside/*-epoch-*) older=''
+  local copies=(set-aside/*-epoch-*) copy keyword
   [[ -d ${copies[0]} ]] || return 0
-  printf 'KOI_SET_ASIDE %s\n' "${copies[@]/#/"$REDIS_DATA/"}"
-  ((${#copies[@]} == 1)) || older=" and $((${#copies[@]} - 1)) older"
-  echo "KOI_NOTICE Old data sets take up space: $REDIS_DATA/${copies[-1]}$older"
-  echo "KOI_ADVICE They may hold writes that the master lacks." \
-    "When you do not need those, run \`koi replica prune\`."
+  for copy in "${copies[@]}"; do
+    if [[ -e $copy/expires ]]; then keyword=KOI_SET_ASIDE; else keyword=KOI_SOLE_COPY; fi
+    echo "$keyword $REDIS_DATA/$copy"
+  done
   summary=${summary:-"old data sets in $REDIS_DATA/set-aside: ${#copies[@]}"}
 }

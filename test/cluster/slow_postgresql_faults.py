@@ -1,0 +1,167 @@
+"""The PostgreSQL template's scripts when something is wrong: lost writes, certificates, the stanza."""
+
+import re
+import shutil
+import time
+import unittest
+
+from dated_certificates import issue
+from postgresql_scripts import PATIENCE, ScriptsCase
+
+from harness.machines import demo
+
+
+def fresh_status(replica, master):
+    (replica.state / "configuration.since").unlink(missing_ok=True)
+    code = 90 if replica is master else 91
+    return replica.run("./status", code=code, KOI_MASTER=master.name, KOI_FEATURE_LEVEL=4)
+
+
+class ServerTest(ScriptsCase):
+    def test_master_and_standby_that_are_ahead_of_an_accepted_loss_keep_their_rows(self):
+        a, b, c = self.a, self.b, self.c
+        self.form(b, c)
+        b.position()
+        a.sql("INSERT INTO t VALUES (99)")
+        a.demote("lease-lost", 800)
+        b.promote(2)
+        for replica in (a, c):
+            replica.follow(b, KOI_KEEP_DATA=1, KEEP_ASIDE=1)
+            self.assertEqual(("1", 1), (replica.rows(), len(replica.set_aside())))
+        (kept,) = a.set_aside()
+        a.run("./reinit")
+        a.follow(b, KOI_KEEP_DATA=0, KEEP_ASIDE=1)
+        self.assertIn(f"KOI_SOLE_COPY {kept}\n", a.status(b))
+        a.run("./stop")
+        a.data = kept
+        a.run("sh", "-c", """cd "$PGDATA"; : >postgresql.conf; echo 'local all all peer' >pg_hba.conf""")
+        a.start_by_hand()
+        self.await_rows(a, "1 99")
+
+    def test_warning_at_each_login_keeps_no_standby_from_following(self):
+        a, b = self.a, self.b
+        self.form(b)
+        a.sql("UPDATE pg_database SET datcollversion = '1.1' WHERE datname = 'postgres'")
+        self.assertIn("WARNING", a.sql("SELECT 1"))
+        b.follow(a)
+        self.assertEqual([], b.set_aside())
+        self.assertRegex(fresh_status(a, a), "KOI_NOTICE .*collation version .* postgres\n")
+
+    def test_rule_on_the_master_alone_shows_in_the_comparison(self):
+        a, b = self.a, self.b
+        self.form(b)
+
+        def compared():
+            return {re.search("KOI_COMPARE .*", fresh_status(each, a))[0] for each in (a, b)}
+
+        self.assertEqual(1, len(compared()))
+        with open(a.data / "pg_hba.conf", "a") as rules:
+            rules.write("host all app 10.9.0.0/24 scram-sha-256\n")
+        self.assertEqual(2, len(compared()))
+
+    def test_expired_certificate_is_a_problem_and_refuses_only_its_own_change(self):
+        a = self.a
+        certificate, key = issue(a.service, a.name, -1)
+        shutil.chown(key, "postgres")
+        a.variables.update(TLS_CERT=certificate, TLS_KEY=key, TLS_CA=certificate)
+        self.form()
+        self.assertRegex(fresh_status(a, a), "KOI_PROBLEM .*crt expired on")
+        self.assertIn("has expired", a.run("./validate", code=1, KOI_CHANGED=certificate.name))
+        self.assertIn("has expired", a.run("./validate", KOI_CHANGED=""))
+        a.run("./validate", KOI_CATCH_UP=1)
+        issue(a.service, a.name, 99)
+        self.assertIn("expired", fresh_status(a, a), "the server still has the old one")
+        a.run("./reload")
+        self.assertNotIn("certificate", fresh_status(a, a))
+
+
+@unittest.skipIf(shutil.which("pgbackrest") is None, "missing: pgbackrest")
+class StanzaTest(ScriptsCase):
+    def setUp(self):
+        super().setUp()
+        self.repository = self.a.root / "scratch"
+        (self.a.service / "pgbackrest.conf").write_text(
+            f"[global]\nrepo1-path={self.repository}\nlock-path={self.repository}/lock\nrepo1-bundle=y\n"
+            "repo1-retention-full=9\ncompress-type=lz4\nlog-level-file=off\n"
+        )
+        for replica in (self.a, self.b, self.c):
+            replica.variables.update(STANZA="main", KOI_FEATURE_LEVEL=4)
+
+    def archive(self, primary):
+        segment = primary.sql("SELECT pg_walfile_name(pg_switch_wal() - 1)")
+
+        def is_archived():
+            primary.status(primary)
+            return (primary.data / f"pg_wal/archive_status/{segment}.done").exists()
+
+        demo.await_that(is_archived, PATIENCE, f"{segment} is archived", 0.5)
+
+    def restore(self, replica, **variables):
+        for stage in ("check", "prepare", "install"):
+            replica.run(
+                "./restore",
+                KOI_RESTORE=stage,
+                KOI_RESTORE_TO="latest",
+                KOI_RESTORE_ID=replica.port,
+                **variables,
+            )
+        replica.promote(1)
+
+    def test_timeline_that_no_standby_has_stays_out_of_the_archive(self):
+        a, b, c = self.a, self.b, self.c
+        self.form(b, c)
+        self.archive(a)
+        a.demote("lease-lost", 800)
+        c.position()
+        b.promote(2, c)
+        self.write_unreplicated(b, 99)
+        b.sql("SELECT pg_switch_wal()")
+        b.sql("CHECKPOINT")
+        report = b.status(b)
+        b.demote("lease-lost", 800)
+        self.assertEqual([], list(self.repository.glob("archive/main/*/00000003*")))
+        self.assertIn("archives no WAL until a standby", report)
+        c.promote(3)
+        self.archive(c)
+
+    def test_second_cluster_in_the_stanza_is_named_and_a_restore_must_choose(self):
+        a, b, c = self.a, self.b, self.c
+        self.form(b)
+        self.archive(a)
+        a.run("./backup")
+        self.restore(c)
+        self.archive(c)
+        c.run("./stop")
+        time.sleep(1)  # the repository's times are whole seconds
+        a.sql("INSERT INTO t VALUES (2)")
+        self.archive(a)
+
+        shutil.rmtree(c.data)
+        refusal = c.run("./restore", code=1, KOI_RESTORE="check", KOI_RESTORE_TO="latest")
+        self.assertRegex(refusal, "Timeline 4 comes from a restore .* --timeline 4 or --timeline 2")
+        c.variables["REHEARSAL"] = "true"
+        self.restore(c, KOI_RESTORE_TIMELINE=2)
+        self.assertEqual("1 2", c.rows())
+
+        (a.state / "repository.since").unlink()
+        a.await_problem(a, "has written timeline 4 .* on timeline 2")
+        a.demote("move")
+        a.promote(2, b)
+        b.follow(a)
+        self.assertEqual((5, []), (a.position("monitor")[0], b.set_aside()))
+        a.sql("INSERT INTO t VALUES (3)")
+        self.archive(a)
+        a.await_no_problem(a)
+        b.run("./stop")
+        b.follow(a)
+        c.run("./stop")
+        shutil.rmtree(c.data)
+        self.restore(c)
+        self.assertEqual("1 2 3", c.rows())
+
+    def test_failed_repository_refuses_only_a_change_of_it(self):
+        self.repository.chmod(0o000)
+        for variables in ({}, {"KOI_CHANGED": "A\npgbackrest.conf"}, {"KOI_CHANGED": "STANZA"}):
+            self.assertIn("cannot be read", self.a.run("./validate", code=1, **variables))
+        for variables in ({"KOI_CHANGED": ""}, {"KOI_CHANGED": "pg_hba.conf"}, {"KOI_CATCH_UP": 1}):
+            self.a.run("./validate", **variables)
