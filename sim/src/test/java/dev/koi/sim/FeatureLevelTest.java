@@ -68,7 +68,7 @@ class FeatureLevelTest {
     assertThat(finalizeUpgrade(far).message())
         .contains("stays at feature level " + level, "Node b", "only level " + level);
     UpgradeView view = requireNonNull(ask(far, Request.of(Command.UPGRADE_STATUS)).upgrade());
-    assertThat(view.nodes()).extracting(UpgradeView.Node::supported).containsExactly(3, level, 3);
+    assertThat(view.nodes()).extracting(UpgradeView.Node::supported).containsExactly(4, level, 4);
     assertThat(view.blockers()).hasSize(1);
 
     upgrade(far, 1);

@@ -155,14 +155,18 @@ public final class Forecast {
   private Forecast run(Collection<GroupName> groups) {
     List<GroupName> open = new ArrayList<>(groups);
     for (int round = 0; round < MOST_ROUNDS && !open.isEmpty(); round++) {
-      open.removeIf(this::decide);
+      open.forEach(this::releaseIfRecalled);
+      // One elector for all, as on the leader: each indexes the masters and resources of all
+      // groups.
+      Elector elector = new Elector(at);
+      open.removeIf(name -> decide(elector, name));
+      elector.decision().changes().forEach(this::commit);
     }
     open.forEach(name -> outcomes.put(name, new Kept()));
     return this;
   }
 
-  /** Evaluates the group once; whether its outcome is known. */
-  private boolean decide(GroupName name) {
+  private void releaseIfRecalled(GroupName name) {
     GroupState group = at.agreed().group(name);
     if (group.holder() != null && group.recall() != null && !at.agreed().maintenance(name)) {
       Peer holder = at.heard().peer(group.holder().node());
@@ -174,14 +178,17 @@ public final class Forecast {
         release(name, new Proof.Demoted(), master == null ? null : master.position());
       }
     }
-    Elector elector = new Elector(at);
+  }
+
+  /** Evaluates the group once; whether its outcome is known. */
+  private boolean decide(Elector elector, GroupName name) {
+    int before = elector.decision().changes().size();
     Obstacle obstacle = elector.evaluate(name).obstacle();
     Decision decision = elector.decision();
-    if (decision.changes().isEmpty()) {
+    if (decision.changes().size() == before) {
       outcomes.put(name, obstacle == null ? new Kept() : new Vacant(obstacle));
       return true;
     }
-    decision.changes().forEach(this::commit);
     if (decision.changes().getLast() instanceof Change.Granted granted) {
       outcomes.put(name, new Granted(granted.holder().node(), decision.reasons().getLast()));
       return true;
