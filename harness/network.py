@@ -89,6 +89,14 @@ class Network:
     def unplug(self, who, switch):
         run("ip", "-n", self.middle, "link", "set", self._port(who, switch), "down")
 
+    def set_port(self, who: str, switch: str, *options: str) -> None:
+        """Sets options of the machine's port, such as neigh_suppress."""
+        run("ip", "-n", self.middle, "link", "set", self._port(who, switch), "type", "bridge_slave", *options)
+
+    def remember(self, switch: str, address: str, mac: str) -> None:
+        """Gives the switch an entry from which it can answer ARP and neighbour solicitations, as in EVPN."""
+        run("ip", "-n", self.middle, "neigh", "replace", address, "lladdr", mac, "dev", switch)
+
     def mute(self, who, switch):
         """What the machine sends is lost; it hears everything. It cannot notice: the switch drops."""
         self._drop("iifname", self._port(who, switch))

@@ -24,7 +24,7 @@ bool list_addresses(int family, struct addresses *list);
 
 const struct address *find_address(const struct addresses *list, const struct ip *ip, bool is_vip);
 
-/* `label` may be NULL. `with_route`: no address of the node routes its subnet yet. */
+/* `label` may be NULL. `with_route`: the kernel routes its subnet while it is a primary address. */
 bool add_vip(const struct ip *ip, int prefix, int link, const char *label, bool with_route);
 
 /* Waits until an address that was just added receives packets, and can be the source of a route. */

@@ -10,13 +10,14 @@
 #include <netpacket/packet.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "../common/base.h"
 
-enum { PROBES = 3 };
+enum { PROBES = 3, UNICAST_PROBES = 2 };
 enum { MOST_LATE_PACKETS = 256 }; /* read after the time is over, by a process that was kept waiting */
 
 static const unsigned char broadcast[MAC_SIZE] = {0xff, 0xff, 0xff, 0xff, 0xff, 0xff};
@@ -85,7 +86,8 @@ static bool send_arp(int file, const struct target *target, bool announce) {
   memcpy(arp.arp_sha, target->link->mac, MAC_SIZE);
   memcpy(arp.arp_spa, announce ? target->ip.bytes : target->sender.bytes, 4);
   memcpy(arp.arp_tpa, target->ip.bytes, 4);
-  return send_packet(file, link_address(target->link->index, AF_INET), broadcast, &arp, sizeof arp);
+  const unsigned char *mac = target->receiver != NULL ? target->receiver : broadcast;
+  return send_packet(file, link_address(target->link->index, AF_INET), mac, &arp, sizeof arp);
 }
 
 /* Over the pseudo-header and the message; the two addresses directly precede the message. */
@@ -125,6 +127,7 @@ static bool send_discovery(int file, const struct target *target, bool announce)
   packet.ip.ip6_hlim = 255;
   packet.icmp.icmp6_cksum = icmp_checksum(&packet, size);
   unsigned char mac[MAC_SIZE] = {0x33, 0x33, to[12], to[13], to[14], to[15]};
+  if (target->receiver != NULL) memcpy(mac, target->receiver, MAC_SIZE);
   return send_packet(file, link_address(link->index, AF_INET6), mac, &packet, size);
 }
 
@@ -144,7 +147,10 @@ static const struct target *receive_claim(int file, int family, struct targets t
   if ((size_t) size < least) return NULL;
   struct ip claimed = {.family = family};
   memcpy(claimed.bytes, family == AF_INET ? packet.arp.arp_spa : packet.discovery.target, ip_size(&claimed));
-  memcpy(mac, from.sll_addr, MAC_SIZE);
+  /* A switch that answers for a host may send the frame from its own address. */
+  const unsigned char *owner = family == AF_INET ? packet.arp.arp_sha
+      : packet.discovery.option.type == ND_OPT_TARGET_LINKADDR ? packet.discovery.option.mac : from.sll_addr;
+  memcpy(mac, owner, MAC_SIZE);
   for (const struct target *target = targets.items; target < targets.items + targets.count; target++) {
     if (target->link->index == from.sll_ifindex && same_ip(&target->ip, &claimed)) return target;
   }
@@ -192,6 +198,77 @@ struct probe probe_until_unanswered(struct neighbour_sockets sockets, struct tar
     do probe = await_claim(sockets, targets, next);
     while (probe.result == PROBE_ANSWERED && read_clock(CLOCK_MONOTONIC) < next);
   }
+}
+
+/*
+ * A switch with ARP suppression answers broadcast probes for a host that may have given the address up. By
+ * RFC 9161 it leaves unicast probes to the host. Some answer those too, and then also a probe that is sent to
+ * this node's own MAC address, which reaches no host. So a host has the address if the probes to it get more
+ * answers than those to this node.
+ */
+enum receiver { TO_ALL, TO_OWNER, TO_SELF, RECEIVERS };
+enum { MOST_ANSWERS = 8 * PROBES }; /* more are not from a switch's table */
+
+struct answers { int count[RECEIVERS]; unsigned char mac[MAC_SIZE]; };
+
+struct search {
+  struct neighbour_sockets sockets;
+  struct targets targets;
+  struct answers *answers; /* for each target */
+  struct probe outcome;    /* the search goes on while this is unanswered */
+};
+
+static void count_answers(struct search *search, enum receiver to, uint64_t nanos) {
+  uint64_t end = read_clock(CLOCK_MONOTONIC) + nanos;
+  while (search->outcome.result == PROBE_UNANSWERED) {
+    struct probe probe = await_claim(search->sockets, search->targets, end);
+    if (probe.result != PROBE_ANSWERED) {
+      search->outcome = probe;
+      return;
+    }
+    struct answers *answers = &search->answers[probe.target - search->targets.items];
+    /* A table has one MAC address for an address, so of two that answer, one is a host. */
+    bool second = answers->count[TO_ALL] > 0 && memcmp(answers->mac, probe.mac, MAC_SIZE) != 0;
+    if (second || ++answers->count[to] > MOST_ANSWERS) search->outcome = probe;
+    memcpy(answers->mac, probe.mac, MAC_SIZE);
+  }
+}
+
+/* Broadcasts for the targets without an answer, or sends unicasts for those answered in the step before. */
+static void ask(struct search *search, enum receiver to, uint64_t nanos) {
+  bool sent = false;
+  for (size_t i = 0; i < search->targets.count && search->outcome.result == PROBE_UNANSWERED; i++) {
+    const struct answers *answers = &search->answers[i];
+    if (to == TO_ALL ? answers->count[TO_ALL] > 0 : answers->count[to - 1] == 0) continue;
+    struct target target = search->targets.items[i];
+    target.receiver = to == TO_ALL ? NULL : to == TO_OWNER ? answers->mac : target.link->mac;
+    for (int left = to == TO_ALL ? 1 : UNICAST_PROBES; left > 0; left--) {
+      if (send_message(search->sockets, &target, false)) continue;
+      search->outcome = (struct probe){.result = PROBE_FAILED, .target = &search->targets.items[i]};
+    }
+    sent = true;
+  }
+  if (sent) count_answers(search, to, nanos);
+}
+
+struct probe probe_for_owner(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos) {
+  struct answers *answers = new_array(targets.count, sizeof *answers);
+  struct search search = {sockets, targets, answers, {.result = PROBE_UNANSWERED}};
+  for (int i = 0; i < PROBES; i++) ask(&search, TO_ALL, nanos / PROBES);
+  bool answered = false;
+  for (size_t i = 0; i < targets.count; i++) answered |= answers[i].count[TO_ALL] > 0;
+  if (answered) count_answers(&search, TO_ALL, nanos); /* a late one must not count for the next step */
+  ask(&search, TO_OWNER, nanos);
+  ask(&search, TO_SELF, nanos);
+  for (size_t i = 0; i < targets.count && search.outcome.result == PROBE_UNANSWERED; i++) {
+    if (answers[i].count[TO_OWNER] <= answers[i].count[TO_SELF]) continue;
+    search.outcome = (struct probe){.result = PROBE_ANSWERED, .target = &targets.items[i]};
+    memcpy(search.outcome.mac, answers[i].mac, MAC_SIZE);
+  }
+  int error = errno;
+  free(answers);
+  errno = error;
+  return search.outcome;
 }
 
 const char *answering_mac(const struct probe *probe, char text[MAC_TEXT_SIZE]) {

@@ -15,6 +15,7 @@ struct target {
   const struct link *link;
   struct ip ip;
   struct ip sender; /* of a request. Family 0: none, so that it changes nobody's cache */
+  const unsigned char *receiver; /* the MAC address that a request is sent to; NULL: all hosts */
 };
 struct targets { struct target *items; size_t count; };
 
@@ -37,6 +38,10 @@ struct probe probe_targets(struct neighbour_sockets sockets, struct targets targ
 /* Repeats that probe while it is answered, with doubling pauses and at most `repeats` further requests. */
 struct probe probe_until_unanswered(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos,
     size_t repeats);
+
+/* Like probe_targets, but an answer that a switch gives from its table does not count. If there is any
+   answer, this takes up to four times `nanos`. */
+struct probe probe_for_owner(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos);
 
 /* The MAC address of the host that answered, as text. */
 enum { MAC_TEXT_SIZE = 3 * MAC_SIZE };

@@ -6,12 +6,20 @@
 #include <stdio.h>
 #include <string.h>
 
+static char last[1024];
+
+const char *last_report(void) { return last; }
+
 bool report(const char *subject, const char *format, ...) {
   va_list values;
   va_start(values, format);
   fprintf(stderr, "%s: ", subject);
   vfprintf(stderr, format, values);
   fputc('\n', stderr);
+  va_end(values);
+  int used = snprintf(last, sizeof last, "%.200s: ", subject);
+  va_start(values, format);
+  vsnprintf(last + used, sizeof last - (size_t) used, format, values);
   va_end(values);
   return false;
 }

@@ -12,4 +12,7 @@ __attribute__((format(printf, 2, 3))) bool report(const char *subject, const cha
 /* "cannot ACTION", with the cause in errno. */
 bool report_errno(const char *subject, const char *action);
 
+/* The line that was reported last, shortened if it is very long. */
+const char *last_report(void);
+
 #endif

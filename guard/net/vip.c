@@ -16,6 +16,7 @@
 #include "vip_placement.h"
 
 enum { DONE = 0, FAILED = 1, USAGE = 2, MASTER = 90, STANDBY = 91, NOT_READY = 93 };
+enum { DERIVED_VERDICT_LEVEL = 4 };
 
 enum {
   PROBE_MS = 21, /* clients wait meanwhile; a host on the same link answers within a millisecond or two */
@@ -73,15 +74,18 @@ static struct targets targets_of(const struct vip *vip, bool only_missing) {
   return targets;
 }
 
-static bool probe_for_duplicates(struct neighbour_sockets sockets, struct targets targets, size_t repeats) {
+static bool probe_for_duplicates(struct neighbour_sockets sockets, struct targets targets, bool early) {
   const char *setting = getenv("KOI_VIP_PROBE_MS");
   char *end = "";
   long millis = setting == NULL ? PROBE_MS : strtol(setting, &end, 10);
-  if (*end != 0 || millis < 1 || millis > LONGEST_PROBE_MS) {
-    return report(targets.items[0].name, "KOI_VIP_PROBE_MS is '%s': expected 1 to %d", setting,
+  if (*end != 0 || end == setting || millis < 0 || millis > LONGEST_PROBE_MS) {
+    return report(targets.items[0].name, "KOI_VIP_PROBE_MS is '%s': expected 0 to %d", setting,
         LONGEST_PROBE_MS);
   }
-  struct probe probe = probe_until_unanswered(sockets, targets, (uint64_t) millis * MILLI, repeats);
+  if (millis == 0) return true;
+  uint64_t nanos = (uint64_t) millis * MILLI;
+  struct probe probe = early ? probe_until_unanswered(sockets, targets, nanos, EARLY_REPEATS)
+      : probe_for_owner(sockets, targets, nanos);
   if (probe.result == PROBE_FAILED) return report_errno(probe.target->name, "probe for duplicates");
   if (probe.result == PROBE_UNANSWERED) return true;
   char mac[MAC_TEXT_SIZE];
@@ -92,7 +96,7 @@ static bool probe_for_duplicates(struct neighbour_sockets sockets, struct target
 static bool require_unused(const struct vip *vip, struct neighbour_sockets sockets) {
   if (getenv("KOI_VIP_PROBED") != NULL) return true; /* by the verb probe, a moment ago */
   struct targets missing = targets_of(vip, true);
-  bool unused = missing.count == 0 || probe_for_duplicates(sockets, missing, 0);
+  bool unused = missing.count == 0 || probe_for_duplicates(sockets, missing, false);
   free(missing.items);
   return unused;
 }
@@ -191,7 +195,7 @@ static int probe_early(struct vip *vip) {
   struct neighbour_sockets sockets;
   bool opened = open_neighbour_sockets(targets, &sockets)
       || report_errno(targets.items[0].name, "probe for duplicates");
-  bool unused = opened && (targets.count == 0 || probe_for_duplicates(sockets, targets, EARLY_REPEATS));
+  bool unused = opened && (targets.count == 0 || probe_for_duplicates(sockets, targets, true));
   if (unused) {
     puts("KOI_PROGRESS no host answers");
     fflush(stdout);
@@ -243,13 +247,24 @@ static void report_overridden_routes(const struct vip *vip) {
   }
 }
 
+/* Repeats the cause for `koi status`, if it is the daemon that asks. */
+static int not_ready(void) {
+  const char *level = getenv("KOI_FEATURE_LEVEL");
+  if (level != NULL) {
+    bool degrades = strtol(level, NULL, 10) >= DERIVED_VERDICT_LEVEL;
+    printf("%s This node cannot take %s\n", degrades ? "KOI_PROBLEM" : "KOI_NOTICE", last_report());
+    puts("KOI_ADVICE check the cable and `ip address` there; koi notices the repair by itself");
+  }
+  return NOT_READY;
+}
+
 /* `needs_all`: a master that lacks something says STANDBY, so that it is promoted again. */
 static int state_of(struct vip *vip, bool needs_all) {
   struct holdings held;
   if (!read_node(vip, true) || !find_holdings(vip, &held)) return FAILED;
   report_overridden_routes(vip);
   if (needs_all ? held.all : held.any) return MASTER;
-  return place_all(vip, true) ? STANDBY : held.any ? FAILED : NOT_READY;
+  return place_all(vip, true) ? STANDBY : held.any ? FAILED : not_ready();
 }
 
 static int status(struct vip *vip) { return state_of(vip, false); }

@@ -131,7 +131,9 @@ static bool place_address(struct vip *vip, const struct vip_address *address, st
         && report(text, "%s is not in its subnet. Check the address, or give a prefix length", at->link.name);
   }
   at->prefix = address->prefix != 0 ? address->prefix : subnet->prefix;
-  at->with_route = subnet == NULL || at->prefix < subnet->prefix;
+  /* A secondary IPv4 address adds no route, but must provide it once the node's own address is deleted. */
+  bool secondary = subnet != NULL && address->ip.family == AF_INET && at->prefix == subnet->prefix;
+  at->with_route = subnet == NULL || at->prefix < subnet->prefix || secondary;
   if (is_reserved_in_subnet(&address->ip, at->prefix)) {
     return report(text, "this is the network or broadcast address of its /%d subnet", at->prefix);
   }

@@ -125,6 +125,23 @@ class OneNodeTest(VipCase):
             self.succeed("a", "promote", address)
             self.assertEqual(own, self.ip("a", f"route get {peer}")[0]["prefsrc"])
 
+    def test_the_subnet_keeps_its_route_when_the_own_address_is_renewed(self):
+        self.on("a", "sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/lan/promote_secondaries")
+        routes = self.ip("a", "-4 route")
+        self.succeed("a", "promote", V4)
+        self.ip("a", "address del 10.9.0.1/24 dev lan")
+        self.ip("a", "address add 10.9.0.1/24 dev lan")
+        self.assertEqual("lan", self.ip("a", "route get 10.9.0.50")[0]["dev"])
+        self.succeed("a", "demote", V4)
+        self.assertEqual(routes, self.ip("a", "-4 route"))
+
+    def test_a_standby_reports_its_interface_as_a_problem_from_level_4(self):
+        self.network.unplug("a", "lan")
+        for level, keyword in ((3, "KOI_NOTICE"), (4, "KOI_PROBLEM")):
+            for interface, why in (("lan", "the link of lan is down"), ("gone", "there is no interface")):
+                status = ("env", f"KOI_FEATURE_LEVEL={level}", self.binary, "vip", "status", V4, interface)
+                self.assert_says(self.on("a", *status), 93, f"{keyword} This node cannot take {V4}: {why}")
+
     def test_in_another_subnet_it_brings_its_route(self):
         for address, peer in (("10.8.0.5/24", "10.8.0.6"), ("fd08::5/64", "fd08::6")):
             self.succeed("a", "promote", address, "lan")
@@ -234,6 +251,29 @@ class NeighboursTest(VipCase):
             self.assertEqual([], self.addresses("b"))
             self.assertEqual(self.mac("a"), self.ip("client", f"neighbour show {address}")[0]["lladdr"])
 
+    def move_past_a_switch_that_answers(self, *addresses):
+        arguments = [f"address {address}" for address in addresses]
+        self.succeed("a", "promote", *arguments)
+        for address in addresses:
+            self.network.remember("lan", address, self.mac("a"))
+        self.succeed("a", "demote", *arguments)
+        if self.vip("b", "probe", *arguments)[0] == 0:
+            self.skipTest("this kernel's bridge answers no probes")
+        self.succeed("b", "promote", *arguments)
+        self.succeed("b", "demote", *arguments)
+        for address in addresses:
+            self.succeed("a", "promote", address)
+            self.assert_says(self.vip("b", "promote", *arguments), 1, f"{address}: already in use")
+            self.succeed("a", "demote", address)
+
+    def test_a_switch_that_answers_for_the_last_master_is_no_duplicate(self):
+        self.network.set_port("a", "lan", "neigh_suppress", "on")
+        self.move_past_a_switch_that_answers(V4, V6)
+
+    def test_neither_is_a_switch_that_also_answers_unicast_probes(self):
+        self.network.set_port("b", "lan", "proxy_arp", "on")
+        self.move_past_a_switch_that_answers(V4)
+
     def test_an_early_probe_succeeds_only_once_nobody_answers(self):
         both = (f"address {V4}", f"address {V6}")
         self.succeed("a", "promote", *both)
@@ -258,14 +298,17 @@ class NeighboursTest(VipCase):
         self.succeed("a", "promote", V4)
         self.assertEqual((0, ""), self.on("b", "env", "KOI_VIP_PROBED=1", self.binary, "vip", "promote", V4))
 
-    def test_the_probe_time_can_be_set_but_not_to_nothing(self):
+    def test_the_probe_time_can_be_set_and_0_sends_no_probe(self):
         def promote(millis):
             return self.on("b", "env", f"KOI_VIP_PROBE_MS={millis}", self.binary, "vip", "promote", V4)
 
         self.succeed("a", "promote", V4)
         self.assert_says(promote(6), 1, f"MAC address {self.mac('a')}")
-        self.succeed("a", "demote", V4)
-        self.assert_says(promote(0), 1, "expected 1 to 1000")
+        self.assertEqual((0, ""), promote(0))
+        for host in "ab":
+            self.succeed(host, "demote", V4)
+        for wrong in (-1, "", 1001):
+            self.assert_says(promote(wrong), 1, "expected 0 to 1000")
         begun = time.monotonic()
         self.assertEqual((0, ""), promote(300))
         self.assertGreaterEqual(time.monotonic() - begun, 0.3)

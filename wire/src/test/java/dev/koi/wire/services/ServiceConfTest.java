@@ -60,6 +60,8 @@ class ServiceConfTest {
         .isEqualTo(new ServiceType.Vip("192.0.2.10", 24, "eth0"));
     assertThat(good("type vip\naddress 2001:db8::a").type())
         .isEqualTo(new ServiceType.Vip("2001:db8::a", null, null));
+    assertThat(good("type vip\naddress 192.0.2.10\nprobe_time 0").type())
+        .isEqualTo(new ServiceType.Vip("192.0.2.10", null, null, Duration.ZERO));
     assertThat(good("type vip\naddress 192.0.2.10\nprobe_time 6ms").type())
         .isEqualTo(new ServiceType.Vip("192.0.2.10", null, null, Duration.ofMillis(6)));
     assertThat(good("type run\ncommand \"/bin/prog --flag 'a b' $HOME\"").type())
@@ -102,7 +104,7 @@ class ServiceConfTest {
     assertError("user", "user has no value");
     assertError("address 192.0.2.1", "address needs 'type vip', but the type is script");
     assertError(
-        "type vip\naddress 192.0.2.1\nprobe_time 0ms", "f:3:12: probe_time: expected a duration");
+        "type vip\naddress 192.0.2.1\nprobe_time 2s", "f:3:12: probe_time: expected a duration");
     assertError("sync_replicas 2", "it needs 'replicated true'");
     assertError("replicated true\nrole master", "runs on every node");
     assertError("type run\ncommand /bin/sleep 5", "put a value with spaces in double quotes");
