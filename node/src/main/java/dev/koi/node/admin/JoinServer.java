@@ -1,5 +1,7 @@
 package dev.koi.node.admin;
 
+import static dev.koi.node.admin.PeersRecorder.endpoint;
+
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.join.JoinPolicy;
@@ -62,6 +64,7 @@ final class JoinServer {
 
   private final ClusterView cluster;
   private final Supplier<@Nullable KeyValueStore> members;
+  private final PeersRecorder peers;
   private final Ports ports;
   private final Diary diary;
 
@@ -78,9 +81,14 @@ final class JoinServer {
   private boolean writing;
 
   JoinServer(
-      ClusterView cluster, Supplier<@Nullable KeyValueStore> members, Ports ports, Diary diary) {
+      ClusterView cluster,
+      Supplier<@Nullable KeyValueStore> members,
+      PeersRecorder peers,
+      Ports ports,
+      Diary diary) {
     this.cluster = cluster;
     this.members = members;
+    this.peers = peers;
     this.ports = ports;
     this.diary = diary;
     this.window = cluster.self().began();
@@ -248,7 +256,7 @@ final class JoinServer {
       InetSocketAddress from, JoinExchange.Received asked, KeyValueStore member, Moment now) {
     Configuration configuration = cluster.self().configuration();
     Set<Endpoint> transport = new LinkedHashSet<>(configuration.cluster().transport());
-    transport.addAll(PeersRecorder.addresses(member));
+    transport.addAll(peers.current(member, now).addresses());
     livePaths(now)
         .filter(path -> path.origin() == Path.Origin.LEARNED)
         .forEach(path -> transport.add(endpoint(path.address())));
@@ -316,9 +324,5 @@ final class JoinServer {
     return cluster.paths(now).stream()
         .filter(path -> path.origin() != Path.Origin.MULTICAST)
         .filter(path -> now.isBefore(path.heard().plus(Duration.ofSeconds(3))));
-  }
-
-  private static Endpoint endpoint(InetSocketAddress address) {
-    return new Endpoint(AddressText.of(address.getAddress()), address.getPort());
   }
 }

@@ -2,6 +2,7 @@ package dev.koi.node.admin;
 
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.Diary;
+import dev.koi.node.links.Links;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.node.quorum.KeyValueStore;
@@ -23,11 +24,15 @@ public final class JoinService {
   private Moment due;
 
   public JoinService(
-      ClusterView cluster, Supplier<@Nullable KeyValueStore> members, Ports ports, Diary diary) {
+      ClusterView cluster,
+      Supplier<@Nullable KeyValueStore> members,
+      Links links,
+      Ports ports,
+      Diary diary) {
     this.members = members;
-    this.server = new JoinServer(cluster, members, ports, diary);
+    this.peers = new PeersRecorder(cluster, links, ports, diary);
+    this.server = new JoinServer(cluster, members, peers, ports, diary);
     this.admission = new MemberAdmission(cluster, diary);
-    this.peers = new PeersRecorder(cluster.self(), ports, diary);
     this.due = cluster.self().began();
   }
 

@@ -1,25 +1,41 @@
 package dev.koi.node.admin;
 
+import dev.koi.core.heard.Peer;
 import dev.koi.core.join.JoinRecords;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
+import dev.koi.node.links.AddressText;
+import dev.koi.node.links.Links;
+import dev.koi.node.links.Path;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.node.quorum.KeyValueStore;
+import dev.koi.node.status.ClusterView;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.Configuration.Endpoint;
+import dev.koi.wire.config.PeerSightings;
 import dev.koi.wire.config.PeersFile;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the {@link PeersFile} up to date on the members of a cluster that nodes have joined. */
 final class PeersRecorder {
 
   private static final Duration RETRY = Duration.ofSeconds(30);
+  private static final Duration HEARD_WITHIN = Duration.ofSeconds(3);
+  private static final Duration SILENT_AFTER = Duration.ofSeconds(10);
 
   private final Self self;
+  private final ClusterView cluster;
+  private final Links links;
   private final Ports ports;
   private final Diary diary;
   private @Nullable PeersFile saved;
@@ -27,8 +43,10 @@ final class PeersRecorder {
   private long ticket;
   private Moment notBefore;
 
-  PeersRecorder(Self self, Ports ports, Diary diary) {
-    this.self = self;
+  PeersRecorder(ClusterView cluster, Links links, Ports ports, Diary diary) {
+    this.self = cluster.self();
+    this.cluster = cluster;
+    this.links = links;
     this.ports = ports;
     this.diary = diary;
     this.notBefore = self.began();
@@ -41,7 +59,7 @@ final class PeersRecorder {
         || !new JoinRecords(member.state().store()).exist()) {
       return;
     }
-    PeersFile current = new PeersFile(member.voters(), addresses(member));
+    PeersFile current = current(member, now);
     if (!current.equals(saved) && !current.electors().isEmpty()) {
       saving = current;
       ticket = ports.entropy().draw();
@@ -71,8 +89,59 @@ final class PeersRecorder {
     self.goBy(self.settings().with(next, self.settings().keys()));
   }
 
-  static List<Endpoint> addresses(KeyValueStore member) {
-    return new JoinRecords(member.state().store())
-        .nodes().stream().map(node -> Endpoint.of(node.address(), 0)).toList();
+  /** What the file should say now. */
+  PeersFile current(KeyValueStore member, Moment now) {
+    SortedMap<NodeName, Endpoint> joined = new TreeMap<>();
+    new JoinRecords(member.state().store())
+        .nodes()
+        .forEach(node -> joined.put(node.name(), Endpoint.of(node.address(), 0)));
+    List<NodeName> voters = member.voters();
+    PeersFile before = saved == null ? ports.files().peers() : saved;
+    return sightings(voters, now)
+        .next(before == null ? new PeersFile(voters, List.of()) : before, voters, joined);
+  }
+
+  private PeerSightings sightings(List<NodeName> voters, Moment now) {
+    Set<NodeName> heard = new HashSet<>(Set.of(self.settings().name()));
+    Set<Endpoint> ofVoters = new HashSet<>();
+    Set<Endpoint> configured = new HashSet<>();
+    Set<Endpoint> answering = new HashSet<>();
+    Set<Endpoint> silent = new HashSet<>();
+    for (InetSocketAddress address : self.settings().transport().addresses()) {
+      if (links.isHeardOrOurs(address, now)) {
+        answering.add(endpoint(address));
+      } else if (now.since(self.began()).compareTo(SILENT_AFTER) > 0) {
+        silent.add(endpoint(address));
+      }
+    }
+    for (Path path : cluster.paths(now)) {
+      Peer peer = cluster.heard().peer(path.peer());
+      if (peer == null || path.origin() == Path.Origin.MULTICAST) {
+        continue;
+      }
+      Endpoint address = endpoint(path.address());
+      Duration ago = now.since(path.heard());
+      if (path.origin() == Path.Origin.CONFIGURED) {
+        configured.add(address);
+      }
+      if (ago.compareTo(SILENT_AFTER) > 0) {
+        silent.add(address);
+      } else {
+        silent.remove(address);
+      }
+      if (ago.compareTo(HEARD_WITHIN) <= 0) {
+        heard.add(peer.card().name());
+        answering.add(address);
+        if (voters.contains(peer.card().name())
+            && !path.address().getAddress().isLinkLocalAddress()) {
+          ofVoters.add(address);
+        }
+      }
+    }
+    return new PeerSightings(heard, ofVoters, configured, answering, silent);
+  }
+
+  static Endpoint endpoint(InetSocketAddress address) {
+    return new Endpoint(AddressText.of(address.getAddress()), address.getPort());
   }
 }

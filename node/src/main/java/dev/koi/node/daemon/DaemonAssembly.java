@@ -245,7 +245,7 @@ final class DaemonAssembly {
         new GroupDeclarer(
             cluster, post, ports.folders(), ports.entropy(), diary, loaded.groups().keySet());
     declarations = new DeclarationServer(cluster, state, controller, post, diary);
-    joins = new JoinService(cluster, store::replica, ports, diary);
+    joins = new JoinService(cluster, store::replica, links, ports, diary);
     reloading =
         new Reloading(
             self,

@@ -27,6 +27,11 @@ public interface ConfigFiles {
     return Stated.NOTHING.review();
   }
 
+  /** The peers file as it was last read or saved; null if there is none. */
+  default @Nullable PeersFile peers() {
+    return null;
+  }
+
   /** Replaces the peers file, durably; exactly one {@link Event.FileSaved} of this ticket follows. */
   void savePeers(PeersFile peers, long ticket);
 

@@ -48,6 +48,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   private final CredentialReload credentials;
   private final DiskCopy definition;
   private volatile Reread.Fresh current;
+  private volatile @Nullable PeersFile savedPeers;
 
   /** Whether the last reading found a request to replace the store, which takes a restart. */
   private volatile boolean recovering;
@@ -61,6 +62,16 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
     this.inbox = inbox;
     this.journal = journal;
     this.log = log;
+    try {
+      savedPeers = first.configuration().cluster().hasStore() ? PeersFile.read(reader.files()) : null;
+    } catch (IOException e) {
+      journal.say(Journal.Level.ERROR, Words.of(e));
+    }
+  }
+
+  @Override
+  public @Nullable PeersFile peers() {
+    return savedPeers;
   }
 
   @Override
@@ -157,6 +168,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
             if (!Files.exists(file) || !Files.readString(file).equals(peers.text())) {
               AtomicFile.write(file, peers.text(), AtomicFile.PUBLIC);
             }
+            savedPeers = peers;
           } catch (IOException e) {
             failure = "Cannot write " + file + ": " + Words.of(e);
           }

@@ -19,8 +19,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param electors in place of {@code cluster.electors}, unless the store is etcd; not empty
  * @param addresses in addition to {@code cluster.transport}
+ * @param outdated addresses with which nodes joined, and which they have left; comments to older
+ *     versions
  */
-public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
+public record PeersFile(
+    List<NodeName> electors, List<Endpoint> addresses, List<Endpoint> outdated) {
 
   private static final int MAX_BYTES = 1 << 20;
   private static final int DEFAULT_PORT = 42012;
@@ -28,6 +31,11 @@ public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
   public PeersFile {
     electors = List.copyOf(electors);
     addresses = List.copyOf(addresses);
+    outdated = List.copyOf(outdated);
+  }
+
+  public PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
+    this(electors, addresses, List.of());
   }
 
   /** Where it is for this configuration file. */
@@ -47,7 +55,7 @@ public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
   }
 
   /** The one beside the last of these files; null if there is none. */
-  static @Nullable PeersFile read(List<Path> files) throws IOException {
+  public static @Nullable PeersFile read(List<Path> files) throws IOException {
     Path file = of(files.getLast());
     if (!Files.exists(file)) {
       return null;
@@ -63,6 +71,7 @@ public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
   static PeersFile parse(String text) {
     List<NodeName> electors = new ArrayList<>();
     List<Endpoint> addresses = new ArrayList<>();
+    List<Endpoint> outdated = new ArrayList<>();
     int number = 0;
     for (String line : text.lines().map(String::strip).toList()) {
       number++;
@@ -71,6 +80,8 @@ public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
         electors.add(new NodeName(words[1]));
       } else if (words.length == 2 && words[0].equals("address")) {
         addresses.add(Endpoint.of(words[1], DEFAULT_PORT));
+      } else if (words.length == 2 && words[0].equals(";outdated")) {
+        outdated.add(Endpoint.of(words[1], DEFAULT_PORT));
       } else if (!line.isEmpty() && !line.startsWith(";")) {
         throw new IllegalArgumentException(
             "line " + number + ": expected `elector NAME` or `address HOST`");
@@ -79,7 +90,7 @@ public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
     if (electors.isEmpty()) {
       throw new IllegalArgumentException("it names no elector");
     }
-    return new PeersFile(electors, addresses);
+    return new PeersFile(electors, addresses, outdated);
   }
 
   public String text() {
@@ -88,6 +99,7 @@ public record PeersFile(List<NodeName> electors, List<Endpoint> addresses) {
             "; Written by koinode. It replaces cluster.electors and adds to cluster.transport.\n");
     electors.forEach(name -> out.append("elector ").append(name.text()).append('\n'));
     addresses.forEach(address -> out.append("address ").append(address.text()).append('\n'));
+    outdated.forEach(address -> out.append(";outdated ").append(address.text()).append('\n'));
     return out.toString();
   }
 

@@ -1,0 +1,46 @@
+"""All nodes of a cluster from `koi init` and `koi join` get new addresses."""
+
+import re
+import unittest
+
+from lifecycle_case import LifecycleCase
+from manual import blocks, run_block
+
+
+class AddressCase(LifecycleCase):
+    def reboot_at_new_address(self, name: str) -> None:
+        number = self.names.index(name) + 1
+        self.stop(name)
+        self.site.network.readdress(name, "lan", f"10.9.0.{number}/24", f"10.9.0.2{number}/24")
+        self.site[name].start()
+
+    def old_addresses(self) -> list[str]:
+        files = "".join((self.site[name].folder / "etc/koi.conf.peers").read_text() for name in self.names)
+        return re.findall(r"(?m)^address 10\.9\.0\.\d:.*", files)
+
+
+class ByTheManual(AddressCase):
+    def test_no_old_address_is_left(self) -> None:
+        self.three()
+        list_both, wait, list_new = blocks("operations.md", "Changing the nodes' addresses")
+        for name in self.names:
+            run_block(self, self.site[name], list_both)
+        for name in self.names:
+            self.reboot_at_new_address(name)
+            run_block(self, self.site[name], wait)
+        for name in self.names:
+            run_block(self, self.site[name], list_new)
+        self.eventually(lambda: not self.old_addresses(), "the peers files have no old address")
+
+
+class WithoutAnEdit(AddressCase):
+    def test_the_voters_find_each_other(self) -> None:
+        self.three()
+        for name in self.names:
+            self.reboot_at_new_address(name)
+            self.eventually(self.site.settled, f"all are well after {name} has moved")
+        self.eventually(lambda: not self.old_addresses(), "the peers files have no old address")
+
+
+if __name__ == "__main__":
+    unittest.main()
