@@ -4,12 +4,15 @@ import dev.koi.core.message.Action;
 import dev.koi.core.reason.RunnerReason;
 import dev.koi.core.reason.RunnerWords;
 import dev.koi.core.reason.ScriptOutcome;
+import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** What a failure means for the group, and how it comes back. */
 final class Faults {
+
+  private static final int ADDRESS_WAIT_DIVISOR = 10;
 
   private Faults() {}
 
@@ -22,20 +25,23 @@ final class Faults {
         service.spec().adapter() != null
             && (action == Action.STATUS || action == Action.PROMOTE)
             && outcome.equals(new ScriptOutcome.Exited(PackageAdapter.CRITICAL));
-    return failed(turn, service, action.word() + " failed: " + RunnerWords.say(outcome) + said, critical);
+    boolean ofAddress = action == Action.STATUS && service.spec().options().type() instanceof ServiceType.Vip;
+    String message = action.word() + " failed: " + RunnerWords.say(outcome) + said;
+    return failed(turn, service, message, critical, ofAddress);
   }
 
   /** The first cause is what an administrator wants to know; what follows from it is in the log. */
   static ServiceRun failed(Turn turn, ServiceRun service, String message) {
-    return failed(turn, service, message, false);
+    return failed(turn, service, message, false, false);
   }
 
-  private static ServiceRun failed(Turn turn, ServiceRun service, String message, boolean critical) {
+  private static ServiceRun failed(
+      Turn turn, ServiceRun service, String message, boolean critical, boolean ofAddress) {
     if (service.failure() != null) {
       return service;
     }
     if (!turn.services.overview().broken()) {
-      count(turn, service.name() + ": " + message, critical);
+      count(turn, service.name() + ": " + message, critical, ofAddress);
     }
     if (turn.goal instanceof Goal.Master master && !master.epoch().equals(turn.surrendered)) {
       turn.surrendered = master.epoch();
@@ -44,22 +50,28 @@ final class Faults {
     return service.withFailure(new ServiceRun.Failure(false)).withMessage(message);
   }
 
-  private static void count(Turn turn, String what, boolean critical) {
+  private static void count(Turn turn, String what, boolean critical, boolean ofAddress) {
     RunnerSettings.Recovery recovery = turn.settings.recovery();
     Failures before = turn.failures;
     Moment since = before.recovered();
     boolean ranLong =
         since != null && turn.now.since(since).compareTo(recovery.failcountReset()) >= 0;
     int count = ranLong ? 1 : before.count() + 1;
-    turn.failures = before.another(count, turn.now, what, critical);
+    turn.failures = before.another(count, turn.now, what, critical, ofAddress);
     if (critical) {
       turn.say(new RunnerReason.FailedForGood(0));
     } else if (count > recovery.attempts()) {
       turn.say(new RunnerReason.FailedForGood(recovery.attempts()));
     } else {
-      Duration wait = recovery.waitAfter(count);
+      Duration wait = recoveryWait(turn);
       turn.say(new RunnerReason.RecoversLater(wait, count, recovery.attempts()));
     }
+  }
+
+  /** An early attempt costs a virtual IP nothing: while its link is down, it is not ready. */
+  private static Duration recoveryWait(Turn turn) {
+    Duration wait = turn.settings.recovery().waitAfter(turn.failures.count());
+    return turn.failures.ofAddress() ? wait.dividedBy(ADDRESS_WAIT_DIVISOR) : wait;
   }
 
   /** To the script {@code failed}, if it has not run yet, and then on. */
@@ -102,7 +114,7 @@ final class Faults {
     }
     RunnerSettings.Recovery recovery = turn.settings.recovery();
     boolean again = !failures.critical() && failures.count() <= recovery.attempts();
-    return again ? last.plus(recovery.waitAfter(failures.count())) : null;
+    return again ? last.plus(recoveryWait(turn)) : null;
   }
 
   /** Begins again if it is time to; says whether it did. */

@@ -1,6 +1,7 @@
 package dev.koi.core.runner;
 
 import dev.koi.core.reason.RunnerReason;
+import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 
@@ -11,6 +12,9 @@ final class StatusRule {
   static final int SLAVE = 91;
   static final int STOPPED = 92;
   static final int LIVE = 93;
+
+  /** For a virtual IP that waits for its link, which nothing watches then. */
+  private static final Duration LINK_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private StatusRule() {}
 
@@ -104,6 +108,11 @@ final class StatusRule {
       turn.surrendered = master.epoch();
       turn.say(new RunnerReason.GivesUp(service.name(), master.epoch()));
     }
-    return healthy(turn, service, Phase.Answer.LIVE);
+    ServiceRun waiting = healthy(turn, service, Phase.Answer.LIVE);
+    if (service.spec().options().type() instanceof ServiceType.Vip) {
+      Moment soon = nextCheck(turn, service).min(turn.now.plus(LINK_CHECK_INTERVAL));
+      return waiting.with(new ServiceRun.Health(Phase.Answer.LIVE, soon));
+    }
+    return waiting;
   }
 }

@@ -251,6 +251,23 @@ class ServiceTypesTest {
   }
 
   @Test
+  void aVirtualIpIsReadyASecondAfterItsLinkHasReturned() {
+    promote(vip("192.0.2.1"));
+    check(1);
+    go(new Goal.Up());
+    while (!stage.running.isEmpty()) {
+      end(launch().command().contains("status") ? 93 : 0);
+    }
+    assertThat(stage.state.failed()).isTrue();
+    for (int code : List.of(93, 93, 93, 93, 91)) {
+      stage.millis += 1_000;
+      stage.step(new RunnerInput.Tick());
+      assertThat(end(code)).isEqualTo("vip status 192.0.2.1");
+    }
+    assertThat(stage.state.ready()).isTrue();
+  }
+
+  @Test
   void aVirtualIpGetsItsProbeTime() {
     find(spec(options(new ServiceType.Vip("192.0.2.1", null, null, Duration.ofMillis(6)), null)));
     end(91);
