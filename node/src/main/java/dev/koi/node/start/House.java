@@ -50,6 +50,7 @@ import dev.koi.wire.api.Program;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.EtcdConfig;
+import dev.koi.wire.config.GatewayMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,6 +106,9 @@ final class House implements AutoCloseable {
       etcd = etcd(plan, from != null);
       String gateway = plan.configuration().cluster().gateway();
       RealArp arp = gateway == null ? null : doors.opened(new RealArp(gateway));
+      if (gateway != null) {
+        markGateway(Path.of(node.stateDir()));
+      }
       // Last: it ends the guards of the run before, which may still try to demote. Nothing should fail after.
       guards = guard != null && node.guards().on() ? doors.opened(guards(plan, guard, disk, from)) : null;
       Scripts launcher =
@@ -385,5 +389,17 @@ final class House implements AutoCloseable {
       throw new CannotStart("koi-guard may not be executed (" + path + "): chmod 755 it, or run bin/build");
     }
     return guard;
+  }
+
+  /** A full disk must not keep the node from starting. */
+  private void markGateway(Path stateDir) {
+    try {
+      GatewayMark.write(stateDir);
+    } catch (IOException e) {
+      journal.say(
+          Journal.Level.ERROR,
+          "Cannot write to " + stateDir + ": " + e.getMessage()
+              + ". If you remove tiebreak gateway, write `quorum 2` in its place.");
+    }
   }
 }

@@ -92,7 +92,7 @@ final class Assembly {
     TiebreakChoice tiebreak = values.get(ClusterSettings.TIEBREAK);
     return new Configuration.Cluster(
         values.get(ClusterSettings.ID),
-        tiebreak.gateway() == null ? Math.max(0, values.get(ClusterSettings.QUORUM)) : 2,
+        tiebreak.gateway() == null ? Math.max(0, values.get(ClusterSettings.QUORUM)) : GatewayMark.QUORUM,
         keyfile == null ? values.find(ClusterSettings.PASSWORD) : null,
         keyfile,
         transport,

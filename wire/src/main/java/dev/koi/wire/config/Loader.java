@@ -163,6 +163,9 @@ public final class Loader {
       walk.file(file.entries());
     }
     readPeers(paths, walk.values(), problems);
+    if (!paths.isEmpty()) {
+      GatewayMark.apply(walk.values(), origin);
+    }
     DurationSlips.check(walk.values(), problems);
     walk.groups().values().forEach(group -> DurationSlips.check(group.values(), problems));
     Checks checks = new Checks(walk.values(), problems, origin, otherwise, open);

@@ -2,9 +2,13 @@ package dev.koi.wire.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class TiebreakTest {
   private static final String PAIR = "electors \"a, b\"\n";
@@ -36,6 +40,24 @@ class TiebreakTest {
 
   private static List<Changed> changes(Loaded from, Loaded to) {
     return Objects.requireNonNull(from.stated()).changesTo(Objects.requireNonNull(to.stated()));
+  }
+
+  @Test
+  void aNodeThatHadAGatewayKeepsItsQuorumUnlessOneIsWritten(@TempDir Path folder)
+      throws IOException {
+    assertThat(quorum(folder, "")).isZero();
+    GatewayMark.write(folder);
+    assertThat(quorum(folder, "")).isEqualTo(2);
+    assertThat(quorum(folder, "tiebreak none")).isEqualTo(2);
+    assertThat(quorum(folder, "quorum 0")).isZero();
+  }
+
+  private static int quorum(Path folder, String line) throws IOException {
+    String text =
+        "node { state_dir \"%s\" }\ncluster {\npassword long-enough-password\n%s\n}\n"
+            .formatted(folder, line);
+    Path file = Files.writeString(folder.resolve("koi.conf"), text);
+    return Objects.requireNonNull(Loader.load(List.of(file)).configuration()).cluster().quorum();
   }
 
   @Test
