@@ -12,11 +12,12 @@
 /* The network, which changes between ticks. koi's own port may be blocked at any time. */
 bit reaches[2];                     /* the gateway */
 bit lost[2];
+bit linked;                         /* the nodes hear each other's ARP, whoever reaches the gateway */
 /* The assumption: two nodes that reach the gateway hear each other's ARP. */
 #ifdef LIMIT_BOTH_REACH_THE_GATEWAY_AND_ARE_DEAF
 #define ARP_ARRIVES false
 #else
-#define ARP_ARRIVES (reaches[0] && reaches[1])
+#define ARP_ARRIVES (linked || (reaches[0] && reaches[1]))
 #endif
 
 /* The holder. */
@@ -55,6 +56,11 @@ bit answered[2];                    /* its last probe was */
 #else
 #define GATEWAY_REPLIES reaches[i]
 #endif
+#ifdef MUT_PEER_THAT_LEFT_NEED_NOT_REPLY
+#define PEER_REPLIES (ARP_ARRIVES || !held[PEER])
+#else
+#define PEER_REPLIES ARP_ARRIVES
+#endif
 #ifdef MUT_CONFIRMATION_FORGOTTEN
 #define PROMISE_ENDED(x) true
 #else
@@ -89,7 +95,7 @@ proctype Node(byte i) {
   :: d_step { !held[PEER] && PROMISE_ENDED(i) ->
       confirmed[PEER] = 0; held[i] = 1; t0[i] = 0 }
   /* P9 */
-  :: d_step { held[i] && reaches[i] && GATEWAY_RENEWS -> t0[i] = 0;
+  :: d_step { held[i] && (reaches[i] || PEER_REPLIES) && GATEWAY_RENEWS -> t0[i] = 0;
       assert(!(REACH == 2 && confirmed[PEER] == W && address[i])) }
   /* P10. A holder goes on probing, and so renews its lease, until it has added the address. */
   :: d_step { !address[i] && GATEWAY_REPLIES && probes[i] < PROBES ->
@@ -125,7 +131,7 @@ inline tick(x) {
 proctype Clock() {
   do
   :: atomic { t0[0] < LEND + SLOW && t0[1] < LEND + SLOW ->
-      d_step { tick(0); tick(1) }; EITHER(reaches[0]); EITHER(reaches[1]) }
+      d_step { tick(0); tick(1) }; EITHER(reaches[0]); EITHER(reaches[1]); EITHER(linked) }
   od
 }
 

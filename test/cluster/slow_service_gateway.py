@@ -8,9 +8,11 @@ import unittest
 
 from keepalived_case import KeepalivedCase
 from manual import blocks
+from template_case import VIP
 
 from harness.case import LONG_LEASE
 from harness.network import run
+from harness.vip_site import ip
 
 ROUTER = "c"
 REPLACEMENTS = {"10.9.0.254": "10.9.0.3", "/etc/keepalived/": "a/", "init": "init -f /etc/koi/koi.conf"}
@@ -60,7 +62,7 @@ class FromKeepalived(GatewayCase):
             self.assertIn("own address", self.type_on("a", apply))
             self.assertNotIn("warning", self.type_on("b", apply))
             self.type_on("b", switch)
-            self.await_problem("b", "Another host answers ARP")
+            self.await_problem("b", "This node is ready")
             self.type_on("a", switch)
             self.eventually(self.holders, "koi has added the address")
         self.await_served_by("a")
@@ -178,18 +180,87 @@ class LostInMaintenance(RunningPair):
         self.obeyed(last, "maintenance", "on")
         self.power_off(self.master)
         self.await_problem(self.standby, "not heard")
-        with_gateway = last.conf.read_text()
-        last.configure(re.sub(r"(?m)^ *tiebreak .*", "tiebreak none", with_gateway))
-        self.obeyed(last, "reconfigure")
-        self.obeyed(last, "maintenance", "off")
-        self.await_problem(self.standby, "koi confirm-dead")
-        advice = re.search(r"confirm-dead \S+", str(last.status()))[0].split()
-        advice += ["--yes", "--reason", "off"]
-        self.eventually(lambda: last.koi(*advice).returncode == 0, "it is accepted")
+        (block,) = blocks("gateway.md", "A node is lost in maintenance", **{"dead a": f"dead {self.master}"})
+        time.sleep(WATCH_SECONDS)
+        self.type_on(self.standby, block)
         self.await_served_by(self.standby)
-        last.configure(with_gateway)
-        self.obeyed(last, "reconfigure")
-        self.await_served_by(self.standby)
+
+
+class ArpFindings(RunningPair):
+    def test_a_lost_router_a_switch_that_answers_and_a_new_address(self):
+        network = self.site.network
+        with self.undisturbed(self.master):
+            network.unplug(ROUTER, "lan")
+            self.await_problem(self.master, "does not answer ARP on lan")
+            self.stop(self.standby)
+            time.sleep(WATCH_SECONDS)
+        network.heal()
+        self.site[self.standby].start()
+        self.await_well()
+
+        network.remember("lan", VIP, ip(self.site, self.master, "link show lan")[0]["address"])
+        network.set_port(self.master, "lan", "neigh_suppress", "on")
+        # The bridge of an older kernel drops the probes without an answer.
+        found = re.compile("A switch answers them|does not answer ARP for")
+        self.eventually(lambda: found.search(str(self.site[self.master].status())), "the switch is noticed")
+        self.assertEqual("DEGRADED", self.site[self.master].status()["verdict"])
+        network.set_port(self.master, "lan", "neigh_suppress", "off")
+        self.await_well()
+
+        for name in self.names:
+            (conf,) = self.site[name].folder.glob("etc/services/*vip/service.conf")
+            conf.write_text(conf.read_text().replace(VIP, "10.9.0.101"))
+        self.await_problem(self.standby, "does not have 10.9.0.101 yet")
+        self.obeyed(self.site[self.master], "move", "default", self.standby)
+        self.await_well()
+
+
+class ToWitness(GatewayCase):
+    """The router's machine becomes the witness."""
+
+    names = ("a", "b", "c")
+
+    def setUp(self):
+        super().setUp()
+        init, add, wait = blocks("gateway.md", "Set up", **REPLACEMENTS)
+        self.init_both(init)
+        for name in "ab":
+            self.start_haproxy(name)
+            self.type_on(name, add)
+        self.type_on("a", wait)
+
+    def test_without_the_tiebreak_and_then_by_the_manual(self):
+        self.remove_the_tiebreak_for_a_while()
+        self.refused("a", ("join-token",), "Changing to a witness")
+        store, token, join = blocks("gateway.md", "Changing to a witness")
+        with self.one_gap():
+            for name in sorted("ab", key=self.holds):
+                self.type_on(name, store)
+            self.type_on(
+                "c", join.replace("TOKEN", self.type_on("a", token).strip() + " -f /etc/koi/koi.conf")
+            )
+            self.whole("abc")
+            self.await_well()
+        master = self.holders()
+        with self.one_gap():
+            self.power_off(master)
+            self.await_served_by("ab".replace(master, ""))
+
+    def remove_the_tiebreak_for_a_while(self):
+        files = {name: self.site[name].conf.read_text() for name in "ab"}
+        self.stop("a", "b")
+        self.site.network.part("a", "b", "lan")
+        for name, text in files.items():
+            self.site[name].configure(re.sub(r"(?m)^ *tiebreak .*", "", text))
+            self.site[name].start()
+        for name in files:
+            self.await_problem(name, "only 1 of 2 needed")
+        self.assertEqual("", self.holders())
+        self.site.network.heal()
+        for name, text in files.items():
+            self.site[name].configure(text)
+            self.obeyed(self.site[name], "reconfigure")
+        self.type_on("a", "koi status --wait 90s")
 
 
 if __name__ == "__main__":

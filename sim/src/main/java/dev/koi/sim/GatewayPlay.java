@@ -184,6 +184,7 @@ final class GatewayPlay implements Play {
   private void race() {
     stage.cut(stage.around(0));
     segment.gatewayUp = false;
+    segment.isolated = true;
     stage.after(
         2 * wait + SECOND,
         () -> {
@@ -191,6 +192,7 @@ final class GatewayPlay implements Play {
             violated("a master without peer and gateway");
           }
           segment.gatewayUp = true;
+          segment.isolated = false;
           await(
               () -> stage.master() != null,
               6 * wait + 5 * SECOND,

@@ -146,6 +146,10 @@ final class SimNode {
     }
   }
 
+  boolean isOn() {
+    return boot != null;
+  }
+
   /** Begins a run of the daemon, on a machine that has power and no daemon yet. */
   void startDaemon() {
     startDaemon(null);

@@ -25,6 +25,9 @@ final class SimSegment {
   /** Whether the machines are deaf to each other, against the assumption of P10. */
   boolean isolated;
 
+  /** Whether the switch, or a host without koi, answers probes in place of the other machine. */
+  boolean answersProbes;
+
   /** How many probes are lost; never two in a row. */
   double loss;
 
@@ -75,11 +78,20 @@ final class SimSegment {
     }
 
     @Override
-    public boolean request(String sender, String target) {
+    public boolean request(long to, String sender, String target) {
       if (target.equals(GATEWAY)) {
         if (plugged && gatewayUp) {
           deliver(new ArpPacket(true, GATEWAY_MAC, GATEWAY, sender));
         }
+        if (plugged && !isolated) {
+          other().deliver(new ArpPacket(false, link.mac(), sender, target));
+        }
+      } else if (to == other().link.mac()) {
+        if (plugged && !isolated && other().receives && other().node.isOn()) {
+          deliver(new ArpPacket(true, to, target, sender));
+        }
+      } else if (answersProbes) {
+        deliver(new ArpPacket(true, other().link.mac(), target, sender));
       } else {
         lostLast = !lostLast && chance.once(loss);
         if (plugged && !isolated && !lostLast) {

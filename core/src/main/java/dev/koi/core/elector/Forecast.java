@@ -96,7 +96,7 @@ public final class Forecast {
     if (backing instanceof Backing.Promises promises && promises.gateway() != null) {
       backing =
           new Backing.Promises(
-              promises.quorum(), new GatewayVote(promises.gateway().counts(), lost));
+              promises.quorum(), new GatewayVote(promises.gateway().counts(), lost, false));
     }
     ElectorSettings settings =
         new ElectorSettings(

@@ -91,6 +91,9 @@ record PromisedGround(Situation at, int quorum, @Nullable GatewayVote gateway) i
     Peer self = at.heard().peer(at.settings().self());
     boolean duplicated = self != null && self.isDuplicated(at.now(), at.longestWait());
     int needed = duplicated ? Math.max(2, needed()) : needed();
+    if (followers < needed && gateway != null && gateway.displaced()) {
+      return new Obstacle.AddressInUse();
+    }
     return followers < needed ? new Obstacle.NoQuorum(followers, needed) : null;
   }
 

@@ -19,6 +19,9 @@ public final class AddressWatch {
 
   private static final int REMEMBERED_CHECKS = 3;
 
+  /** Longer than a standby takes to report why it sends no probes. */
+  private static final int MISSED_PROBES = 6;
+
   /** What this node is to the group. */
   public enum Role {
     /** It cannot become master now. */
@@ -51,6 +54,7 @@ public final class AddressWatch {
   private @Nullable Moment claimed;
   private @Nullable Moment outranked;
   private int unansweredChecks;
+  private int checksWithoutProbe;
   private boolean gatewayLost;
 
   /** For the group's address, on an interface with this MAC address. */
@@ -85,7 +89,10 @@ public final class AddressWatch {
     boolean answered = false;
     boolean yields = false;
     for (ArpPacket packet : packets) {
-      yields |= packet.isProbeFor(address) && packet.mac() < mac;
+      if (packet.isProbeFor(address)) {
+        yields |= packet.mac() < mac;
+        checksWithoutProbe = 0;
+      }
       if (packet.sender().equals(address)) {
         answered = true;
         claimed = now;
@@ -129,6 +136,25 @@ public final class AddressWatch {
     return role == Role.CANDIDATE || (check && (role == Role.STANDBY || role == Role.MASTER_ALONE));
   }
 
+  /**
+   * Called once in a check interval, with whether the peer should be sending a standby's probes.
+   */
+  public void expectProbe(boolean expected) {
+    boolean counts = expected && role == Role.MASTER && !gatewayLost;
+    checksWithoutProbe = counts ? Math.min(checksWithoutProbe + 1, MISSED_PROBES) : 0;
+  }
+
+  /**
+   * Whether the standby's probes do not reach this master, so that something else must answer them.
+   */
+  public boolean missesProbes() {
+    return checksWithoutProbe >= MISSED_PROBES;
+  }
+
+  public boolean hasAddress() {
+    return role.hasAddress();
+  }
+
   public boolean isCandidate() {
     return role == Role.CANDIDATE;
   }
@@ -141,10 +167,15 @@ public final class AddressWatch {
   /**
    * The latest RENEW of the lease that needs no confirmation by the peer; null if there is none.
    *
+   * @param peerAnswered see {@link PeerMachine#answered}; it counts only for a master
    * @param wait the longest W that the peer may hold the group with
    */
-  public @Nullable Long confirmedNonce(RunnerLease lease, GatewayReplies gateway, Duration wait) {
+  public @Nullable Long confirmedNonce(
+      RunnerLease lease, GatewayReplies gateway, @Nullable Moment peerAnswered, Duration wait) {
     Moment until = gateway.answered();
+    if (peerAnswered != null && role.hasAddress()) {
+      until = until == null ? peerAnswered : until.max(peerAnswered);
+    }
     if (until == null || lease.isDisarmed()) {
       return null;
     }

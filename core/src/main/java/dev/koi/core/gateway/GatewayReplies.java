@@ -49,7 +49,7 @@ public final class GatewayReplies {
   }
 
   /** Whether both requests of a round are unanswered. */
-  boolean missedRound() {
+  public boolean missedRound() {
     return unanswered >= 2;
   }
 

@@ -84,6 +84,27 @@ public record PeerFacts(@Nullable Peer peer, boolean peerHeard, boolean crowded)
     return false;
   }
 
+  /**
+   * Whether the peer is a standby that probes for the same address, and does not complain of the
+   * answers.
+   */
+  public boolean peerProbes(GroupReport own) {
+    Message.Report report = peer == null ? null : peer.report();
+    GroupReport theirs = peer == null ? null : peer.group(own.group());
+    return report != null
+        && !report.health().endangersFailover()
+        && theirs != null
+        && theirs.ready()
+        && !theirs.resting()
+        && theirs.resources().equals(own.resources());
+  }
+
+  /** Whether the peer runs the group without this address. */
+  public boolean peerLacks(GroupName group, String address) {
+    GroupReport theirs = peer == null ? null : peer.group(group);
+    return theirs != null && !theirs.resources().contains(address);
+  }
+
   /** The epoch that a node holds and is not giving up; null if there is none. */
   public static @Nullable Held kept(@Nullable GroupReport report) {
     Held held = report == null ? null : report.held();

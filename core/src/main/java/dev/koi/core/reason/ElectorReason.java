@@ -238,6 +238,9 @@ public sealed interface ElectorReason extends Reason {
     /** The peer does not follow, and probes have not shown that it is no master (SAFETY P10). */
     record AddressNotFree() implements Obstacle {}
 
+    /** The same while another host answers the probes. */
+    record AddressInUse() implements Obstacle {}
+
     /** A lease of the time before this store knew the group may live. */
     record LeaseBefore(Duration remaining) implements Obstacle {}
 

@@ -123,6 +123,7 @@ public final class English {
       case Obstacle.NoQuorum q ->
           "only " + q.followers() + " of " + q.needed() + " needed electors follow";
       case Obstacle.Settling s -> "waiting up to " + millis(s.remaining()) + " for more nodes to appear";
+      case Obstacle.AddressInUse _ -> "this node waits until another host gives up the address";
       case Obstacle.AddressNotFree _ ->
           "the other node is not heard, and ARP probes have not shown that the group's address is free";
       case Obstacle.PromisesStand p ->

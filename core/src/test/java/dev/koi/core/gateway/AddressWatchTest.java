@@ -47,7 +47,7 @@ class AddressWatchTest {
   }
 
   private @Nullable Long confirmed() {
-    return watch.confirmedNonce(lease, gateway, WAIT);
+    return watch.confirmedNonce(lease, gateway, null, WAIT);
   }
 
   private static ArpPacket claim(long mac) {

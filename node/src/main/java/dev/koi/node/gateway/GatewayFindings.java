@@ -3,6 +3,7 @@ package dev.koi.node.gateway;
 import dev.koi.core.gateway.ArpLink;
 import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
 import org.jspecify.annotations.Nullable;
 
 /** The problems of a pair with {@code tiebreak gateway}, as status shows them. */
@@ -47,9 +48,39 @@ final class GatewayFindings {
 
   static Finding inUse(GroupName group, String address) {
     return new Finding(
-        "Another host answers ARP for " + address + ", so this node does not take over " + group,
-        "if that is not the other node, remove the address there, or turn off proxy ARP",
+        "Another host answers ARP for "
+            + address
+            + ". This node is ready, and takes over "
+            + group
+            + " when that ends",
+        "if it is keepalived, switch that machine to koi now; if it is koi, allow UDP to node.port"
+            + " in both directions; otherwise look for a duplicate address or proxy ARP",
         true);
+  }
+
+  static Finding otherAddress(GroupName group, String address, NodeName self) {
+    return new Finding(
+        "The master of "
+            + group
+            + " does not have "
+            + address
+            + " yet: if koi's port is cut, there will be two masters",
+        "give the service the same addresses on both nodes, then run `koi move "
+            + group
+            + " "
+            + self
+            + "`",
+        true);
+  }
+
+  static Finding intercepted(String address, boolean degrades) {
+    return new Finding(
+        "The standby's ARP probes for "
+            + address
+            + " do not reach this master. A switch answers them, and would keep the standby from"
+            + " taking over",
+        "turn off ARP suppression for this network, or change to a witness (docs/gateway.md)",
+        degrades);
   }
 
   static Finding deaf(GroupName group, String address) {

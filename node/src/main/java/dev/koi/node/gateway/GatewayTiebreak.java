@@ -1,11 +1,13 @@
 package dev.koi.node.gateway;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.gateway.AddressWatch;
 import dev.koi.core.gateway.ArpLink;
 import dev.koi.core.gateway.ArpPacket;
 import dev.koi.core.gateway.GatewayReplies;
 import dev.koi.core.gateway.GatewayVote;
 import dev.koi.core.gateway.PeerFacts;
+import dev.koi.core.gateway.PeerMachine;
 import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.message.GroupReport;
@@ -46,6 +48,7 @@ public final class GatewayTiebreak {
   private final BullyAgreement agreement;
   private final PromisedLeases leases;
   private final GatewayReplies replies;
+  private final PeerMachine machine;
   private final SortedMap<GroupName, AddressWatch> watches = new TreeMap<>();
 
   /** The W of each group's last promise to the peer, whose lease may be longer than the next. */
@@ -73,6 +76,7 @@ public final class GatewayTiebreak {
     this.agreement = agreement;
     this.leases = leases;
     this.replies = new GatewayReplies(gateway);
+    this.machine = new PeerMachine(gateway);
     this.link = arp.attach();
     this.nextStep = self.began();
     this.nextCheck = self.began();
@@ -89,6 +93,7 @@ public final class GatewayTiebreak {
     }
     List<ArpPacket> packets = arp.receive();
     replies.received(packets);
+    machine.received(packets);
     boolean check = !now.isBefore(nextCheck);
     if (check) {
       nextCheck = now.plus(AddressWatch.CHECK_INTERVAL);
@@ -106,7 +111,12 @@ public final class GatewayTiebreak {
     watches.keySet().retainAll(reports.stream().map(GroupReport::group).toList());
     withoutAddress.clear();
     for (GroupReport report : reports) {
-      watch(report, packets, now);
+      watch(report, packets, check, now);
+    }
+    if (watches.values().stream().anyMatch(AddressWatch::missesProbes)) {
+      machine.forget();
+    } else if (pair.peer() != null && !pair.crowded()) {
+      machine.recognise(packets, watches.values().stream().map(AddressWatch::address).toList());
     }
     agreement.gatewayVotes(vote(now));
     send(check, now.minus(interval), now);
@@ -118,6 +128,7 @@ public final class GatewayTiebreak {
     if (found != null && !found.equals(link)) {
       link = found;
       watches.clear();
+      machine.forget();
     }
   }
 
@@ -134,7 +145,7 @@ public final class GatewayTiebreak {
     }
   }
 
-  private void watch(GroupReport report, List<ArpPacket> packets, Moment now) {
+  private void watch(GroupReport report, List<ArpPacket> packets, boolean check, Moment now) {
     GroupName group = report.group();
     ArpLink on = link;
     GroupAddress address = on == null ? null : runner.address(group, on::carries);
@@ -154,8 +165,14 @@ public final class GatewayTiebreak {
     if (watch.step(role, packets, replies, AddressWatch.round(timing(group)), now)) {
       runner.announceAddresses(group, now);
     }
+    if (check) {
+      watch.expectProbe(pair.peerProbes(report));
+    }
     RunnerLease lease = runner.lease(group);
-    Long nonce = lease == null ? null : watch.confirmedNonce(lease, replies, longestWait(group));
+    Long nonce =
+        lease == null
+            ? null
+            : watch.confirmedNonce(lease, replies, machine.answered(), longestWait(group));
     if (lease != null && nonce != null) {
       var renew =
           new Message.Renew(group, lease.epoch(), self.incarnation(), nonce, lease.arming());
@@ -179,8 +196,16 @@ public final class GatewayTiebreak {
             && free.isEmpty()
             && watches.keySet().stream().allMatch(group -> runner.lease(group) == null)
             && watches.values().stream().anyMatch(AddressWatch::isInUse);
-    return new GatewayVote(
-        link != null && !replies.isSilent(now) && !pair.crowded() && !displaced, free);
+    boolean usable =
+        link != null && (!replies.isSilent(now) || reliesOnMachine()) && !pair.crowded();
+    return new GatewayVote(usable && !displaced, free, usable && displaced);
+  }
+
+  /** Whether this is a master without the gateway, which asks the other machine instead. */
+  private boolean reliesOnMachine() {
+    return replies.missedRound()
+        && machine.isAvailable()
+        && watches.values().stream().anyMatch(AddressWatch::hasAddress);
   }
 
   /** The gateway is asked last, and not at all if a probe could not leave. */
@@ -188,8 +213,9 @@ public final class GatewayTiebreak {
     boolean sent = true;
     awaitsReply = check;
     for (Map.Entry<GroupName, AddressWatch> each : watches.entrySet()) {
-      if (each.getValue().probe(check)) {
-        sent &= arp.request(ArpPacket.NO_ADDRESS, each.getValue().address());
+      boolean seeksSecondMaster = check && reliesOnMachine() && each.getValue().hasAddress();
+      if (each.getValue().probe(check) || seeksSecondMaster) {
+        sent &= arp.request(Arp.BROADCAST, ArpPacket.NO_ADDRESS, each.getValue().address());
       }
       awaitsReply |= each.getValue().isCandidate();
       RunnerLease lease = runner.lease(each.getKey());
@@ -198,10 +224,15 @@ public final class GatewayTiebreak {
               && !lease.isDisarmed()
               && lease.asked().values().stream().anyMatch(at -> !overdue.isBefore(at));
     }
-    if (awaitsReply) {
+    // Switches limit the rate of ARP, so the gateway is then asked only once in a check interval.
+    PeerMachine.Interface peer = awaitsReply && reliesOnMachine() ? machine.asking(now) : null;
+    if (peer != null && link != null) {
+      arp.request(peer.mac(), sender(link), peer.address());
+    }
+    if (awaitsReply && (check || peer == null)) {
       replies.asking(now);
       if (sent && link != null) {
-        arp.request(sender(link), gateway);
+        arp.request(Arp.BROADCAST, sender(link), gateway);
       }
     }
   }
@@ -236,7 +267,9 @@ public final class GatewayTiebreak {
     }
     if (pair.crowded()) {
       findings.add(GatewayFindings.crowded());
-    } else if (!pair.peerHeard() && leases.mute(now).isZero()) {
+    } else if (!pair.peerHeard()
+        && leases.mute(now).isZero()
+        && watches.values().stream().noneMatch(AddressWatch::isInUse)) {
       findings.add(GatewayFindings.alone());
     }
     if (on != null) {
@@ -247,7 +280,13 @@ public final class GatewayTiebreak {
           if (watch.isInUse() && !pair.peerHeard()) {
             findings.add(GatewayFindings.inUse(group, watch.address()));
           } else if (watch.missesMaster()) {
-            findings.add(GatewayFindings.deaf(group, watch.address()));
+            findings.add(
+                pair.peerLacks(group, watch.address())
+                    ? GatewayFindings.otherAddress(group, watch.address(), self.settings().name())
+                    : GatewayFindings.deaf(group, watch.address()));
+          } else if (watch.missesProbes()) {
+            boolean degrades = state.agreed().level() >= FeatureLevel.DERIVED_VERDICT;
+            findings.add(GatewayFindings.intercepted(watch.address(), degrades));
           }
         });
     return findings;

@@ -60,7 +60,7 @@ final class ArpSocket implements AutoCloseable {
   private final Arena arena = Arena.ofAuto();
   private final MemorySegment errno = arena.allocate(Linker.Option.captureStateLayout());
   private final MemorySegment packet = arena.allocate(PACKET_BYTES);
-  private final MemorySegment broadcast = arena.allocate(ADDRESS_BYTES, 4);
+  private final MemorySegment destination = arena.allocate(ADDRESS_BYTES, 4);
   private final MemorySegment source = arena.allocate(ADDRESS_BYTES, 4);
   private final MemorySegment sourceSize = arena.allocate(JAVA_INT);
   private final int socket;
@@ -89,25 +89,26 @@ final class ArpSocket implements AutoCloseable {
   /** Returns whether the interface with this index is used from now on. */
   boolean bind(int index) {
     // A struct sockaddr_ll: family, protocol, interface, two types that only the kernel sets, and
-    // the MAC address.
-    broadcast
+    // the length of the MAC address.
+    destination
         .asByteBuffer()
         .order(ByteOrder.nativeOrder())
         .putShort((short) AF_PACKET)
         .put(new byte[] {8, 6})
         .putInt(index)
-        .put(new byte[] {0, 0, 0, 6, -1, -1, -1, -1, -1, -1});
-    return call(() -> (int) BIND.invokeExact(errno, socket, broadcast, ADDRESS_BYTES)) == 0;
+        .put(new byte[] {0, 0, 0, 6});
+    return call(() -> (int) BIND.invokeExact(errno, socket, destination, ADDRESS_BYTES)) == 0;
   }
 
   /** Returns whether the packet has left. */
-  boolean broadcast(byte[] bytes) {
+  boolean send(long mac, byte[] bytes) {
+    destination.asByteBuffer().putLong(MAC_OFFSET, mac << 16);
     packet.copyFrom(MemorySegment.ofArray(bytes));
     return call(
             () ->
                 (long)
                     SEND_TO.invokeExact(
-                        errno, socket, packet, packet.byteSize(), 0, broadcast, ADDRESS_BYTES))
+                        errno, socket, packet, packet.byteSize(), 0, destination, ADDRESS_BYTES))
         > 0;
   }
 

@@ -49,14 +49,14 @@ public final class RealArp implements Arp, AutoCloseable {
   }
 
   @Override
-  public boolean request(String sender, String target) {
+  public boolean request(long to, String sender, String target) {
     byte[] packet = new byte[ArpSocket.PACKET_BYTES];
     ByteBuffer.wrap(packet)
         .putLong(REQUEST)
         .putLong(SENDER_MAC, mac << 16)
         .put(SENDER, Inet4Address.ofLiteral(sender).getAddress())
         .put(TARGET, Inet4Address.ofLiteral(target).getAddress());
-    return socket.broadcast(packet);
+    return socket.send(to, packet);
   }
 
   @Override

@@ -33,7 +33,10 @@ final class FailoverProblems {
     causes.forEach(problems::describe);
     List<Problem> all = new ArrayList<>();
     NodeId leader = cluster.leader();
-    if (causes.contains(new Cause.ViewUnconfirmed()) && leader != null) {
+    // The gateway's own findings say why it gives no quorum.
+    boolean explained =
+        cluster.leads() && cluster.self().configuration().cluster().gateway() != null;
+    if (causes.contains(new Cause.ViewUnconfirmed()) && leader != null && !explained) {
       all.add(problems.unconfirmedView(leader));
     }
     problems.neededElectors(causes).ifPresent(all::add);

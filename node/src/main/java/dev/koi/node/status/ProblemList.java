@@ -154,6 +154,7 @@ final class ProblemList {
       case Obstacle.NoCandidate _ ->
           "see the list of candidates; 'koi start NODE' if it was stopped, 'koi recover NODE' if it failed";
       case Obstacle.NoQuorum _ -> "start koinode on the other electors, or repair the network between them";
+      case Obstacle.AddressInUse _ -> null;
       case Obstacle.AddressNotFree _ -> "wait a few seconds; only a node with ready services sends probes";
       case Obstacle.PromisesStand _ -> "wait a few seconds, then start the electors that are not heard";
       case Obstacle.Manual _, Obstacle.Maintenance _, Obstacle.Settling _, Obstacle.LeaseBefore _ -> null;

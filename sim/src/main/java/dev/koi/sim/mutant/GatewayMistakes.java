@@ -12,7 +12,16 @@ final class GatewayMistakes {
   static final List<Mutant> ALL =
       List.of(
           of("gateway-one-unanswered-probe", "quiet.compareTo(wait) > 0", "quiet.isPositive()"),
-          of("gateway-nobody-yields", "|| yields", ""));
+          of("gateway-nobody-yields", "|| yields", ""),
+          new Mutant(
+              "gateway-peer-need-not-reply",
+              WORLD,
+              "core/src/main/java/dev/koi/core/gateway/PeerMachine.java",
+              List.of(
+                  new Edit(
+                      "replies.asking(now);",
+                      "replies.asking(now); received(List.of(new ArpPacket(true, known.mac(),"
+                          + " known.address(), gateway)));"))));
 
   private GatewayMistakes() {}
 

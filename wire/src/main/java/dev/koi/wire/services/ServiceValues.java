@@ -69,7 +69,8 @@ final class ServiceValues {
   static Duration probeTime(String text) {
     return Durations.parse(text)
         .filter(time -> !time.isNegative() && time.compareTo(Duration.ofSeconds(1)) <= 0)
-        .orElseThrow(() -> expected("a duration of up to 1s, such as 6ms, or 0 for no probe", text));
+        .orElseThrow(
+            () -> expected("a duration of up to 1s, such as 6ms, or 0 for no probe", text));
   }
 
   static ServiceType.Run run(String text) {

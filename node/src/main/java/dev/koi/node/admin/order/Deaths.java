@@ -48,10 +48,7 @@ final class Deaths implements OrderType {
     if (node == null) {
       return awaited == null ? Plans.unknown(cluster, request) : awaited;
     }
-    String reason = request.reason() == null ? "" : request.reason();
-    String kept = reason.substring(0, Math.min(reason.length(), LONGEST_REASON));
-    String by = request.by() == null ? "someone" : request.by();
-    Proof.ConfirmedDead word = new Proof.ConfirmedDead(by, kept);
+    Proof.ConfirmedDead word = proof(request);
     if (at.agreed().spec().nodeMaintenance().containsKey(node)) {
       return Plans.inMaintenance(cluster, node);
     }
@@ -83,6 +80,12 @@ final class Deaths implements OrderType {
       case Verdict.TooEarly t ->
           refused("its lease may be valid for " + millis(t.remaining()) + " more: try again then");
     };
+  }
+
+  static Proof.ConfirmedDead proof(Request request) {
+    String reason = request.reason() == null ? "" : request.reason();
+    String kept = reason.substring(0, Math.min(reason.length(), LONGEST_REASON));
+    return new Proof.ConfirmedDead(request.by() == null ? "someone" : request.by(), kept);
   }
 
   /** What the node held when it was said is not its own any more. */

@@ -13,7 +13,6 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.GroupNames;
 import dev.koi.wire.api.Command;
-import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.config.Durations;
@@ -30,8 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class MaintenanceOrders implements OrderType {
 
   private final ClusterView cluster;
+  private final LostGatewayPeer lostPeer;
 
-  MaintenanceOrders(ClusterView cluster) {
+  MaintenanceOrders(ClusterView cluster, LostGatewayPeer lostPeer) {
+    this.lostPeer = lostPeer;
     this.cluster = cluster;
   }
 
@@ -62,16 +63,11 @@ final class MaintenanceOrders implements OrderType {
 
   @Override
   public Plan plan(Request request, @Nullable GroupName group, Situation at) {
-    if (at.lacksPeer()) {
-      return new Plan.Refused(
-          Response.refused(
-              Refusal.NOT_ELIGIBLE,
-              "with cluster.tiebreak gateway, maintenance changes only while both nodes hear each"
-                  + " other\n"
-                  + "next: start koinode on the other node, or repair the network; if it is off for"
-                  + " good, see \"What differs\" in docs/gateway.md"));
-    }
     boolean on = Boolean.TRUE.equals(request.on());
+    Plan refusal = lostPeer.refusal(on, at);
+    if (refusal != null) {
+      return refusal;
+    }
     long until =
         request.forMillis() == 0 ? ClusterSpec.NO_END : at.wallMillis() + request.forMillis();
     if (group != null) {

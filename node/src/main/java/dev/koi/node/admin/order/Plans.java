@@ -25,16 +25,18 @@ import org.jspecify.annotations.Nullable;
 public final class Plans {
 
   private final ClusterView cluster;
+  private final LostGatewayPeer lostPeer;
   private final Map<Command, OrderType> types = new EnumMap<>(Command.class);
 
   public Plans(ClusterView cluster) {
     this.cluster = cluster;
+    this.lostPeer = new LostGatewayPeer(cluster);
     for (OrderType type :
         List.of(
             new MasterOrders(cluster),
             new ServiceOrders(cluster),
             new DrainOrders(cluster),
-            new MaintenanceOrders(cluster),
+            new MaintenanceOrders(cluster, lostPeer),
             new ReplicaOrders(cluster),
             new Deaths(cluster))) {
       type.commands().forEach(command -> types.put(command, type));
@@ -51,6 +53,9 @@ public final class Plans {
   }
 
   public Plan plan(Request request, Situation at) {
+    if (LostGatewayPeer.isAbout(request, at)) {
+      return lostPeer.plan(request, at);
+    }
     Command command = request.command();
     OrderType type = typeOf(command);
     Agreed agreed = at.agreed();

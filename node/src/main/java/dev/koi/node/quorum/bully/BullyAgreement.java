@@ -39,6 +39,7 @@ public final class BullyAgreement implements Agreement {
   /** Null without {@code tiebreak gateway}. */
   private @Nullable GatewayVote gateway;
 
+  private boolean knowsPeer;
   private boolean peerTakesOver;
   private @Nullable Moment leavesBy;
 
@@ -72,7 +73,9 @@ public final class BullyAgreement implements Agreement {
 
   @Override
   public int needed() {
-    return Math.max(1, settings().quorum());
+    // Beside keepalived it is not a second elector that is missing. No lease depends on this (SAFETY P9).
+    boolean waitsForAddress = gateway != null && gateway.displaced() && !knowsPeer;
+    return waitsForAddress ? 1 : Math.max(1, settings().quorum());
   }
 
   /** A node that only runs services, or watches, may follow a store's leader all the same. */
@@ -86,6 +89,7 @@ public final class BullyAgreement implements Agreement {
   @Override
   public void step(Heard heard, Moment now) {
     take(bully.step(settings(), heard, now));
+    knowsPeer = gateway != null && heard.electors().size() > 1;
     Peer own = heard.peer(self.id());
     Agreed known = own == null ? null : own.heartbeat().agreed();
     peerTakesOver =
