@@ -2,6 +2,7 @@
 
 import json
 import re
+import signal
 
 from definition_case import DefinitionCase, witness
 
@@ -112,6 +113,46 @@ class RolloutTest(DefinitionCase):
         self.assertEqual("taken-back", self.change("config", "rollback")["state"])
         self.assertEqual(master, self.settle())
         self.assert_everywhere(CONF, "v1")
+
+    def test_ctrl_c_names_cancel_which_stops_only_what_runs(self):
+        self.begin_with(version(1))
+        machine, since = self.site["a"], now()
+        waiting = self.in_background(machine, "apply", self.file(version(2)), "--settle", "5m")
+        self.eventually(lambda: self.actions(since, "start"), "a standby is changed")
+        waiting.send_signal(signal.SIGTERM)  # a background job ignores SIGINT; koi treats both alike
+        self.assertIn("`koi cancel` stops it", waiting.communicate(timeout=60)[0])
+        self.assertIn("was taken back", self.obeyed(machine, "cancel"))
+        self.assert_everywhere(CONF, "v1")
+        before = self.history()["history"]
+        self.assertIn("Nothing to cancel", self.obeyed(machine, "cancel"))
+        self.assertEqual(before, self.history()["history"])
+
+    def answer(self, reply, command):
+        """What the command prints on a terminal."""
+        return self.site["a"].run("sh", "-c", f"echo {reply} | script -qec '{command}' /dev/null").stdout
+
+    def test_rollback_and_a_weaker_class_ask_on_a_terminal_and_warn_elsewhere(self):
+        self.begin_with(version(1))
+        revision = self.apply(version(2))["revision"]
+        self.assertIn(f"undo revision {revision}", self.answer("n", "koi config rollback"))
+        weaker = version(2) + "group default { class crash-only }\n"
+        self.assertRegex(self.answer("n", f"koi apply {self.file(weaker)}"), r"although .*weaker class")
+        self.assertIn("weaker class", "".join(self.apply(weaker, "--dry-run")["warnings"]))
+        self.assertEqual(revision, self.history()["revision"])
+        self.assertIn("is done", self.answer("y", "koi config rollback --settle 0"))
+        self.assert_everywhere(CONF, "v1")
+
+    def test_node_with_an_edited_file_is_degraded_and_chosen_last(self):
+        text = witness("file rules { text strict }")
+        master = self.begin_with(text)
+        edited, other = (self.site[name] for name in self.names if name != master)
+        edited.run("sh", "-c", "echo open >/etc/koi/services/01-witness/rules")
+        self.eventually(lambda: other.status()["verdict"] == "DEGRADED", "the edit is noticed")
+        self.assertIn("edit of rules", self.change("restart", "witness", code=1)["message"])
+        self.assertIn("witness differs", self.obeyed(other, "group", "show", "default", "-o", "json"))
+        self.apply(self.obeyed(other, "export"))
+        self.settle()
+        self.assert_everywhere("services/01-witness/rules", "strict")
 
     def test_export_of_an_older_revision_does_not_overwrite_a_change(self):
         self.begin_with(version(1))

@@ -334,7 +334,7 @@ class RestoreTest(BackupCase):
         self.eventually(lambda: self.rollout().get("state") == "done", "the restore is done", 180)
         self.assert_restored(rows, {"t_kept"}, {"t_undone"})
 
-    def test_rollback_before_the_group_stops_changes_nothing(self):
+    def test_cancel_before_the_group_stops_changes_nothing(self):
         time, _ = self.mark("t_stays")
         archiver = self.site.psql(
             self.primary, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'"
@@ -342,7 +342,7 @@ class RestoreTest(BackupCase):
         os.kill(int(archiver), signal.SIGSTOP)  # the restore waits for it
         self.addCleanup(os.kill, int(archiver), signal.SIGCONT)
         self.operate("restore", "--to", time, "--yes", "--no-wait")
-        self.assertIn("no data is changed", self.change("config", "rollback")["message"])
+        self.assertIn("no data is changed", self.obeyed(self.site.running()[0], "cancel"))
         self.assert_no_row_lost()
 
     def is_blocked(self):

@@ -73,6 +73,10 @@ class Client:
     def drain(self, node: str, *, reason: str | None = None) -> str:
         return self.order("drain", node=node, reason=reason)
 
+    def cancel(self, *, reason: str | None = None) -> str:
+        """Stops the running roll-out or operation, if there is one. It does not wait for the taking back."""
+        return self.order("cancel", reason=reason)
+
     def undrain(self, node: str) -> str:
         return self.order("undrain", node=node)
 

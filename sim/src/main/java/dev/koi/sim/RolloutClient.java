@@ -102,7 +102,7 @@ final class RolloutClient {
         });
   }
 
-  private void ask(Request request, Consumer<Response> then) {
+  void ask(Request request, Consumer<Response> then) {
     unanswered++;
     send(request, then);
   }

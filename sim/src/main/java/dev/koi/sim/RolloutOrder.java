@@ -6,6 +6,7 @@ import dev.koi.core.rollout.Target;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -62,7 +63,8 @@ final class RolloutOrder {
       SimNode other = before.node();
       if (before.group().equals(group) && other != node && other.runs(before.daemon())) {
         waiting.remove(other);
-        if (!other.scripts().isStarted(group)) {
+        SimCopy copy = Objects.requireNonNull(other.installation().copy);
+        if (!other.scripts().isStarted(group) && !group.equals(copy.broken)) {
           complain(node, group, "while it is down on " + other.name());
         }
       }

@@ -12,8 +12,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rounds of changes to the cluster definition: one without faults, one with a crash, or many during
- * the usual faults. After each round the nodes must reach the current revision by themselves.
+ * Rounds of changes to the cluster definition: one without faults, one with a crash, one in a
+ * cluster that has a fault already, or many during the usual faults. After each round the nodes
+ * must reach the current revision by themselves.
  */
 final class RolloutPlay implements Play {
 
@@ -29,6 +30,9 @@ final class RolloutPlay implements Play {
   /** For so long after faults, the leader may still avoid a node or learn of an order. */
   private static final long AFTERMATH = 12 * SECOND;
 
+  /** Until the checks have found a {@link RolloutFault}. */
+  private static final long FAULT_SHOWS = 12 * SECOND;
+
   private final Scene scene;
   private final Stage stage;
   private final Chaos chaos;
@@ -40,6 +44,7 @@ final class RolloutPlay implements Play {
   private final @Nullable SimReplication data;
 
   private @Nullable RolloutTrial trial;
+  private @Nullable RolloutFault fault;
   private long round;
   private long calmSince;
   private long wellSince;
@@ -91,12 +96,34 @@ final class RolloutPlay implements Play {
       storm(own);
       return;
     }
-    RolloutTrial next = new RolloutTrial(stage, operator, log, own);
+    fault = kind == 6 || kind == 9 ? RolloutFault.draw(stage, data != null, own) : null;
+    if (fault == null) {
+      List<RolloutOperator.Change> changes =
+          own.once(0.15)
+              ? List.of(goodChange(log, own), goodChange(log, own))
+              : List.of(operator.draw(log, own));
+      beginTrial(log, changes, kind < 7, own);
+    } else {
+      // Without a standby that can be promoted, only the master could show the flaw of a bad
+      // change.
+      RolloutOperator.Change change =
+          fault.broken == null ? goodChange(log, own) : operator.draw(log, own);
+      stage.after(FAULT_SHOWS, () -> beginTrial(log, List.of(change), kind < 7, own));
+    }
+  }
+
+  private RolloutOperator.Change goodChange(DefinitionLog log, Chance own) {
+    return operator.apply(log, SimDefinition.Flaw.NONE, own);
+  }
+
+  private void beginTrial(
+      DefinitionLog log, List<RolloutOperator.Change> changes, boolean crashes, Chance own) {
+    RolloutTrial next = new RolloutTrial(stage, operator, log, changes);
     trial = next;
     order.begin(next.masters());
-    next.changes().forEach(change -> operator.run(change, answer -> next.answered(change, answer)));
+    changes.forEach(change -> operator.run(change, answer -> next.answered(change, answer)));
     watch(next);
-    if (kind < 7) {
+    if (crashes) {
       long at = own.once(0.3) ? own.anyMillis(10, 1_000) : own.millis(500, 4_000);
       stage.strike(at, "a node is lost in a roll-out", () -> crash(next, own));
       stage.after(at + own.anyMillis(100, 8_000), this::calm);
@@ -173,11 +200,15 @@ final class RolloutPlay implements Play {
   private void judge(DefinitionLog log) {
     long now = scene.now();
     count(log.rollout());
+    if (fault != null && !log.isRollingOut()) {
+      fault.end();
+      fault = null;
+    }
     SimDefinition current = operator.definition(log.currentRevision());
     boolean stuck =
         !log.isRollingOut() && (current.isBad() || log.currentRevision().failure() != null);
     if (stuck && trial == null) {
-      operator.run(operator.apply(log, SimDefinition.Flaw.NONE, chance.fork()), _ -> {});
+      operator.run(goodChange(log, chance.fork()), _ -> {});
     }
     // A manual mode that a roll-out has begun is the roll-out's to end.
     if (ordered

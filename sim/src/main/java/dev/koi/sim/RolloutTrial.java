@@ -30,13 +30,14 @@ final class RolloutTrial {
   /** Whether a node was lost meanwhile, which may fail any roll-out and move any group. */
   boolean disturbed;
 
-  RolloutTrial(Stage stage, RolloutOperator operator, DefinitionLog log, Chance own) {
+  RolloutTrial(
+      Stage stage,
+      RolloutOperator operator,
+      DefinitionLog log,
+      List<RolloutOperator.Change> changes) {
     this.stage = stage;
     this.before = log;
-    changes =
-        own.once(0.15)
-            ? List.of(operator.apply(log, Flaw.NONE, own), operator.apply(log, Flaw.NONE, own))
-            : List.of(operator.draw(log, own));
+    this.changes = changes;
     SimDefinition current = operator.definition(log.currentRevision());
     for (GroupName group : current.groups().keySet()) {
       if (!failsBack(current, group)
@@ -53,10 +54,6 @@ final class RolloutTrial {
 
   Map<GroupName, SimNode> masters() {
     return masters;
-  }
-
-  List<RolloutOperator.Change> changes() {
-    return changes;
   }
 
   void answered(RolloutOperator.Change change, ChangeAnswer answer) {

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A machine's copy of the cluster definition. A write that a crash interrupts does not happen. */
 final class SimCopy {
@@ -36,6 +37,15 @@ final class SimCopy {
   private long revision;
   private long busyUntil;
 
+  /** The files with which the replicated service accepts no standby. */
+  @Nullable Files expired;
+
+  /** The group whose first service fails on this machine, whatever its files. */
+  @Nullable GroupName broken;
+
+  /** Whether every revision fails its check on this machine. */
+  boolean refuses;
+
   /** A copy that can open these definitions. */
   SimCopy(
       Scene scene,
@@ -52,6 +62,16 @@ final class SimCopy {
 
   Files files(GroupName group) {
     return installed.getOrDefault(group, Files.INITIAL);
+  }
+
+  /** Whether this script of the group's first service fails. */
+  boolean fails(GroupName group, @Nullable String action) {
+    return files(group).fails(action)
+        || (group.equals(broken) && ("start".equals(action) || "status".equals(action)));
+  }
+
+  boolean acceptsStandbys() {
+    return !files(GroupName.DEFAULT).equals(expired);
   }
 
   /** Whether it is on disk, and the daemon has loaded its settings. */
@@ -149,7 +169,7 @@ final class SimCopy {
       return new DefinitionCopy.Planned(plan, List.of(), null);
     }
     List<GroupChange> groups = changes(wanted);
-    if (check && hasFlaw(wanted, groups, Flaw.CHECK)) {
+    if (check && (refuses || hasFlaw(wanted, groups, Flaw.CHECK))) {
       return new DefinitionCopy.Failed("simulated: the check fails");
     }
     GroupLayout layout = hasSettings(wanted) ? null : wanted.layout();

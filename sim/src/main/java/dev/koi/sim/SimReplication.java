@@ -67,7 +67,9 @@ final class SimReplication {
   }
 
   boolean isConnected(SimReplica one, SimReplica other) {
-    return network.connects(node(one).index(), node(other).index());
+    SimCopy copy = node(other).installation().copy;
+    return network.connects(node(one).index(), node(other).index())
+        && (copy == null || copy.acceptsStandbys());
   }
 
   int acknowledged() {

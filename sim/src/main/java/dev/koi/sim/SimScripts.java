@@ -215,6 +215,7 @@ final class SimScripts {
         .scripts()
         .forEach((action, script) -> targets.put(script.path(), new Target(service, action)));
     targets.put(service.spec().folder() + "/reload", new Target(service, Action.FAILED));
+    targets.put(service.spec().folder() + "/restore", new Target(service, Action.FAILED));
     if (shape.replication() != null) {
       replica = new SimReplica(scene, name, service, shape.replication(), chance.fork());
       for (ReplicaAction action : ReplicaAction.values()) {
@@ -275,7 +276,7 @@ final class SimScripts {
     }
     String word = order.variables().get("KOI_ACTION");
     SimCopy copy = installation.copy;
-    if (copy != null && isFirst(order.service()) && copy.files(order.group()).fails(word)) {
+    if (copy != null && isFirst(order.service()) && copy.fails(order.group(), word)) {
       behaviour = new Habits.Behaviour(behaviour.nanos(), 1, false, false, true, false, false);
     }
     SimProcess process = new SimProcess(order, behaviour);

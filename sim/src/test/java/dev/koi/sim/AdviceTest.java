@@ -207,7 +207,7 @@ class AdviceTest {
                 List.of("backup", "restore", "rejoin", "force-new-cluster")),
             Map.entry(
                 "test/cluster/slow_definition.py",
-                List.of("apply", "export", "restart", "config history", "config rollback")),
+                List.of("apply", "export", "restart", "config history", "cancel")),
             Map.entry("test/cluster/slow_postgresql_definition.py", List.of("service set")),
             Map.entry("test/cluster/slow_replica_settings.py", List.of("reload")),
             Map.entry(

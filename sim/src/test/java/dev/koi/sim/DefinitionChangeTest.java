@@ -3,21 +3,29 @@ package dev.koi.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.RolloutOptions;
+import dev.koi.node.port.Event;
 import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
+import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DefinitionView;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.api.StatusView;
 import dev.koi.wire.definition.Bundle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The leader's answers about a rolling restart of a replicated service. */
+/** The leader's answers about the roll-outs of a replicated service. */
 class DefinitionChangeTest {
 
   private static final long ID = 7;
@@ -26,9 +34,11 @@ class DefinitionChangeTest {
       new ReplicaCluster(3, new Shape.Replication(1, false, true, false));
   private final RolloutClient client = new RolloutClient(cluster.stage, new Chance(1));
 
+  private final RolloutOperator operator = new RolloutOperator(cluster.scene, client);
+
   DefinitionChangeTest() {
     RolloutOrder order = new RolloutOrder(cluster.scene, cluster.stage);
-    RolloutOperator operator = new RolloutOperator(cluster.scene, client);
+
     for (SimNode node : cluster.stage.nodes()) {
       node.installation().copy =
           new SimCopy(cluster.scene, node, operator.definitions, order, new Chance(node.index()));
@@ -39,8 +49,13 @@ class DefinitionChangeTest {
   }
 
   private void send(ChangeRequest.Intent intent, Consumer<ChangeAnswer> then) {
-    Operation restart =
-        Operation.of(Operation.Verb.RESTART, new ServiceName("db"), GroupName.DEFAULT, null);
+    send(
+        intent,
+        Operation.of(Operation.Verb.RESTART, new ServiceName("db"), GroupName.DEFAULT, null),
+        then);
+  }
+
+  private void send(ChangeRequest.Intent intent, Operation operation, Consumer<ChangeAnswer> then) {
     ChangeRequest request =
         new ChangeRequest(
             intent,
@@ -52,7 +67,7 @@ class DefinitionChangeTest {
             0,
             null,
             "",
-            restart,
+            operation,
             RolloutOptions.DEFAULT,
             ChangeRequest.ANY);
     client.change(request, Bundle.EMPTY, then);
@@ -100,10 +115,98 @@ class DefinitionChangeTest {
     }
     assertThat(stepStates()).contains("done", "waiting");
 
-    this.<ChangeAnswer>answer(then -> send(ChangeRequest.Intent.CANCEL, then));
+    assertThat(ask(Command.CANCEL).message()).contains("it was stopped");
     cluster.pass(Duration.ofSeconds(1));
 
     assertThat(rollout().state()).isEqualTo("failed");
     assertThat(stepStates()).containsOnly("done");
+    DefinitionLog stopped = log();
+    assertThat(ask(Command.CANCEL).message()).startsWith("nothing to cancel");
+    assertThat(log()).isEqualTo(stopped);
+  }
+
+  private DefinitionLog log() {
+    return answer(client::readLog);
+  }
+
+  @Test
+  @Tag("long")
+  void aRepairThatTheMasterNeedsFirstSurvivesAChangeOfTheLeader() {
+    RolloutFault.expiredCertificate(cluster.stage);
+    cluster.pass(Duration.ofSeconds(12));
+    RolloutOperator.Change repair = operator.apply(log(), SimDefinition.Flaw.NONE, new Chance(2));
+    assertThat(this.<ChangeAnswer>answer(then -> operator.run(repair, then)).state())
+        .isEqualTo(ChangeAnswer.State.STARTED);
+    assertThat(requireNonNull(log().rollout()).faults()).hasSize(2);
+    cluster.pass(Duration.ofSeconds(3));
+    SimNode leader = cluster.stage.leader();
+
+    ask(Command.MEMBER_TRANSFER);
+    for (int look = 0; look < 120 && log().isRollingOut(); look++) {
+      cluster.pass(Duration.ofSeconds(1));
+    }
+
+    assertThat(cluster.stage.leader()).isNotSameAs(leader);
+    assertThat(rollout().state()).as(rollout().failure()).isEqualTo("done");
+    assertThat(rollout().steps()).allMatch(step -> step.progress() == null);
+  }
+
+  private Response ask(Command command) {
+    return answer(then -> client.ask(Request.of(command), then));
+  }
+
+  private List<StatusView.Problem> problems() {
+    return requireNonNull(ask(Command.STATUS).status()).problems();
+  }
+
+  @Test
+  @Tag("long")
+  void aRevisionThatCannotBeInstalledIsOneProblem() {
+    SimNode late = cluster.node(cluster.master().equals("c") ? "b" : "c");
+    late.crash();
+    cluster.pass(Duration.ofSeconds(5));
+    RolloutOperator.Change change = operator.apply(log(), SimDefinition.Flaw.NONE, new Chance(2));
+    this.<ChangeAnswer>answer(then -> operator.run(change, then));
+    for (int look = 0; look < 120 && log().isRollingOut(); look++) {
+      cluster.pass(Duration.ofSeconds(1));
+    }
+
+    requireNonNull(late.installation().copy).refuses = true;
+    cluster.heal();
+    late.tell(new Event.Unread("the services folder does not exist"));
+    cluster.pass(Duration.ofSeconds(5));
+
+    assertThat(problems())
+        .filteredOn(problem -> late.name().equals(problem.node()))
+        .singleElement()
+        .asString()
+        .contains("cannot be installed");
+  }
+
+  @Test
+  @Tag("long")
+  void statusNamesTheWayOutOfARestoreWhoseNodeIsLost() {
+    SimNode master = cluster.node(cluster.master());
+    Operation restore =
+        new Operation(
+            Operation.Verb.RESTORE,
+            null,
+            null,
+            null,
+            new Operation.Restore("latest", Epoch.NONE, Operation.Stage.PREPARE, null));
+    this.<ChangeAnswer>answer(then -> send(ChangeRequest.Intent.COMMIT, restore, then));
+    cluster.await("the group stops", () -> !master.scripts().isPromoted(GroupName.DEFAULT));
+
+    master.crash();
+    cluster.pass(Duration.ofSeconds(10));
+
+    assertThat(problems())
+        .filteredOn(
+            problem -> problem.text().contains("no master") || problem.text().contains("restore"))
+        .singleElement()
+        .asString()
+        .contains("waits for " + master.name(), "`koi cancel`, then `koi replica restore`");
+    ask(Command.CANCEL);
+    assertThat(rollout().state()).isEqualTo("failed");
   }
 }

@@ -92,6 +92,10 @@ final class ChangeReport {
     say("Stopped: " + why + "\nRestoring the former revision.");
   }
 
+  InterruptNotice onInterrupt(String text) {
+    return new InterruptNotice(world, text);
+  }
+
   void say(String text) {
     print(Words.lines(text) + "\n");
   }

@@ -2,6 +2,7 @@ package dev.koi.cli.command;
 
 import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.World;
+import dev.koi.cli.render.Words;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Revision;
@@ -22,6 +23,7 @@ import dev.koi.wire.info.Position;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,12 @@ final class DefinitionChange {
   private final DefinitionClient client;
   private final ChangeReport report;
   private final long id = ThreadLocalRandom.current().nextLong(1, 1L << 53); // exact in JavaScript
+
+  /**
+   * What a user on a terminal is asked although the change stops and weakens nothing; null if
+   * nothing.
+   */
+  private @Nullable String question;
 
   private DefinitionChange(String command, Options options, World world) {
     this.options = options;
@@ -110,7 +118,10 @@ final class DefinitionChange {
     DefinitionLog log = log();
     Rollout running = log.isRollingOut() ? log.rollout() : null;
     if (running != null && (number == null || number == running.former())) {
-      return cancel(running);
+      if (number == null) {
+        confirm("stop " + running.words() + "?");
+      }
+      return stop(running);
     }
     Revision revision = number == null ? log.previous() : log.revision(number);
     if (revision == null) {
@@ -118,8 +129,55 @@ final class DefinitionChange {
           (number == null ? "there is no earlier revision" : "there is no revision " + number)
               + "; `koi config history` lists those that are kept");
     }
+    if (number == null) {
+      String what = "revision %d (%s)".formatted(log.current(), log.currentRevision().summary());
+      question = "undo " + what + ", and return to revision " + revision.number();
+      if (!isAsking() && !options.yes) {
+        report.warn(
+            "nothing is running, so this undoes " + what + "; `koi cancel` only stops what runs");
+      }
+    }
     return propose(
         log, client.open(revision), revision.origin(), "rollback to " + revision.number() + ": ");
+  }
+
+  /** {@code koi cancel}. It uses the request that a leader of any release knows. */
+  int cancel() throws Refused {
+    Rollout latest = log().rollout();
+    if (latest == null || !latest.isUnderWay()) {
+      return report.end(
+          ExitCode.DONE,
+          "unchanged",
+          false,
+          "Nothing to cancel: no roll-out or operation is running.",
+          List.of());
+    }
+    Operation operation = latest.operation();
+    Operation.Restore restore = operation == null ? null : operation.restore();
+    if (restore != null && restore.stage() != Operation.Stage.PREPARE) {
+      confirm("stop " + latest.words() + ", although that can leave the group without a master?");
+    }
+    return stop(latest);
+  }
+
+  private boolean isAsking() {
+    return intent() == ChangeRequest.Intent.COMMIT
+        && !options.yes
+        && world.in().terminal().getAsBoolean();
+  }
+
+  /** Asks only on a terminal. */
+  private void confirm(String text) throws Refused {
+    if (isAsking()) {
+      requireConsent(text);
+    }
+  }
+
+  private void requireConsent(String text) throws Refused {
+    Response refusal = Consent.refusal(Words.oneLine(text), options, world);
+    if (refusal != null) {
+      throw new Refused(refusal);
+    }
   }
 
   /** {@code koi restart}, {@code koi reload} and most of {@code koi replica}. */
@@ -151,7 +209,7 @@ final class DefinitionChange {
     return log;
   }
 
-  private int cancel(Rollout running) throws Refused {
+  private int stop(Rollout running) throws Refused {
     if (options.has(RolloutFlags.DRY_RUN)) {
       return report.end(
           ExitCode.DONE, "planned", true, "It would stop " + running.words() + ".", List.of());
@@ -231,15 +289,18 @@ final class DefinitionChange {
   }
 
   private int send(ChangeRequest request, Bundle bundle, Definition wanted) throws Refused {
-    ChangeAnswer answer = check(request, bundle, wanted);
+    // The leader would begin at once if nothing stops.
+    ChangeAnswer answer = check(isAsking() ? request.asPreview() : request, bundle, wanted);
     // What would stop may change while the user reads the question.
     while (answer.state() == ChangeAnswer.State.PLANNED
         && request.intent() == ChangeRequest.Intent.COMMIT) {
-      Response refusal =
-          Consent.refusal(
-              "go on, although " + String.join("; ", answer.interruptions()) + "?", options, world);
-      if (refusal != null) {
-        throw new Refused(refusal);
+      List<String> doubts = new ArrayList<>(answer.interruptions());
+      doubts.addAll(answer.cautions());
+      if (question != null || !doubts.isEmpty()) {
+        requireConsent(
+            Objects.requireNonNullElse(question, "go on")
+                + (doubts.isEmpty() ? "" : ", although " + String.join("; ", doubts))
+                + "?");
       }
       answer = check(request.withConsent(answer.digest()), bundle, wanted);
     }
@@ -264,7 +325,7 @@ final class DefinitionChange {
     }
     Operation operation = request.operation();
     if (operation != null && operation.restore() != null) {
-      report.say("Ctrl-C does not stop the restore; `koi config rollback` does.");
+      report.say("Ctrl-C does not stop the restore; `koi cancel` does.");
     }
     return new RolloutFollower(client, report, options).follow(id, false);
   }
@@ -272,7 +333,12 @@ final class DefinitionChange {
   private ChangeAnswer check(ChangeRequest request, Bundle bundle, Definition wanted)
       throws Refused {
     ChangeAnswer answer;
-    try {
+    String interrupted =
+        request.intent() == ChangeRequest.Intent.PREVIEW
+            ? "Nothing is changed."
+            : "The change may begin without this command; `koi config history` shows it, and `koi"
+                + " cancel` stops it.";
+    try (var _ = report.onInterrupt(interrupted)) {
       answer = client.change(request, bundle, report::checking);
     } catch (Refused e) {
       boolean unsure =

@@ -65,7 +65,7 @@ final class DefinitionCommands {
                     + " first."
                     + ROLLING
                     + " At the first failure the former revision is restored. It asks before it"
-                    + " stops or removes something that runs.",
+                    + " stops or removes something that runs, or makes the cluster less safe.",
                 "koi apply cluster.conf --dry-run",
                 "koi apply cluster.conf"),
         CommandDefinition.of(Command.EXPORT)
@@ -88,7 +88,19 @@ final class DefinitionCommands {
                 Purpose.DEFINITION,
                 "Lets a service read its configuration again on all nodes. Standbys come first, and"
                     + " nothing moves.",
-                "koi reload nginx"));
+                "koi reload nginx"),
+        CommandDefinition.of(Command.CANCEL)
+            .options(
+                RolloutFlags.DRY_RUN.describedAs("Print what it would stop. Change nothing."),
+                SharedOptions.NO_WAIT.describedAs(
+                    "Do not wait until the former revision is restored."),
+                SharedOptions.REASON)
+            .action((line, world) -> run(line, world, DefinitionChange::cancel))
+            .help(
+                Purpose.DEFINITION,
+                "Stops the running roll-out, restart, reload or replica operation. A new revision"
+                    + " is taken back. If nothing runs, it changes nothing.",
+                "koi cancel"));
   }
 
   static CommandDefinition history() {
@@ -124,8 +136,8 @@ final class DefinitionCommands {
                             line.words().isEmpty() ? null : Long.valueOf(line.words().getFirst()))))
         .help(
             Purpose.FILES,
-            "Rolls out an earlier revision of the cluster's definition. It gets a new number. While"
-                + " a roll-out runs, it stops that and takes it back.",
+            "Rolls out an earlier revision of the cluster's definition. It gets a new number."
+                + " Without a number it asks first. To stop what is running, use 'koi cancel'.",
             "koi config rollback",
             "koi config rollback 3 --dry-run");
   }

@@ -3,6 +3,7 @@ package dev.koi.cli.command;
 import dev.koi.cli.definition.Options;
 import dev.koi.cli.render.DefinitionText;
 import dev.koi.core.rollout.Rollout;
+import dev.koi.core.rollout.RolloutStep;
 import dev.koi.wire.api.DefinitionView;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.Refusal;
@@ -40,11 +41,13 @@ final class RolloutFollower {
           List.of());
     }
     client.bePatient();
-    try {
+    String goesOn =
+        "The work goes on without this command; `koi config history` shows it"
+            + (cancelled ? "." : ", and `koi cancel` stops it.");
+    try (var _ = report.onInterrupt(goesOn)) {
       return untilItEnds(id, cancelled);
     } catch (Refused e) {
-      String text =
-          e.text() + "\nThe roll-out goes on without this command; `koi config history` shows it.";
+      String text = e.text() + "\n" + goesOn;
       return report.end(e.refusal().code(), Rollout.Phase.RUNNING.word(), true, text, List.of());
     }
   }
@@ -88,9 +91,15 @@ final class RolloutFollower {
   private int end(
       DefinitionView view, DefinitionView.Rollout rollout, Rollout.Phase phase, boolean cancelled) {
     view.behind().forEach(node -> report.warn(node.node() + ": " + node.why()));
-    boolean good =
-        phase == Rollout.Phase.DONE
-            || (cancelled && (phase == Rollout.Phase.TAKEN_BACK || rollout.service() != null));
+    for (DefinitionView.Step step : rollout.steps()) {
+      if (step.state().equals(RolloutStep.State.DONE.word()) && step.progress() != null) {
+        report.warn(step.node() + ": " + step.progress());
+      }
+    }
+    if (cancelled && phase == Rollout.Phase.DONE) {
+      report.warn("it had ended before it could be cancelled");
+    }
+    boolean good = phase == Rollout.Phase.DONE || cancelled;
     boolean changed = phase != Rollout.Phase.TAKEN_BACK || cancelled;
     return report.end(
         good ? ExitCode.DONE : ExitCode.FAILED,

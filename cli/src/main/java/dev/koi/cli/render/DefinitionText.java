@@ -88,7 +88,7 @@ public final class DefinitionText {
     String why = ": " + rollout.failure();
     return switch (rollout.state()) {
       case "running" -> what + " is under way.";
-      case "done" -> what + " is done.";
+      case "done" -> what + " is done" + Step.exceptSkipped(rollout.steps()) + ".";
       case "taking-back" -> what + " is being taken back" + why;
       case "taken-back" ->
           what + " was taken back, and revision " + revision + " is restored" + why;

@@ -1,6 +1,7 @@
 package dev.koi.core.elector;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A node differs if it has another value than most nodes; in a tie, than the master. The last
  * report of a silent node counts in that vote, so the loss of the master does not change the
  * result. An upgrade causes no difference: a daemon that sends no digests is left out, and the
- * files of a template are compared only between nodes that have the same release of it.
+ * files of a template are compared only between nodes that have the same release of it. A copy that
+ * differs from the cluster definition is wrong however many nodes have it, and has no vote.
  */
 public final class ServiceComparison {
 
@@ -72,6 +74,7 @@ public final class ServiceComparison {
   private final SortedMap<NodeId, Runner> runners = new TreeMap<>();
   private final SortedSet<ServiceName> expected = new TreeSet<>();
   private final Map<NodeId, List<Difference>> differences = new TreeMap<>();
+  private final Map<NodeId, ServiceName> drifted = new TreeMap<>();
 
   /**
    * Compares the last reports.
@@ -98,7 +101,13 @@ public final class ServiceComparison {
         runner.report().services().forEach(service -> expected.add(service.name()));
       }
       for (ServiceDigest digest : runner.report().digests().services()) {
-        copies.computeIfAbsent(digest.name(), _ -> new ArrayList<>()).add(new Copy(runner, digest));
+        if (digest.drifted() && agreed.level() >= FeatureLevel.DERIVED_VERDICT) {
+          drifted.putIfAbsent(runner.peer().id(), digest.name());
+        } else {
+          copies
+              .computeIfAbsent(digest.name(), _ -> new ArrayList<>())
+              .add(new Copy(runner, digest));
+        }
         if (digest.nodeSpecific()) {
           nodeSpecific.add(digest.name());
         }
@@ -135,7 +144,7 @@ public final class ServiceComparison {
         .filter(difference -> difference.kind() != Kind.TEMPLATE)
         .map(Difference::service)
         .findFirst()
-        .orElse(null);
+        .orElse(drifted.get(node));
   }
 
   /**

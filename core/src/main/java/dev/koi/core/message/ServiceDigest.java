@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param settings by key of service.conf; a key with its default is left out
  * @param files scripts and helper files by name, without those that are as the template wrote them
  * @param edited the template's files that were changed or deleted
+ * @param drifted whether a file that the cluster definition wrote was changed or deleted
  */
 public record ServiceDigest(
     ServiceName name,
@@ -26,7 +27,8 @@ public record ServiceDigest(
     int template,
     SortedMap<String, Integer> settings,
     SortedMap<String, Integer> files,
-    List<String> edited) {
+    List<String> edited,
+    boolean drifted) {
 
   /** In place of a hash: it may differ between nodes, so it is not compared. */
   public static final int NOT_COMPARED = 0;
@@ -46,6 +48,17 @@ public record ServiceDigest(
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
     files = Collections.unmodifiableSortedMap(new TreeMap<>(files));
     edited = List.copyOf(edited);
+  }
+
+  /** Of a service whose files are not the cluster definition's, or equal to them. */
+  public ServiceDigest(
+      ServiceName name,
+      boolean nodeSpecific,
+      int template,
+      SortedMap<String, Integer> settings,
+      SortedMap<String, Integer> files,
+      List<String> edited) {
+    this(name, nodeSpecific, template, settings, files, edited, false);
   }
 
   /** Of a service that is nothing but its action scripts, such as a package. */
@@ -96,7 +109,8 @@ public record ServiceDigest(
             template,
             summarize(settings),
             summarize(files),
-            edited.stream().limit(1).toList());
+            edited.stream().limit(1).toList(),
+            drifted);
   }
 
   private static SortedMap<String, Integer> summarize(SortedMap<String, Integer> hashes) {

@@ -112,7 +112,8 @@ public record DefinitionLog(
         start.options(),
         start.timeMillis(),
         cut(start.by(), MAX_TEXT),
-        null);
+        null,
+        start.faults());
   }
 
   /** The running operation has failed or was cancelled. */

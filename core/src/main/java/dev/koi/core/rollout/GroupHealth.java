@@ -6,6 +6,7 @@ import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Action;
+import dev.koi.core.message.DefinitionDrift;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
 import dev.koi.core.message.NodeState;
@@ -25,13 +26,14 @@ import org.jspecify.annotations.Nullable;
  */
 record GroupHealth(State state, String why) {
 
+  /** The best first. */
   enum State {
     HEALTHY,
+    /** It runs, and reports a problem. */
+    IMPAIRED,
     /** A script is at work, within its own time-out. */
     WORKING,
     UNHEALTHY,
-    /** It runs, and reports a problem. */
-    IMPAIRED,
     FAILED,
   }
 
@@ -40,11 +42,7 @@ record GroupHealth(State state, String why) {
   /** By the node's latest report. A node that does not run the group has nothing to prove. */
   static GroupHealth of(Situation at, GroupName group, Peer peer) {
     GroupReport report = peer.group(group);
-    GroupSpec spec = at.agreed().spec().group(group);
-    if (!peer.card().runner()
-        || at.agreed().wish(group, peer.id()).stopped()
-        || !at.agreed().spec().isDeclared(group)
-        || (spec != null && !spec.allows(peer.card().name()))) {
+    if (!runs(at, group, peer)) {
       return HEALTHY;
     }
     if (report == null) {
@@ -63,15 +61,28 @@ record GroupHealth(State state, String why) {
       return new GroupHealth(State.WORKING, "a script is running");
     }
     String missing = missing(at, report, peer);
-    String problem = problem(report);
+    String problem = problems(report).stream().findFirst().orElse(null);
     if (missing != null) {
       return new GroupHealth(State.UNHEALTHY, problem == null ? missing : problem);
     }
     return problem == null ? HEALTHY : new GroupHealth(State.IMPAIRED, problem);
   }
 
-  /** Its first problem; null if none. {@link HealthChecks} judges ranking checks by themselves. */
-  static @Nullable String problem(GroupReport report) {
+  static boolean runs(Situation at, GroupName group, Peer peer) {
+    GroupSpec spec = at.agreed().spec().group(group);
+    return peer.card().runner()
+        && !at.agreed().wish(group, peer.id()).stopped()
+        && at.agreed().spec().isDeclared(group)
+        && (spec == null || spec.allows(peer.card().name()));
+  }
+
+  /** Whether the node does what its role asks, perhaps with a problem. */
+  boolean serves() {
+    return state == State.HEALTHY || state == State.IMPAIRED;
+  }
+
+  /** Without those of ranking checks, which {@link HealthChecks} judges by themselves. */
+  static List<String> problems(GroupReport report) {
     List<ServiceProblem> ofChecks =
         report.services().stream()
             .filter(service -> service.is(RankingCheck.Result.FAILING))
@@ -79,9 +90,9 @@ record GroupHealth(State state, String why) {
             .toList();
     return report.problems().stream()
         .filter(each -> each.impact() != ServiceProblem.Impact.NOTICE && !ofChecks.contains(each))
+        .filter(each -> !DefinitionDrift.is(each)) // an edit says nothing about how a service runs
         .map(ServiceProblem::text)
-        .findFirst()
-        .orElse(null);
+        .toList();
   }
 
   private static boolean isWorking(GroupReport report) {
@@ -92,7 +103,7 @@ record GroupHealth(State state, String why) {
   }
 
   /** What the node lacks for its role; null if nothing. */
-  private static @Nullable String missing(Situation at, GroupReport report, Peer peer) {
+  static @Nullable String missing(Situation at, GroupReport report, Peer peer) {
     GroupState state = at.agreed().group(report.group());
     if (state.isHeldBy(peer.id())) {
       boolean started =

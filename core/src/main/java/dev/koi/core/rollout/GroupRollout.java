@@ -16,8 +16,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Decides the next step for the services of one group: standbys one at a time, the master last. */
+/**
+ * Decides the next step for the services of one group: standbys one at a time, the worst first, and
+ * the master last unless the standbys need it first.
+ */
 final class GroupRollout {
 
   private static final int MAX_DOUBLINGS = 10;
@@ -50,10 +54,14 @@ final class GroupRollout {
       return false;
     }
     if (pending.isEmpty()) {
-      return passed && turn.holds.of(group) == null && hasMasterOrNone();
+      return passed
+          && turn.holds.of(group) == null
+          && hasMasterOrNone()
+          && !awaitsRecovery()
+          && !hasFailedEverywhere();
     }
     if (turn.nodes.stream().noneMatch(this::hasChanged)) {
-      health.noteProblems(turn.at, group);
+      health.noteRankingChecks(turn.at, group);
     }
     if (needsAllNodes(pending) || getsFirstServices(pending)) {
       installEverywhere(pending);
@@ -62,10 +70,12 @@ final class GroupRollout {
       pending.forEach(node -> record.install(turn, node, group, true));
     } else if (turn.holds.of(group) != null) {
       restartHeldMaster();
+    } else if (repairsMasterFirst(pending)) {
+      health.restart(group);
     } else if (passed && !restartsMasterFirst(pending) && !awaitsReplay(pending)) {
       pending.stream()
           .filter(node -> !state.isHeldBy(node.id()))
-          .min(Comparator.comparing(this::isHealthy)) // a broken standby has least to lose
+          .max(Comparator.comparing(node -> healthOf(node).state())) // it has least to lose
           .ifPresentOrElse(this::changeStandby, () -> changeMaster(pending.getFirst()));
     }
     return false;
@@ -95,10 +105,102 @@ final class GroupRollout {
     return false;
   }
 
-  /** After such a restart, the standbys must follow the master again before their own. */
+  /**
+   * Open connections can outlast a fault of all nodes, such as an expired certificate. A standby
+   * that the change has rid of its problem then cannot follow until the master has the change too.
+   * Returns whether that has begun.
+   */
+  private boolean repairsMasterFirst(List<RolloutTurn.Node> pending) {
+    RolloutTurn.Node master =
+        pending.stream().filter(node -> state.isHeldBy(node.id())).findFirst().orElse(null);
+    if (master == null
+        || turn.target.mode() == Target.Mode.CATCH_UP
+        || !wasImpaired(master)
+        || change(master).runsScript()) {
+      return false;
+    }
+    if (change(master).interrupts()
+        && !options.inPlace()
+        && pending.stream()
+            .anyMatch(
+                node -> !node.equals(master) && wasImpaired(node) && replicaState(node) != null)) {
+      record.mayRestartMaster.add(group);
+    }
+    List<RolloutTurn.Node> rejected =
+        turn.nodes.stream().filter(this::isRepairedButRejected).toList();
+    if (rejected.isEmpty()
+        || !hasWaited("rejected", options.recovery())
+        || rejected.stream()
+            .noneMatch(node -> replicaState(node) == ReplicaReport.State.FOLLOW_FAILED)) {
+      return false;
+    }
+    record.masterFirst.add(group);
+    if (change(master).interrupts()) {
+      restartInPlace(master);
+    } else {
+      record.install(turn, master, group, true);
+    }
+    return true;
+  }
+
+  private boolean isRepairedButRejected(RolloutTurn.Node node) {
+    PriorFault fault = health.before.fault(group, node.id());
+    GroupReport report = node.peer().group(group);
+    ReplicaReport.State replica = replicaState(node);
+    return fault != null
+        && report != null
+        && hasChanged(node)
+        && wasImpaired(node)
+        && (replica == ReplicaReport.State.FOLLOW_FAILED || replica == ReplicaReport.State.JOINING)
+        // One of its problems is the failure of `follow`.
+        && GroupHealth.problems(report).size() - 1 < fault.problems();
+  }
+
+  private boolean wasImpaired(RolloutTurn.Node node) {
+    return health.before.was(PriorFault.Severity.IMPAIRED, group, node.id());
+  }
+
+  private ReplicaReport.@Nullable State replicaState(RolloutTurn.Node node) {
+    GroupReport report = node.peer().group(group);
+    ReplicaReport replica = report == null ? null : report.replica();
+    return replica == null ? null : replica.state();
+  }
+
+  /**
+   * The master's step may have repaired the standbys, and the outcome should say whether it has.
+   */
+  private boolean awaitsRecovery() {
+    return turn.isStrict()
+        && turn.nodes.stream().anyMatch(node -> state.isHeldBy(node.id()) && hasChanged(node))
+        && turn.nodes.stream()
+            .anyMatch(
+                node ->
+                    hasChanged(node)
+                        && health.before.was(PriorFault.Severity.UNHEALTHY, group, node.id())
+                        && !healthOf(node).serves())
+        && !hasWaited("recovery", options.recovery().multipliedBy(2));
+  }
+
+  /** A restart has nothing to take back, and is no success if the service then runs nowhere. */
+  private boolean hasFailedEverywhere() {
+    List<RolloutTurn.Node> changed = turn.nodes.stream().filter(this::hasChanged).toList();
+    if (turn.target.operation() == null
+        || changed.isEmpty()
+        || changed.stream().anyMatch(node -> healthOf(node).state() != GroupHealth.State.FAILED)) {
+      return false;
+    }
+    RolloutTurn.Node first = changed.getFirst();
+    turn.fail(new RolloutFailure.ServiceFailed(first.name(), group, healthOf(first).why()));
+    return true;
+  }
+
+  /** If the master was first, the standbys must follow it again before their own steps. */
   private boolean awaitsReplay(List<RolloutTurn.Node> pending) {
     if (record.masterFirst.contains(group)
-        && ((GroupHealth.isPromoted(turn.at, group) && pending.stream().allMatch(this::isHealthy))
+        && ((GroupHealth.isPromoted(turn.at, group)
+                && pending.stream()
+                    .allMatch(
+                        node -> healthOf(node).serves() || health.before.wasDown(group, node.id())))
             || hasWaited("replay", options.ready()))) {
       record.masterFirst.remove(group);
     }
@@ -117,8 +219,8 @@ final class GroupRollout {
     return node.isAble() && node.plan().change(group) == null;
   }
 
-  private boolean isHealthy(RolloutTurn.Node node) {
-    return GroupHealth.of(turn.at, group, node.peer()).state() == GroupHealth.State.HEALTHY;
+  private GroupHealth healthOf(RolloutTurn.Node node) {
+    return GroupHealth.of(turn.at, group, node.peer());
   }
 
   /** Whether all of them have passed. Where no failure stops the roll-out, one counts as passed. */
@@ -133,8 +235,7 @@ final class GroupRollout {
         record.checked(node.name(), group, false, RolloutStep.State.DONE);
         continue;
       }
-      HealthChecks.Result result =
-          health.check(turn.at, group, node.peer(), node.progress().report());
+      HealthChecks.Result result = health.check(turn, group, node.peer(), node.progress().report());
       RolloutFailure failure = result.failure();
       // A failback would return the group to the old master before that has been changed.
       boolean enough = result.passed() || (master && result.healthy() && mayFailBack());
@@ -148,6 +249,7 @@ final class GroupRollout {
           failure != null
               ? RolloutStep.State.FAILED
               : enough ? RolloutStep.State.DONE : RolloutStep.State.CHECKING);
+      record.remains(node.name(), group, result.remaining());
       passed &= enough || (failure != null && !turn.isStrict());
     }
     // While the group moves, the old master is the one to fall back on.
@@ -294,9 +396,35 @@ final class GroupRollout {
       giveUpMove(master, new RolloutFailure.MoveFailed(master.name(), group));
     } else if (successor != null) {
       record.move(turn, group, master, successor);
+    } else if (options.mayInterrupt() && standbysStayDown(late)) {
+      record.withoutStandby.add(group);
+      restartInPlace(master);
     } else if (late) {
       giveUpMove(master, new RolloutFailure.NoSuccessor(master.name(), group));
     }
+  }
+
+  /**
+   * Whether all standbys were down before and have not recovered, perhaps because of the master. A
+   * user's change must have started on one of them, since the master is the last node that works.
+   */
+  private boolean standbysStayDown(boolean late) {
+    List<Peer> standbys = turn.standbys(group);
+    if (!standbys.stream().allMatch(peer -> health.before.wasDown(group, peer.id()))
+        || !hasWaited("standbys", options.recovery())) {
+      return false;
+    }
+    List<GroupHealth.State> states =
+        standbys.stream().map(peer -> GroupHealth.of(turn.at, group, peer).state()).toList();
+    if (health.assumed) {
+      return standbys.stream()
+          .anyMatch(
+              peer ->
+                  record.hasStep(peer.card().name(), group)
+                      || health.before.was(PriorFault.Severity.UNHEALTHY, group, peer.id()));
+    }
+    boolean started = states.contains(GroupHealth.State.UNHEALTHY) || !turn.isStrict();
+    return started && (late || !states.contains(GroupHealth.State.WORKING));
   }
 
   /** A master must not keep a revision that is taken back. */

@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Watches the groups of changed nodes until each has been healthy for long enough. */
+/**
+ * Watches the groups of changed nodes until each has been healthy for long enough, or has shown
+ * that it is no worse than before.
+ */
 final class HealthChecks {
 
   /** A master that reports a new problem serves its clients badly, so it gets less time. */
@@ -40,6 +43,9 @@ final class HealthChecks {
     private Duration unhealthy = Duration.ZERO;
     private boolean passed;
 
+    /** The fault from before the change that the node has kept; null if none. */
+    private @Nullable String remaining;
+
     Timer(Moment now) {
       seen = now;
     }
@@ -50,31 +56,37 @@ final class HealthChecks {
    *
    * @param healthy whether it is so now, for however long
    * @param failure null unless it has failed or run out of time
+   * @param remaining what is still wrong with a node that has passed because it is no worse
    */
-  record Result(boolean healthy, boolean passed, @Nullable RolloutFailure failure) {}
+  record Result(
+      boolean healthy,
+      boolean passed,
+      @Nullable RolloutFailure failure,
+      @Nullable String remaining) {
+    Result(boolean healthy, boolean passed, @Nullable RolloutFailure failure) {
+      this(healthy, passed, failure, null);
+    }
+  }
+
+  final Baseline before;
 
   private final RolloutOptions options;
 
   /** Every check passes at once. */
-  private final boolean assumed;
+  final boolean assumed;
 
   private final Map<Subject, Timer> timers = new LinkedHashMap<>();
-  private final Map<GroupName, Boolean> impairedBefore = new LinkedHashMap<>();
+
   private final Map<GroupName, List<Check>> passedBefore = new LinkedHashMap<>();
 
-  HealthChecks(RolloutOptions options, boolean assumed) {
+  HealthChecks(RolloutOptions options, boolean assumed, Baseline before) {
+    this.before = before;
     this.options = options;
     this.assumed = assumed;
   }
 
-  /** Call it before a group is changed: a problem that it had already is not due to the change. */
-  void noteProblems(Situation at, GroupName group) {
-    impairedBefore.computeIfAbsent(
-        group,
-        _ ->
-            at.heard().reporting(group).stream()
-                .map(peer -> peer.group(group))
-                .anyMatch(report -> report != null && GroupHealth.problem(report) != null));
+  /** Call it before a group is changed. */
+  void noteRankingChecks(Situation at, GroupName group) {
     passedBefore.computeIfAbsent(group, _ -> passingChecks(at, group));
   }
 
@@ -105,7 +117,8 @@ final class HealthChecks {
   }
 
   /** Checks by the node's report, if that has this number or a later one. */
-  Result check(Situation at, GroupName group, Peer peer, long report) {
+  Result check(RolloutTurn turn, GroupName group, Peer peer, long report) {
+    Situation at = turn.at;
     if (assumed) {
       return new Result(true, true, null);
     }
@@ -119,19 +132,29 @@ final class HealthChecks {
     timer.seen = now;
 
     Message.Report latest = peer.report();
+    boolean stale = latest == null || latest.sequence() < report;
     GroupHealth health =
-        latest == null || latest.sequence() < report
+        stale
             ? new GroupHealth(GroupHealth.State.UNHEALTHY, "its report is missing")
             : GroupHealth.of(at, group, peer);
-    if (isAcceptable(health, group)) {
+    // A node that has taken the group must be promoted, however it was as a standby.
+    boolean excused =
+        !stale
+            && !health.serves()
+            && (!holds || health.state() == GroupHealth.State.FAILED)
+            && excuses(turn, health.state(), group, peer.id());
+    if (!excused) {
+      timer.remaining = null;
+    }
+    if (isAcceptable(health, group, peer)) {
       health = brokenCheck(group, peer).orElse(health);
     }
     NodeName name = peer.card().name();
     boolean impaired = health.state() == GroupHealth.State.IMPAIRED;
-    if (health.state() == GroupHealth.State.FAILED) {
+    if (health.state() == GroupHealth.State.FAILED && !excused) {
       return new Result(false, false, new RolloutFailure.ServiceFailed(name, group, health.why()));
     }
-    if (isAcceptable(health, group)) {
+    if (isAcceptable(health, group, peer)) {
       timer.healthySince = timer.healthySince == null ? now : timer.healthySince;
       timer.passed |= now.since(timer.healthySince).compareTo(options.settle()) >= 0;
       return new Result(true, timer.passed, null);
@@ -140,6 +163,14 @@ final class HealthChecks {
     timer.passed = false;
     if (health.state() != GroupHealth.State.WORKING) {
       timer.unhealthy = timer.unhealthy.plus(elapsed);
+    }
+    if (excused) {
+      if (health.state() == GroupHealth.State.FAILED
+          || (health.state() == GroupHealth.State.UNHEALTHY
+              && timer.unhealthy.compareTo(options.recovery()) >= 0)) {
+        timer.remaining = health.why();
+      }
+      return new Result(false, timer.remaining != null, null, timer.remaining);
     }
     boolean urgent = impaired && holds && IMPAIRED_MASTER.compareTo(options.ready()) < 0;
     Duration limit = urgent ? IMPAIRED_MASTER : options.ready();
@@ -151,10 +182,27 @@ final class HealthChecks {
             : null);
   }
 
-  private boolean isAcceptable(GroupHealth health, GroupName group) {
-    return health.state() == GroupHealth.State.HEALTHY
-        || (health.state() == GroupHealth.State.IMPAIRED
-            && impairedBefore.getOrDefault(group, true));
+  private boolean isAcceptable(GroupHealth health, GroupName group, Peer peer) {
+    return health.serves() && before.allows(health.state(), group, peer.id());
+  }
+
+  /**
+   * Whether a node may stay down because it was. New data must work, and the first master of a
+   * replicated service is chosen among all nodes, since any may be the one with the data.
+   */
+  private boolean excuses(RolloutTurn turn, GroupHealth.State state, GroupName group, NodeId node) {
+    Operation operation = turn.target.operation();
+    Holds.Manual hold = turn.holds.of(group);
+    boolean firstMaster =
+        hold != null && hold.node() == null && turn.at.agreed().group(group).replicas() == null;
+    return (operation == null || operation.isRolling())
+        && !firstMaster
+        && before.allows(state, group, node);
+  }
+
+  /** The group's nodes get their whole time again. */
+  void restart(GroupName group) {
+    timers.keySet().removeIf(subject -> subject.group().equals(group));
   }
 
   /** Time in which a group was not looked at, as during maintenance, does not count. */

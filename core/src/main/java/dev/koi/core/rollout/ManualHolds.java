@@ -11,8 +11,10 @@ final class ManualHolds {
 
   private final RolloutTurn turn;
   private final RolloutRecord record;
+  private final HealthChecks health;
 
-  ManualHolds(RolloutTurn turn, RolloutRecord record) {
+  ManualHolds(RolloutTurn turn, RolloutRecord record, HealthChecks health) {
+    this.health = health;
     this.turn = turn;
     this.record = record;
   }
@@ -73,6 +75,12 @@ final class ManualHolds {
     if (report == null || report.sequence() < node.progress().report()) {
       return true;
     }
+    if (hold.node() == null
+        && health.before.wasDown(hold.group(), node.id())
+        && health.check(turn, hold.group(), node.peer(), node.progress().report()).remaining()
+            != null) {
+      return false;
+    }
     // This node may be the one with the data. Its health check stops the roll-out.
     boolean indispensable = hold.node() == null && turn.isStrict();
     return switch (GroupHealth.of(turn.at, hold.group(), node.peer()).state()) {
@@ -91,10 +99,7 @@ final class ManualHolds {
   }
 
   private boolean isHealthy(GroupName group, RolloutTurn.Node node) {
-    return switch (GroupHealth.of(turn.at, group, node.peer()).state()) {
-      case HEALTHY, IMPAIRED -> true;
-      case WORKING, UNHEALTHY, FAILED -> false;
-    };
+    return GroupHealth.of(turn.at, group, node.peer()).serves();
   }
 
   private boolean hasWaited(Holds.Manual hold) {

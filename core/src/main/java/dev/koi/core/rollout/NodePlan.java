@@ -19,6 +19,12 @@ public record NodePlan(
     List<Finding> errors,
     List<String> warnings) {
 
+  /**
+   * Begins a warning about which a user on a terminal is asked. It is part of the text, so that an
+   * older leader passes it on and an older command prints it.
+   */
+  public static final String CAUTION = "caution: ";
+
   /** What a change of the settings takes. */
   public enum Reload {
     NONE,

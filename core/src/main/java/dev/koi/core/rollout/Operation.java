@@ -101,6 +101,11 @@ public record Operation(
     return variables;
   }
 
+  /** Whether it is a restart or a reload. */
+  public boolean isRolling() {
+    return verb == Verb.RESTART || verb == Verb.RELOAD;
+  }
+
   /** The service's name, or else the group's. */
   public String subject() {
     return service != null ? service.text() : String.valueOf(group);

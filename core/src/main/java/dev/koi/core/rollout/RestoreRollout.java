@@ -137,7 +137,7 @@ final class RestoreRollout {
     for (RolloutTurn.Node each : turn.nodes) {
       GroupReport report = each.peer().group(group);
       if (report != null && report.replica() != null) {
-        HealthChecks.Result result = health.check(turn.at, group, each.peer(), 0);
+        HealthChecks.Result result = health.check(turn, group, each.peer(), 0);
         if (result.failure() != null) {
           turn.fail(new RolloutFailure.AfterRestore(name, result.failure()));
         }

@@ -1,5 +1,6 @@
 package dev.koi.core.rollout;
 
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param former the one that is restored if it fails; {@link #NO_FORMER} if none is
  * @param operation null if it rolls out a revision
  * @param failure why it stopped; null if it did not
+ * @param faults those of the nodes when it began; null if they are not stored, or no longer needed
  */
 public record Rollout(
     long id,
@@ -21,7 +23,8 @@ public record Rollout(
     RolloutOptions options,
     long startedMillis,
     @Nullable String by,
-    @Nullable String failure) {
+    @Nullable String failure,
+    @Nullable List<PriorFault> faults) {
 
   public static final long NO_FORMER = -1;
 
@@ -40,7 +43,12 @@ public record Rollout(
   }
 
   /** Who begins an operation, when and how. */
-  public record Start(long id, RolloutOptions options, long timeMillis, @Nullable String by) {}
+  public record Start(
+      long id,
+      RolloutOptions options,
+      long timeMillis,
+      @Nullable String by,
+      @Nullable List<PriorFault> faults) {}
 
   public boolean isUnderWay() {
     return phase == Phase.RUNNING || phase == Phase.TAKING_BACK;
@@ -54,10 +62,12 @@ public record Rollout(
   }
 
   Rollout with(Operation next) {
-    return new Rollout(id, phase, revision, former, next, options, startedMillis, by, failure);
+    return new Rollout(
+        id, phase, revision, former, next, options, startedMillis, by, failure, faults);
   }
 
   Rollout in(Phase next, @Nullable String why) {
-    return new Rollout(id, next, revision, former, operation, options, startedMillis, by, why);
+    return new Rollout(
+        id, next, revision, former, operation, options, startedMillis, by, why, null);
   }
 }

@@ -15,6 +15,8 @@ public record RolloutOptions(
 
   public static final RolloutOptions DEFAULT = new RolloutOptions(false, false, 2_000, 120_000);
 
+  private static final long RECOVERY_MILLIS = 10_000;
+
   public RolloutOptions interrupting() {
     return new RolloutOptions(inPlace, true, settleMillis, readyMillis);
   }
@@ -31,5 +33,10 @@ public record RolloutOptions(
 
   Duration ready() {
     return Duration.ofMillis(readyMillis);
+  }
+
+  /** How long a node that was down before the change gets to show that it is repaired. */
+  Duration recovery() {
+    return Duration.ofMillis(Math.min(readyMillis / 2, RECOVERY_MILLIS));
   }
 }

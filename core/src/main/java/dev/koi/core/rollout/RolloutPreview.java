@@ -30,10 +30,14 @@ import org.jspecify.annotations.Nullable;
  * succeeds.
  *
  * @param interruptions what would stop or be removed while it runs; the user must agree to these
+ * @param cautions what might stop, depending on how the nodes take the change
  * @param obstacle why it would not come to its end; null if it would
  */
 public record RolloutPreview(
-    List<RolloutStep> steps, List<String> interruptions, @Nullable RolloutFailure obstacle) {
+    List<RolloutStep> steps,
+    List<String> interruptions,
+    List<String> cautions,
+    @Nullable RolloutFailure obstacle) {
 
   /** Far more than the steps of one group on all nodes; the groups proceed side by side. */
   private static final int MAX_ROUNDS = 10_000;
@@ -50,12 +54,12 @@ public record RolloutPreview(
       List<Change.GroupDeclared> declarations) {
     RolloutFailure missing = missingNode(at, plans);
     if (missing != null) {
-      return new RolloutPreview(List.of(), List.of(), missing);
+      return new RolloutPreview(List.of(), List.of(), List.of(), missing);
     }
     Operation operation = target.operation();
     RolloutPreview played =
         operation != null && target.restores()
-            ? new RolloutPreview(RestoreRollout.plan(operation), List.of(), null)
+            ? new RolloutPreview(RestoreRollout.plan(operation), List.of(), List.of(), null)
             : new Play(at, target, plans, declarations).run();
     List<String> interruptions = new ArrayList<>(played.interruptions());
     plans.forEach(
@@ -69,7 +73,7 @@ public record RolloutPreview(
                             ReplicaOperations.consequences(operation, peer, change.group())));
           }
         });
-    return new RolloutPreview(played.steps(), interruptions, played.obstacle());
+    return new RolloutPreview(played.steps(), interruptions, played.cautions(), played.obstacle());
   }
 
   /**
@@ -138,13 +142,28 @@ public record RolloutPreview(
                 order(List.of(change), List.of(change.group()));
             case RolloutAction.Hold hold -> hold(hold.holds());
             case RolloutAction.Fail(RolloutFailure why) -> {
-              return new RolloutPreview(steps, List.copyOf(interruptions), why);
+              return new RolloutPreview(steps, List.copyOf(interruptions), List.of(), why);
             }
             case RolloutAction.Finish _, RolloutAction.Outdate _, RolloutAction.Advance _ -> {}
           }
         }
       }
-      return new RolloutPreview(steps, List.copyOf(interruptions), null);
+      List<String> cautions =
+          scheduler.record.mayRestartMaster.stream()
+              .map(
+                  group ->
+                      "the master of "
+                          + group
+                          + " reports a problem, and restarts in place if a repaired standby cannot"
+                          + " follow it")
+              .toList();
+      return new RolloutPreview(steps, List.copyOf(interruptions), cautions, null);
+    }
+
+    private String condition(GroupName group, String otherwise) {
+      return scheduler.record.withoutStandby.contains(group)
+          ? ", unless a standby of " + group + " recovers and takes over"
+          : otherwise;
     }
 
     private void hold(Holds next) {
@@ -156,7 +175,8 @@ public record RolloutPreview(
             && !servicesOf(hold.group(), holder.node()).isEmpty()) {
           interruptions.add(
               "group %s stops on its master %s for a moment"
-                  .formatted(hold.group(), name(holder.node())));
+                      .formatted(hold.group(), name(holder.node()))
+                  + condition(hold.group(), ""));
         }
       }
       holds = next;
@@ -194,8 +214,8 @@ public record RolloutPreview(
             && !options.inPlace()
             && at.agreed().group(group).isHeldBy(node)) {
           interruptions.add(
-              "service %s restarts on the master %s, since group %s has no standby"
-                  .formatted(service.service(), name(node), group));
+              "service %s restarts on the master %s".formatted(service.service(), name(node))
+                  + condition(group, ", since group " + group + " has no standby"));
         }
       }
     }

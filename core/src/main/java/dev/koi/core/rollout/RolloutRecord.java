@@ -1,5 +1,8 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Message;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
@@ -33,6 +36,12 @@ final class RolloutRecord {
 
   /** The groups whose master was restarted before its standbys. */
   final Set<GroupName> masterFirst = new TreeSet<>();
+
+  /** The groups whose master was restarted in place because its standbys were down. */
+  final Set<GroupName> withoutStandby = new TreeSet<>();
+
+  /** The groups whose master will be restarted in place if a repaired standby cannot follow it. */
+  final Set<GroupName> mayRestartMaster = new TreeSet<>();
 
   private final Map<String, Moment> waits = new LinkedHashMap<>();
   private final Set<String> waitsOfTurn = new LinkedHashSet<>();
@@ -76,6 +85,46 @@ final class RolloutRecord {
             step.state() == RolloutStep.State.DONE && state != RolloutStep.State.FAILED
                 ? step
                 : step.in(state));
+  }
+
+  boolean hasStep(NodeName node, GroupName group) {
+    return steps.containsKey(new Key(node, group, false));
+  }
+
+  /** Notes the fault that a node has kept through its step; null if none. */
+  void remains(NodeName node, GroupName group, @Nullable String fault) {
+    steps.computeIfPresent(
+        new Key(node, group, false),
+        (_, step) -> step.noting(fault == null ? null : "still not healthy: " + fault));
+  }
+
+  /** An absent node gets a revision later, but nothing makes up for a restart or reload. */
+  void skipAbsent(RolloutTurn turn, Operation operation) {
+    for (Peer peer : turn.at.heard().peers().values()) {
+      NodeName name = peer.card().name();
+      Message.Report report = peer.report();
+      if (report == null
+          || turn.nodes.stream().anyMatch(node -> node.name().equals(name))
+          || (operation.node() != null && !operation.node().equals(name))) {
+        continue;
+      }
+      String why =
+          !peer.isFresh(turn.at.now(), turn.at.settings().patience())
+              ? "it is not heard"
+              : turn.at.agreed().spec().nodeMaintenance().containsKey(peer.id())
+                  ? "it is in maintenance"
+                  : "it runs an older koi";
+      for (GroupReport group : report.groups()) {
+        if ((operation.group() == null || operation.group().equals(group.group()))
+            && group.services().stream().anyMatch(s -> s.name().equals(operation.service()))) {
+          String action = operation.verb().word() + " " + operation.subject();
+          steps.merge(
+              new Key(name, group.group(), false),
+              new RolloutStep(name, group.group(), action, RolloutStep.State.SKIPPED, why),
+              (was, skipped) -> was.hasEnded() ? was : skipped);
+        }
+      }
+    }
   }
 
   /** Whether every decision has waited for this for at least so long. */

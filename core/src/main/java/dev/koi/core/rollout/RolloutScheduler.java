@@ -30,13 +30,18 @@ public final class RolloutScheduler {
   private static final Duration PLAN_PATIENCE = Duration.ofSeconds(5);
 
   private final Target target;
-  private final RolloutRecord record = new RolloutRecord();
+  final RolloutRecord record = new RolloutRecord();
   private final HealthChecks health;
   private @Nullable RolloutTurn latest;
   private boolean finished;
 
   public RolloutScheduler(Target target) {
-    this(target, new HealthChecks(target.options(), false));
+    this(target, new HealthChecks(target.options(), false, new Baseline(null)));
+  }
+
+  /** With the faults that were stored when the roll-out began; null if none were. */
+  public RolloutScheduler(Target target, @Nullable List<PriorFault> faults) {
+    this(target, new HealthChecks(target.options(), false, new Baseline(faults)));
   }
 
   private RolloutScheduler(Target target, HealthChecks health) {
@@ -47,7 +52,8 @@ public final class RolloutScheduler {
   /** For a preview: every check passes, no wait lasts, and the user agrees to everything. */
   static RolloutScheduler assumingHealth(Target target) {
     RolloutOptions options = new RolloutOptions(target.options().inPlace(), true, 0, 0);
-    return new RolloutScheduler(target.with(options), new HealthChecks(options, true));
+    return new RolloutScheduler(
+        target.with(options), new HealthChecks(options, true, new Baseline(null)));
   }
 
   /**
@@ -58,7 +64,7 @@ public final class RolloutScheduler {
   public List<RolloutAction> decide(Situation at, Holds holds, Map<NodeId, NodeProgress> progress) {
     RolloutTurn turn = new RolloutTurn(at, target, holds, progress);
     latest = turn;
-    new ManualHolds(turn, record).advance();
+    new ManualHolds(turn, record, health).advance();
     for (RolloutTurn.Node node : turn.nodes) {
       String obstacle = node.progress().obstacle();
       if (obstacle != null) {
@@ -67,6 +73,10 @@ public final class RolloutScheduler {
     }
     if (turn.actions.isEmpty() && hasAllPlans(turn) && advance(turn) && mayFinish(turn)) {
       finished = true;
+      Operation operation = target.operation();
+      if (operation != null && operation.isRolling()) {
+        record.skipAbsent(turn, operation);
+      }
       turn.actions.add(new RolloutAction.Finish());
     }
     record.endTurn();
@@ -118,6 +128,7 @@ public final class RolloutScheduler {
 
   /** Returns whether all is done. */
   private boolean advance(RolloutTurn turn) {
+    health.before.take(turn);
     if (target.restores()) {
       return new RestoreRollout(turn, record, health).advance();
     }

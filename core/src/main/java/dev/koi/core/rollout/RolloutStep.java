@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group null: the node's settings
  * @param action such as {@code restart nginx}
- * @param note what its script has last reported as its progress; null if nothing
+ * @param note what its script has last reported as its progress, or what is amiss after its end;
+ *     null if nothing
  */
 public record RolloutStep(
     NodeName node, @Nullable GroupName group, String action, State state, @Nullable String note) {
@@ -25,7 +26,9 @@ public record RolloutStep(
     /** It is done, and the node has not been healthy for long enough yet. */
     CHECKING,
     DONE,
-    FAILED;
+    FAILED,
+    /** A restart or reload has ended without this node. */
+    SKIPPED;
 
     /** As the API says it. */
     public String word() {

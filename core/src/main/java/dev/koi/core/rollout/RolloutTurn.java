@@ -129,13 +129,18 @@ final class RolloutTurn {
 
   /** Whether another node than the holder is meant to take the group, healthy or not. */
   boolean hasStandby(GroupName group) {
+    return !standbys(group).isEmpty();
+  }
+
+  List<Peer> standbys(GroupName group) {
     Agreed agreed = at.agreed();
     return at.heard().freshReporting(group, at.now(), at.settings().patience()).stream()
-        .anyMatch(
+        .filter(
             peer ->
                 peer.card().runner()
                     && !agreed.group(group).isHeldBy(peer.id())
                     && !agreed.wish(group, peer.id()).stopped()
-                    && !agreed.spec().drained().contains(peer.id()));
+                    && !agreed.spec().drained().contains(peer.id()))
+        .toList();
   }
 }

@@ -131,7 +131,7 @@ final class SettingsRollout {
     }
     boolean passed = true;
     for (GroupReport group : report.groups()) {
-      HealthChecks.Result result = health.check(turn.at, group.group(), node.peer(), 0);
+      HealthChecks.Result result = health.check(turn, group.group(), node.peer(), 0);
       if (result.failure() != null) {
         turn.fail(result.failure());
       }

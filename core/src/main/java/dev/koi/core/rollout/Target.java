@@ -49,6 +49,12 @@ public record Target(
     return new Target(Mode.ROLL_OUT, token, 0, 0, "", 0, Long.MAX_VALUE, operation, options);
   }
 
+  /** For an operation that has ended. No step is ordered for it. */
+  public Target ended() {
+    return new Target(
+        Mode.TAKE_BACK, -token, revision, origin, bundle, pieces, highest, operation, options);
+  }
+
   boolean restores() {
     return operation != null && operation.restore() != null;
   }

@@ -130,6 +130,18 @@ class ServiceComparisonTest {
     assertThat(comparison.differing(node("c"))).isNull();
   }
 
+  @Test
+  void aCopyThatDiffersFromTheDefinitionIsFaultyFromLevel4EvenInTheMajority() {
+    assertThat(compare("user=1", "user=1", "user=1 drifted").faulty()).isEmpty();
+
+    agreed = agreed.replay(new Change.LevelRaised(FeatureLevel.DERIVED_VERDICT));
+    heard = Heard.NOBODY;
+    ServiceComparison comparison = compare("user=1", "user=2 drifted", "user=2 drifted");
+
+    assertThat(comparison.faulty()).containsExactly(node("b"), node("c"));
+    assertThat(comparison.differing(node("b"))).isEqualTo(SERVICE);
+  }
+
   private ServiceComparison compare(String a, String b, String c) {
     hear("a", a);
     hear("b", b);
@@ -168,7 +180,13 @@ class ServiceComparisonTest {
     settings.remove("T");
     ServiceDigest digest =
         new ServiceDigest(
-            SERVICE, words.contains("specific"), template, settings, files, List.of());
+            SERVICE,
+            words.contains("specific"),
+            template,
+            settings,
+            files,
+            List.of(),
+            words.contains("drifted"));
     return words.contains("summary") ? digest.summary() : digest;
   }
 }

@@ -20,7 +20,7 @@ class DefinitionLogTest {
   }
 
   private static Rollout.Start start(long number) {
-    return new Rollout.Start(100 + number, OPTIONS, 1_000 + number, "root");
+    return new Rollout.Start(100 + number, OPTIONS, 1_000 + number, "root", null);
   }
 
   private static DefinitionLog begun(DefinitionLog log, int pieces) {
@@ -58,7 +58,8 @@ class DefinitionLogTest {
     assertThat(log.isRollingOut()).isTrue();
     assertThat(log.rollout())
         .isEqualTo(
-            new Rollout(102, Rollout.Phase.RUNNING, 2, 1, null, OPTIONS, 1_002, "root", null));
+            new Rollout(
+                102, Rollout.Phase.RUNNING, 2, 1, null, OPTIONS, 1_002, "root", null, null));
     assertThat(log.rollout().words()).isEqualTo("the roll-out of revision 2");
     assertThat(log.target())
         .isEqualTo(new Target(Target.Mode.ROLL_OUT, 102, 2, 2, "b2", 3, 2, null, OPTIONS));

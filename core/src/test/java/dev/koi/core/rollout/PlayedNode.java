@@ -62,6 +62,12 @@ final class PlayedNode {
     JOINING,
     FOLLOWING,
     DETACHED,
+    /** Its script follow has failed. */
+    REJECTED,
+    /** That script runs again. */
+    RETRYING,
+    /** It follows, and names a problem. */
+    EXPIRED,
     /** A replica that is not ready. */
     RECOVERING,
     /** Web is a ranking check that passes. */
@@ -181,6 +187,9 @@ final class PlayedNode {
               FOLLOWING,
               RANKED,
               OUTRANKED,
+              REJECTED,
+              RETRYING,
+              EXPIRED,
               DETACHED ->
               holds ? NodeState.MASTER : NodeState.SLAVE;
         };
@@ -202,16 +211,35 @@ final class PlayedNode {
         condition == Condition.OUTRANKED ? List.of(RankingCheck.problem(WEB)) : List.of();
     ServiceProblem.Impact impact =
         Map.of(
-                Condition.IMPAIRED, ServiceProblem.Impact.DEGRADED,
-                Condition.BROKEN, ServiceProblem.Impact.DEGRADED,
-                Condition.NOTICE, ServiceProblem.Impact.NOTICE)
+                Condition.IMPAIRED,
+                ServiceProblem.Impact.DEGRADED,
+                Condition.BROKEN,
+                ServiceProblem.Impact.DEGRADED,
+                Condition.EXPIRED,
+                ServiceProblem.Impact.DEGRADED,
+                Condition.REJECTED,
+                ServiceProblem.Impact.DEGRADED,
+                Condition.RETRYING,
+                ServiceProblem.Impact.DEGRADED,
+                Condition.NOTICE,
+                ServiceProblem.Impact.NOTICE)
             .get(condition);
     ReplicaReport.State replica =
         Map.of(
-                Condition.JOINING, ReplicaReport.State.JOINING,
-                Condition.FOLLOWING, ReplicaReport.State.FOLLOWING,
-                Condition.RECOVERING, ReplicaReport.State.IDLE,
-                Condition.DETACHED, ReplicaReport.State.IDLE)
+                Condition.JOINING,
+                ReplicaReport.State.JOINING,
+                Condition.EXPIRED,
+                ReplicaReport.State.FOLLOWING,
+                Condition.RETRYING,
+                ReplicaReport.State.JOINING,
+                Condition.REJECTED,
+                ReplicaReport.State.FOLLOW_FAILED,
+                Condition.FOLLOWING,
+                ReplicaReport.State.FOLLOWING,
+                Condition.RECOVERING,
+                ReplicaReport.State.IDLE,
+                Condition.DETACHED,
+                ReplicaReport.State.IDLE)
             .get(condition);
     ReplicationPolicy policy = new ReplicationPolicy(1, false, true);
     return new GroupReport(

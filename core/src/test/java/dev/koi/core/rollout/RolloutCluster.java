@@ -49,13 +49,13 @@ import java.util.stream.Stream;
  *   group G [runners=a,b] [prefer=a] [failback=MS]   declares or changes a group
  *   plan a,b G KIND[:SCOPE]...           what these nodes have to do with the service web
  *   settings a,b groups|in_place|restart
- *   begin roll_out|take_back|catch_up [in-place] [may-interrupt] [ready=MS]
+ *   begin roll_out|take_back|catch_up [in-place] [may-interrupt] [ready=MS] [order=VERB]
  *   preview [in-place] [remove=G] [resource=G]       the last two change a group's settings
  *   b G CONDITION | b G then CONDITION   see {@link Condition}; then: after its next step
  *   b FLAG | b not FLAG                  see {@link PlayedNode#flags}
  *   b fails | b refuses | b ahead        a step failed; its plan has an error; it has revision 9
  *   move G b | demote G | stop G b | drain b | maintenance all|G|b on|off     a user's orders
- *   elected                              a new leader continues
+ *   elected [stored]                     a new leader continues; with the faults as of begin
  *   steps | health G | +MS
  * </pre>
  *
@@ -83,6 +83,7 @@ final class RolloutCluster {
   private Leadership term;
   private Holds holds;
   private Target target;
+  private List<PriorFault> faults;
   private RolloutScheduler scheduler;
   private boolean running;
   private long millis;
@@ -96,7 +97,7 @@ final class RolloutCluster {
       case "plan" -> some(w[1]).forEach(node -> plan(node, w));
       case "settings" -> some(w[1]).forEach(node -> settings(node, w[2]));
       case "begin" -> begin(value(Target.Mode.class, w[1]), w);
-      case "elected" -> scheduler = new RolloutScheduler(target);
+      case "elected" -> scheduler = new RolloutScheduler(target, w.length > 1 ? faults : null);
       case "preview" -> preview(w);
       case "steps" -> scheduler.steps().forEach(s -> said.add(s.state().word() + " " + words(s)));
       case "health" -> health(new GroupName(w[1]));
@@ -219,6 +220,13 @@ final class RolloutCluster {
             200,
             ready == null ? 1_000 : Long.parseLong(ready));
     long token = mode == Target.Mode.ROLL_OUT ? 7 : mode == Target.Mode.TAKE_BACK ? -7 : 0;
+    String order = option(w, "order");
+    if (order != null) {
+      return Target.of(
+          token,
+          Operation.of(value(Operation.Verb.class, order), PlayedNode.WEB, null, null),
+          options);
+    }
     return Target.of(mode, token, Revision.NONE, 0, options);
   }
 
@@ -227,6 +235,7 @@ final class RolloutCluster {
     scheduler = new RolloutScheduler(target);
     running = true;
     began = millis;
+    faults = PriorFault.observe(situation());
   }
 
   private void preview(String[] w) {
@@ -256,6 +265,7 @@ final class RolloutCluster {
         RolloutPreview.of(situation(), target(Target.Mode.ROLL_OUT, w), plans, declarations);
     preview.steps().forEach(step -> said.add(words(step)));
     preview.interruptions().forEach(text -> said.add("needs consent: " + text));
+    preview.cautions().forEach(text -> said.add("caution: " + text));
     if (preview.obstacle() != null) {
       said.add("refused: " + preview.obstacle().words());
     }
@@ -383,7 +393,11 @@ final class RolloutCluster {
   }
 
   private static String words(RolloutStep step) {
-    return step.node() + (step.group() == null ? "" : " " + step.group()) + ": " + step.action();
+    return step.node()
+        + (step.group() == null ? "" : " " + step.group())
+        + ": "
+        + step.action()
+        + (step.note() == null ? "" : " (" + step.note() + ")");
   }
 
   private Situation situation() {

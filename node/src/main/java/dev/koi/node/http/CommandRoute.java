@@ -65,6 +65,7 @@ record CommandRoute(Command command, TokenRole role, List<String> parameters) {
           order(Command.MEMBER_PROMOTE, ADMIN, "node"),
           order(Command.MEMBER_TRANSFER, ADMIN, "node"),
           order(Command.UPGRADE_FINALIZE, ADMIN),
+          order(Command.CANCEL, ADMIN),
           order(Command.PACKAGE_INIT, ADMIN, "group"),
           order(Command.PACKAGE_REMOVE, ADMIN, "group"));
 

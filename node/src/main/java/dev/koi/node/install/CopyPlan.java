@@ -87,6 +87,7 @@ final class CopyPlan {
             renderer);
       }
     }
+    warnings.addAll(0, Weakenings.of(this).stream().map(NodePlan.CAUTION::concat).toList());
   }
 
   private void compare(

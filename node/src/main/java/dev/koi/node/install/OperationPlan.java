@@ -1,5 +1,6 @@
 package dev.koi.node.install;
 
+import dev.koi.core.message.DefinitionDrift;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
@@ -7,6 +8,7 @@ import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.service.ServiceOptions;
+import dev.koi.wire.services.ServiceMarker;
 import dev.koi.wire.template.ServiceScript;
 import dev.koi.wire.template.TemplateException;
 import java.io.IOException;
@@ -88,7 +90,28 @@ final class OperationPlan {
     }
     ServiceChange change =
         new ServiceChange(service.name(), kind, InstalledService.scope(service.options()));
-    groups.add(new GroupChange(group, List.of(change)));
+    GroupChange step = new GroupChange(group, List.of(change));
+    groups.add(step);
+    if (operation.isRolling()) {
+      Path folder = Objects.requireNonNull(service.path().getParent());
+      for (InstalledService each :
+          step.stopsGroup() ? InstalledService.in(group, folder).values() : List.of(service)) {
+        refuseEdits(group, each);
+      }
+    }
+  }
+
+  /** The node would then serve differently from the others, which shows only after a failover. */
+  private void refuseEdits(GroupName group, InstalledService service) throws IOException {
+    ServiceMarker marker = service.marker();
+    List<String> edited = marker == null ? List.of() : marker.editedIn(service.path());
+    if (!edited.isEmpty()) {
+      String text =
+          "a %s would put an edit of %s into force that is not in the cluster definition; %s"
+              .formatted(
+                  operation.verb().word(), String.join(", ", edited), DefinitionDrift.ADVICE);
+      errors.add(new NodePlan.Finding(group + "/" + service.name(), text));
+    }
   }
 
   /** Returns what the script says that it would do. */

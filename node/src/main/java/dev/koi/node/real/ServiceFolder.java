@@ -1,6 +1,7 @@
 package dev.koi.node.real;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.message.DefinitionDrift;
 import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.GroupName;
@@ -91,17 +92,12 @@ public final class ServiceFolder {
     }
   }
 
-  /** An edit in an emergency must work, so it is only named. */
+  /** An edit in an emergency must work, so the service goes on running. */
   private static void reportEdits(Path service, List<ServiceProblem> problems) throws IOException {
     ServiceMarker marker = ServiceMarker.read(service);
     List<String> edited = marker == null ? List.of() : marker.editedIn(service);
     if (!edited.isEmpty()) {
-      problems.add(
-          new ServiceProblem(
-              ServiceProblem.Impact.NOTICE,
-              service + " belongs to the cluster definition, and was edited here: "
-                  + String.join(", ", edited),
-              "make the change with `koi apply`; the next one replaces the edit and keeps a copy"));
+      problems.add(DefinitionDrift.problem(service.toString(), edited));
     }
   }
 

@@ -229,7 +229,8 @@ final class ChangeDraft {
 
   private static String underWay(Rollout rollout) {
     return rollout.words()
-        + " is under way; `koi config history` shows it, and `koi config rollback` stops it";
+        + " is under way; `koi config history` shows it"
+        + (rollout.phase() == Rollout.Phase.RUNNING ? ", and `koi cancel` stops it" : "");
   }
 
   /** The content first: a revision that is in the log can always be read. */
@@ -247,7 +248,8 @@ final class ChangeDraft {
     }
     String by = caller.envelope().by();
     RolloutOptions options = interrupts ? request.options().interrupting() : request.options();
-    Rollout.Start start = new Rollout.Start(request.id(), options, wallMillis, by);
+    Rollout.Start start =
+        new Rollout.Start(request.id(), options, wallMillis, by, review.priorFaults());
     long number = review.revision();
     Revision revision =
         new Revision(

@@ -10,6 +10,7 @@ import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.PriorFault;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.RolloutPreview;
 import dev.koi.core.rollout.RolloutStep;
@@ -17,6 +18,7 @@ import dev.koi.core.rollout.Target;
 import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,6 +115,7 @@ final class ChangeReview {
       error(preview.obstacle().words());
       return answer(ChangeAnswer.State.REFUSED, preview.steps(), List.of());
     }
+    preview.cautions().forEach(text -> note(warnings, null, "", NodePlan.CAUTION + text));
     List<String> interruptions = new ArrayList<>(preview.interruptions());
     Operation operation = request.operation();
     if (operation != null && operation.verb() == Operation.Verb.PRUNE && interruptions.isEmpty()) {
@@ -131,6 +134,14 @@ final class ChangeReview {
       interruptions.add("and " + more + " more");
     }
     return answer(ChangeAnswer.State.PLANNED, preview.steps(), interruptions);
+  }
+
+  /** The faults that the change must not be blamed for; null if they cannot be stored. */
+  @Nullable List<PriorFault> priorFaults() {
+    boolean all =
+        plans.values().stream().anyMatch(plan -> plan.settings() == NodePlan.Reload.RESTART);
+    Set<GroupName> changed = groups();
+    return PriorFault.toStore(at, group -> all || changed.contains(group));
   }
 
   private SortedSet<GroupName> groups() {
@@ -235,6 +246,7 @@ final class ChangeReview {
 
   private static List<ChangeAnswer.Note> notes(Map<List<String>, List<String>> notes) {
     return notes.entrySet().stream()
+        .sorted(Comparator.comparing(note -> !note.getKey().getLast().startsWith(NodePlan.CAUTION)))
         .limit(MAX_NOTES)
         .map(
             note ->

@@ -14,6 +14,7 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.node.runner.ServiceUpdates;
 import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.DefinitionFindings;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DefinitionJson;
@@ -301,6 +302,6 @@ public final class DefinitionAgent implements RequestHandler {
             : progress.obstacle() == null
                 ? "wait; a master is changed only when a standby can take over"
                 : "correct that; koi tries again every 30 s";
-    return List.of(new NodeHealth.Finding("the cluster definition: " + why, next, true));
+    return List.of(DefinitionFindings.behind(why, next));
   }
 }

@@ -6,9 +6,7 @@ import dev.koi.core.elector.Situation;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.rollout.DefinitionLog;
-import dev.koi.core.rollout.ReplicaOperations;
 import dev.koi.core.rollout.Revision;
-import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.DeclarationServer;
@@ -20,6 +18,7 @@ import dev.koi.node.events.Diary;
 import dev.koi.node.port.Entropy;
 import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.DefinitionFindings;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
@@ -35,6 +34,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -65,10 +65,15 @@ public final class DefinitionHandler implements RequestHandler {
   private final Diary diary;
 
   private final SequencedMap<Long, ChangeDraft> drafts = new LinkedHashMap<>();
+  private final Cancellations cancellations = new Cancellations();
   private @Nullable Term term;
   private long sequence;
   private @Nullable Moment due;
   private boolean busy;
+
+  /** When {@link #step} last ran. */
+  private Moment stepped = Moment.ofMillis(0);
+
   private boolean wasWriting;
   private @Nullable Text text;
 
@@ -101,7 +106,8 @@ public final class DefinitionHandler implements RequestHandler {
 
   @Override
   public Set<Command> commands() {
-    return Set.of(Command.EXPORT, Command.CONFIG_HISTORY, Command.DEFINITION_CHANGE);
+    return Set.of(
+        Command.EXPORT, Command.CONFIG_HISTORY, Command.DEFINITION_CHANGE, Command.CANCEL);
   }
 
   @Override
@@ -126,6 +132,9 @@ public final class DefinitionHandler implements RequestHandler {
       reply.again();
     } else if (request.command() == Command.DEFINITION_CHANGE) {
       change(current, request, reply, now);
+    } else if (request.command() == Command.CANCEL) {
+      cancellations.add(current.leader().store().log(), request, reply);
+      due = now;
     } else {
       reply.with(view(current, request.command() == Command.EXPORT));
     }
@@ -158,7 +167,7 @@ public final class DefinitionHandler implements RequestHandler {
     }
     due = now;
     if (request.intent() == ChangeRequest.Intent.CANCEL) {
-      cancel(current, request.id(), envelope.by(), reply, now);
+      cancel(current, request.id(), envelope, reply, now);
       return;
     }
     if (!drafts.containsKey(request.id()) && drafts.size() >= MAX_DRAFTS) {
@@ -173,16 +182,9 @@ public final class DefinitionHandler implements RequestHandler {
   }
 
   /** The caller asks again until it hears that the roll-out is no longer running. */
-  private void cancel(Term current, long id, @Nullable String by, Reply reply, Moment now) {
-    DefinitionStore store = current.leader().store();
-    DefinitionLog log = store.log();
-    Rollout rollout = log.rollout();
-    boolean runs =
-        rollout != null && rollout.id() == id && rollout.phase() == Rollout.Phase.RUNNING;
-    if (rollout != null && runs && store.isFree(now)) {
-      String result = ReplicaOperations.resultOfStopping(rollout.operation(), cluster.agreed());
-      current.driver().fail(log, "it was stopped" + (by == null ? "" : " by " + by) + result);
-    }
+  private void cancel(Term current, long id, Request order, Reply reply, Moment now) {
+    DefinitionLog log = current.leader().store().log();
+    boolean runs = current.driver().cancel(id, order, cluster.agreed(), now);
     ChangeAnswer.State answer = runs ? ChangeAnswer.State.CHECKING : ChangeAnswer.State.STARTED;
     reply.with(
         Response.done(
@@ -233,6 +235,7 @@ public final class DefinitionHandler implements RequestHandler {
 
   @Override
   public void step(Moment now) {
+    stepped = now;
     Term current = term();
     if (current == null) {
       return;
@@ -243,7 +246,9 @@ public final class DefinitionHandler implements RequestHandler {
     }
     Situation at = cluster.isQuorateLeader(now) ? cluster.situation(now) : null;
     if (at != null) {
+      cancellations.step(store, current.driver(), cluster.agreed(), now);
       List.copyOf(drafts.values()).forEach(draft -> draft.step(at));
+
       boolean drafting = drafts.values().stream().anyMatch(ChangeDraft::isActive);
       busy = current.driver().step(at) || drafting;
       if (drafts.isEmpty() && store.isFree(now)) {
@@ -271,7 +276,7 @@ public final class DefinitionHandler implements RequestHandler {
 
   @Override
   public boolean needsLeadership() {
-    return drafts.values().stream().anyMatch(ChangeDraft::isActive);
+    return drafts.values().stream().anyMatch(ChangeDraft::isActive) || !cancellations.isEmpty();
   }
 
   @Override
@@ -279,6 +284,7 @@ public final class DefinitionHandler implements RequestHandler {
     Response lost = Response.refused(Refusal.NO_LEADER, "the leader has changed");
     drafts.values().forEach(draft -> draft.close(lost));
     drafts.clear();
+    cancellations.close(lost);
     busy = false;
     wasWriting = false;
   }
@@ -296,8 +302,12 @@ public final class DefinitionHandler implements RequestHandler {
           new NodeHealth.Finding(damage, "apply what `koi export --local` prints", false));
     }
     if (log.isRollingOut()) {
-      String next = "wait, the nodes differ until it ends; `koi config history` shows its steps";
-      return List.of(new NodeHealth.Finding(DefinitionViews.outcome(log), next, false));
+      return List.of(
+          DefinitionFindings.ofRollout(
+              Objects.requireNonNull(log.rollout()),
+              DefinitionViews.outcome(log),
+              cluster,
+              stepped));
     }
     String failure = log.currentRevision().failure();
     return failure == null

@@ -1,5 +1,6 @@
 package dev.koi.node.rollout;
 
+import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.message.Message;
@@ -10,6 +11,8 @@ import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Holds;
 import dev.koi.core.rollout.NodeProgress;
 import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.PriorFault;
+import dev.koi.core.rollout.ReplicaOperations;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutAction;
 import dev.koi.core.rollout.RolloutFailure;
@@ -20,7 +23,9 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.controller.ClusterState;
 import dev.koi.node.controller.Controller;
 import dev.koi.node.events.Diary;
+import dev.koi.wire.api.DefinitionView;
 import dev.koi.wire.api.NodeRequest;
+import dev.koi.wire.api.Request;
 import dev.koi.wire.definition.Bundle;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +46,9 @@ final class RolloutDriver {
 
   private @Nullable Work work;
 
+  /** Tells the nodes that an operation is over, if no other target does. */
+  private @Nullable NodeChannels ending;
+
   /** Those of the user's latest operation, which stay on display when it has ended. */
   private List<RolloutStep> steps = List.of();
 
@@ -51,10 +59,10 @@ final class RolloutDriver {
     private final NodeChannels channels;
     private RolloutScheduler scheduler;
 
-    Work(Target target, NodeChannels channels) {
+    Work(Target target, NodeChannels channels, @Nullable List<PriorFault> faults) {
       this.target = target;
       this.channels = channels;
-      this.scheduler = new RolloutScheduler(target);
+      this.scheduler = new RolloutScheduler(target, faults);
     }
   }
 
@@ -76,12 +84,18 @@ final class RolloutDriver {
     DefinitionLog log = store.log();
     Target target = log.target();
     if (target == null) {
-      work = null;
-      return releaseHolds(log, at);
+      boolean busy = endOperation(at);
+      return releaseHolds(log, at) || busy;
     }
+    ending = null;
     if (work == null || !work.target.equals(target)) {
       Bundle bundle = store.bundle(target.bundle(), target.pieces());
-      work = new Work(target, new NodeChannels(NodeRequest.Kind.SYNC, target, bundle, sender));
+      Rollout rollout = log.rollout();
+      work =
+          new Work(
+              target,
+              new NodeChannels(NodeRequest.Kind.SYNC, target, bundle, sender),
+              rollout == null ? null : rollout.faults());
     }
     Work current = work;
     current.channels.update(at.heard(), at.now());
@@ -98,6 +112,23 @@ final class RolloutDriver {
       }
     }
     return current.channels.send(at.now()) || !finished || log.isRollingOut();
+  }
+
+  /**
+   * A node interrupts a script, such as a backup, when it hears of another target. Returns whether
+   * a node has yet to answer.
+   */
+  private boolean endOperation(Situation at) {
+    if (work != null && work.target.operation() != null) {
+      ending = new NodeChannels(NodeRequest.Kind.SYNC, work.target.ended(), Bundle.EMPTY, sender);
+    }
+    work = null;
+    NodeChannels channels = ending;
+    if (channels != null) {
+      channels.update(at.heard(), at.now());
+      ending = channels.send(at.now()) ? channels : null;
+    }
+    return ending != null;
   }
 
   /** The scheduler must see its orders in the agreed state before it decides again. */
@@ -131,8 +162,31 @@ final class RolloutDriver {
     }
   }
 
-  /** Stops the user's operation that is running. */
-  void fail(DefinitionLog log, String why) {
+  /** Stops the roll-out of this id as soon as the store is free. Returns whether it still runs. */
+  boolean cancel(long id, Request order, Agreed agreed, Moment now) {
+    DefinitionLog log = store.log();
+    Rollout rollout = log.rollout();
+    if (rollout == null || rollout.id() != id || rollout.phase() != Rollout.Phase.RUNNING) {
+      return false;
+    }
+    if (store.isFree(now)) {
+      String by = order.by() == null ? "" : " by " + order.by();
+      DefinitionLog next =
+          log.failed(
+              "it was stopped"
+                  + by
+                  + ReplicaOperations.resultOfStopping(rollout.operation(), agreed));
+      replace(
+          next,
+          () -> {
+            diary.note(new NodeReason.Ordered("cancel", order.by(), order.reason()));
+            note(next);
+          });
+    }
+    return true;
+  }
+
+  private void fail(DefinitionLog log, String why) {
     DefinitionLog next = log.failed(why);
     replace(next, () -> note(next));
   }
@@ -143,7 +197,11 @@ final class RolloutDriver {
 
   private void note(DefinitionLog log) {
     Rollout rollout = Objects.requireNonNull(log.rollout());
-    diary.note(new NodeReason.RolledOut(DefinitionViews.outcome(log), rollout.failure() != null));
+    diary.note(
+        new NodeReason.RolledOut(
+            DefinitionViews.outcome(log)
+                + DefinitionView.Step.exceptSkipped(DefinitionViews.steps(steps(rollout))),
+            rollout.failure() != null));
   }
 
   /** Without a target nothing else would end the manual mode that a failed roll-out has begun. */
@@ -163,7 +221,8 @@ final class RolloutDriver {
   }
 
   boolean answered(Message.Answer answer) {
-    return work != null && work.channels.answered(answer);
+    return (work != null && work.channels.answered(answer))
+        || (ending != null && ending.answered(answer));
   }
 
   /** Of a roll-out that has stopped, only those that have ended: the others never will. */

@@ -1104,6 +1104,7 @@ final class GroupWorker {
     boolean holds = holder.lease() != null;
     String exclusion = ties.exclusion(holds);
     selfReport.ties(exclusion == null ? diskAccess().exclusion() : exclusion, ties.problems());
+    selfReport.level(orders == null ? 0 : orders.level());
     selfReport.disk(diskAccess().problem());
     boolean complete = update == null || !update.isIncomplete() || holder.lease() != null;
     boolean willing =

@@ -3,6 +3,7 @@ package dev.koi.node.runner;
 import dev.koi.core.agreed.Marks;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.lease.RunnerLease;
+import dev.koi.core.message.DefinitionDrift;
 import dev.koi.core.message.FailureNote;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
@@ -42,6 +43,7 @@ final class SelfReport {
   private @Nullable Basis basis;
   private @Nullable GroupReport latest;
   private List<ServiceProblem> folderProblems = List.of();
+  private int level;
   private @Nullable ServiceProblem conflict;
   private @Nullable ServiceProblem disk;
   private @Nullable ReplicaReport replica;
@@ -60,6 +62,13 @@ final class SelfReport {
   void folderProblems(List<ServiceProblem> problems) {
     folderProblems = problems;
     basis = null;
+  }
+
+  void level(int featureLevel) {
+    if (featureLevel != level) {
+      level = featureLevel;
+      basis = null;
+    }
   }
 
   /** See {@link GroupAssignment#conflict}. */
@@ -189,6 +198,7 @@ final class SelfReport {
 
   private List<ServiceProblem> setupProblems() {
     List<ServiceProblem> all = new ArrayList<>(folderProblems);
+    all.replaceAll(problem -> DefinitionDrift.at(level, problem));
     all.addAll(replicaProblems);
  all.addAll(tieProblems);
     if (conflict != null) {

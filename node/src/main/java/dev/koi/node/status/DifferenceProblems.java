@@ -5,6 +5,7 @@ import dev.koi.core.elector.ServiceComparison.Difference;
 import dev.koi.core.elector.ServiceComparison.Kind;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Message;
 import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
@@ -44,6 +45,10 @@ final class DifferenceProblems {
           new ServiceComparison(
               group, cluster.agreed(), cluster.heard(), cluster.self().patience(), now);
       for (Peer peer : comparison.runners()) {
+        Message.Report latest = peer.report();
+        if (latest != null && DefinitionFindings.isBehind(latest.health().findings())) {
+          continue;
+        }
         DifferenceProblems node = new DifferenceProblems(group, peer, problems);
         ServiceName lacking = comparison.lacking(peer.id());
         if (lacking != null) {

@@ -75,6 +75,9 @@ final class OwnProblems {
   }
 
   private void files() {
+    if (DefinitionFindings.isBehind(faults.definitionFindings())) {
+      return; // the installation makes the folders, or says why it cannot
+    }
     for (String unread : faults.folderFailures()) {
       degrade(
           unread,

@@ -89,8 +89,9 @@ public final class ReplicaProblems {
       case Blocker.TooFewAnswers _ -> "bring one of these nodes back with its data" + otherwise;
       case Blocker.LagExceeded _ -> "bring the last master back with its data" + otherwise;
       case Blocker.Restoring _ ->
-          "wait while `koi config history` shows the restore. If it has stopped, run `koi replica"
-              + " restore` again, or give it up with `koi promote NODE"
+          "wait while `koi config history` shows the restore. If its node is lost, run `koi"
+              + " cancel`. Once it has stopped, run `koi replica restore` again, or give it up with"
+              + " `koi promote NODE"
               + flags
               + " for a node that was not restored";
       case Blocker.FirstGrant _ ->

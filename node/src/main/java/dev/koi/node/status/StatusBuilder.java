@@ -234,7 +234,7 @@ public final class StatusBuilder {
       List<StatusView.Problem> found, Assessment assessment, Assessment.Facts facts) {
     List<StatusView.Problem> all = new ArrayList<>(found);
     all.addAll(QuorumProblems.of(assessment.causes(), facts.electors(), cluster));
-    all.addAll(problems.masterless(facts.groups(), facts.now()));
+    all.addAll(problems.masterless(DefinitionFindings.unexplained(facts.groups(), found), facts.now()));
     all.addAll(ProblemList.notices(ReplicaNotices.of(facts)));
     return ProblemOrder.of(all, Consequences.of(assessment, cluster));
   }

@@ -2,11 +2,17 @@ package dev.koi.node.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.message.DefinitionDrift;
+import dev.koi.core.message.ServiceDigest;
+import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.RolloutOptions;
 import dev.koi.core.rollout.Target;
+import dev.koi.node.port.Event;
+import dev.koi.node.real.ServiceFolder;
 import dev.koi.wire.definition.Definition;
 import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.TemplateStamp;
@@ -314,5 +320,33 @@ class ServiceInstallTest {
     assertThat(ServiceRefresh.run(groups.services("default").getFirst())).isEmpty();
     assertThat(node.tree("services")).isEqualTo(current);
     assertThat(node.plan(text).services).isEmpty();
+  }
+
+  @Test
+  void anEditIsReportedAndNoReloadOrRestartPutsItIntoForce() throws IOException {
+    String text = app("script reload { text x } file rules { text 1 }");
+    node.apply(text);
+    node.write(APP + "/rules", "edited");
+
+    assertThat(errorsOf(Operation.Verb.RELOAD))
+        .singleElement()
+        .asString()
+        .contains("edit of rules");
+    assertThat(errorsOf(Operation.Verb.RESTART)).hasSize(1);
+    var found =
+        (Event.Found) new ServiceFolder(GroupName.DEFAULT, node.path("services"), node.root).scan();
+    assertThat(found.digests()).singleElement().matches(ServiceDigest::drifted);
+    ServiceProblem problem = found.problems().getLast();
+    assertThat(DefinitionDrift.at(3, problem).impact()).isEqualTo(ServiceProblem.Impact.NOTICE);
+    assertThat(DefinitionDrift.at(4, problem).impact()).isEqualTo(ServiceProblem.Impact.DEGRADED);
+
+    node.apply(text);
+    assertThat(errorsOf(Operation.Verb.RELOAD)).isEmpty();
+  }
+
+  private List<NodePlan.Finding> errorsOf(Operation.Verb verb) throws IOException {
+    Operation operation = Operation.of(verb, new ServiceName("app"), null, null);
+    return OperationPlan.of(node.local(), Target.of(1, operation, RolloutOptions.DEFAULT), true)
+        .errors();
   }
 }

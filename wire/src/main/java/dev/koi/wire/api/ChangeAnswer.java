@@ -1,5 +1,6 @@
 package dev.koi.wire.api;
 
+import dev.koi.core.rollout.NodePlan;
 import dev.koi.wire.services.TemplateStamp;
 import io.avaje.jsonb.Json;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,15 @@ public record ChangeAnswer(
   public static ChangeAnswer of(State state, int need, List<String> nodes, long revision) {
     return new ChangeAnswer(
         state, need, nodes, revision, List.of(), List.of(), List.of(), List.of());
+  }
+
+  /** The warnings about which a user on a terminal is asked. */
+  public List<String> cautions() {
+    return warnings.stream()
+        .map(Note::text)
+        .filter(text -> text.startsWith(NodePlan.CAUTION))
+        .map(text -> text.substring(NodePlan.CAUTION.length()))
+        .toList();
   }
 
   public ChangeAnswer in(State next) {

@@ -61,6 +61,22 @@ public record ChangeRequest(
         consent);
   }
 
+  public ChangeRequest asPreview() {
+    return new ChangeRequest(
+        Intent.PREVIEW,
+        id,
+        base,
+        origin,
+        bundle,
+        pieces,
+        index,
+        data,
+        summary,
+        operation,
+        options,
+        consent);
+  }
+
   public ChangeRequest withConsent(String given) {
     return new ChangeRequest(
         intent, id, base, origin, bundle, pieces, index, data, summary, operation, options, given);

@@ -124,6 +124,7 @@ public enum Command {
   EXPORT("export", LEADER, READ, 3, NOTHING, "the cluster definition, without its secrets"),
   CONFIG_HISTORY(
       "config history", LEADER, READ, 3, NOTHING, "the definition's revisions and its roll-out"),
+  CANCEL("cancel", LEADER, ORDER, 4, NOTHING, "stop the running roll-out or operation"),
   DEFINITION_CHANGE(
       "definition change", LEADER, ORDER, 3, NOTHING, "check or begin a roll-out or restart"),
   DEFINITION_NODE("definition node", NODE, ORDER, 3, NOTHING, "one node's part of a roll-out");

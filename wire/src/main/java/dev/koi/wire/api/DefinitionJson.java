@@ -11,6 +11,7 @@ import dev.koi.core.rollout.Holds;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.NodeProgress;
 import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.PriorFault;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
   DefinitionLog.class,
   Revision.class,
   Rollout.class,
+  PriorFault.class,
   Operation.class,
   Operation.Restore.class,
   RolloutOptions.class,

@@ -1,7 +1,9 @@
 package dev.koi.wire.api;
 
+import dev.koi.core.rollout.RolloutStep;
 import io.avaje.jsonb.Json;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,12 +90,26 @@ public record DefinitionView(
    *
    * @param group null: the node's settings
    * @param action such as {@code restart nginx}
-   * @param state waiting, running, checking, done or failed
-   * @param progress what its script has last reported; null if nothing
+   * @param state waiting, running, checking, done, failed, or skipped if a restart or reload has
+   *     ended without the node
+   * @param progress what its script has last reported, or what is amiss after its end; null if
+   *     nothing
    */
   @Json
   public record Step(
       String node, @Nullable String group, String action, String state, @Nullable String progress) {
+
+    /** Continues "is done" by the nodes that were skipped; empty if none was. */
+    public static String exceptSkipped(List<Step> steps) {
+      String nodes =
+          steps.stream()
+              .filter(step -> step.state().equals(RolloutStep.State.SKIPPED.word()))
+              .map(step -> step.node() + " (" + step.progress() + ")")
+              .distinct()
+              .collect(Collectors.joining(", "));
+      return nodes.isEmpty() ? "" : ", except on " + nodes;
+    }
+
     public Step(String node, @Nullable String group, String action, String state) {
       this(node, group, action, state, null);
     }

@@ -20,6 +20,7 @@ final class ServiceDigestFields {
         .addAllSettings(write(digest.settings()))
         .addAllFiles(write(digest.files()))
         .addAllEdited(digest.edited())
+        .setDrifted(digest.drifted())
         .build();
   }
 
@@ -36,7 +37,8 @@ final class ServiceDigestFields {
         p.getTemplate(),
         read(p.getSettingsList()),
         read(p.getFilesList()),
-        p.getEditedList());
+        p.getEditedList(),
+        p.getDrifted());
   }
 
   private static SortedMap<String, Integer> read(List<Proto.NamedHash> entries) {

@@ -102,7 +102,8 @@ public final class ServiceDigester {
         stamp.hashes().isEmpty() ? 0 : ServiceDigest.hash(stamp.hashes().toString()),
         settings,
         files,
-        edited);
+        edited,
+        marker != null && !marker.editedIn(path).isEmpty());
   }
 
   private static SortedMap<String, Integer> files(

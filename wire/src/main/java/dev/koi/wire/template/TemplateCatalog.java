@@ -40,6 +40,7 @@ public final class TemplateCatalog {
           "has_data",
           "shared",
           "provides",
+          "caution",
           "one_per_node",
           "next");
 
@@ -93,6 +94,22 @@ public final class TemplateCatalog {
     return new ProvidedDevices(
         each(top, "provides").stream().map(TemplateCatalog::text).toList(),
         each(top, "parameter").stream().map(TemplateCatalog::parameter).toList());
+  }
+
+  /** Those of the template of this name; none if this release has no such template. */
+  public static List<Caution> cautions(String name) {
+    return name.isEmpty() || !names().contains(name)
+        ? List.of()
+        : each(manifest(name), "caution").stream().map(TemplateCatalog::caution).toList();
+  }
+
+  private static Caution caution(Entry entry) {
+    List<Entry> keys = known(entry.children(), Set.of("when", "values", "text"));
+    return new Caution(
+        text(entry),
+        Caution.When.valueOf(required(keys, "when").toUpperCase(Locale.ROOT)),
+        words(value(keys, "values")),
+        required(keys, "text"));
   }
 
   private static List<Entry> manifest(String name) {

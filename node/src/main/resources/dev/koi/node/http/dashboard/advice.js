@@ -45,6 +45,12 @@ const TYPES = {
     node: "here",
     warning: "The machine is powered off. If it still runs, there can be two masters.",
   },
+  cancel: {
+    label: "Cancel the roll-out or operation",
+    role: "admin",
+    words: [],
+    warning: "A new revision is taken back. A restore that has stopped its group leaves it without a master.",
+  },
   "upgrade finalize": {
     label: "Finalize the upgrade",
     role: "admin",
