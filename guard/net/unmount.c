@@ -22,6 +22,7 @@ enum { PATIENCE_MILLIS = 100, PAUSE_MILLIS = 5, MIN_TRIES = 4 };
 static struct tables tables;
 static struct disk disk;
 static char obstacle[4400];
+static int lock_file;
 
 static bool ask(const char *path, struct statx *s) {
   return statx(AT_FDCWD, path, AT_NO_AUTOMOUNT | AT_STATX_DONT_SYNC, STATX_TYPE | STATX_MNT_ID, s) == 0;
@@ -195,11 +196,25 @@ static void run_cut_hook(unsigned device_major, unsigned device_minor) {
   else fprintf(stderr, "cannot run %s: %s\n", hook, strerror(error));
 }
 
+/* A mount leaves the table before its data is written, and no signal ends an unmount until then. So each
+   removal locks one byte for its path until its process has ended, and the next one waits for that. */
+static void await_earlier_removal(const char *path) {
+  uint64_t hash = 0;
+  for (const char *c = path; *c != 0; c++) hash = (hash * 257 + (unsigned char) *c) % INT32_MAX;
+  mkdir("/run/koi-disks", 0755);
+  lock_file = open("/run/koi-disks/unmount.lock", O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+  if (lock_file < 0) return; /* without root, or with a read-only /run, the mount must still go */
+  struct flock byte = {.l_type = F_WRLCK, .l_whence = SEEK_SET, .l_start = (off_t) hash, .l_len = 1};
+  must(fcntl(lock_file, F_OFD_SETLKW, &byte), "wait for an earlier unmount");
+}
+
 bool remove_mounts(const char *path, bool cut) {
   struct statx s;
+  bool is_device = ask(path, &s) && S_ISBLK(s.stx_mode);
+  if (is_device && cut) run_cut_hook(s.stx_rdev_major, s.stx_rdev_minor);
+  await_earlier_removal(path);
   open_own_table(&tables);
-  if (ask(path, &s) && S_ISBLK(s.stx_mode)) {
-    if (cut) run_cut_hook(s.stx_rdev_major, s.stx_rdev_minor);
+  if (is_device) {
     open_other_tables(&tables);
     disk_of_block_device(&disk, &tables, makedev(s.stx_rdev_major, s.stx_rdev_minor));
     snprintf(disk.source, sizeof disk.source, "%s", path);

@@ -1,6 +1,8 @@
 #define _GNU_SOURCE
 #include "takedown.h"
 
+#include <signal.h>
+
 #include "emergency.h"
 
 /* 126 and 127 are how `env` and shells report a program that they could not execute. */
@@ -64,6 +66,7 @@ static void forget_process(struct job *j) { j->pid = 0, j->lasting = j->carried 
 void job_ended(struct watch *w, struct job *j, int code) {
   bool unawaited = j->lasting && j->verdict != 0;
   bool again = j->carried && code != 0; /* what was in use when it began may be free in this stage */
+  if (w->stage == DEMOTE_ALL && j->kind == DEMOTE && code == KILLED) j->killed = j->pid;
   forget_process(j);
   w->rests = 0;
   if (unawaited || again) j->cleared = code == 0;
@@ -135,10 +138,26 @@ static void conclude(struct watch *w, bool good) {
   else if (empty || w->elapsed >= w->end) enter(w, REST);
 }
 
+/* SAFETY R5: a process that waits for a disk outlives its kill, and may still write. */
+static bool killed_demote_lives(struct watch *w) {
+  bool lives = false;
+  EACH_JOB(j, w) lives |= j->killed != 0;
+  return lives;
+}
+
+/* At every step, so that the number is forgotten before another process group can get it. */
+static void forget_dead_demotes(struct watch *w) {
+  EACH_JOB(j, w) {
+    bool awaited = w->stage == DEMOTE_ALL || w->stage == KILL_PROMOTED;
+    if (j->killed != 0 && (!awaited || kill(-j->killed, SIGKILL) != 0)) j->killed = 0;
+  }
+}
+
 /* One step. */
 static void proceed(struct watch *w) {
   uint64_t phase = phase_of(w), half = w->begun + (w->end - w->begun) / 2;
   enum kind r = 0;
+  forget_dead_demotes(w);
   if (phase == ORDERLY && w->stage == NONE) {
     w->twice = has_running_promote(w);
     enter(w, DEMOTE_ALL);
@@ -150,7 +169,7 @@ static void proceed(struct watch *w) {
       if (r == GOOD) enter(w, KILL_PROMOTED);
       break;
     case KILL_PROMOTED:
-      if (left_in(w, PROMOTED)) break;
+      if (left_in(w, PROMOTED) || killed_demote_lives(w)) break;
       enter(w, w->twice ? DEMOTE_AGAIN : ASK_ALL); /* what a promote at work did may have come after it */
       break;
     case DEMOTE_AGAIN:

@@ -13,6 +13,7 @@ struct job {
   unsigned char *command[KINDS];
   uint32_t size[KINDS], rank;
   pid_t pid;
+  pid_t killed;            /* the process group of a demote that was killed before a cut, until it is empty */
   enum kind kind, verdict; /* what runs or ran last; GOOD, BAD, or 0: not done */
   bool stopped;            /* its stop ran, instead of its demote or after it */
   bool demoted;            /* in this cut: its demote ended with 0, or it has none */

@@ -149,6 +149,14 @@ class DaemonGoneTest(Armed):
         self.confirmed()
         self.assertEqual(["demote", "stop", "status"], self.names())
 
+    def test_no_process_of_a_killed_demote_lives_when_it_is_confirmed(self):
+        demote = f"sleep 1000 & echo $! >{self.folder}/child; kill -KILL $$"
+        self.arm(*self.service(demote=demote), soft=FAR, hard=FAR, cut=FAR)
+        self.daemon.kill()
+        self.confirmed()
+        self.assertFalse(lives(int((self.folder / "child").read_text(encoding="ascii"))))
+        self.assertEqual(["demote", "stop", "status"], self.names())
+
     def test_still_promoted_after_both_it_is_cut(self):
         self.arm(*self.service(status="exit 90"), soft=FAR, hard=FAR, cut=FAR + CUT)
         base = self.running(1, BASE, EPOCH)

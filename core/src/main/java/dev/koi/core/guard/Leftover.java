@@ -1,5 +1,6 @@
 package dev.koi.core.guard;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,9 @@ public record Leftover(Kind kind, String name) {
     UNIT,
     MOUNT
   }
+
+  /** How long an unmount may take to write what is cached, beyond the time-out of a demotion. */
+  public static final Duration FLUSH_TIME = Duration.ofMinutes(10);
 
   /** Before an address that only goes if koi has added it: that of a service of type vip. */
   private static final String VIP = "vip:";
@@ -56,6 +60,13 @@ public record Leftover(Kind kind, String name) {
       case UNIT -> 1;
       case MOUNT -> name.startsWith("/dev/") ? 3 : 2;
     };
+  }
+
+  /** Whether it is a path below that mount. */
+  public boolean isBelow(Leftover outer) {
+    return outer.kind == Kind.MOUNT
+        && !equals(outer)
+        && name.startsWith(outer.name.endsWith("/") ? outer.name : outer.name + "/");
   }
 
   /** Whether it is an address or a route of a service of type vip. */

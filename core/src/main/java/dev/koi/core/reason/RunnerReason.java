@@ -191,6 +191,7 @@ public sealed interface RunnerReason extends Reason {
     STATUS_UNFIT("status does not confirm it"),
     STILL_MASTER("status still reports master"),
     PROCESS_LIVES("a process started by promote is still running"),
+    DEMOTE_LIVES("a process of the killed demote is still running"),
     STOP_FAILED("stop failed");
 
     private final String words;

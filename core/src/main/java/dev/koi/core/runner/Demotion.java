@@ -103,9 +103,13 @@ final class Demotion {
         : doubted(turn, service, Doubt.DEMOTE_REPLACED, null);
   }
 
-  /** Remembers whether the demote ran at all. */
+  /** Remembers whether the demote ran at all. A killed one may still write, as an unmount does. */
   static ServiceRun afterFailedDemote(ServiceRun service, Endings.End end) {
     Promotion promotion = promotion(service);
+    if (end.code() < 0 && !end.couldNotRun()) {
+      return service.withPromotion(
+          promotion.with(Promotion.DemoteResult.KILLED).withSessions(Set.of(end.running().id())));
+    }
     return service.withPromotion(
         end.couldNotRun()
             ? promotion.with(Promotion.DemoteResult.NOT_RUN).with(end.obstacle())

@@ -105,7 +105,9 @@ final class Inputs {
     turn.services.replaceAll(
         (_, service) -> {
           Running running = service.running();
-          return running != null && running.id() == progress.launchId() && running.mayProgress()
+          return running != null
+                  && running.id() == progress.launchId()
+                  && running.mayProgress(turn.mayDemoteSlowly(service))
               ? service.withRunning(running.progressed(turn.now)).withMessage(progress.text())
               : service;
         });

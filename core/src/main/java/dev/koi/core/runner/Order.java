@@ -2,11 +2,13 @@ package dev.koi.core.runner;
 
 import dev.koi.core.reason.RunnerReason.Why;
 import dev.koi.core.service.ServiceType;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
  * Who waits for whom: lower priorities go first on start and promote, higher ones on demote and stop,
  * equal ones together. A service without a priority waits for nobody, and nobody waits for it.
+ * Of nested mounts with one priority, the outer is promoted first and demoted last.
  */
 final class Order {
 
@@ -17,7 +19,8 @@ final class Order {
   }
 
   static boolean mayPromote(Turn turn, ServiceRun service) {
-    return lower(turn, service, s -> turn.wantsPromoted(s) && !(s.phase() instanceof Phase.Promoted));
+    Predicate<ServiceRun> pending = s -> turn.wantsPromoted(s) && !(s.phase() instanceof Phase.Promoted);
+    return lower(turn, service, pending) && nested(turn, service, pending.and(s -> isInside(service, s)));
   }
 
   /**
@@ -25,9 +28,21 @@ final class Order {
    * each confirmation would cost the hand-over the time of a status script.
    */
   static boolean mayDemote(Turn turn, ServiceRun service) {
+    Predicate<ServiceRun> pending =
+        s -> turn.mustDemote(s) && !hasDemoted(s.phase()) && !outlastsReplica(turn, s);
     return !outlastsReplica(turn, service)
-        && higher(
-            turn, service, s -> turn.mustDemote(s) && !hasDemoted(s.phase()) && !outlastsReplica(turn, s));
+        && higher(turn, service, pending)
+        && nested(turn, service, pending.and(s -> isInside(s, service)));
+  }
+
+  /** Whether no other mount is in the way. */
+  private static boolean nested(Turn turn, ServiceRun service, Predicate<ServiceRun> inTheWay) {
+    return service.spec().options().mount() == null || turn.services.values().stream().noneMatch(inTheWay);
+  }
+
+  private static boolean isInside(ServiceRun inner, ServiceRun outer) {
+    return Objects.equals(inner.spec().priority(), outer.spec().priority())
+        && inner.spec().options().mountsBelow(outer.spec().options());
   }
 
   /**
@@ -70,7 +85,8 @@ final class Order {
   private static boolean hasDemoted(Phase phase) {
     return switch (phase) {
       case Phase.Confirming _, Phase.Surveying _, Phase.Sweeping _ -> true;
-      case Phase.RescueStatus _, Phase.RescueSurvey _ -> true;
+      case Phase.RescueStatus _ -> true;
+      case Phase.RescueSurvey survey -> survey.awaitUntil() == null;
       case Phase.Failing _, Phase.Stopping _, Phase.Failed _, Phase.Unconfirmed _ -> true;
       case Phase.Stopped _, Phase.Asked _, Phase.Starting _, Phase.Started _ -> false;
       case Phase.Promoting _, Phase.Promoted _ -> false;

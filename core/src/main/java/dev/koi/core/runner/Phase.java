@@ -87,9 +87,14 @@ sealed interface Phase {
    * @param ticket of the survey, null while none is under way
    * @param next when to look again
    * @param until when to give up; null before the first answer
+   * @param awaitUntil how long a killed demote is awaited beyond that; null if none is
    */
   record RescueSurvey(
-      boolean stopped, @Nullable Long ticket, @Nullable Moment next, @Nullable Moment until)
+      boolean stopped,
+      @Nullable Long ticket,
+      @Nullable Moment next,
+      @Nullable Moment until,
+      @Nullable Moment awaitUntil)
       implements Rescuing {}
 
   /**

@@ -35,6 +35,8 @@ record Promotion(
     OPEN,
     /** It could not be run, so nothing was undone. */
     NOT_RUN,
+    /** It was killed, and a process of it may still wait for a disk. */
+    KILLED,
     /** It ended with 0 in a clean-up or after a cut. */
     SUCCEEDED,
   }

@@ -23,6 +23,9 @@ final class Rescue {
   /** From SIGKILL until the next look: a process takes a moment to die. */
   private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
+  /** The same for one that waits for a disk. */
+  private static final Duration LOOK_AGAIN_LATER = Duration.ofMillis(500);
+
   private Rescue() {}
 
   /** The service of which no script runs, after its next move. */
@@ -60,7 +63,7 @@ final class Rescue {
     }
     if (script == null || (!script.executable() && demote == Promotion.DemoteResult.SUCCEEDED)) {
       turn.say(Progress.absent(service, Action.STOP));
-      return killed(turn, service).with(look(true));
+      return killed(turn, service).with(lookAfterStop(turn, service, turn.now));
     }
     return turn.launch(service, script, Action.STOP, why);
   }
@@ -85,8 +88,15 @@ final class Rescue {
         : unconfirmed(turn, service, Doubt.STOP_FAILED, null);
   }
 
-  private static Phase look(boolean stopped) {
-    return new Phase.RescueSurvey(stopped, null, null, null);
+  /** A killed demote gets the time that stop has not used: giving up may get the machine fenced. */
+  private static Phase lookAfterStop(Turn turn, ServiceRun service, Moment stopBegan) {
+    boolean awaits = wasDemoteKilled(service) && turn.mayDemoteSlowly(service);
+    Moment end = stopBegan.plus(service.spec().timeout(Action.STOP, turn.settings));
+    return new Phase.RescueSurvey(true, null, null, null, awaits ? end : null);
+  }
+
+  private static boolean wasDemoteKilled(ServiceRun service) {
+    return Demotion.promotion(service).demote() == Promotion.DemoteResult.KILLED;
   }
 
   private static ServiceRun look(Turn turn, ServiceRun service, Phase.RescueSurvey survey) {
@@ -99,7 +109,8 @@ final class Rescue {
       return service.with(new Phase.RescueStatus(survey.stopped()));
     }
     long ticket = turn.survey(service, ids);
-    return service.with(new Phase.RescueSurvey(survey.stopped(), ticket, null, survey.until()));
+    return service.with(
+        new Phase.RescueSurvey(survey.stopped(), ticket, null, survey.until(), survey.awaitUntil()));
   }
 
   /** The service after the script of its phase ended. */
@@ -126,13 +137,13 @@ final class Rescue {
 
   private static ServiceRun stopped(Turn turn, ServiceRun service, Endings.End end) {
     if (end.succeeded()) {
-      return service.with(look(true));
+      return service.with(lookAfterStop(turn, service, end.running().begun()));
     }
     ServiceRun failed = Endings.fail(turn, service, end);
     ServiceRun killed = killed(turn, failed);
     return killed
         .withPromotion(Demotion.promotion(killed).inDoubt().with(end.obstacle()))
-        .with(look(false));
+        .with(new Phase.RescueSurvey(false, null, null, null, null));
   }
 
   private static ServiceRun answered(Turn turn, ServiceRun service, Endings.End end) {
@@ -164,14 +175,21 @@ final class Rescue {
           .with(new Phase.RescueStatus(survey.stopped()));
     }
     Moment until = survey.until();
+    Moment awaitUntil = turn.mayDemoteSlowly(service) ? survey.awaitUntil() : null;
     if (until != null && !turn.now.isBefore(until)) {
-      ServiceRun blocked = blockedBy(service, Action.PROMOTE, "left a process", "it survives SIGKILL");
-      return unconfirmed(turn, blocked, Doubt.PROCESS_LIVES, null);
+      if (awaitUntil != null && turn.now.isBefore(awaitUntil)) {
+        Moment later = turn.now.plus(LOOK_AGAIN_LATER);
+        return service.with(new Phase.RescueSurvey(survey.stopped(), null, later, until, awaitUntil));
+      }
+      boolean ofDemote = wasDemoteKilled(service);
+      Action origin = ofDemote ? Action.DEMOTE : Action.PROMOTE;
+      ServiceRun blocked = blockedBy(service, origin, "left a process", "it survives SIGKILL");
+      return unconfirmed(turn, blocked, ofDemote ? Doubt.DEMOTE_LIVES : Doubt.PROCESS_LIVES, null);
     }
     turn.kill(service, left);
     Moment end = until == null ? turn.now.plus(turn.settings.killGrace()) : until;
     Moment next = turn.now.plus(LOOK_AGAIN);
-    return service.with(new Phase.RescueSurvey(survey.stopped(), null, next, end));
+    return service.with(new Phase.RescueSurvey(survey.stopped(), null, next, end, awaitUntil));
   }
 
   private static ServiceRun confirmed(Turn turn, ServiceRun service, boolean stopped) {

@@ -51,6 +51,9 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
           problems.add(check ? hung(service, running, limit) : stalled(service, running));
         }
       }
+      if (service.phase() instanceof Phase.RescueSurvey survey && survey.awaitUntil() != null) {
+        problems.add(awaited(service, settings));
+      }
       Moment unstableUntil = service.findings().unstableUntil(now);
       if (service.backoff().isLooping() && service.failure() == null) {
         problems.add(looping(service));
@@ -102,6 +105,15 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
             .formatted(service.name(), running.action().word(), STALLED_AFTER.toSeconds()),
         "wait, or see in the log there what it waits for; it is ended after %s s"
             .formatted(running.given().toSeconds()));
+  }
+
+  private static ServiceProblem awaited(ServiceRun service, RunnerSettings settings) {
+    return new ServiceProblem(
+        Impact.DEGRADED,
+        service.name()
+            + "/demote was killed, but a process of it still runs and may wait for a disk",
+        "wait, and see dmesg there; after stop_timeout (%s s) the demotion is unconfirmed"
+            .formatted(service.spec().timeout(Action.STOP, settings).toSeconds()));
   }
 
   private static ServiceProblem unstable(ServiceRun service) {

@@ -174,6 +174,7 @@ public record RunnerState(
     for (ServiceRun service : services.values()) {
       ServiceSpec spec = service.spec();
       Duration own = spec.timeout(Action.DEMOTE, group).plus(spec.timeout(Action.STOP, group));
+      own = spec.options().mount() == null ? own : own.plus(Leftover.FLUSH_TIME);
       longest = own.compareTo(longest) > 0 ? own : longest;
     }
     return longest;

@@ -45,9 +45,10 @@ record Running(
     return new Running(id, action, script, begun, given, givenUpAt, doom, true);
   }
 
-  /** Only a start and a promote may have to recover data, for as long as that takes. */
-  boolean mayProgress() {
-    return fate == Fate.FREE && (action == Action.START || action == Action.PROMOTE);
+  /** A start and a promote may have to recover data, and a demote to write it, for as long as that takes. */
+  boolean mayProgress(boolean leaseLasts) {
+    return fate == Fate.FREE
+        && (action == Action.START || action == Action.PROMOTE || (action == Action.DEMOTE && leaseLasts));
   }
 
   Running progressed(Moment now) {

@@ -187,6 +187,16 @@ final class Turn {
     return service.promotion() == null || (unpromoted && !mustDemote(service));
   }
 
+  /** Whether the lease is still renewed, so that no other node is promoted however long this one takes. */
+  boolean mayDemoteSlowly(ServiceRun service) {
+    Promotion promotion = service.promotion();
+    return promotion != null
+        && !promotion.epoch().equals(Epoch.NONE)
+        && !promotion.doubtful()
+        && goal.urgency() == null
+        && !(goal instanceof Goal.Cut);
+  }
+
   boolean mustDemote(ServiceRun service) {
     return service.promotion() != null && !wantsPromoted(service);
   }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,6 +147,21 @@ public record ServiceOptions(
     StringBuilder lines = new StringBuilder();
     settings.forEach((name, value) -> lines.append(name).append('=').append(value).append('\n'));
     return settings.isEmpty() ? Map.of() : Map.of("KOI_SETTINGS", lines.toString());
+  }
+
+  /** The first mount point or block device that it names or implies; null if it has none. */
+  public @Nullable Leftover mount() {
+    return Stream.concat(leftovers.stream(), ImpliedLeftovers.of(this).stream())
+        .filter(leftover -> leftover.kind() == Leftover.Kind.MOUNT)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Whether its {@link #mount} lies below that of the other service. */
+  public boolean mountsBelow(ServiceOptions other) {
+    Leftover inner = mount();
+    Leftover outer = inner == null ? null : other.mount();
+    return inner != null && outer != null && inner.isBelow(outer);
   }
 
   /** The time-out of an action, by its name. */

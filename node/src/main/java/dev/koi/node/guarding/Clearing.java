@@ -153,7 +153,13 @@ final class Clearing {
   }
 
   private Duration patience() {
-    return settings.removalTimeout();
+    return removal.isDone() ? settings.removalTimeout() : patience(removal.batch());
+  }
+
+  /** No signal ends an unmount that writes, and giving it up may get the machine fenced. */
+  private Duration patience(List<Leftover> batch) {
+    boolean flushes = batch.getFirst().kind() == Leftover.Kind.MOUNT;
+    return settings.removalTimeout().plus(flushes ? Leftover.FLUSH_TIME : Duration.ZERO);
   }
 
   /**
@@ -186,7 +192,7 @@ final class Clearing {
               Guards.Use.LEFTOVER,
               first + programs.size(),
               batch.getFirst().rank(),
-              patience(),
+              settings.removalTimeout(),
               command(batch),
               "/",
               Map.of()));
