@@ -85,6 +85,17 @@ public final class LocalServices {
     }
     refuseConflicts(wanted);
     missing.add(wanted);
+    planner.refuseHiddenMount(service.group().text(), missingMembers(service.group()));
+  }
+
+  private List<GroupStorage.Member> missingMembers(GroupName group) throws TemplateException {
+    List<GroupStorage.Member> members = new ArrayList<>();
+    for (RenderedService service : missing) {
+      if (service.definition().group().equals(group)) {
+        members.add(service.member());
+      }
+    }
+    return members;
   }
 
   /**
@@ -153,11 +164,7 @@ public final class LocalServices {
     ServiceDefinition service = wanted.definition();
     String group = service.group().text();
     List<GroupStorage.Member> members = new ArrayList<>(planner.installed(group));
-    for (RenderedService other : missing) {
-      if (other.definition().group().equals(service.group())) {
-        members.add(other.member());
-      }
-    }
+    members.addAll(missingMembers(service.group()));
     Map<String, String> variables =
         new HashMap<>(
             planner.checkVariables(

@@ -60,6 +60,19 @@ class ProvidedStorageTest {
     assertThat(run.out()).as(run.err()).contains("default/app: on /srv/data");
   }
 
+  @Test
+  void aMountThatWouldHideAnEarlierOneIsRefused() throws IOException {
+    write("services/20-logs/service.conf", "type script leftover " + folder + "/m/logs\n");
+    write("cluster.conf", "service data { priority 21 leftover " + folder + "/m }\n");
+    String advice = "and hide it. Give logs a priority of at least 21";
+
+    Run applied = koi("apply", folder.resolve("cluster.conf").toString(), "--local", "--dry-run");
+
+    assertThat(applied.out() + applied.err()).contains(advice);
+    assertThat(addMount("/dev/koi-test/files", "--priority", "21").err()).contains(advice);
+    assertThat(addMount("/dev/koi-test/files").code()).isZero();
+  }
+
   private Run addMount(String device, String... more) {
     Stream<String> words =
         Stream.of("service", "add", "filesystem", "device=" + device, "directory=" + folder + "/m");

@@ -192,7 +192,11 @@ final class PlanCheck {
     for (GroupName group : plan.services.stream().map(ServicePlan::group).distinct().toList()) {
       try {
         GroupStorage next = new GroupStorage(resultingMembers(group));
-        for (var loss : new GroupStorage(installedMembers(group).values()).lostIn(next)) {
+        GroupStorage present = new GroupStorage(installedMembers(group).values());
+        present
+            .hiddenIn(next)
+            .forEach(text -> plan.errors.add(new NodePlan.Finding(group.text(), text)));
+        for (var loss : present.lostIn(next)) {
           String text =
               "it uses %s, which %s would no longer provide. Change or remove %s as well"
                   .formatted(loss.path(), loss.provider(), loss.user());

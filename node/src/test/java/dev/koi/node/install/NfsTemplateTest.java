@@ -91,6 +91,16 @@ class NfsTemplateTest {
   }
 
   @Test
+  void aMountThatItsDiskWouldHideIsRefused() throws IOException {
+    node.apply(nfs(SHARE));
+
+    assertThat(errors(nfs(SHARE) + "service logs { priority 1 leftover /d/logs }"))
+        .singleElement()
+        .asString()
+        .startsWith("/d of disk would be mounted after /d/logs and hide it.");
+  }
+
+  @Test
   void aSecondServiceIsRefusedInAnyGroup() throws IOException {
     String both = nfs(SHARE) + "group other { " + nfs(SHARE).replace("/d", "/e") + " }";
     String refusal = "only one service from the template nfs, and this one has default/nfs";

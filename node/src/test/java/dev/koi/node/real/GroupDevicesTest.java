@@ -29,6 +29,19 @@ class GroupDevicesTest {
     assertThat(mount().options()).isEqualTo(before.options());
   }
 
+  @Test
+  void aMountLearnsOfThoseAboveItWithItsPriority() throws IOException {
+    write("10-all", "filesystem", "");
+    write("20-data", "filesystem", "");
+    write("20-logs", "filesystem", "");
+    Files.writeString(folder.resolve("10-all/service.conf"), "type script leftover /srv\n");
+    Files.writeString(folder.resolve("20-data/service.conf"), "type script leftover /srv/data\n");
+    Files.writeString(
+        folder.resolve("20-logs/service.conf"), "type script leftover /srv/data/logs\n");
+
+    assertThat(mount().environment()).containsEntry("KOI_OUTER_MOUNTS", "/srv/data");
+  }
+
   private ServiceSpec mount() {
     var found = (Event.Found) new ServiceFolder(GroupName.DEFAULT, folder, folder).scan();
     return found.services().getLast();

@@ -53,21 +53,15 @@ public final class NestedMounts {
       groups.forEach(
           (other, theirs) -> {
             for (Leftover their : other.equals(group) ? List.<Leftover>of() : theirs) {
-              if (isBelow(own, their)) {
+              if (own.isBelow(their)) {
                 found.add(describe(own, group, their, other));
-              } else if (isBelow(their, own)) {
+              } else if (their.isBelow(own)) {
                 found.add(describe(their, other, own, group));
               }
             }
           });
     }
     return found.stream().distinct().toList();
-  }
-
-  private static boolean isBelow(Leftover inner, Leftover outer) {
-    return outer.kind() == Leftover.Kind.MOUNT
-        && !inner.equals(outer)
-        && inner.name().startsWith(outer.name().endsWith("/") ? outer.name() : outer.name() + "/");
   }
 
   private static String describe(Leftover inner, GroupName of, Leftover outer, GroupName owner) {

@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,6 +26,7 @@ public final class GroupStorage {
 
   private static final String DEVICES = "KOI_GROUP_DEVICES";
   private static final String MOUNTS = "KOI_GROUP_MOUNTS";
+  private static final String OUTER_MOUNTS = "KOI_OUTER_MOUNTS";
 
   /**
    * A service of the group.
@@ -67,15 +70,57 @@ public final class GroupStorage {
     this.members = List.copyOf(members);
   }
 
-  /** For the scripts of an installed service; empty if it has no template or no such device. */
+  /** For the scripts of an installed service from a template. Empty values are left out. */
   public Map<String, String> scriptVariables(String service) {
+    Map<String, String> variables = new TreeMap<>();
+    for (Member member : members) {
+      if (member.name().equals(service) && !member.template().isEmpty()) {
+        variables.put(DEVICES, devices(member.priority()));
+        variables.put(OUTER_MOUNTS, outerMounts(member));
+      }
+    }
+    variables.values().removeIf(String::isEmpty);
+    return variables;
+  }
+
+  private String outerMounts(Member inner) {
     return members.stream()
-        .filter(member -> member.name().equals(service) && !member.template().isEmpty())
-        .map(member -> devices(member.priority()))
-        .filter(devices -> !devices.isEmpty())
-        .findFirst()
-        .map(devices -> Map.of(DEVICES, devices))
-        .orElse(Map.of());
+        .filter(outer -> Objects.equals(outer.priority(), inner.priority()))
+        .filter(outer -> inner.options().mountsBelow(outer.options()))
+        .map(outer -> String.valueOf(outer.options().mount()))
+        .collect(Collectors.joining("\n"));
+  }
+
+  /**
+   * A sentence for each further mount that a later one would hide if the group had those members.
+   */
+  public List<String> hiddenIn(GroupStorage next) {
+    List<String> found = next.hiddenMounts();
+    found.removeAll(hiddenMounts());
+    return found;
+  }
+
+  private List<String> hiddenMounts() {
+    List<String> found = new ArrayList<>();
+    for (Member outer : members) {
+      Leftover above = outer.options().mount();
+      if (above == null || above.name().startsWith("/dev/")) {
+        continue;
+      }
+      for (Member inner : promotedBefore(outer.priority()).toList()) {
+        if (inner.options().mountsBelow(outer.options())) {
+          found.add(
+              "%s of %s would be mounted after %s and hide it. Give %s a priority of at least %s"
+                  .formatted(
+                      above,
+                      outer.name(),
+                      inner.options().mount(),
+                      inner.name(),
+                      outer.priority()));
+        }
+      }
+    }
+    return found;
   }
 
   /** The service's disk, as {@link SharedDisks} names it. */

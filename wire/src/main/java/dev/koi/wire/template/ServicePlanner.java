@@ -82,6 +82,10 @@ public final class ServicePlanner {
     Map<String, String> environment = new HashMap<>(options.environment());
     environment.putAll(checkVariables("check", service.group(), service.name(), options.user()));
     int priority = Objects.requireNonNullElse(request.priority(), request.template().priority());
+    refuseHiddenMount(
+        request.group(),
+        List.of(
+            GroupStorage.Member.of(service.name(), priority, request.template().name(), options)));
     environment.putAll(storageVariables(request.group(), priority, installed(request.group())));
     environment.put("KOI_LOCAL", "true");
     environment.putAll(options.settingsVariable());
@@ -287,6 +291,15 @@ public final class ServicePlanner {
         mounts.conflicts(new GroupName(group), NestedMounts.of(conf.options())).stream()
             .map(conflict -> conflict + "; " + NestedMounts.ADVICE)
             .toList());
+  }
+
+  /** Refuses new services with which one mount of the group would hide another. */
+  public void refuseHiddenMount(String group, List<GroupStorage.Member> added)
+      throws TemplateException, IOException {
+    List<GroupStorage.Member> members = new ArrayList<>(installed(group));
+    GroupStorage present = new GroupStorage(members);
+    members.addAll(added);
+    TemplateException.throwIfAny(present.hiddenIn(new GroupStorage(members)));
   }
 
   private void refuseWithGateway(@Nullable String refusal) throws TemplateException {
