@@ -62,6 +62,13 @@ class Guest:
         self.running().order("block_resize", device=name, size=megabytes << 20)
         self.until(f"[ $(blockdev --getsize64 /dev/disk/by-id/virtio-{name}) = {megabytes << 20} ]")
 
+    def throttle_disk(self, name: str, kilobytes_per_second: int) -> None:
+        """Slows its writes down until the next boot; 0 ends that."""
+        limits = dict.fromkeys(("bps", "bps_rd", "iops", "iops_rd", "iops_wr"), 0)
+        self.running().order(
+            "block_set_io_throttle", device=name, bps_wr=kilobytes_per_second << 10, **limits
+        )
+
     def power_on(self) -> None:
         assert self.vm is None, f"{self.name} is on"
         options = f"""-drive file=root.qcow2,if=none,id=root,cache=unsafe -device virtio-blk-pci,drive=root

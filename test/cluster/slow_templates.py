@@ -5,6 +5,7 @@ import signal
 import subprocess
 import sys
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from chaos import cgroups
@@ -208,12 +209,30 @@ class FilesystemTest(FailoverCase):
         self.assertEqual("kept", (self.seen_by(new) / "file").read_text())
         self.assertEqual([], list(self.site.folder.rglob("injected")))
 
+    def test_a_stall_fails_neither_the_master_nor_its_move(self):
+        old = self.settle()
+        new = self.site.others(old)[0].name
+        with ThreadPoolExecutor(1) as pool:
+            self.assertEqual([old], self.mounted_on())
+            run("fsfreeze", "--freeze", self.seen_by(old))
+            try:
+                self.await_text(new, "status", "has not answered")
+                move = pool.submit(self.site[old].koi, "promote", new)
+                self.await_text(new, "tree", "for 35 s")  # beyond demote_timeout
+            finally:
+                run("fsfreeze", "--unfreeze", self.seen_by(old))
+            self.assertEqual(0, move.result().returncode)
+        self.assertEqual([new], self.mounted_on())
+
+    def await_text(self, node, command, text):
+        self.eventually(lambda: text in self.site[node].koi(command, "-o", "json").stdout, text, 100)
+
     def test_the_guards_unmount_it_without_any_script(self):
         old = self.settle()
         script = self.site[old].folder / "etc/services/20-filesystem/service"
         text = script.read_text()
         self.addCleanup(script.write_text, text)
-        script.write_text(text.replace("demote | stop) demote ;;", "demote | stop) ;;"))
+        script.write_text(text.replace("demote | stop) ", "demote | stop) : "))
         # This process keeps the machine's mount namespace alive.
         command = ["nsenter", "-m", "-t", str(self.site[old].process.pid), "sh", "-c", "echo; exec cat"]
         with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as witness:

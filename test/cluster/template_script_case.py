@@ -20,7 +20,7 @@ class TemplateScriptCase(unittest.TestCase):
         if os.geteuid() != 0 or not all(map(shutil.which, ("ip", "unshare", *programs))):
             self.skipTest(f"needs root, and {programs}")
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="koi-checks-")))
-        for name in (f"{template}/service", "common.sh", "server.sh"):
+        for name in (f"{template}/service", "common.sh", "server.sh", "slow-disk.sh"):
             shutil.copy(TEMPLATES / name, self.folder)
         (self.folder / "service").chmod(0o755)
         self.variables = {"STATE_FOLDER": self.folder / "state", "KOI_NODE": "a", "KOI_MASTER": "a"}

@@ -1,6 +1,7 @@
 """The scripts of the template drbd against the real module, in two guests without koinode."""
 
 import shlex
+import struct
 import unittest
 from pathlib import Path
 
@@ -60,7 +61,7 @@ def setUpModule():
 
 
 def install(guest):
-    for file in (*(TEMPLATES / "drbd").iterdir(), TEMPLATES / "common.sh"):
+    for file in (*(TEMPLATES / "drbd").iterdir(), TEMPLATES / "common.sh", TEMPLATES / "slow-disk.sh"):
         guest.write(f"/opt/check/{file.name}", file.read_text(), "755")
     guest.run("cp -aT /opt/check /opt/drbd")
     guest.write("/opt/drbd/secrets/replication", "0123456789abcdef")
@@ -329,6 +330,19 @@ class SetUpTest(ScriptCase):
         self.act(a, "start")
         self.assertEqual("5 2", self.final(a))
 
+    def test_a_partition_table_inside_is_refused_only_while_the_disk_below_is_used(self):
+        self.act(a, "start")
+        self.promote(a, 1)
+        a.write("/run/table", bytes(446) + struct.pack("<4xB3xII48x", 0x83, 2048, 8192) + b"\x55\xaa")
+        a.run("dd if=/run/table of=/dev/drbd0 conv=fsync; mkfs.ext4 -qF -E offset=1048576 /dev/drbd0 4M")
+        self.act(a, "stop")
+        self.addCleanup(a.run, f"{RESET} udevadm settle; blockdev --rereadpt {DISK}")
+        a.run(f"udevadm settle; blockdev --rereadpt {DISK}; udevadm settle; mount -r {DISK}-part1 /mnt")
+        refusal = self.attempt(a, "start")[1]
+        a.run("umount /mnt")
+        self.assertIn("is in use", refusal)
+        self.act(a, "start")
+
     def test_settings_that_would_mislead_are_refused(self):
         self.addCleanup(a.run, "rm /opt/drbd/service.conf")
         for line in ("without_standbys block", "max_failover_lag"):
@@ -442,3 +456,80 @@ class ReplicationTest(ScriptCase):
         self.act(a, "start")
         self.follow(a, b, 2)
         self.assertEqual(["2 0", "remote"], [self.monitor(a), self.stored(a)])
+
+
+class AcceptedLossTest(ScriptCase):
+    """b is promoted without writes that a has acknowledged, and then a returns."""
+
+    def test_a_master_that_went_on_alone_keeps_its_writes_after_a_cut(self):
+        self.replicate()
+        self.act(b, "stop")
+        self.write(a, "acknowledged")
+        a.run("drbdsetup suspend-io 0; sh /run/koi-disks/147:0.cut")
+        self.assert_a_keeps_its_data()
+
+    def test_a_master_that_was_cut_off_is_not_overwritten_from_a_new_disk(self):
+        # A resource that skipped its first copy, as many set-up guides advise, has a short history.
+        for guest in (a, b):
+            metadata = f"drbdmeta --force 0 v08 {DISK} internal"
+            guest.run(f"{metadata} create-md; {metadata} set-gi 1234567812345678:0:4:0:1:1")
+        self.start_both()
+        a.until("grep -q UpToDate/UpToDate /proc/drbd")
+        self.promote(a, 1, standbys=1)
+        self.write(a, "acknowledged")
+        a.cut()
+        a.until("grep -q cs:WFConnection /proc/drbd")
+        self.act(a, "demote")
+        self.act(b, "stop")
+        b.run(f"blkdiscard -qfz {DISK}")
+        self.assert_a_keeps_its_data()
+
+    def assert_a_keeps_its_data(self):
+        self.act(a, "stop")
+        self.act(b, "start")
+        self.promote(b, 2)
+        self.write(b, "forced")
+        site.network.heal()
+        self.act(a, "start")
+        self.await_refusal(a, b, 2, "koi replica reinit a")
+        self.assertEqual(["acknowledged", "forced"], each((a, b), self.stored))
+
+
+class SlowDiskTest(ScriptCase):
+    def assert_options(self, guest):
+        shown = guest.run("drbdsetup show koi-files-drbd")
+        for option in r"c-min-rate\s+34133k", r"ko-count\s+2;", "resource-and-stonith", "shared-secret":
+            self.assertRegex(shown, option)
+
+    def test_a_running_resource_gets_the_options_of_this_release(self):
+        self.replicate()
+        self.assert_options(a)
+        a.run("sed -i '/c-min-rate/d; /ko-count/d' /etc/drbd.d/*.res; drbdadm adjust koi-files-drbd")
+        self.assertNotIn("ko-count", a.run("drbdsetup show koi-files-drbd"))
+        self.assertEqual(90, self.status(a, a)[0])
+        a.until("grep -q c-min-rate /etc/drbd.d/*.res", 60)
+        self.assert_options(a)
+        self.assertEqual((90, "KOI_REPORT in sync with b"), self.status(a, a))
+
+    def test_a_standby_whose_disk_hangs_is_dropped_and_the_mount_above_does_not_fail(self):
+        self.variables |= {"DRBD_DISK": "/dev/mapper/slow", "DRBD_FORMAT": "ext4", "KOI_FEATURE_LEVEL": 4}
+        for guest in (a, b):
+            guest.run(f"dmsetup create slow --table '0 32768 linear {DISK} 0'")
+            self.addCleanup(guest.run, f"{RESET.rpartition('rm -rf')[0]} dmsetup remove --retry slow")
+        a.write("/opt/drbd/mount", (TEMPLATES / "filesystem/service").read_text(), "755")
+        mount = "env -C /opt/drbd KOI_GROUP=files KOI_SERVICE=mount FS_DEVICE=/dev/drbd0 FS_DIRECTORY=/mnt"
+        mount += " FS_TYPE=ext4 FS_OPTIONS=defaults DISK_STALL_SECONDS=5"
+        self.replicate()
+        a.run(f"{mount} KOI_ACTION=promote ./mount")
+        self.addCleanup(b.run, "dmsetup resume slow")
+        b.run("dmsetup suspend slow")
+        code, said = self.status(b, a)
+        self.assertEqual(93, code, said)
+        a.run("(echo kept >/mnt/file; sync /mnt/file && touch /run/written) >/dev/null 2>&1 &")
+        a.until("dmesg | grep -q 'ko-count (2)' && grep -Eq 'cs:.* s[-a][-p][-u]' /proc/drbd", 200)
+        for _ in range(2):
+            self.assertEqual((90, ""), a.attempt(f"{mount} KOI_ACTION=status ./mount"))
+        self.act(a, "sync", KOI_SYNC_REPLICAS=0)
+        a.until("test -e /run/written")
+        a.run(f"{mount} KOI_ACTION=demote KOI_REASON=move DISK_STALL_SECONDS=300 ./mount")
+        self.act(a, "demote", KOI_REASON="move")

@@ -5,6 +5,7 @@ the host keeps. The tests share one cluster, and run in the order of their names
 """
 
 import re
+import time
 import unittest
 
 from harness import iscsi
@@ -63,6 +64,7 @@ class LvmClusterTest(unittest.TestCase):
         cls.addClassCleanup(site.close)
         a, b, target = (site.add(name) for name in ("a", "b", "target"))
         device = target.add_disk("shared")
+        cls.target = target
         cls.cluster = GuestCluster(site, a, b)
         cls.addClassCleanup(cls.cluster.close)
         site.power_on()
@@ -161,7 +163,27 @@ class LvmClusterTest(unittest.TestCase):
         self.assert_only_master(self.cluster.other(old))
         old.run("systemctl start koinode")
 
-    def test_6_a_power_loss_loses_no_acknowledged_file_and_leaves_nothing_for_fsck(self):
+    def test_6_a_stall_and_a_long_flush_at_a_move_are_no_failures(self):
+        old = self.cluster.settle()
+        new = self.cluster.other(old)
+        self.target.pause()
+        try:
+            time.sleep(100)  # open-iscsi holds the I/O for 120 s
+            self.assertIn("has not answered", str(self.cluster.status()))
+        finally:
+            self.target.resume()
+        self.assertIs(old, self.cluster.settle())
+        self.addCleanup(self.target.throttle_disk, "shared", 0)
+        self.target.throttle_disk("shared", 256)
+        # Short queues keep each request within the time-out of SCSI.
+        old.run("cd /sys/block/sda; echo 2 >device/queue_depth; echo 128 >queue/max_sectors_kb")
+        old.run("head -c 20M /dev/zero >/srv/data/cached")
+        self.cluster.koi("move", "default", new.name)
+        self.assert_only_master(new)
+        self.assertEqual(20 << 20, int(new.run("stat -c %s /srv/data/cached")))
+        self.assertNotIn("may still be promoted", old.run("journalctl -b -u koinode -o cat"))
+
+    def test_7_a_power_loss_loses_no_acknowledged_file_and_leaves_nothing_for_fsck(self):
         old = self.cluster.settle()
         new = self.cluster.other(old)
         self.await_writes(old)

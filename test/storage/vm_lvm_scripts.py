@@ -24,7 +24,7 @@ rm -rf /run/koi-disks /run/lvm/*_online /run/lvm/hints /etc/lvm/devices /etc/lvm
 
 def install(guest):
     for template in "lvm", "filesystem":
-        for file in [TEMPLATES / "common.sh", *(TEMPLATES / template).iterdir()]:
+        for file in [TEMPLATES / "common.sh", TEMPLATES / "slow-disk.sh", *(TEMPLATES / template).iterdir()]:
             guest.write(f"/opt/{template}/{file.name}", file.read_text(), "755")
 
 
@@ -259,6 +259,51 @@ class ScriptsTest(unittest.TestCase):
         self.expect("demote", 0)
         self.expect("status", STANDBY)
         self.assertEqual(["disk"], self.active())
+
+    def test_a_disk_that_stalls_is_reported_and_fails_only_at_the_limit(self):
+        self.variables["KOI_FEATURE_LEVEL"] = 4
+        self.create(disks=self.add_disk_that_can_fail())
+        self.expect("promote", 0)
+        self.addCleanup(self.sh, "dmsetup resume disk")
+        self.sh("udevadm settle; dmsetup suspend disk")
+        self.expect_of_master(MASTER, "KOI_PROBLEM A disk of the volume group my-data has not answered")
+        self.expect("status", 1, "has not answered for 5 s", KOI_IS_PROMOTED=1, DISK_STALL_SECONDS=5)
+        self.expect("demote", 0, KOI_REASON="failure")
+        self.sh("rm /run/koi-disks/*.scanned")
+        self.expect("status", UNFIT)
+        mount = {"FS_DEVICE": "/dev/mapper/disk", "FS_DIRECTORY": "/srv/files", "FS_OPTIONS": "defaults"}
+        self.expect("status", UNFIT, "has not answered", template="filesystem", KOI_SERVICE="f", **mount)
+        self.replace_disk("error")
+        self.expect("status", UNFIT, "Input/output error", template="filesystem", KOI_SERVICE="f", **mount)
+        self.replace_disk(f"linear {ONE} 0")
+        self.expect("promote", 0)
+        self.assertEqual("", self.expect_of_master(MASTER))
+
+    def test_a_move_waits_for_a_long_flush(self):
+        self.create()
+        self.variables |= {"FS_DEVICE": "/dev/my-data/files", "FS_DIRECTORY": "/srv/files"}
+        self.variables |= {"FS_OPTIONS": "defaults", "FS_TYPE": "auto", "KOI_REASON": "move"}
+        self.expect("promote", 0)
+        self.sh("mkfs.ext4 -q /dev/my-data/files")
+        self.expect("promote", 0, template="filesystem")
+        self.addCleanup(self.guest.throttle_disk, "one", 0)
+        self.guest.throttle_disk("one", 128)
+        self.sh("head -c 6M /dev/zero >/srv/files/cached")
+        self.expect("demote", 0, "KOI_PROGRESS unmounting /srv/files", template="filesystem")
+        self.sh("e2fsck -fn /dev/my-data/files")
+        self.assertEqual(
+            6 << 20, int(self.sh("debugfs -R 'cat cached' /dev/my-data/files 2>/dev/null | wc -c"))
+        )
+        self.expect("demote", 0)
+
+    def test_koinode_stops_before_the_units_that_take_its_disks_away(self):
+        unit = "/run/systemd/system/koinode.service"
+        self.guest.write(unit, (debian.ROOT / "dist/koinode.service").read_text())
+        self.addCleanup(self.sh, f"rm {unit}")
+        after = self.sh("systemctl show --property After --value koinode").split()
+        patterns = "{blk-availability,lvm2-monitor,open-iscsi,iscsid,drbd-graceful*}.service"
+        installed = self.sh(f"cd /usr/lib/systemd/system; shopt -s nullglob; ls {patterns}").split()
+        self.assertEqual([], [name for name in installed if name not in after])
 
     def test_a_demotion_succeeds_on_a_disk_that_refuses_writes(self):
         self.create("-T -L 8M my-data/pool -V 32M -n thin", disks=self.add_disk_that_can_fail())

@@ -82,7 +82,12 @@ def setUpModule():
 
 
 def install():
-    for file in [TEMPLATES / "common.sh", TEMPLATES / "server.sh", *(TEMPLATES / "nfs").iterdir()]:
+    for file in [
+        TEMPLATES / "common.sh",
+        TEMPLATES / "slow-disk.sh",
+        TEMPLATES / "server.sh",
+        *(TEMPLATES / "nfs").iterdir(),
+    ]:
         for server in a, b:
             server.write(f"/opt/nfs/{file.name}", file.read_text(), "755")
     for guest in site.guests:

@@ -30,10 +30,29 @@ refuse_device() {
   users=$(lsblk --noheadings --raw --output NAME,MOUNTPOINT -- "$2") || fail "$1: cannot examine $2"
   line=${users%%$'\n'*}
   [[ $line != *' '?* ]] || fail "$1: $2 is mounted on ${line#* }. Unmount it first."
-  if [[ $users == *$'\n'* ]]; then
+  if [[ $users == *$'\n'* && $1 == disk ]] && drbdmeta_do get-gi >/dev/null 2>&1; then
+    refuse_used_partitions
+  elif [[ $users == *$'\n'* ]]; then
     line=${users#*$'\n'}
     fail "$1: $2 has a partition or is in use (${line%% *}); see: lsblk $2"
   fi
+  refuse_fstab_entry "$1" "$2"
+}
+
+# DRBD's data begin at sector 0, so Linux also finds a partition table of the mirrored device on the disk.
+refuse_used_partitions() {
+  local name type mount_point
+  while read -r name type mount_point; do
+    [[ $type == part && -z $mount_point ]] ||
+      fail "disk: $DRBD_DISK is in use ($name), and DRBD would not see those writes; see: lsblk $DRBD_DISK"
+    refuse_fstab_entry disk "$name"
+  done < <(lsblk --noheadings --raw --paths --output NAME,TYPE,MOUNTPOINT -- "$DRBD_DISK" |
+    awk -v disk="$(lsblk --noheadings --raw --paths --nodeps --output NAME -- "$DRBD_DISK")" '$1 != disk')
+}
+
+# refuse_fstab_entry PARAMETER DEVICE
+refuse_fstab_entry() {
+  local line
   if line=$(findmnt --fstab --evaluate --noheadings --output TARGET --source "$2" 2>/dev/null); then
     fail "$1: /etc/fstab mounts $2 on $line, and DRBD would not see those writes. Remove that line."
   fi
@@ -127,8 +146,13 @@ plan_set_up() {
 }
 
 # create_metadata STAGE
+# DRBD takes two disks with an empty entry in their histories as related. A former master that discards its
+# unacknowledged writes would then be overwritten from a new disk, so each gets a history of its own.
 create_metadata() {
+  local history
+  read -r -a history < <(od -An -N 16 -t x8 /dev/urandom) || exit 1
   must drbdmeta_do create-md
+  must drbdmeta_do set-gi "$NEW_UUID:0:${history[0]}:${history[1]}"
   must drbdmeta_do write-dev-uuid "$(od -An -N 8 -t x8 /dev/urandom | tr -d ' ')"
   verify_record
   save_record "$1" 0

@@ -13,6 +13,11 @@ readonly cut_hook=/run/koi-disks/147:$DRBD_MINOR.cut
 
 readonly NO_UUID=0000000000000000 NEW_UUID=0000000000000004
 
+# Beside other I/O, DRBD slows a resynchronisation down to this rate. Its own default is 250 KiB/s.
+readonly MIN_RESYNC_RATE=$((DRBD_RESYNC_RATE * 1024 / 3))k
+# A peer whose disk has not finished a write within so many time-outs is disconnected.
+readonly KO_COUNT=2
+
 # Sets peer, own_address and peer_address.
 read_addresses() {
   local entry entries form='^([A-Za-z0-9_.-]+)=([0-9.]+|[0-9A-Fa-f:]+)$'
@@ -56,6 +61,7 @@ resource "$resource" {
     disk-flushes yes;
     md-flushes yes;
     c-max-rate ${DRBD_RESYNC_RATE}M;
+    c-min-rate $MIN_RESYNC_RATE;
     c-fill-target 1M;
   }
   net {
@@ -72,6 +78,7 @@ resource "$resource" {
     ping-int $DRBD_PEER_TIMEOUT;
     ping-timeout $((DRBD_PEER_TIMEOUT * 10));
     timeout $((DRBD_PEER_TIMEOUT * 20));
+    ko-count $KO_COUNT;
   }
   handlers {
     fence-peer "test -e $alone_file && exit 4; exit 1";
@@ -82,6 +89,27 @@ resource "$resource" {
   on "peer-of-$HOSTNAME" { address $(endpoint "$peer_address"); }
 }
 END
+}
+
+write_resource_file() {
+  local secret
+  secret=$(<secrets/replication) || exit 1
+  (umask 077 && print_resource "${secret:0:63}" >"$resource_file.new") &&
+    mv "$resource_file.new" "$resource_file" || exit 1
+}
+
+# An upgrade does not restart the resource. Unlike `drbdadm adjust`, this cannot attach or connect it.
+update_options() {
+  must drbdsetup disk-options "$DRBD_MINOR" --c-min-rate="$MIN_RESYNC_RATE"
+  must drbdadm net-options --ko-count="$KO_COUNT" "$resource"
+  write_resource_file
+}
+
+has_old_options() {
+  local text
+  [[ -e $resource_file ]] || return 1
+  IFS= read -r -d '' text <"$resource_file"
+  [[ $text != *c-min-rate* ]]
 }
 
 load_module() {

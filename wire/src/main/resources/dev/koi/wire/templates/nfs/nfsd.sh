@@ -90,14 +90,22 @@ stop_nfsd() {
 }
 
 # Calls the procedure NULL. 0: answered; 1: refused; 2: no answer in time.
-ask_nfsd() (
-  local LC_ALL=C version='\x04' zero='\0\0\0' reply
+# While all threads wait for the disk, none accepts connections, and then connecting can block too.
+ask_nfsd() {
+  local version='\x04'
   ! serves_v3 || version='\x03'
+  timeout --foreground 10 bash -c "$(declare -f call_null); call_null '$version'" ||
+    return $(($? == 124 ? 2 : 1))
+}
+
+# call_null VERSION
+call_null() {
+  local LC_ALL=C version=$1 zero='\0\0\0' reply
   { exec 3<>/dev/tcp/127.0.0.1/2049; } 2>/dev/null || exit 1
   # Length, id, call, RPC version, program, its version, procedure, empty credentials and verifier.
   printf %b '\x80\0\0\x28' 'koi!' "$zero\0" "$zero\x02" '\0\x01\x86\xa3' "$zero$version" \
     "$zero\0"{,,,,} >&3
   # `read` drops the zeros. Only a success has this length.
-  read -r -t 10 -N 6 reply <&3 || exit $(($? > 128 ? 2 : 1))
+  read -r -N 6 reply <&3 || exit 1
   [[ $reply == $'\x80\x18koi!' ]]
-)
+}
