@@ -17,6 +17,7 @@ import dev.koi.wire.services.ServiceChecks;
 import dev.koi.wire.services.ServiceConf;
 import dev.koi.wire.services.ServiceConflicts;
 import dev.koi.wire.template.GroupStorage;
+import dev.koi.wire.template.ServicePaths;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,6 +64,9 @@ final class ServiceConfChecks {
         problems.add(new Problem(Severity.WARNING, file.toString(), 1, 1, text));
       } else if (conf.applies()) {
         add(Severity.ERROR, checks.all(conf, service.path()));
+        for (String text : ServicePaths.warnings(service)) {
+          problems.add(new Problem(Severity.WARNING, file.toString(), 1, 1, text));
+        }
         add(Severity.ERROR, ServiceConflicts.sharedResources(conf, earlier));
         add(Severity.ERROR, ServiceConflicts.withConfiguration(conf, group, configuration));
         checkMounts(group, NestedMounts.of(conf.options()), file.toString());

@@ -14,11 +14,13 @@ import dev.koi.wire.api.Program;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.config.HostName;
+import dev.koi.wire.text.PathOwners;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -95,7 +97,8 @@ final class SupportBundle {
               ? Path.of("/var/log/koi", (name == null ? HostName.read().text() : name) + ".log")
               : Path.of(written);
       long skipped = Math.max(0, Files.size(file) - LOG_BYTES);
-      try (InputStream in = Files.newInputStream(file)) {
+      try (InputStream in =
+          Files.newInputStream(PathOwners.of(file).withoutLinks(), LinkOption.NOFOLLOW_LINKS)) {
         in.skipNBytes(skipped);
         String tail = new String(in.readNBytes(LOG_BYTES), UTF_8);
         int from = skipped == 0 ? 0 : tail.indexOf('\n') + 1;

@@ -148,7 +148,7 @@ public final class LocalServices {
       Map<String, String> variables = new HashMap<>(variables("check", wanted));
       options.environment().forEach((name, value) -> variables.put(name, paths.apply(value)));
       variables.putAll(options.settingsVariable());
-      found.addAll(ServicePlanner.check(templated.template(), variables));
+      found.addAll(ServicePlanner.check(templated.template(), options.user(), variables));
     }
     // A master's service may need what only a master has.
     if (Files.isExecutable(staged.resolve(VALIDATE)) && options.role() != ServiceRole.MASTER) {

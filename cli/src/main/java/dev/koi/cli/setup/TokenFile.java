@@ -1,19 +1,22 @@
 package dev.koi.cli.setup;
 
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.koi.wire.api.ApiToken;
 import dev.koi.wire.api.TokenJson;
+import dev.koi.wire.text.AtomicFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Edits {@code api.token_file}, which holds the tokens of a node whose cluster has no store. */
 public final class TokenFile {
@@ -27,24 +30,17 @@ public final class TokenFile {
    */
   public static boolean edit(Path file, Predicate<List<ApiToken>> change) throws IOException {
     Path folder = Files.createDirectories(file.toAbsolutePath().getParent());
-    try (FileChannel lockFile = FileChannel.open(Path.of(file + ".lock"), CREATE, WRITE);
+    try (FileChannel lockFile =
+            FileChannel.open(Path.of(file + ".lock"), CREATE, WRITE, LinkOption.NOFOLLOW_LINKS);
         FileLock _ = lockFile.lock()) {
       List<ApiToken> tokens = TokenJson.readFile(file);
       if (!change.test(tokens)) {
         return false;
       }
-      Path next = Files.createTempFile(folder, ".tokens", null); // mode 0600
-      try {
-        Files.write(next, tokens.stream().map(TokenJson::write).toList(), WRITE, SYNC);
-        Files.setOwner(
-            next, Files.getOwner(Files.exists(file) ? file : folder)); // the daemon's user
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-      } finally {
-        Files.deleteIfExists(next);
-      }
-      try (FileChannel directory = FileChannel.open(folder)) {
-        directory.force(true);
-      }
+      String text =
+          tokens.stream().map(token -> TokenJson.write(token) + "\n").collect(Collectors.joining());
+      UserPrincipal daemon = Files.getOwner(Files.exists(file) ? file : folder);
+      AtomicFile.writeFor(daemon, file, text.getBytes(StandardCharsets.UTF_8), AtomicFile.PRIVATE);
       return true;
     }
   }

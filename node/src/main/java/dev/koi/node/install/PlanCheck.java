@@ -115,7 +115,7 @@ final class PlanCheck {
               .environment()
               .forEach((name, value) -> variables.put(name, staged(value, wanted, staged)));
           variables.putAll(wanted.conf().options().settingsVariable());
-          warnings.addAll(ServicePlanner.check(templated.template(), variables));
+          warnings.addAll(ServicePlanner.check(templated.template(), user, variables));
         }
       }
       warnings.addAll(validate(service, wanted, staged));

@@ -18,9 +18,9 @@ import dev.koi.wire.keys.KeyFile;
 import dev.koi.wire.seal.KeyRing;
 import dev.koi.wire.text.AtomicFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.UserPrincipal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,11 +112,8 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
       if (!found.equals(expected) && !found.equals(next)) {
         return file + " has changed since koinode read it; run `koi reconfigure` there";
       }
-      UserPrincipal owner = Files.getOwner(file);
-      AtomicFile.write(file, next.text(), AtomicFile.PRIVATE);
-      if (!owner.equals(Files.getOwner(file))) {
-        Files.setOwner(file, owner);
-      }
+      byte[] text = next.text().getBytes(StandardCharsets.UTF_8);
+      AtomicFile.writeFor(Files.getOwner(file), file.toRealPath(), text, AtomicFile.PRIVATE);
       return null;
     } catch (IOException e) {
       return "cannot replace " + file + ": " + Words.of(e);

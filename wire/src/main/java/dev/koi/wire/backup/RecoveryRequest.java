@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,12 +68,16 @@ public record RecoveryRequest(Kind kind, Instant created, boolean overwrite) {
   /** The files belong to the owner of the folder, as whom the daemon runs. */
   public void write(Path stateFolder, byte @Nullable [] backup) throws IOException {
     withdraw(stateFolder);
+    UserPrincipal owner = Files.getOwner(stateFolder);
     if (backup != null) {
-      AtomicFile.write(backupFile(stateFolder), backup, AtomicFile.PRIVATE);
-      Files.setOwner(backupFile(stateFolder), Files.getOwner(stateFolder));
+      AtomicFile.writeFor(owner, backupFile(stateFolder), backup, AtomicFile.PRIVATE);
     }
     String line = kind.word() + " " + created + (overwrite ? " " + OVERWRITE : "");
-    AtomicFile.write(file(stateFolder), line + "\n", AtomicFile.PUBLIC);
+    AtomicFile.writeFor(
+        owner,
+        file(stateFolder),
+        (line + "\n").getBytes(StandardCharsets.UTF_8),
+        AtomicFile.PUBLIC);
   }
 
   /** Null if there is none. */

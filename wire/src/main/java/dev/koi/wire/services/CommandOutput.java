@@ -26,9 +26,13 @@ record CommandOutput(int exitCode, String out, String errors) {
    */
   static CommandOutput of(List<String> command, Map<String, String> environment)
       throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(command).redirectInput(new File("/dev/null"));
+    ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().putAll(environment);
-    Process process = builder.start();
+    return of(builder);
+  }
+
+  static CommandOutput of(ProcessBuilder builder) throws IOException {
+    Process process = builder.redirectInput(new File("/dev/null")).start();
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     FutureTask<String> out = reader(process.getInputStream());
     FutureTask<String> errors = reader(process.getErrorStream());

@@ -26,7 +26,6 @@ import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What an installed OCF resource agent says about itself.
@@ -77,17 +76,11 @@ record OcfAgent(
     return tools;
   }
 
-  /**
-   * Runs its action {@code meta-data}.
-   *
-   * @param guard koi-guard, which takes the daemon's real-time priority from it; null: run it
-   *     directly
-   */
-  static OcfAgent read(Path agent, Path root, @Nullable Path guard) throws IOException {
-    List<String> command =
-        new ArrayList<>(guard == null ? List.of() : List.of(guard.toString(), "as", "-"));
-    command.addAll(List.of(agent.toString(), "meta-data"));
-    CommandOutput output = CommandOutput.of(command, Map.of("OCF_ROOT", root.toString()));
+  /** Runs its action {@code meta-data}. */
+  static OcfAgent read(Path agent, Path root, ServiceUser user) throws IOException {
+    List<String> command = List.of(agent.toString(), "meta-data");
+    CommandOutput output =
+        CommandOutput.of(user.process(command, Map.of("OCF_ROOT", root.toString())));
     if (output.exitCode() != 0) {
       throw new IOException(output.cause());
     }

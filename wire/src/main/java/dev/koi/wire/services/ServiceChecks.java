@@ -91,7 +91,7 @@ public final class ServiceChecks {
       programError(run.command().getFirst(), folder, variable(options, "PATH", DEFAULT_PATH))
           .forEach(text -> errors.add(conf.mistake("command", text)));
     }
-    return options.type() instanceof ServiceType.Ocf ocf
+    return errors.isEmpty() && options.type() instanceof ServiceType.Ocf ocf
         ? agent(conf, ocf, errors)
         : new Installed(errors);
   }
@@ -190,7 +190,7 @@ public final class ServiceChecks {
           root.resolve("resource.d").resolve(ocf.provider()).resolve(ocf.agent()).toAbsolutePath();
       String refusal = refusal(file);
       if (refusal == null) {
-        OcfAgent agent = metaData(file, root);
+        OcfAgent agent = metaData(file, root, conf.options().user());
         String key = conf.positions().containsKey("params") ? "params" : "agent";
         agent.check(ocf.params()).forEach(text -> errors.add(conf.mistake(key, name + " " + text)));
         return new Installed(errors, file, agent.promotable(), agent.timeouts());
@@ -232,11 +232,11 @@ public final class ServiceChecks {
         .orElse("");
   }
 
-  private OcfAgent metaData(Path file, Path root) throws IOException {
+  private OcfAgent metaData(Path file, Path root, @Nullable String user) throws IOException {
     FileTime modified = Files.getLastModifiedTime(file);
     KnownAgent known = agents.get(file);
     if (known == null || !known.modified().equals(modified)) {
-      known = new KnownAgent(modified, OcfAgent.read(file, root, guard));
+      known = new KnownAgent(modified, OcfAgent.read(file, root, new ServiceUser(guard, user)));
       agents.put(file, known);
     }
     return known.agent();

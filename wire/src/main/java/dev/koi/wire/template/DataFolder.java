@@ -25,7 +25,7 @@ public final class DataFolder {
     }
     Map<String, String> environment = new HashMap<>(options.environment());
     environment.put("KOI_ACTION", "data");
-    List<String> lines = TemplateCheck.run(template, environment);
+    List<String> lines = TemplateCheck.run(template, options.user(), environment);
     if (lines.isEmpty()) {
       throw new TemplateException("The check of " + template.name() + " names no data folder.");
     }

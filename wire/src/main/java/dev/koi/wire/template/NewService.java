@@ -78,10 +78,7 @@ public record NewService(
 
   private void makeDataFolders(Deque<Path> made) throws IOException {
     for (Path data : dataFolders) {
-      if (makeFolders(data, made)) {
-        DurableFiles.setMode(data, DurableFiles.PRIVATE_FOLDER);
-        DurableFiles.giveTo(user, data);
-      }
+      UserFolder.make(data, user, made);
     }
   }
 
@@ -117,17 +114,15 @@ public record NewService(
     DurableFiles.sync(staging);
   }
 
-  /** Returns whether the folder was missing. */
-  static boolean makeFolders(Path path, Deque<Path> made) throws IOException {
+  static void makeFolders(Path path, Deque<Path> made) throws IOException {
     if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-      return false;
+      return;
     }
     Path parent = path.resolveSibling("");
     makeFolders(parent, made);
     made.push(Files.createDirectory(path));
     DurableFiles.setMode(path, DurableFiles.PUBLIC_EXECUTABLE);
     DurableFiles.sync(parent);
-    return true;
   }
 
   /** Without the secrets. */

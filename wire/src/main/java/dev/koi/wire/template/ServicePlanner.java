@@ -89,7 +89,7 @@ public final class ServicePlanner {
     environment.putAll(storageVariables(request.group(), priority, installed(request.group())));
     environment.put("KOI_LOCAL", "true");
     environment.putAll(options.settingsVariable());
-    List<String> warnings = new ArrayList<>(check(request.template(), environment));
+    List<String> warnings = new ArrayList<>(check(request.template(), options.user(), environment));
     warnings.addAll(closedFolders(service.folder(), options.user()));
     return service.with(service.serviceConf(), options.user(), warnings);
   }
@@ -200,9 +200,13 @@ public final class ServicePlanner {
   }
 
   /** Runs the template's check, and returns its warnings. */
-  public static List<String> check(Template template, Map<String, String> environment)
+  public static List<String> check(
+      Template template, @Nullable String user, Map<String, String> environment)
       throws TemplateException, IOException {
-    return TemplateCheck.run(template, environment);
+    ServicePaths.requireOwnState(user, environment);
+    List<String> warnings = new ArrayList<>(ServicePaths.warnings(template, user, environment));
+    warnings.addAll(TemplateCheck.run(template, user, environment));
+    return warnings;
   }
 
   private Path folder(Request request, String name) throws TemplateException, IOException {

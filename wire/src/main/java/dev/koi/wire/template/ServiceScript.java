@@ -1,6 +1,7 @@
 package dev.koi.wire.template;
 
 import dev.koi.core.service.ServiceOptions;
+import dev.koi.wire.services.ServiceUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -21,20 +22,13 @@ public record ServiceScript(@Nullable Path guard, ServiceOptions options) {
   public List<String> run(
       Path folder, String script, Map<String, String> variables, UnaryOperator<String> paths)
       throws TemplateException, IOException {
-    String user = options.user();
-
-    if (user != null && guard == null) {
-      throw new TemplateException("user: it needs the program koi-guard, which is not installed");
-    }
-    String path = folder.resolve(script).toString();
-    List<String> command =
-        user == null ? List.of(path) : List.of(String.valueOf(guard), "as", user, path);
+    List<String> command = List.of(folder.resolve(script).toString());
     Map<String, String> all = new HashMap<>(variables);
     all.putAll(options.settingsVariable());
-    options
-        .environment()
-        .forEach(
-            (name, value) -> all.put((user == null ? "" : "KOI_ENV_") + name, paths.apply(value)));
-    return TemplateCheck.run(command, folder, all, "Its script " + script);
+    options.environment().forEach((name, value) -> all.put(name, paths.apply(value)));
+    return TemplateCheck.run(
+        new ServiceUser(guard, options.user()).process(command, all),
+        folder,
+        "Its script " + script);
   }
 }

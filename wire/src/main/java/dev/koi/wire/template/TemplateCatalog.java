@@ -211,7 +211,7 @@ public final class TemplateCatalog {
   }
 
   /** The first of these that exists. */
-  private static String resource(List<String> paths) {
+  static String resource(List<String> paths) {
     for (String path : paths) {
       try (InputStream in = TemplateCatalog.class.getResourceAsStream(ROOT + path)) {
         if (in != null) {

@@ -1,5 +1,6 @@
 package dev.koi.wire.template;
 
+import dev.koi.wire.services.ServiceUser;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
@@ -9,8 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Runs a template's {@code check} script in a temporary copy of its files. */
+/**
+ * Runs a template's {@code check} script as the service's user, in a temporary copy of its files.
+ */
 public final class TemplateCheck {
 
   private static final int TIMEOUT_SECONDS = 60;
@@ -22,7 +26,7 @@ public final class TemplateCheck {
    *
    * @throws TemplateException with its output, if it fails
    */
-  static List<String> run(Template template, Map<String, String> environment)
+  static List<String> run(Template template, @Nullable String user, Map<String, String> environment)
       throws TemplateException, IOException {
     Template.File check = template.check();
     if (check == null) {
@@ -30,6 +34,7 @@ public final class TemplateCheck {
     }
     Path folder = Files.createTempDirectory("koi-check-");
     try {
+      DurableFiles.setMode(folder, DurableFiles.PUBLIC_EXECUTABLE);
       for (Template.File file : template.files()) {
         DurableFiles.create(folder.resolve(file.name()), file);
       }
@@ -40,7 +45,10 @@ public final class TemplateCheck {
       String interpreter = check.text().lines().findFirst().orElseThrow().substring("#!".length());
       List<String> command = new ArrayList<>(List.of(interpreter.strip().split(" +", -1)));
       command.add("./" + check.name());
-      return run(command, folder, environment, "The check of " + template.name());
+      return run(
+          ServiceUser.named(user).process(command, environment),
+          folder,
+          "The check of " + template.name());
     } finally {
       DurableFiles.deleteTree(folder);
     }
@@ -52,26 +60,23 @@ public final class TemplateCheck {
    * @param what the subject of a message about it
    * @throws TemplateException with its output, if it fails
    */
-  public static List<String> run(
-      List<String> command, Path folder, Map<String, String> environment, String what)
+  static List<String> run(ProcessBuilder command, Path folder, String what)
       throws TemplateException, IOException {
     Path output = Files.createTempFile("koi-check-", ".out");
     try {
-      return run(command, folder, environment, what, output);
+      return run(command, folder, what, output);
     } finally {
       Files.delete(output);
     }
   }
 
-  private static List<String> run(
-      List<String> command, Path folder, Map<String, String> environment, String what, Path output)
+  private static List<String> run(ProcessBuilder command, Path folder, String what, Path output)
       throws TemplateException, IOException {
     ProcessBuilder builder =
-        new ProcessBuilder(command)
+        command
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
-    builder.environment().putAll(environment);
     int code = exitCode(builder.start(), what);
     String text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8).strip();
     if (code != 0) {

@@ -6,6 +6,20 @@ fail() {
   exit 1
 }
 
+# enter_folder PATH: makes it the working directory, and creates what is missing. It follows no link, because
+# another user may own a folder on the way. That user can replace a name, but not a working directory.
+enter_folder() {
+  cd -P -- "$1" 2>/dev/null && [ "$(readlink /proc/self/cwd)" = "$1" ] && return 0
+  case $1 in
+    /*/*) enter_folder "${1%/*}" || return 1 ;;
+    *) cd / || return 1 ;;
+  esac
+  [ -e "./${1##*/}" ] || [ -L "./${1##*/}" ] || mkdir -- "${1##*/}" || return 1
+  cd -P -- "$1" && [ "$(readlink /proc/self/cwd)" = "$1" ] && return 0
+  [ ! -L "$1" ] || echo "$1 is a symbolic link, which root does not follow. Give the real path." >&2
+  return 1
+}
+
 # port_owner PORT: says who listens on this TCP port. Fails if nobody does.
 port_owner() (
   # State 0A is LISTEN, and the tenth field is the socket's inode.

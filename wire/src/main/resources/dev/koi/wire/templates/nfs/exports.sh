@@ -131,7 +131,7 @@ make_export_folders() {
   for path in "${!export_table[@]}"; do
     if [[ $(readlink -m "$path") != "$path" ]]; then
       error="it passes a symbolic link"
-    elif [[ -d $path ]] || error=$(mkdir -p "$path" 2>&1 && sync "$path" 2>&1); then
+    elif [[ -d $path ]] || error=$(enter_folder "$path" 2>&1 && sync . 2>&1); then
       continue
     fi
     unusable_exports+="${unusable_exports:+; }$path is not exported: ${error##*: }"

@@ -25,26 +25,35 @@ has_files() {
 # A client ignores a notification with the state number that it knows. The number is odd, in four bytes.
 advance_state_number() {
   local number=0 bytes
-  [[ ! -s state ]] || number=$(od -An -N4 -td4 state) || return 1
+  [[ ! -s v3/state ]] || number=$(od -An -N4 -td4 v3/state) || return 1
   number=$(((number | 1) + 2))
   printf -v bytes '\\x%02x' $((number & 255)) $((number >> 8 & 255)) $((number >> 16 & 255)) \
     $((number >> 24 & 127))
-  printf %b "$bytes" | dd of=state conv=notrunc,fsync status=none
+  printf %b "$bytes" | dd of=v3/state oflag=nofollow conv=notrunc,fsync status=none
 }
 
-# This comes before lockd starts, because it has each client recorded only once.
-retire_lock_records() (
-  mkdir -p "$RECORDS/v3/sm" "$RECORDS/v3/sm.bak" && cd "$RECORDS/v3" && chmod 700 . || exit 1
-  ! has_files sm || mv -f sm/* sm.bak || exit 1
+# In the records' folder. This comes before lockd starts, because it has each client recorded only once.
+retire_lock_records() {
+  mkdir -p v3/sm v3/sm.bak && chmod 700 v3 || return 1
+  ! has_files v3/sm || mv -f v3/sm/* v3/sm.bak || return 1
   advance_state_number
-)
+}
+
+statd_user() {
+  stat -c %u /var/lib/nfs/sm 2>/dev/null
+}
 
 # statd runs as the owner of its folder `sm`. The distribution's user has another number on each node.
 give_records_to_statd() {
   local user
-  user=$(stat -c %u /var/lib/nfs/sm 2>/dev/null) &&
-    setpriv --reuid "$user" --regid 65534 --clear-groups test -x "$RECORDS" || user=0
-  chown -hR "$user" "$RECORDS/v3"
+  user=$(statd_user) &&
+    setpriv --reuid "$user" --regid 65534 --clear-groups test -x "$PWD" || user=0
+  echo "$user" >"$RUN/statd.user" && chown -hR "$user" v3
+}
+
+# While statd runs, its user can replace any of its records by a link.
+as_statd() {
+  setpriv --reuid "$(<"$RUN/statd.user")" --regid 65534 --clear-groups "$@"
 }
 
 statd_answers() {
@@ -83,11 +92,11 @@ stop_statd() {
 # It gets copies, because it deletes them, and another failover may come before the client has reclaimed.
 notify_for() {
   local folder=$RUN/notify-$1 record
-  mkdir -p "$folder/sm" "$folder/sm.bak" && cp "$RECORDS/v3/state" "$folder" || return 1
+  mkdir -p "$folder/sm" "$folder/sm.bak" && as_statd cat "$RECORDS/v3/state" >"$folder/state" || return 1
   for record in "$RECORDS/v3/sm.bak/"*; do
-    sed "s/ [^ ]*\$/ $1/" "$record" >"$folder/sm.bak/${record##*/}" || return 1
+    as_statd sed "s/ [^ ]*\$/ $1/" "$record" >"$folder/sm.bak/${record##*/}" || return 1
   done
-  chown -R --reference="$RECORDS/v3/sm" "$folder" || return 1
+  chown -R "$(<"$RUN/statd.user")" "$folder" || return 1
   sm-notify -d -n -P "$folder" &
 }
 
@@ -101,7 +110,7 @@ notify_clients() {
     sleep 1
   done
   if [[ -n $notified ]]; then
-    rm -f "$RECORDS/v3/sm.bak/"*
+    as_statd rm -f "$RECORDS/v3/sm.bak/"*
   else
     : >"$RUN/unnotified"
   fi
