@@ -32,6 +32,22 @@
       changed_when: false
       diff: false
 
+    # They are decrypted now, and with `from FOLDER` only the mode makes a file a secret or a script.
+    - name: Keep the files of a vault secret
+      ansible.builtin.file:
+        path: "{{ koi_folder.path }}/{{ item[5:] }}"
+        mode: "{{ item[:4] }}"
+      vars:
+        koi_vault_files: >-
+          cd {{ koi_definition_path | dirname | quote }} &&
+          find ./{{ koi_definition_path | basename | quote }} -type f
+          -exec grep -q '^[$]ANSIBLE_VAULT;' {} ';'
+          '(' -perm -100 -exec echo 0700 {} ';' -o -exec echo 0600 {} ';' ')'
+      loop: "{{ query('ansible.builtin.lines', koi_vault_files) }}"
+      check_mode: false
+      changed_when: false
+      diff: false
+
     - name: See whether it is a folder
       ansible.builtin.stat:
         path: "{{ koi_folder.path }}/{{ koi_definition_path | basename }}"
