@@ -8,6 +8,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.admin.Forwarded.Question;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
+import dev.koi.node.events.Diary;
 import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Replies;
 import dev.koi.node.quorum.Backend;
@@ -100,7 +101,8 @@ public final class RequestRouter {
       Entropy entropy,
       AnswerPager pager,
       ConfigReloader reloader,
-      Backend backend) {
+      Backend backend,
+      Diary diary) {
     this.self = cluster.self();
     this.post = post;
     this.replies = replies;
@@ -108,7 +110,7 @@ public final class RequestRouter {
     this.cluster = cluster;
     this.pager = pager;
     this.reloader = reloader;
-    this.store = new StoreDesk(cluster, backend);
+    this.store = new StoreDesk(cluster, backend, new StoreAudit(diary::info));
     this.relay = new RequestRelay(post);
     this.waits = new Waits(cluster);
     this.latest = self.began();

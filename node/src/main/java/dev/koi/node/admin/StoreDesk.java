@@ -21,12 +21,14 @@ final class StoreDesk implements RequestHandler {
 
   private final ClusterView cluster;
   private final Backend backend;
+  private final StoreAudit audit;
   private @Nullable Open open;
 
   /** From when this node is a member. */
   private record Open(KeyValueStore member, KeyDesk keys, MemberCommands members) {}
 
-  StoreDesk(ClusterView cluster, Backend backend) {
+  StoreDesk(ClusterView cluster, Backend backend, StoreAudit audit) {
+    this.audit = audit;
     this.backend = backend;
     this.cluster = cluster;
   }
@@ -77,14 +79,15 @@ final class StoreDesk implements RequestHandler {
     if (desk == null) {
       reply.again();
     } else if (request.command().isAboutKeys()) {
-      desk.keys.ask(request, now, reply);
+      desk.keys.ask(request, now, audit.watch(request, reply));
     } else {
-      desk.members.ask(request, cluster.heard(), now, reply);
+      desk.members.ask(request, cluster.heard(), now, audit.watch(request, reply));
     }
   }
 
   @Override
   public void step(Moment now) {
+    audit.step(now);
     Open desk = open == null ? null : open();
     if (desk != null) {
       desk.keys.step(now);

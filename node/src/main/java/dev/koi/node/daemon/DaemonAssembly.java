@@ -294,7 +294,8 @@ final class DaemonAssembly {
     handover = new HandoverHandler(source, ports.handovers(), diary);
 
     router =
-        new RequestRouter(cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store);
+        new RequestRouter(
+            cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store, diary);
     StatusBuilder status = new StatusBuilder(cluster, ports.clock(), health);
     router.register(new StatusHandler(status, new FailureList(cluster)));
     router.register(new LocalHandler(cluster, status, runner::leaseView, post, ports.entropy()));
