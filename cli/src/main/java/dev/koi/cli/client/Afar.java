@@ -7,6 +7,7 @@ import dev.koi.wire.config.Loader;
 import dev.koi.wire.config.PeersFile;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.config.Severity;
+import dev.koi.wire.definition.DefinitionCipher;
 import dev.koi.wire.keys.ClusterKey;
 import dev.koi.wire.seal.KeyRing;
 import java.io.IOException;
@@ -82,18 +83,18 @@ record Afar(
         "cluster " + cluster.id() + ", key of " + files.getLast());
   }
 
-  /** See {@link RemoteOptions#serviceSecret}. */
-  static byte[] serviceSecret(RemoteOptions options) throws IOException {
+  /** See {@link RemoteOptions#cipher}. */
+  static DefinitionCipher cipher(RemoteOptions options) throws IOException {
     List<Path> files = options.files().isEmpty() ? Loader.defaultFiles() : options.files();
     if (options.secret() != null) {
       Configuration conf = options.cluster() != null || files.isEmpty() ? null : find(files);
       int cluster = number(options.cluster(), conf == null ? STANDARD_CLUSTER : conf.cluster().id());
-      return ClusterKey.serviceSecret(options.secret(), cluster);
+      return new DefinitionCipher(ClusterKey.serviceSecret(options.secret(), cluster));
     }
     if (files.isEmpty()) {
       throw new IOException("there is no koi.conf; name one with -f");
     }
-    return ClusterKey.serviceSecret(load(files).cluster());
+    return DefinitionCipher.of(load(files).cluster());
   }
 
   /** A password makes another key for another id, a key file the same for all. */

@@ -1,5 +1,6 @@
 package dev.koi.cli.client;
 
+import dev.koi.wire.definition.DefinitionCipher;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,8 +29,8 @@ public record RemoteOptions(
    *
    * @throws IOException if the key or the configuration cannot be used; the message is for a person
    */
-  public byte[] serviceSecret() throws IOException {
-    return Afar.serviceSecret(this);
+  public DefinitionCipher cipher() throws IOException {
+    return Afar.cipher(this);
   }
 
   /** Leaves the secret out. */

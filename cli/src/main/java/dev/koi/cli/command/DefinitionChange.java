@@ -71,6 +71,7 @@ final class DefinitionChange {
     if (!file.mistakes().isEmpty()) {
       return report.refused(file.mistakes().stream().map(Mistake::toString).toList());
     }
+    file.warnings().forEach(report::warn);
     DefinitionLog log = log();
     Definition wanted = new SecretReferences(client, log).resolve(file.definition());
     List<Entry> unknown = DefinitionCipher.unresolved(wanted);
@@ -81,7 +82,10 @@ final class DefinitionChange {
     Long exported = file.revision();
     if (exported != null
         && exported != log.current()
-        && !client.cipher().seal(wanted).id().equals(log.currentRevision().bundle())) {
+        && !client
+            .seal(wanted, log.currentRevision())
+            .id()
+            .equals(log.currentRevision().bundle())) {
       report.difference(difference(log, wanted).lines());
       throw Refused.because(
           ("the file was made from revision %d, and the cluster has revision %d. If the difference"
@@ -235,7 +239,7 @@ final class DefinitionChange {
   private DefinitionDiff difference(DefinitionLog log, Definition wanted) throws Refused {
     Definition current;
     try {
-      current = DefinitionCipher.peek(client.bundle(log.currentRevision()));
+      current = client.hidden(log.currentRevision());
     } catch (IOException e) {
       report.warn(e.getMessage() + "; all of the new one is shown as added");
       current = Definition.EMPTY;
@@ -245,7 +249,7 @@ final class DefinitionChange {
 
   private int propose(DefinitionLog log, Definition wanted, long origin, String prefix)
       throws Refused {
-    Bundle bundle = client.cipher().seal(wanted);
+    Bundle bundle = client.seal(wanted, log.currentRevision());
     Rollout running = log.isRollingOut() ? log.rollout() : null;
     boolean same = bundle.id().equals(log.currentRevision().bundle());
     if (same

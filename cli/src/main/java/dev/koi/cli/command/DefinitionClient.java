@@ -102,6 +102,27 @@ final class DefinitionClient {
     return new Bundle(revision.bundle(), pieces);
   }
 
+  /** The revision with the references of the present key, or as it is stored if no key opens it. */
+  Definition hidden(Revision revision) throws Refused, IOException {
+    Bundle bundle = bundle(revision);
+    try {
+      return cipher().hide(cipher().open(bundle));
+    } catch (IOException _) {
+      return DefinitionCipher.peek(bundle);
+    }
+  }
+
+  /** The bundle of a definition. An unchanged one keeps that from before a key rotation. */
+  Bundle seal(Definition wanted, Revision current) throws Refused {
+    Bundle sealed = cipher().seal(wanted);
+    Bundle stored = sealed.id().equals(current.bundle()) ? sealed : bundle(current);
+    try {
+      return cipher().open(stored).text().equals(wanted.text()) ? stored : sealed;
+    } catch (IOException _) {
+      return sealed; // it replaces the one that cannot be used
+    }
+  }
+
   /** The revision with its secrets. */
   Definition open(Revision revision) throws Refused {
     try {
@@ -219,7 +240,7 @@ final class DefinitionClient {
   DefinitionCipher cipher() throws Refused {
     if (cipher == null) {
       try {
-        cipher = new DefinitionCipher(sender.serviceSecret());
+        cipher = sender.cipher();
       } catch (IOException e) {
         throw Refused.because(
             "this needs the cluster key, so run it as root on a node: " + Problems.of(e));

@@ -6,12 +6,12 @@ import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.World;
 import dev.koi.cli.setup.NewCluster;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.keys.BadKeyFile;
 import dev.koi.wire.keys.Key;
-import dev.koi.wire.keys.KeyFile;
 import dev.koi.wire.keys.KeyRotation;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -20,6 +20,7 @@ import java.time.ZoneOffset;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -71,7 +72,7 @@ final class KeyRotate implements Callable<Integer>, Documented {
     Reply reply = new Reply("koi key rotate", options, world);
     try {
       List<Node> nodes = plan();
-      Key key = key(nodes);
+      KeyRotation.NewKey key = key(nodes);
       try {
         nodes = rotate(nodes, key);
       } catch (Steps.Failed e) {
@@ -80,11 +81,16 @@ final class KeyRotate implements Callable<Integer>, Documented {
       }
       return reply.done(
           "The cluster key is now "
-              + key.id()
+              + key.key().id()
               + " on "
               + names(nodes)
               + ". Unused join tokens, and copies of"
-              + " the old key file, no longer work.");
+              + " the old key file, no longer work."
+              + (key.signs()
+                  ? ""
+                  : "\n"
+                      + "The old key can still read the definition's secrets. To end that, run"
+                      + " `koi upgrade finalize`, and rotate again."));
     } catch (Steps.Failed e) {
       return e.report(reply);
     }
@@ -94,13 +100,14 @@ final class KeyRotate implements Callable<Integer>, Documented {
    * The first node accepts first and drops last. As a node takes part in one rotation at a time,
    * two that are begun at once cannot interleave.
    */
-  private List<Node> rotate(List<Node> planned, Key key) throws Steps.Failed {
+  private List<Node> rotate(List<Node> planned, KeyRotation.NewKey next) throws Steps.Failed {
+    Key key = next.key();
     Set<Node> accepted = new LinkedHashSet<>();
     List<Node> nodes = planned;
     while (!accepted.containsAll(nodes)) {
       for (Node node : nodes) {
         if (accepted.add(node)) {
-          update(node, KeyRotation.ACCEPT + " " + KeyRotation.line(key));
+          update(node, KeyRotation.ACCEPT + " " + next.line());
         }
       }
       nodes = plan(); // a node may have joined before the leader knew of the rotation
@@ -111,8 +118,9 @@ final class KeyRotate implements Callable<Integer>, Documented {
     }
     steps.progress("2/3 all nodes send with the new key");
     Steps.pause(SETTLE);
+    String stored = next.signs() ? storedBundles() : "";
     for (Node node : nodes.reversed()) {
-      update(node, KeyRotation.DROP + " " + key.id());
+      update(node, KeyRotation.DROP + " " + key.id() + stored);
     }
     steps.progress("3/3 the old key is dropped");
     return nodes;
@@ -128,13 +136,13 @@ final class KeyRotate implements Callable<Integer>, Documented {
   }
 
   /** That of an unfinished rotation, or a new one. */
-  private Key key(List<Node> nodes) throws Steps.Failed {
+  private KeyRotation.NewKey key(List<Node> nodes) throws Steps.Failed {
     for (Node node : nodes) {
       String line = update(node, KeyRotation.SHOW);
       if (!line.isEmpty()) {
         try {
-          Key key = KeyFile.parse(line).sealing();
-          steps.progress("resuming the rotation to key " + key.id());
+          KeyRotation.NewKey key = KeyRotation.NewKey.parse(line);
+          steps.progress("resuming the rotation to key " + key.key().id());
           return key;
         } catch (BadKeyFile e) {
           throw new Steps.Failed(Refusal.FAILED, "node " + node.name() + ": " + e.getMessage());
@@ -145,7 +153,34 @@ final class KeyRotate implements Callable<Integer>, Documented {
         LocalDate.now(ZoneOffset.UTC)
             + "-"
             + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
-    return NewCluster.freshKey(id).sealing();
+    return new KeyRotation.NewKey(
+        NewCluster.freshKey(id).sealing(), level() >= FeatureLevel.DEFINITION_KEY);
+  }
+
+  private int level() throws Steps.Failed {
+    try {
+      return Objects.requireNonNull(new DefinitionClient(world, options).status().level());
+    } catch (Refused e) {
+      throw new Steps.Failed(e.refusal(), e.text());
+    }
+  }
+
+  /**
+   * The ids of the revisions' bundles, each after a space. By now all nodes sign with the new key.
+   */
+  private String storedBundles() throws Steps.Failed {
+    try {
+      return new DefinitionClient(world, options)
+          .log().revisions().stream()
+              .map(revision -> " " + revision.bundle())
+              .distinct()
+              .collect(Collectors.joining());
+    } catch (Refused e) {
+      if (e.refusal() == Refusal.NO_STORE) {
+        return "";
+      }
+      throw new Steps.Failed(e.refusal(), e.text());
+    }
   }
 
   private String update(Node node, String step) throws Steps.Failed {

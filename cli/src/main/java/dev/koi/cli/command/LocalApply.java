@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** {@code koi apply --local}: adds a definition to the files of a node that has no store. */
 final class LocalApply {
@@ -42,7 +43,7 @@ final class LocalApply {
           DefinitionCipher.unresolved(file.definition()).stream()
               .map(entry -> entry.valueAt() + ": --local needs the secret itself, not a reference")
               .toList());
-      return apply(file.definition());
+      return apply(file.definition(), file.warnings());
     } catch (TemplateException e) {
       return reply.failed(e.getMessage() + "\nnothing is changed");
     } catch (IOException e) {
@@ -50,7 +51,8 @@ final class LocalApply {
     }
   }
 
-  private int apply(Definition definition) throws TemplateException, IOException {
+  private int apply(Definition definition, List<String> warnings)
+      throws TemplateException, IOException {
     GroupFolders node = ServiceCommands.groupFolders(options);
     if (node.configuration().cluster().hasStore()) {
       throw new TemplateException(
@@ -77,7 +79,8 @@ final class LocalApply {
               + ", and none for "
               + node.node());
     }
-    services.warnings().forEach(warning -> lines.add("warning: " + warning));
+    Stream.concat(warnings.stream(), services.warnings().stream())
+        .forEach(warning -> lines.add("warning: " + warning));
     List<Path> written = new ArrayList<>(services.missing());
     if (!settings.missing().isEmpty()) {
       written.add(settings.file());

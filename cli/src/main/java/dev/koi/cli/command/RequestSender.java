@@ -14,6 +14,7 @@ import dev.koi.wire.api.KvRequest;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import dev.koi.wire.definition.DefinitionCipher;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -120,11 +121,11 @@ final class RequestSender {
   }
 
   /** What signs the definition of the cluster that is asked. */
-  byte[] serviceSecret() throws IOException {
+  DefinitionCipher cipher() throws IOException {
     return (options.host != null
             ? remote()
             : new RemoteOptions(options.files, null, null, null, options.reach))
-        .serviceSecret();
+        .cipher();
   }
 
   private RemoteOptions remote() {

@@ -5,6 +5,7 @@ import dev.koi.core.rollout.Revision;
 import dev.koi.wire.definition.Definition;
 import dev.koi.wire.definition.DefinitionCipher;
 import java.io.IOException;
+import java.util.Map;
 
 /** Finds the secrets that an export refers to: in the kept revisions, and then on the nodes. */
 record SecretReferences(DefinitionClient client, DefinitionLog log) {
@@ -14,26 +15,22 @@ record SecretReferences(DefinitionClient client, DefinitionLog log) {
     Definition result = hidden;
     for (Revision revision : log.revisions()) {
       if (!DefinitionCipher.unresolved(result).isEmpty()) {
-        result = with(result, stored(revision));
+        result = DefinitionCipher.resolve(result, stored(revision));
       }
     }
     if (!DefinitionCipher.unresolved(result).isEmpty()) {
       for (Definition local : LocalDefinitions.read(client).definitions()) {
-        result = with(result, local);
+        result = DefinitionCipher.resolve(result, client.cipher().secrets(local));
       }
     }
     return result;
   }
 
-  private Definition stored(Revision revision) throws Refused {
+  private Map<String, String> stored(Revision revision) throws Refused {
     try {
-      return client.cipher().open(client.bundle(revision));
+      return client.cipher().secrets(client.bundle(revision));
     } catch (IOException _) {
-      return Definition.EMPTY; // the caller names each reference that stays unknown
+      return Map.of(); // the caller names each reference that stays unknown
     }
-  }
-
-  private Definition with(Definition hidden, Definition source) throws Refused {
-    return DefinitionCipher.resolve(hidden, client.cipher().secrets(source));
   }
 }

@@ -9,6 +9,7 @@ import dev.koi.wire.info.Entry;
 import dev.koi.wire.info.InfoText;
 import dev.koi.wire.info.Mistake;
 import dev.koi.wire.info.Parsed;
+import dev.koi.wire.services.SecretFiles;
 import dev.koi.wire.services.ServiceMarker;
 import java.io.IOException;
 import java.io.InputStream;
@@ -147,15 +148,10 @@ final class ShareableFiles {
         }
       } else if (file.endsWith(ServiceMarker.FILE_NAME)) {
         content(file); // fails if this user may not read which files are secret
-        ServiceMarker marker = ServiceMarker.read(folder);
-        for (String secret : marker == null ? List.<String>of() : marker.secretFiles()) {
-          secretFile(folder.resolve(secret).toString());
-        }
-      } else if (file.endsWith("secrets")) {
-        for (Path secret : list(file)) {
-          secretFile(secret.toString());
-        }
       }
+    }
+    for (Path secret : SecretFiles.in(folder)) {
+      secretFile(secret.toString());
     }
   }
 

@@ -17,6 +17,7 @@ import dev.koi.wire.keys.Key;
 import dev.koi.wire.keys.KeyFile;
 import dev.koi.wire.keys.KeyRotation;
 import dev.koi.wire.seal.KeyRing;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -34,7 +35,7 @@ public final class KeyUpdateHandler implements RequestHandler {
   private final BooleanSupplier reloading;
   private @Nullable Saving saving;
 
-  private record Saving(long ticket, KeyFile next, String done, Reply reply) {}
+  private record Saving(long ticket, KeyFile next, String done, String by, Reply reply) {}
 
   /** {@code reloading} says whether files were read whose keys may yet replace those of a step. */
   public KeyUpdateHandler(
@@ -69,36 +70,41 @@ public final class KeyUpdateHandler implements RequestHandler {
       reply.again();
     } else {
       try {
-        step(Objects.requireNonNullElse(request.argument(), ""), KeyFile.parse(text), files, reply);
+        step(request, KeyFile.parse(text), files, reply);
       } catch (BadKeyFile e) {
         reply.with(Response.refused(Refusal.FAILED, String.valueOf(e.getMessage())));
       }
     }
   }
 
-  private void step(String argument, KeyFile file, KeyFiles files, Reply reply) throws BadKeyFile {
-    String[] words = argument.split(" ", 2);
+  private void step(Request request, KeyFile file, KeyFiles files, Reply reply) throws BadKeyFile {
+    String[] words = Objects.requireNonNullElse(request.argument(), "").split(" ", 2);
     String operand = words.length == 2 ? words[1] : "";
     KeyFile next;
     String done;
     switch (words[0]) {
       case KeyRotation.SHOW -> {
         Key pending = KeyRotation.pending(file);
-        reply.with(Response.done(pending == null ? "" : KeyRotation.line(pending)));
+        reply.with(
+            Response.done(
+                pending == null
+                    ? ""
+                    : new KeyRotation.NewKey(pending, file.signing().next() != null).line()));
         return;
       }
       case KeyRotation.ACCEPT -> {
-        Key key = KeyFile.parse(operand).sealing();
+        KeyRotation.NewKey key = KeyRotation.NewKey.parse(operand);
         next = KeyRotation.accept(file, key);
-        done = "accepting key " + key.id();
+        done = "accepting key " + key.key().id();
       }
       case KeyRotation.SEAL -> {
         next = KeyRotation.seal(file, operand);
         done = "sending with key " + operand;
       }
       case KeyRotation.DROP -> {
-        next = KeyRotation.drop(file, operand);
-        done = "dropped all keys but " + operand;
+        List<String> ids = List.of(operand.strip().split("\\s+", -1));
+        next = KeyRotation.drop(file, ids.getFirst(), ids.subList(1, ids.size()));
+        done = "dropped all keys but " + ids.getFirst();
       }
       default -> {
         reply.with(
@@ -109,7 +115,7 @@ public final class KeyUpdateHandler implements RequestHandler {
     if (next.equals(file)) {
       reply.with(Response.done(done));
     } else {
-      saving = new Saving(ports.entropy().draw(), next, done, reply);
+      saving = new Saving(ports.entropy().draw(), next, done, StoreAudit.caller(request), reply);
       files.save(file, next, saving.ticket());
     }
   }
@@ -129,7 +135,7 @@ public final class KeyUpdateHandler implements RequestHandler {
     self.goBy(self.settings().with(self.configuration(), ring));
     links.keys(ring);
     Objects.requireNonNull(ports.files().keyFiles()).taken(ring);
-    diary.info("Key rotation: " + was.done());
+    diary.info("Key rotation: " + was.done() + ", by " + was.by());
     was.reply().with(Response.done(was.done()));
   }
 

@@ -13,7 +13,6 @@ import dev.koi.wire.config.Configuration;
 import dev.koi.wire.definition.Bundle;
 import dev.koi.wire.definition.Definition;
 import dev.koi.wire.definition.DefinitionCipher;
-import dev.koi.wire.keys.ClusterKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -49,8 +48,6 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
   // Only that thread uses these. A key takes long to derive from a password.
   private Configuration.@Nullable Cluster cipherOf;
   private @Nullable DefinitionCipher cipher;
-  private @Nullable Bundle opened;
-  private Definition definition = Definition.EMPTY;
 
   /** For the node with these configuration files. */
   public DiskCopy(List<Path> files, Supplier<Reread.Fresh> running, Consumer<Event> inbox) {
@@ -67,7 +64,7 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
           if (target.operation() != null) {
             return new Planned(OperationPlan.of(node, target, check), List.of(), null);
           }
-          Definition wanted = open(node, bundle);
+          Definition wanted = cipher(node).open(bundle);
           CopyPlan plan = new CopyPlan(node, target, wanted, _ -> true);
           if (check && plan.errors.isEmpty()) {
             PlanCheck.run(plan);
@@ -87,7 +84,8 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
           }
           Set<GroupName> names =
               groups.stream().map(GroupChange::group).collect(Collectors.toSet());
-          CopyPlan plan = new CopyPlan(node, target, open(node, bundle), names::contains);
+          Definition definition = cipher(node).open(bundle);
+          CopyPlan plan = new CopyPlan(node, target, definition, names::contains);
           if (!plan.errors.isEmpty()) {
             NodePlan refused = plan.planned(DefinitionCipher.redactor(definition)).plan();
             return new Failed(refused.errors().getFirst().toString());
@@ -136,18 +134,10 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
         });
   }
 
-  private Definition open(LocalNode node, Bundle bundle) throws IOException {
-    if (!bundle.equals(opened)) {
-      definition = cipher(node).open(bundle);
-      opened = bundle;
-    }
-    return definition;
-  }
-
   private DefinitionCipher cipher(LocalNode node) throws IOException {
     Configuration.Cluster cluster = node.running().configuration().cluster();
     if (cipher == null || cluster.keyfile() != null || !cluster.equals(cipherOf)) {
-      cipher = new DefinitionCipher(ClusterKey.serviceSecret(cluster));
+      cipher = DefinitionCipher.of(cluster);
       cipherOf = cluster;
     }
     return cipher;

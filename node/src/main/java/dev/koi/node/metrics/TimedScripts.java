@@ -5,6 +5,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Scripts;
+import dev.koi.wire.definition.Redaction;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -54,6 +55,11 @@ public final class TimedScripts implements Scripts {
   @Override
   public void adopt(long id, Session session) {
     scripts.adopt(id, session);
+  }
+
+  @Override
+  public void conceal(GroupName group, Redaction secrets) {
+    scripts.conceal(group, secrets);
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.PackageParameters;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.wire.api.Request;
+import dev.koi.wire.definition.Redaction;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -75,7 +76,8 @@ public sealed interface Event {
       List<ServiceSpec> services,
       List<String> complaints,
       List<ServiceProblem> problems,
-      List<ServiceDigest> digests)
+      List<ServiceDigest> digests,
+      Redaction secretFiles)
       implements Look {
 
     public Found {
@@ -83,6 +85,16 @@ public sealed interface Event {
       complaints = List.copyOf(complaints);
       problems = List.copyOf(problems);
       digests = List.copyOf(digests);
+    }
+
+    /** Of services without secret files. */
+    public Found(
+        GroupName group,
+        List<ServiceSpec> services,
+        List<String> complaints,
+        List<ServiceProblem> problems,
+        List<ServiceDigest> digests) {
+      this(group, services, complaints, problems, digests, Redaction.NONE);
     }
 
     /** Of services that are nothing but their action scripts. */
@@ -93,7 +105,7 @@ public sealed interface Event {
 
     /** The same with other lines for the log. */
     public Found withComplaints(List<String> other) {
-      return new Found(group, services, other, problems, digests);
+      return new Found(group, services, other, problems, digests, secretFiles);
     }
 
     /** Of the group {@code default}, without problems for the status. */

@@ -3,6 +3,7 @@ package dev.koi.node.port;
 import dev.koi.core.handover.Session;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.wire.definition.Redaction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,9 @@ public interface Scripts {
 
   /** Begins a script; exactly one {@link Event.Ended} of this id follows. */
   void launch(Launch launch);
+
+  /** Keeps the group's secrets out of the log, also for scripts that run already. Replaces earlier ones. */
+  default void conceal(GroupName group, Redaction secrets) {}
 
   /** Asks the script's process group to end (SIGTERM). Nothing happens if it ended already. */
   void terminate(long id);

@@ -5,9 +5,10 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
+import dev.koi.node.systemd.Systemd;
+import dev.koi.wire.definition.Redaction;
 import dev.koi.wire.services.Defect;
 import dev.koi.wire.services.ScriptHeader;
-import dev.koi.node.systemd.Systemd;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -190,6 +191,11 @@ public final class JvmScripts implements Scripts, AutoCloseable {
 
   private void ended(Launch launch, Ending ending, List<String> last) {
     inbox.accept(new Event.Ended(launch.id(), new Ending.Report(ending, last)));
+  }
+
+  @Override
+  public void conceal(GroupName group, Redaction secrets) {
+    scriptLog.conceal(group, secrets);
   }
 
   @Override

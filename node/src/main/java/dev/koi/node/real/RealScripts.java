@@ -10,6 +10,7 @@ import dev.koi.node.guard.LauncherPipes;
 import dev.koi.node.guard.Seats;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
+import dev.koi.wire.definition.Redaction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -196,6 +197,11 @@ public final class RealScripts implements Scripts, AutoCloseable {
     } catch (IllegalArgumentException _) {
       inbox.accept(new Event.Left(ticket, true)); // it has no cell, and gets none
     }
+  }
+
+  @Override
+  public void conceal(GroupName group, Redaction secrets) {
+    scriptLog.conceal(group, secrets);
   }
 
   @Override

@@ -1,10 +1,13 @@
 package dev.koi.node.real;
 
+import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.ScriptLines;
 import dev.koi.node.port.Scripts;
+import dev.koi.wire.definition.Redaction;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
@@ -46,11 +49,25 @@ final class ScriptLog {
   private final BiConsumer<String, String> log;
   private final LongSupplier nanoTime;
   private final Map<String, Bucket> buckets = new HashMap<>();
+  private final Map<GroupName, Redaction> secrets = new ConcurrentHashMap<>();
 
   /** Lines go to {@code log} with their label. */
   ScriptLog(BiConsumer<String, String> log, LongSupplier nanoTime) {
     this.log = log;
     this.nanoTime = nanoTime;
+  }
+
+  /** It takes no lock, because the event loop calls it. */
+  void conceal(GroupName group, Redaction next) {
+    secrets.put(group, next);
+  }
+
+  private String hidden(String line) {
+    String text = line;
+    for (Redaction redaction : secrets.values()) {
+      text = redaction.apply(text);
+    }
+    return text;
   }
 
   /** For one run of a script. */
@@ -120,7 +137,7 @@ final class ScriptLog {
     long debt = Math.max(0, bucket.fullAt - now) + (line.length() + LINE_OVERHEAD) * NANOS_PER_BYTE;
     if (debt <= BURST_BYTES * NANOS_PER_BYTE) {
       bucket.fullAt = now + debt;
-      log.accept(label, line);
+      log.accept(label, hidden(line));
       return;
     }
     bucket.paused = true;

@@ -9,6 +9,7 @@ import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Event;
+import dev.koi.wire.definition.Redaction;
 import dev.koi.wire.services.Defect;
 import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.ScriptFile;
@@ -84,7 +85,8 @@ public final class ServiceFolder {
       List<String> complaints = new ArrayList<>(scan.notes());
       problems.forEach(problem -> complaints.add(problem.text() + "; " + problem.advice()));
       List<ServiceDigest> digests = ServiceDigester.of(folder, scan, complaints);
-      return new Event.Found(group, services, complaints, problems, digests);
+      Redaction secrets = secretFiles(scan, complaints);
+      return new Event.Found(group, services, complaints, problems, digests, secrets);
     } catch (IOException e) {
       boolean missing = Files.notExists(folder, LinkOption.NOFOLLOW_LINKS);
       String cause = missing ? " does not exist" : " cannot be read: " + Words.of(e);
@@ -99,6 +101,18 @@ public final class ServiceFolder {
     if (!edited.isEmpty()) {
       problems.add(DefinitionDrift.problem(service.toString(), edited));
     }
+  }
+
+  private static Redaction secretFiles(FolderScan scan, List<String> complaints) {
+    Redaction all = Redaction.NONE;
+    for (FolderScan.Service service : scan.services()) {
+      try {
+        all = all.and(Redaction.ofFilesIn(service.path()));
+      } catch (IOException e) {
+        complaints.add("the secret files of " + service.name() + " may show in its output: " + Words.of(e));
+      }
+    }
+    return all;
   }
 
   private ServiceSpec spec(FolderScan.Service service) throws IOException {

@@ -129,7 +129,7 @@ final class GroupWorker {
   /** What the folder held at the last look. */
   private List<ServiceSpec> inFolder = List.of();
 
-  private OutputSecrets secrets = OutputSecrets.NONE;
+  private final OutputSecrets secrets;
 
   /** The step of a roll-out; null if none is under way. */
   private @Nullable ServiceUpdate update;
@@ -183,6 +183,7 @@ final class GroupWorker {
     this.group = assignment.settings().group();
     this.serial = serial;
     this.folders = ports.folders();
+    this.secrets = new OutputSecrets(group, ports.scripts());
     this.post = post;
     this.memory = memory;
     this.diary = diary;
@@ -409,6 +410,7 @@ final class GroupWorker {
   void look(Event.Look look, Moment now) {
     if (look instanceof Event.Found found) {
       selfReport.folderProblems(found.problems());
+      secrets.found(found);
       digests =
           new GroupDigests(
               digests.settings(),
@@ -428,7 +430,6 @@ final class GroupWorker {
   private void found(List<ServiceSpec> read, Moment now) {
     inFolder = read;
     ties.found(read);
-    secrets = OutputSecrets.of(read);
     List<ServiceSpec> folder = update == null ? read : update.visible(read);
     Folders.Source source = assignment.source();
     List<ServiceSpec> all = earlier.withMissing(folder, source == null ? "" : source.folder());
@@ -461,11 +462,12 @@ final class GroupWorker {
     }
   }
 
-  void progressed(long launch, String text, Moment now) {
+  void progressed(long launch, String printed, Moment now) {
     if (launching.probes().began(launch)) {
       launching.probes().unanswered(launch, now);
       return;
     }
+    String text = secrets.hidden(printed);
     replica().progressed(launch, text, now);
     if (update != null) {
       update.scripts().progressed(launch, text, now);

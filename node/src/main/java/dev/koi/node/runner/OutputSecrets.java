@@ -1,42 +1,40 @@
 package dev.koi.node.runner;
 
+import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
-import dev.koi.core.runner.ServiceSpec;
-import dev.koi.core.service.ServiceType;
-import dev.koi.wire.definition.DefinitionCipher;
-import dev.koi.wire.info.Entries;
-import dev.koi.wire.info.Entry;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.UnaryOperator;
+import dev.koi.node.port.Event;
+import dev.koi.node.port.Scripts;
+import dev.koi.wire.definition.Redaction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Keeps the services' secret variables and parameters out of what status and events quote. */
+/** Keeps the secrets of a group's services out of what the log, status and events quote. */
 final class OutputSecrets {
-  static final OutputSecrets NONE = new OutputSecrets(UnaryOperator.identity());
 
   private static final Pattern MARK = Pattern.compile("\\s*KOI_[A-Z_]+");
 
-  private final UnaryOperator<String> redactor;
+  private final GroupName group;
+  private final Scripts scripts;
+  private Redaction latest = Redaction.NONE;
 
-  private OutputSecrets(UnaryOperator<String> redactor) {
-    this.redactor = redactor;
+  /** Also has the secrets from before the last change, which a running program may still print. */
+  private Redaction redactor = Redaction.NONE;
+
+  OutputSecrets(GroupName group, Scripts scripts) {
+    this.group = group;
+    this.scripts = scripts;
   }
 
-  static OutputSecrets of(List<ServiceSpec> services) {
-    List<Entry> values = new ArrayList<>();
-    for (ServiceSpec service : services) {
-      service
-          .options()
-          .environment()
-          .forEach((name, value) -> values.add(Entries.value(name, value)));
-      service.options().settings().forEach((name, value) -> values.add(Entries.value(name, value)));
-      if (service.options().type() instanceof ServiceType.Ocf agent) {
-        agent.params().forEach((name, value) -> values.add(Entries.value(name, value)));
-      }
+  void found(Event.Found found) {
+    Redaction next =
+        found.services().stream()
+            .map(service -> Redaction.of(service.options()))
+            .reduce(found.secretFiles(), Redaction::and);
+    if (!next.equals(latest)) {
+      redactor = next.and(latest);
+      latest = next;
+      scripts.conceal(group, redactor);
     }
-    return values.isEmpty() ? NONE : new OutputSecrets(DefinitionCipher.redactor(values));
   }
 
   /** Only for people: a number in the result may be damaged. */
@@ -46,7 +44,7 @@ final class OutputSecrets {
   }
 
   /** The word that marks a line for koi stays. */
-  private String hidden(String line) {
+  String hidden(String line) {
     Matcher mark = MARK.matcher(line);
     int start = mark.lookingAt() ? mark.end() : 0;
     return line.substring(0, start) + redactor.apply(line.substring(start));

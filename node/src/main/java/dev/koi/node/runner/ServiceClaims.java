@@ -124,7 +124,13 @@ final class ServiceClaims {
     for (String text : mounts.conflicts(found.group(), leftovers(found))) {
       problems.add(new ServiceProblem(ServiceProblem.Impact.DEGRADED, text, NestedMounts.ADVICE));
     }
-    return new Event.Found(found.group(), services, found.complaints(), problems, found.digests());
+    return new Event.Found(
+        found.group(),
+        services,
+        found.complaints(),
+        problems,
+        found.digests(),
+        found.secretFiles());
   }
 
   /** A promoted service keeps its settings until it is demoted, whatever its file says by now. */

@@ -1,32 +1,41 @@
 package dev.koi.wire.definition;
 
 import dev.koi.core.raft.Bytes;
+import dev.koi.wire.config.Configuration;
 import dev.koi.wire.info.Entries;
 import dev.koi.wire.info.Entry;
+import dev.koi.wire.keys.ClusterKey;
+import dev.koi.wire.keys.Key;
+import dev.koi.wire.keys.KeyFile;
+import dev.koi.wire.keys.SigningKeys;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Signs definitions and encrypts their secrets, with keys that follow from the cluster key and
- * survive its rotation. Equal definitions give equal bundles.
+ * Signs definitions and encrypts their secrets, with the {@link SigningKeys}. Under one key, equal
+ * definitions give equal bundles.
  */
 public final class DefinitionCipher {
 
@@ -36,14 +45,51 @@ public final class DefinitionCipher {
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
 
-  /** Shorter values would be found in ordinary words. */
-  private static final int MIN_REDACTED = 4;
-
   private final byte[] root;
 
-  /** With the secret from which the passwords of services are derived. */
-  public DefinitionCipher(byte[] serviceSecret) {
-    this.root = serviceSecret.clone();
+  private final List<KnownKey> others;
+
+  /** A key, and the bundles for which its signature counts. */
+  private record KnownKey(DefinitionCipher cipher, Predicate<String> accepts) {
+
+    KnownKey(Key key, Predicate<String> accepts) {
+      this(new DefinitionCipher(key.secret()), accepts);
+    }
+  }
+
+  /** With one key. */
+  public DefinitionCipher(byte[] key) {
+    this(key, List.of());
+  }
+
+  private DefinitionCipher(byte[] key, List<KnownKey> others) {
+    this.root = key.clone();
+    this.others = others;
+  }
+
+  /**
+   * With the cluster's key file or password.
+   *
+   * @throws IOException if the key file cannot be used
+   */
+  public static DefinitionCipher of(Configuration.Cluster cluster) throws IOException {
+    return cluster.keyfile() == null
+        ? new DefinitionCipher(ClusterKey.serviceSecret(cluster))
+        : of(KeyFile.read(Path.of(cluster.keyfile())));
+  }
+
+  static DefinitionCipher of(KeyFile file) {
+    SigningKeys keys = file.signing();
+    Key signing = Objects.requireNonNullElse(keys.current(), file.serviceSecret());
+    List<KnownKey> others = new ArrayList<>();
+    Key next = keys.next();
+    if (next != null) {
+      boolean switched = file.sealing().id().equals(file.rotatingTo());
+      others.add(new KnownKey(switched ? signing : next, _ -> true));
+      signing = switched ? next : signing;
+    }
+    keys.former().forEach(old -> others.add(new KnownKey(old.key(), old.bundles()::contains)));
+    return new DefinitionCipher(signing.secret(), others);
   }
 
   /** The definition with a reference in place of each secret. */
@@ -52,8 +98,24 @@ public final class DefinitionCipher {
         plain, entry -> Secrets.isReference(entry) ? entry : Entries.with(entry, reference(entry)));
   }
 
-  /** The values of a definition's secrets, by their references. */
+  /** The values of a definition's secrets, by their references under each key. */
   public SortedMap<String, String> secrets(Definition plain) {
+    SortedMap<String, String> values = ownSecrets(plain);
+    others.forEach(other -> values.putAll(other.cipher().ownSecrets(plain)));
+    return values;
+  }
+
+  /**
+   * The same of a bundle, also if its signature no longer counts: a reference vouches for its
+   * value.
+   *
+   * @throws IOException if the bundle is damaged, or was made with an unknown key
+   */
+  public SortedMap<String, String> secrets(Bundle bundle) throws IOException {
+    return secrets(signer(bundle).cipher().decrypt(bundle));
+  }
+
+  private SortedMap<String, String> ownSecrets(Definition plain) {
     SortedMap<String, String> values = new TreeMap<>();
     Secrets.of(plain).forEach(entry -> values.put(reference(entry), Entries.text(entry)));
     return values;
@@ -74,24 +136,7 @@ public final class DefinitionCipher {
 
   /** What removes the definition's secrets from a message. */
   public static UnaryOperator<String> redactor(Definition plain) {
-    return redactorOfSecrets(Secrets.of(plain));
-  }
-
-  /** The same for the variables or parameters of a service. */
-  public static UnaryOperator<String> redactor(List<Entry> keys) {
-    return redactorOfSecrets(Secrets.inService(keys));
-  }
-
-  private static UnaryOperator<String> redactorOfSecrets(List<Entry> secrets) {
-    List<String> values =
-        secrets.stream()
-            .flatMap(entry -> Secrets.parts(Entries.text(entry)))
-            .map(String::strip)
-            .filter(value -> value.length() >= MIN_REDACTED)
-            .sorted(Comparator.comparingInt(String::length).reversed())
-            .toList();
-    return message ->
-        values.stream().reduce(message, (text, value) -> text.replace(value, "(secret)"));
+    return Redaction.ofEntries(Secrets.of(plain));
   }
 
   /**
@@ -113,7 +158,7 @@ public final class DefinitionCipher {
     String id = id(text);
     ByteArrayOutputStream values = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(values)) {
-      for (String value : secrets(plain).values()) {
+      for (String value : ownSecrets(plain).values()) {
         Bundle.write(out, value.getBytes(StandardCharsets.UTF_8));
       }
       byte[] sealed =
@@ -135,13 +180,32 @@ public final class DefinitionCipher {
     if (bundle.equals(Bundle.EMPTY)) {
       return Definition.EMPTY;
     }
-    Bundle.Content content = bundle.content();
-    byte[] expected = id(content.text()).getBytes(StandardCharsets.UTF_8);
-    if (!MessageDigest.isEqual(expected, bundle.id().getBytes(StandardCharsets.UTF_8))) {
+    KnownKey signer = signer(bundle);
+    if (!signer.accepts().test(bundle.id())) {
       throw new IOException(
-          "the definition was written with another cluster key or password; to sign it again, apply"
-              + " what `koi export --local` prints");
+          "the definition was signed with a key that has been rotated. Use a node's present key"
+              + " file; after a restore, check what `koi export` prints, and apply it");
     }
+    return signer.cipher().decrypt(bundle);
+  }
+
+  private KnownKey signer(Bundle bundle) throws IOException {
+    String text = bundle.text();
+    byte[] id = bundle.id().getBytes(StandardCharsets.UTF_8);
+    return Stream.concat(Stream.of(new KnownKey(this, _ -> true)), others.stream())
+        .filter(
+            key ->
+                MessageDigest.isEqual(key.cipher().id(text).getBytes(StandardCharsets.UTF_8), id))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IOException(
+                    "the definition was written with another cluster key or password; to sign it"
+                        + " again, apply what `koi export --local` prints"));
+  }
+
+  private Definition decrypt(Bundle bundle) throws IOException {
+    Bundle.Content content = bundle.content();
     Definition hidden = Definition.ofText(content.text());
     if (content.secrets().size() == 0) {
       return complete(hidden);

@@ -31,7 +31,22 @@ public final class DefinitionParser {
    * @param revision the one that it was exported from; null if it does not say
    * @param mistakes if there is one, the definition is incomplete
    */
-  public record Result(Definition definition, @Nullable Long revision, List<Mistake> mistakes) {}
+  public record Result(Definition definition, @Nullable Long revision, List<Mistake> mistakes) {
+
+    /** What is allowed, but probably not meant. */
+    public List<String> warnings() {
+      return files(definition.entries())
+          .filter(Secrets::exposesKey)
+          .map(
+              file ->
+                  ("%1$s holds a private key, which every local user and every API token could"
+                       + " read. Write `secret %1$s { }`, or with `from FOLDER` give the file mode"
+                       + " 0600")
+                      .formatted(Entries.text(file)))
+          .distinct()
+          .toList();
+    }
+  }
 
   private final List<Mistake> mistakes = new ArrayList<>();
   private final ServiceParser services = new ServiceParser(mistakes);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -27,6 +28,27 @@ final class Secrets {
 
   /** Beside the names that a fence agent's secrets have. */
   private static final Pattern SECRET_NAME = Pattern.compile("(?i)(auth|webhook(_url)?)$");
+
+  /** Such as tls_key: its name is that of a secret, but its value only says where that is. */
+  private static final Pattern KEY_FILE =
+      Pattern.compile("(?i)\\w*(tls|ssl)_?key=[\\w./@-]+|\\w+=[\\w./@-]+\\.(key|pem)");
+
+  /**
+   * In a file: {@code NAME=VALUE}, {@code NAME: VALUE} or {@code NAME VALUE}, perhaps in quotes.
+   */
+  private static final Pattern ASSIGNMENT =
+      Pattern.compile(
+          "(?<![\\w-])([\\w-]++)[\"']?[ \\t=:]++(?=\"([^\"\\n"
+              + "]++)\"|'([^'\\n"
+              + "]++)'|([^\\s;]{1,1024}))");
+
+  /** Shorter lines of a file, such as {@code done}, are also ordinary output. */
+  private static final int MIN_LINE = 8;
+
+  private static final Pattern RANDOM_WORD = Pattern.compile("(?<![\\w+/-])\\w[\\w+/-]{19,}=*");
+
+  private static final Pattern PRIVATE_KEY =
+      Pattern.compile("(?m)^[ \\t]*-----BEGIN [A-Z0-9 ]*PRIVATE KEY");
 
   private enum Context {
     SETTINGS,
@@ -109,9 +131,7 @@ final class Secrets {
               case FENCE -> PASSWORD_INSIDE.matcher(value).find();
               case NOTIFY -> RECEIVERS.contains(entry.key());
               case PARAMETERS ->
-                  DefinedSettings.isSecret(entry.key())
-                      || SECRET_NAME.matcher(entry.key()).find()
-                      || PASSWORD_INSIDE.matcher(value).find();
+                  hasSecretName(entry.key()) || PASSWORD_INSIDE.matcher(value).find();
               case SECRET_FILE -> !entry.key().equals(FileEntries.EXECUTABLE);
             })
         // What is secret by its value must still be found when it is a reference.
@@ -119,10 +139,51 @@ final class Secrets {
   }
 
   /** The parts of a secret value that a program may print by themselves. */
-  static Stream<String> parts(String value) {
-    return Stream.concat(
-        Stream.of(value.split("\n|, *")),
-        PASSWORD_INSIDE.matcher(value).results().map(m -> m.group(m.group(1) == null ? 2 : 1)));
+  static Stream<String> parts(Entry secret) {
+    String value = Entries.text(secret);
+    return KEY_FILE.matcher(secret.key() + "=" + value).matches()
+        ? Stream.empty()
+        : Stream.concat(Stream.of(value.split("\n|, *")), partsOfFile(value));
+  }
+
+  /** The same for a file, which may be a whole configuration with a password in it. */
+  static Stream<String> partsOfFile(String text) {
+    List<String> lines = text.strip().lines().map(String::strip).toList();
+    return Stream.of(
+            lines.stream().filter(line -> lines.size() == 1 || line.length() >= MIN_LINE),
+            RANDOM_WORD
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .filter(word -> word.chars().anyMatch(Character::isDigit)),
+            PASSWORD_INSIDE.matcher(text).results().map(Secrets::lastGroup),
+            ASSIGNMENT
+                .matcher(text)
+                .results()
+                .filter(m -> hasSecretName(m.group(1)))
+                .map(Secrets::lastGroup)
+                .filter(value -> value.length() > "false".length()))
+        .flatMap(parts -> parts);
+  }
+
+  private static String lastGroup(MatchResult match) {
+    int group = match.groupCount();
+    while (match.group(group) == null) {
+      group--;
+    }
+    return match.group(group);
+  }
+
+  private static boolean hasSecretName(String name) {
+    return DefinedSettings.isSecret(name) || SECRET_NAME.matcher(name).find();
+  }
+
+  /** Whether this entry of a file holds a private key, and is no secret. */
+  static boolean exposesKey(Entry file) {
+    String text = Entries.find(file.children(), FileEntries.TEXT);
+    return !file.key().equals(DefinitionTree.SECRET)
+        && text != null
+        && PRIVATE_KEY.matcher(text).find();
   }
 
   static boolean isReference(Entry entry) {

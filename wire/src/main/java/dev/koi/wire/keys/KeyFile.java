@@ -28,13 +28,14 @@ import org.jspecify.annotations.Nullable;
  * key is first appended on every node, then moved to the top on every node, and the old one removed
  * last.
  *
- * <p>Two directives are written as comments, so that older versions skip them.
+ * <p>Directives are written as comments, so that older versions skip them.
  *
  * @param keys at least one, no name twice
  * @param pinnedSecret the {@link #serviceSecret} from before the first rotation; null until then
  * @param rotatingTo the name of the key to which a rotation is under way; null if none is
  */
-public record KeyFile(List<Key> keys, @Nullable Key pinnedSecret, @Nullable String rotatingTo) {
+public record KeyFile(
+    List<Key> keys, @Nullable Key pinnedSecret, @Nullable String rotatingTo, SigningKeys signing) {
 
   static final String SERVICE_SECRET_PURPOSE = "koi service secret";
 
@@ -59,7 +60,7 @@ public record KeyFile(List<Key> keys, @Nullable Key pinnedSecret, @Nullable Stri
 
   /** One that was never rotated. */
   public KeyFile(List<Key> keys) {
-    this(keys, null, null);
+    this(keys, null, null, SigningKeys.NONE);
   }
 
   public KeyRing ring() {
@@ -103,6 +104,7 @@ public record KeyFile(List<Key> keys, @Nullable Key pinnedSecret, @Nullable Stri
     if (rotatingTo != null) {
       out.append(DIRECTIVE + ROTATING_TO + " ").append(rotatingTo).append('\n');
     }
+    signing.directives().forEach(line -> out.append(DIRECTIVE).append(line).append('\n'));
     return out.toString();
   }
 
@@ -112,6 +114,7 @@ public record KeyFile(List<Key> keys, @Nullable Key pinnedSecret, @Nullable Stri
     Set<String> ids = new HashSet<>();
     Key pinnedSecret = null;
     String rotatingTo = null;
+    SigningKeys signing = SigningKeys.NONE;
     int number = 0;
     for (String raw : text.split("\r\n|\n|\r", -1)) {
       number++;
@@ -120,6 +123,8 @@ public record KeyFile(List<Key> keys, @Nullable Key pinnedSecret, @Nullable Stri
         pinnedSecret = parseLine(line.substring(DIRECTIVE.length()), number);
       } else if (line.startsWith(DIRECTIVE + ROTATING_TO + " ")) {
         rotatingTo = line.substring((DIRECTIVE + ROTATING_TO).length()).strip();
+      } else if (line.startsWith(DIRECTIVE)) {
+        signing = signing.read(line.substring(DIRECTIVE.length()), number);
       }
       if (line.isEmpty() || line.startsWith(";") || line.startsWith("#")) {
         continue;
@@ -134,7 +139,9 @@ public record KeyFile(List<Key> keys, @Nullable Key pinnedSecret, @Nullable Stri
       throw new BadKeyFile(
           "no key in it: expected lines of a name and " + Key.LENGTH + " bytes in base64");
     }
-    return new KeyFile(keys, pinnedSecret, ids.contains(rotatingTo) ? rotatingTo : null);
+    return ids.contains(rotatingTo)
+        ? new KeyFile(keys, pinnedSecret, rotatingTo, signing)
+        : new KeyFile(keys, pinnedSecret, null, signing.withNext(null));
   }
 
   /** Names and keys are ASCII, so a non-breaking or invisible space from a paste can only be a separator. */
@@ -146,7 +153,7 @@ public record KeyFile(List<Key> keys, @Nullable Key pinnedSecret, @Nullable Stri
     return new String(chars);
   }
 
-  private static Key parseLine(String line, int number) throws BadKeyFile {
+  static Key parseLine(String line, int number) throws BadKeyFile {
     if (LookAlikes.find(line) != null) {
       throw new BadKeyFile(
           "line " + number + ": a typographic quote or dash: copy the file itself, not its text");

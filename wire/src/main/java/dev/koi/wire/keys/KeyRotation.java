@@ -21,8 +21,39 @@ public final class KeyRotation {
 
   private KeyRotation() {}
 
-  /** The node accepts datagrams under the new key too. */
-  public static KeyFile accept(KeyFile file, Key key) throws BadKeyFile {
+  /**
+   * What a rotation brings.
+   *
+   * @param signs whether the definition gets a new key too, which follows from this one
+   */
+  public record NewKey(Key key, boolean signs) {
+
+    private static final String SIGNS = " signs";
+
+    /**
+     * Reads a {@link #line}. An older koi refuses one that signs, and so cannot resume with half of
+     * it.
+     */
+    public static NewKey parse(String line) throws BadKeyFile {
+      boolean signs = line.endsWith(SIGNS);
+      String key = signs ? line.substring(0, line.length() - SIGNS.length()) : line;
+      return new NewKey(KeyFile.parse(key).sealing(), signs);
+    }
+
+    public String line() {
+      return KeyRotation.line(key) + (signs ? SIGNS : "");
+    }
+
+    private @Nullable Key signingKey() {
+      return signs
+          ? new Key(SigningKeys.NEXT, new KeyFile(List.of(key)).ring().derive("koi definition key"))
+          : null;
+    }
+  }
+
+  /** The node accepts datagrams and definitions under the new key too. */
+  public static KeyFile accept(KeyFile file, NewKey next) throws BadKeyFile {
+    Key key = next.key();
     if (file.rotatingTo() != null && !file.rotatingTo().equals(key.id())) {
       throw new BadKeyFile("a rotation to another key, " + file.rotatingTo() + ", is under way");
     }
@@ -34,10 +65,11 @@ public final class KeyRotation {
     }
     List<Key> keys = new ArrayList<>(file.keys());
     keys.add(key);
-    return new KeyFile(keys, file.serviceSecret(), key.id());
+    return new KeyFile(
+        keys, file.serviceSecret(), key.id(), file.signing().withNext(next.signingKey()));
   }
 
-  /** The node sends under the new key. */
+  /** The node sends and signs under the new key. */
   public static KeyFile seal(KeyFile file, String id) throws BadKeyFile {
     if (file.sealing().id().equals(id)) {
       return file;
@@ -49,17 +81,25 @@ public final class KeyRotation {
     List<Key> keys = new ArrayList<>(file.keys());
     keys.remove(key);
     keys.addFirst(key);
-    return new KeyFile(keys, file.pinnedSecret(), id);
+    return new KeyFile(keys, file.pinnedSecret(), id, file.signing());
   }
 
-  /** The node forgets all other keys. */
-  public static KeyFile drop(KeyFile file, String id) throws BadKeyFile {
+  /**
+   * The node forgets all other cluster keys.
+   *
+   * @param stored the bundles of the definition's revisions, which stay valid
+   */
+  public static KeyFile drop(KeyFile file, String id, List<String> stored) throws BadKeyFile {
     if (!file.sealing().id().equals(id)) {
       throw new BadKeyFile("it does not send with the key " + id);
     }
     // The keys of a later rotation stay.
     return id.equals(file.rotatingTo())
-        ? new KeyFile(List.of(file.sealing()), file.pinnedSecret(), null)
+        ? new KeyFile(
+            List.of(file.sealing()),
+            file.pinnedSecret(),
+            null,
+            file.signing().rotated(file.serviceSecret(), stored))
         : file;
   }
 

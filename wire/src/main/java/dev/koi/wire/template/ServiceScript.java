@@ -1,6 +1,7 @@
 package dev.koi.wire.template;
 
 import dev.koi.core.service.ServiceOptions;
+import dev.koi.wire.definition.Redaction;
 import dev.koi.wire.services.ServiceUser;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record ServiceScript(@Nullable Path guard, ServiceOptions options) {
 
   /**
-   * Returns its output.
+   * Returns its output, without the service's secrets.
    *
    * @param paths rewrites the values of the service's own variables
    * @throws TemplateException with its output, if it fails
@@ -26,9 +27,14 @@ public record ServiceScript(@Nullable Path guard, ServiceOptions options) {
     Map<String, String> all = new HashMap<>(variables);
     all.putAll(options.settingsVariable());
     options.environment().forEach((name, value) -> all.put(name, paths.apply(value)));
-    return TemplateCheck.run(
-        new ServiceUser(guard, options.user()).process(command, all),
-        folder,
-        "Its script " + script);
+    Redaction secrets = Redaction.of(options).and(Redaction.ofFilesIn(folder));
+    ProcessBuilder process = new ServiceUser(guard, options.user()).process(command, all);
+    try {
+      return TemplateCheck.run(process, folder, "Its script " + script).stream()
+          .map(secrets)
+          .toList();
+    } catch (TemplateException e) {
+      throw new TemplateException(secrets.apply(String.valueOf(e.getMessage())));
+    }
   }
 }

@@ -96,8 +96,10 @@ public record PathOwners(Path path, @Nullable Path foreign) {
     return !isRoots(part) || (shared && !kept);
   }
 
+  /** In a user namespace, the root of the machine has another number. */
   private static boolean isRoots(Path part) throws IOException {
-    return attribute(part, "uid") == 0;
+    int owner = attribute(part, "uid");
+    return owner == 0 || owner == attribute(Path.of("/"), "uid");
   }
 
   private static int attribute(Path part, String name) throws IOException {

@@ -85,13 +85,61 @@ class DefinitionCipherTest {
   }
 
   @Test
-  void noStepOfAKeyRotationChangesTheBundle() throws Exception {
+  void aRotatedKeyCountsOnlyForTheBundlesThatWereStored() throws Exception {
     KeyFile first = KeyFile.generate(bytes(1), "k1");
-    KeyFile accepted = KeyRotation.accept(first, new Key("k2", bytes(2)));
+    DefinitionCipher old = DefinitionCipher.of(first);
+    Bundle stored = old.seal(parse(SECRETS));
+    Bundle later = old.seal(parse(SECRETS + "group later { }\n"));
+    KeyFile second = rotation(first, 2, List.of(stored.id())).getLast();
+    KeyFile third = rotation(second, 3, List.of(stored.id(), later.id())).getLast();
+
+    for (KeyFile file : List.of(second, third)) {
+      assertThat(KeyFile.parse(file.text())).isEqualTo(file);
+      DefinitionCipher rotated = DefinitionCipher.of(file);
+      assertThat(rotated.open(stored).text()).isEqualTo(parse(SECRETS).text());
+      assertThatThrownBy(() -> rotated.open(later)).hasMessageContaining("has been rotated");
+      assertThatThrownBy(() -> old.open(rotated.seal(parse(SECRETS))))
+          .hasMessageContaining("another cluster key");
+      assertThat(
+              DefinitionCipher.resolve(DefinitionCipher.peek(later), rotated.secrets(later)).text())
+          .isEqualTo(old.open(later).text());
+    }
+  }
+
+  @Test
+  void nodesThatAreOneStepOfARotationApartAcceptEachOthersBundles() throws Exception {
+    List<DefinitionCipher> steps =
+        rotation(KeyFile.generate(bytes(1), "k1"), 2, List.of()).stream()
+            .map(DefinitionCipher::of)
+            .toList();
+    Definition plain = parse(SECRETS);
+    for (int step = 1; step < steps.size(); step++) {
+      assertThat(steps.get(step).open(steps.get(step - 1).seal(plain)).text())
+          .isEqualTo(plain.text());
+      assertThat(steps.get(step - 1).open(steps.get(step).seal(plain)).text())
+          .isEqualTo(plain.text());
+    }
+  }
+
+  /** The key file before the rotation, and after each step. */
+  private static List<KeyFile> rotation(KeyFile file, int number, List<String> stored)
+      throws Exception {
+    Key key = new Key("k" + number, bytes(number));
+    KeyFile accepted =
+        KeyRotation.accept(
+            file, KeyRotation.NewKey.parse(new KeyRotation.NewKey(key, true).line()));
+    KeyFile sealed = KeyRotation.seal(KeyFile.parse(accepted.text()), key.id());
+    return List.of(file, accepted, sealed, KeyRotation.drop(sealed, key.id(), stored));
+  }
+
+  @Test
+  void belowLevel4NoStepOfAKeyRotationChangesTheBundle() throws Exception {
+    KeyFile first = KeyFile.generate(bytes(1), "k1");
+    KeyFile accepted =
+        KeyRotation.accept(first, new KeyRotation.NewKey(new Key("k2", bytes(2)), false));
     KeyFile sealed = KeyRotation.seal(accepted, "k2");
-    assertThat(List.of(first, accepted, sealed, KeyRotation.drop(sealed, "k2")))
-        .extracting(file -> KeyFile.parse(file.text()).serviceSecret().secret())
-        .extracting(secret -> new DefinitionCipher(secret).seal(parse(SECRETS)))
+    assertThat(List.of(first, accepted, sealed, KeyRotation.drop(sealed, "k2", List.of())))
+        .extracting(file -> DefinitionCipher.of(KeyFile.parse(file.text())).seal(parse(SECRETS)))
         .containsOnly(new DefinitionCipher(first.serviceSecret().secret()).seal(parse(SECRETS)));
   }
 

@@ -268,4 +268,11 @@ class DefinitionParserTest {
       assertThat(mistakes(text + "\n")).as(text).isNotEmpty().doesNotContain("hunter2");
     }
   }
+
+  @Test
+  void theNameOfAMissingKeyFileIsShown() {
+    String text = "service db { template postgresql tls_key server.key secret server.key { } }\n";
+    assertThat(DefinitionParser.parse("/nowhere/c.conf", text).mistakes().toString())
+        .contains("secret server.key: /nowhere/server.key does not exist");
+  }
 }

@@ -19,14 +19,17 @@ class KeyRotationTest {
   }
 
   private static KeyFile rotated(KeyFile file, Key key) throws BadKeyFile {
-    return KeyRotation.drop(KeyRotation.seal(KeyRotation.accept(file, key), key.id()), key.id());
+    return KeyRotation.drop(
+        KeyRotation.seal(KeyRotation.accept(file, new KeyRotation.NewKey(key, false)), key.id()),
+        key.id(),
+        List.of());
   }
 
   @Test
   void fromEveryStepARotationEndsWithTheNewKeyAndTheOldServiceSecret() throws BadKeyFile {
-    KeyFile accepted = KeyRotation.accept(OLD, NEW);
+    KeyFile accepted = KeyRotation.accept(OLD, new KeyRotation.NewKey(NEW, false));
     KeyFile sealed = KeyRotation.seal(accepted, "new");
-    KeyFile done = KeyRotation.drop(sealed, "new");
+    KeyFile done = KeyRotation.drop(sealed, "new", List.of());
     assertThat(accepted.keys()).containsExactly(OLD.sealing(), NEW);
     assertThat(sealed.keys()).containsExactly(NEW, OLD.sealing());
     assertThat(done.keys()).containsExactly(NEW);
@@ -41,14 +44,15 @@ class KeyRotationTest {
 
   @Test
   void aStepOutOfOrderOrOfAnotherRotationIsRefused() throws BadKeyFile {
-    KeyFile accepted = KeyRotation.accept(OLD, NEW);
+    KeyFile accepted = KeyRotation.accept(OLD, new KeyRotation.NewKey(NEW, false));
     assertThatThrownBy(() -> KeyRotation.seal(OLD, "new")).hasMessageContaining("has not accepted");
-    assertThatThrownBy(() -> KeyRotation.drop(accepted, "new"))
+    assertThatThrownBy(() -> KeyRotation.drop(accepted, "new", List.of()))
         .hasMessageContaining("does not send");
-    assertThatThrownBy(() -> KeyRotation.accept(accepted, key("x", 3)))
+    assertThatThrownBy(
+            () -> KeyRotation.accept(accepted, new KeyRotation.NewKey(key("x", 3), false)))
         .hasMessageContaining("under way");
-    assertThatThrownBy(() -> KeyRotation.accept(OLD, key("old", 3)))
+    assertThatThrownBy(() -> KeyRotation.accept(OLD, new KeyRotation.NewKey(key("old", 3), false)))
         .hasMessageContaining("another key");
-    assertThat(KeyRotation.drop(accepted, "old")).isEqualTo(accepted);
+    assertThat(KeyRotation.drop(accepted, "old", List.of())).isEqualTo(accepted);
   }
 }
