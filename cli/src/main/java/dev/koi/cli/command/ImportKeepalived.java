@@ -97,7 +97,18 @@ final class ImportKeepalived implements Callable<Integer>, Documented {
           "The nodes are taken to be %s. If koi has other names for them, write NODE=FILE."
               .formatted(String.join(", ", guessed)));
     }
-    if (translation.nodes().size() < 3) {
+    List<String> unfit =
+        translation.groups().stream()
+            .filter(group -> !group.hasIpv4Address())
+            .map(Translation.Group::name)
+            .toList();
+    if (translation.nodes().size() < 3 && !unfit.isEmpty()) {
+      lines.add(
+          "There is no IPv4 address in group "
+              + String.join(", ", unfit)
+              + ", so with `tiebreak gateway` it would stop when either node is lost.");
+      lines.add("next, with a witness as third voter (see docs/from-keepalived.md):");
+    } else if (translation.nodes().size() < 3) {
       lines.add("next, on each of two machines (see docs/from-keepalived.md):");
       lines.add("  koi init --tiebreak gateway ROUTER --address NAME=ADDRESS,NAME=ADDRESS");
       lines.add("  koi apply " + folder.resolve(DefinitionWriter.CLUSTER) + " --local");

@@ -1,9 +1,8 @@
 package dev.koi.cli.command;
 
+import dev.koi.core.gateway.GatewayServices;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.GroupName;
-import dev.koi.core.service.ServiceType;
-import dev.koi.core.service.VipAddress;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.Problem;
 import dev.koi.wire.config.Severity;
@@ -81,13 +80,10 @@ final class ServiceConfChecks {
         problems.add(new Problem(Severity.WARNING, service.path().toString(), 1, 1, misfit));
       }
     }
-    if (configuration.cluster().gateway() != null
-        && !scan.services().isEmpty()
-        && scan.services().stream().noneMatch(ServiceConfChecks::hasIpv4Address)) {
-      String text =
-          "with cluster.tiebreak gateway, group "
-              + group
-              + " needs an IPv4 address of type vip: without one it stops when either node is lost";
+    String text =
+        GatewayServices.missingAddress(
+            group, scan.services().stream().map(service -> service.conf().options()).toList());
+    if (configuration.cluster().gateway() != null && text != null) {
       problems.add(
           new Problem(
               Severity.WARNING,
@@ -97,11 +93,6 @@ final class ServiceConfChecks {
               text));
     }
     scan.services().forEach(service -> earlier.put(service.path().toString(), service.conf()));
-  }
-
-  private static boolean hasIpv4Address(FolderScan.Service service) {
-    return service.conf().options().type() instanceof ServiceType.Vip vip
-        && !vip.addresses().stream().allMatch(VipAddress::isIpv6);
   }
 
   /** See {@link LeaseGaps}. */

@@ -55,9 +55,8 @@ final class Checks {
       }
     }
     Statement rise = block.last(weight.reverse() ? "fall" : "rise");
-    if (rise != null && rise.number(1, 1, Integer.MAX_VALUE) > 1 && !block.has("init_fail")) {
-      findings.different(
-          rise, "koi also waits for so many checks after a start, as with init_fail");
+    if (rise != null && !block.has("init_fail")) {
+      delaysStart(rise, rise.number(1, 1, Integer.MAX_VALUE), interval);
     }
     String call =
         weight.reverse()
@@ -88,7 +87,11 @@ final class Checks {
           block.last(weight.reverse() == key.equals("fall") ? "fork_delay" : "terminate_delay");
       delay = delay == null ? block.last("delay") : delay;
       if (delay != null) {
-        settings.add(count(key, delay, 1 + Math.ceilDiv(delay.millis(), SECOND)));
+        long checks = 1 + Math.ceilDiv(delay.millis(), SECOND);
+        settings.add(count(key, delay, checks));
+        if (key.equals("rise")) {
+          delaysStart(delay, checks, SECOND);
+        }
       }
     }
     String where = weight.reverse() ? "outside" : "inside";
@@ -174,6 +177,18 @@ final class Checks {
       findings.different(statement, "it is raised to " + Translation.duration(SHORTEST_MILLIS));
     }
     return Math.max(SHORTEST_MILLIS, millis);
+  }
+
+  private void delaysStart(Statement source, long checks, long interval) {
+    if (checks > 1) {
+      String time = Translation.duration((Math.min(checks, MAX_COUNT) - 1) * interval);
+      findings.different(
+          source,
+          "the check passes only "
+              + time
+              + " after each start of koinode, as with init_fail; lower `rise` in cluster.conf to"
+              + " shorten that");
+    }
   }
 
   private Setting count(String key, Statement source, long count) {

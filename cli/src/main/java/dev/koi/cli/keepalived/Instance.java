@@ -132,8 +132,6 @@ record Instance(
         } else if (strict && keyword.equals("preempt_delay")) {
           delay = 0;
           findings.notNeeded(statement, "keepalived ignores it in strict mode");
-        } else {
-          findings.translated(statement, "failback");
         }
       }
     }

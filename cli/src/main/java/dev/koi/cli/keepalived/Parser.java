@@ -79,6 +79,13 @@ final class Parser {
     if (!nextIs("{")) {
       return new Statement(place, piece.text(), words, subject, null, place.line());
     }
+    if (words.getLast().endsWith("$") || words.getLast().endsWith("%")) {
+      throw new ImportException(
+          place,
+          subject
+              + ": it uses a variable that is not defined; if this is a template, fill it in"
+              + " first");
+    }
     if (depth >= MAX_DEPTH) {
       throw new ImportException(place, "blocks are nested too deeply");
     }

@@ -38,6 +38,11 @@ record Preference(List<String> prefer, @Nullable Duration failback) {
     Statement first = node.instances().getFirst().priorityStatement();
     for (Instance instance : node.instances()) {
       instance.block().all("priority").forEach(each -> findings.translated(each, "prefer"));
+      for (String keyword : List.of("preempt", "nopreempt", "preempt_delay")) {
+        instance.block().all(keyword).stream()
+            .filter(each -> !findings.isHandled(each))
+            .forEach(each -> explainPreemption(each, ranked, findings));
+      }
       if (instance.priority() != node.instances().getFirst().priority()) {
         findings.different(
             instance.priorityStatement(),
@@ -63,6 +68,21 @@ record Preference(List<String> prefer, @Nullable Duration failback) {
     }
     for (Tracking.Weighted each : node.weighted()) {
       findings.different(each.entry(), weightText(each.weight(), node, ranked));
+    }
+  }
+
+  private static void explainPreemption(
+      Statement statement, List<NodeGroup> ranked, Findings findings) {
+    NodeGroup best = ranked.getFirst();
+    if (best.priority() > ranked.getLast().priority() && best.preempts()) {
+      findings.translated(statement, "failback");
+    } else if (statement.keyword().equals("nopreempt")) {
+      findings.translated(statement, "no failback");
+    } else if (ranked.size() == 1) {
+      findings.notTranslated(
+          statement, "failback needs a preferred node; import the files of all nodes");
+    } else {
+      findings.notNeeded(statement, "no node takes the group back");
     }
   }
 

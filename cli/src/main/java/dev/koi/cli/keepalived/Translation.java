@@ -19,7 +19,15 @@ public record Translation(List<NodeFile> nodes, List<Group> groups, List<Finding
       List<String> runners,
       List<String> prefer,
       @Nullable Duration failback,
-      List<Service> services) {}
+      List<Service> services) {
+
+    /** Whether each node gives it an IPv4 address, which a pair with a gateway needs. */
+    public boolean hasIpv4Address() {
+      return services.stream()
+          .anyMatch(
+              service -> service.byNode().values().stream().allMatch(Content::hasIpv4Address));
+    }
+  }
 
   /**
    * A service, as each node of its group has it.
@@ -60,6 +68,12 @@ public record Translation(List<NodeFile> nodes, List<Group> groups, List<Finding
     /** For a node whose file lacks a service that other nodes have. */
     static final Content IDLE =
         new Content(List.of(), Wrapper.CHECK, "# This node's keepalived.conf lacks it.\n", false);
+
+    private boolean hasIpv4Address() {
+      return settings.stream()
+          .anyMatch(
+              each -> each.key().equals("address") && !each.value().split(" ", 2)[0].contains(":"));
+    }
 
     static Content builtIn(List<Setting> settings) {
       return new Content(List.copyOf(settings), null, "", false);

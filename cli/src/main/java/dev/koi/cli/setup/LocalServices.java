@@ -1,5 +1,6 @@
 package dev.koi.cli.setup;
 
+import dev.koi.core.gateway.GatewayServices;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
@@ -9,7 +10,9 @@ import dev.koi.wire.definition.ServiceDefinition;
 import dev.koi.wire.definition.ServiceRenderer;
 import dev.koi.wire.info.Mistake;
 import dev.koi.wire.services.FolderScan;
+import dev.koi.wire.services.SecretFiles;
 import dev.koi.wire.services.ServiceChecks;
+import dev.koi.wire.services.ServiceConf;
 import dev.koi.wire.services.ServiceConflicts;
 import dev.koi.wire.services.ServiceDigester;
 import dev.koi.wire.template.DurableFiles;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,8 +58,22 @@ public final class LocalServices {
     return missing.stream().map(RenderedService::folder).toList();
   }
 
-  public List<String> warnings() {
-    return List.copyOf(warnings);
+  public List<String> warnings() throws TemplateException, IOException {
+    List<String> all = new ArrayList<>(warnings);
+    if (groups.configuration().cluster().gateway() != null) {
+      for (String group : groups.all().keySet()) {
+        List<ServiceOptions> services = new ArrayList<>();
+        groups.services(group).forEach(service -> services.add(service.conf().options()));
+        missing.stream()
+            .filter(service -> service.definition().group().text().equals(group))
+            .forEach(service -> services.add(service.conf().options()));
+        String text = GatewayServices.missingAddress(new GroupName(group), services);
+        if (text != null) {
+          all.add(text + "; add one, or " + GatewayServices.ADVICE);
+        }
+      }
+    }
+    return all;
   }
 
   /** Notes the service if the node lacks it; throws if it conflicts with another. */
@@ -209,6 +227,15 @@ public final class LocalServices {
 
   private static void stage(RenderedService service, Path folder) throws IOException {
     service.stage(folder);
+    String secrets =
+        service.files().entrySet().stream()
+            .filter(
+                file -> file.getValue().secret() && !file.getKey().equals(ServiceConf.FILE_NAME))
+            .map(file -> file.getKey() + "\n")
+            .collect(Collectors.joining());
+    if (!secrets.isEmpty()) {
+      DurableFiles.create(folder.resolve(SecretFiles.LIST), secrets, DurableFiles.PUBLIC_FILE);
+    }
     DurableFiles.setMode(folder, DurableFiles.PUBLIC_EXECUTABLE);
   }
 

@@ -188,7 +188,7 @@ class EquivalenceTest {
         "vrrp_script up { script /bin/true\ninterval 0.01\nrise 5 }\n"
             + instance("track_script { up }\nnotify /x"));
     assertListed(Kind.DIFFERENT, "interval", "100ms");
-    assertListed(Kind.DIFFERENT, "rise", "after a start");
+    assertListed(Kind.DIFFERENT, "rise", "400ms after each start");
     assertListed(Kind.DIFFERENT, "track_script", "every 10 s");
     assertListed(Kind.DIFFERENT, "notify", "configured priority");
   }

@@ -1,10 +1,12 @@
 package dev.koi.core.gateway;
 
 import dev.koi.core.guard.Leftover;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.service.ImpliedLeftovers;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
+import dev.koi.core.service.VipAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -34,6 +36,20 @@ public final class GatewayServices {
         .findFirst()
         .map(mount -> refusal("the mount " + mount))
         .orElse(null);
+  }
+
+  /** The warning for a group whose services have no address to claim; null if they have one. */
+  public static @Nullable String missingAddress(GroupName group, List<ServiceOptions> services) {
+    return services.isEmpty() || services.stream().anyMatch(GatewayServices::hasIpv4Address)
+        ? null
+        : "with cluster.tiebreak gateway, group "
+            + group
+            + " needs an IPv4 address of type vip: without one it stops when either node is lost";
+  }
+
+  private static boolean hasIpv4Address(ServiceOptions service) {
+    return service.type() instanceof ServiceType.Vip vip
+        && !vip.addresses().stream().allMatch(VipAddress::isIpv6);
   }
 
   /** Why no replicated service may run. */
