@@ -62,6 +62,10 @@ class StoppedStore(RestoredCase):
                 if step["code"] == 0:
                     ignore_late_guards(answer)
                 frozen = {"code": step["code"], "output": step["output"]}
+                if "b holds nothing" in str(frozen):
+                    # The release accepted `confirm-dead` of a node that runs, which was a wrong result.
+                    self.assertEqual("not-eligible", answer["output"][0]["refusal"])
+                    continue
                 if problems := differences(frozen, answer):
                     request = step.get("cli") or step["socket"]
                     found.append(f"answers.jsonl:{number}: {request}: {problems}\n  now: {answer}")

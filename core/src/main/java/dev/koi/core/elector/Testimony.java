@@ -69,7 +69,22 @@ public final class Testimony {
       changes.add(
           new Change.Released(name, group.epoch(), holder.incarnation(), word, at.wallMillis()));
     }
-    return changes.isEmpty() ? new Verdict.HoldsNothing() : new Verdict.Believed(changes);
+    return changes.isEmpty() ? ofStandby(at, node) : new Verdict.Believed(changes);
+  }
+
+  /** Nothing would change, but the person must learn that the node is not down. */
+  private static Verdict ofStandby(Situation at, NodeId node) {
+    Duration wait = at.timing(GroupName.DEFAULT).electorWait();
+    Peer peer = at.heard().peer(node);
+    if (peer != null && peer.isFresh(at.now(), at.settings().patience())) {
+      return new Verdict.WasHeard(at.now().waitedSince(peer.heardAt()), wait);
+    }
+    for (Peer elector : at.heard().freshElectors(at.now(), at.settings().patience())) {
+      if (elector.heartbeat().hears().contains(node)) {
+        return new Verdict.IsHeardBy(elector.id());
+      }
+    }
+    return new Verdict.HoldsNothing();
   }
 
   private static @Nullable Verdict objection(Situation at, GroupName name, Holder holder) {

@@ -55,8 +55,8 @@ public final class ReplicationWords {
           "the first master is chosen when every node has reported its position; "
               + of(b.missing());
       case Blocker.Outdated b ->
-          "the replica set is outdated, as after a restore or a removal of the service, so the most"
-              + " recent replica is not known"
+          "the replica set is outdated: there may have been writes that this store has no record"
+              + " of, so the most recent replica is not known"
               + (b.replicas().isEmpty() ? "" : "; " + of(b.replicas()));
       case Blocker.Restoring _ ->
           "a restore of its data has begun, and no node is promoted until that is finished";
