@@ -47,6 +47,18 @@ class Runner(LifecycleCase):
         self.eventually(lambda: self.site["a"].koi("promote", "d").returncode == 0, "d is promoted")
 
 
+class Witness(LifecycleCase):
+    def test_a_witness_needs_no_fence_section(self):
+        a, b, c = self.site.machines.values()
+        first, second = self.found()
+        self.eventually(self.site.settled, "a leads")
+        self.obeyed(a, "config", "set", "fence.command", "/bin/false", *CONF)
+        self.obeyed(a, "reconfigure")
+        self.assertIn("fence section", self.obeyed(b, "join", first, *CONF))
+        self.assertNotIn("fence section", self.obeyed(c, "join", second, "--witness", *CONF))
+        self.obeyed(c, "config", "set", "group.default.class", "fence", *CONF)
+
+
 class Refusals(LifecycleCase):
     names = ("a", "b", "c", "d")
 

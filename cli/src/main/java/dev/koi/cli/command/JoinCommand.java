@@ -200,7 +200,11 @@ final class JoinCommand implements Callable<Integer>, Documented {
             grant, options(grant, request, transport, files.secret(grant), folders), said::add);
         String role = noElector ? "runner" : noRunner ? "witness" : "voter";
         said.addFirst("joined cluster " + grant.clusterId() + " as " + self + " (" + role + ")");
-        grant.notes().forEach(note -> said.add("warning: " + note));
+        if (noRunner && grant.hasFence()) {
+          files.passLeadOn();
+        }
+        (noRunner ? grant.witnessNotes() : grant.notes())
+            .forEach(note -> said.add("warning: " + note));
         said.addAll(NextSteps.start(List.of(file), world));
         yield reply.done(String.join("\n", said), Map.of("changed", true));
       }

@@ -156,10 +156,7 @@ final class WitnessAdd extends WitnessCommand {
       files.enable(cluster);
       said.add(
           "added %s: this witness is its node %s on UDP port %d".formatted(cluster, self, own));
-      // A witness runs no fence agent, so it needs no copy of that section.
-      grant.notes().stream()
-          .filter(note -> !note.contains("fence section"))
-          .forEach(note -> said.add("warning: " + note));
+      grant.witnessNotes().forEach(note -> said.add("warning: " + note));
     }
     return awaitVote(files, said, true, reply);
   }

@@ -1,6 +1,9 @@
 package dev.koi.cli.setup;
 
+import dev.koi.wire.config.Configuration;
 import dev.koi.wire.config.InitOptions;
+import dev.koi.wire.config.KeyBook;
+import dev.koi.wire.config.KeyChange;
 import dev.koi.wire.config.PeersFile;
 import dev.koi.wire.join.JoinAnswer;
 import dev.koi.wire.text.AtomicFile;
@@ -79,6 +82,17 @@ public final class JoinFiles {
       AtomicFile.write(PeersFile.of(configuration), peers.text(), AtomicFile.PUBLIC);
     }
     Files.delete(attempt);
+  }
+
+  /** Lets a witness pass the lead on, so that it needs no fence agents. */
+  public void passLeadOn() throws IOException {
+    String lowest = String.valueOf(Configuration.Node.LOWEST_PRIORITY);
+    try {
+      Swap.write(KeyBook.read(List.of(configuration)).set("node.priority", lowest));
+    } catch (KeyChange.Refused e) {
+      throw new IOException(
+          "cannot set node.priority in " + configuration + ": " + e.getMessage(), e);
+    }
   }
 
   private static void keepCopy(Path file, Consumer<String> told) throws IOException {

@@ -32,6 +32,16 @@ public sealed interface JoinAnswer {
       notes = List.copyOf(notes);
     }
 
+    /** The notes but the one about section {@code fence}, which a witness does not need. */
+    public List<String> witnessNotes() {
+      return notes.stream().filter(note -> !note.contains("fence section")).toList();
+    }
+
+    /** Whether the leader has a section {@code fence}. */
+    public boolean hasFence() {
+      return !witnessNotes().equals(notes);
+    }
+
     /** Without the secrets, which belong in no log. */
     @Override
     public String toString() {
