@@ -6,7 +6,7 @@ from chaos.cables import cut
 from chaos.faults import FENCE, PAIR, Draw, kind
 from chaos.group_faults import Repairs
 from chaos.orders import obeyed
-from chaos.pair_stage import PairStage
+from chaos.pair_stage import FENCE_DELAY, PairStage
 from chaos.stage import Broken
 from harness.cluster import await_that
 
@@ -44,6 +44,16 @@ def both_fence(stage: PairStage, draw: Draw) -> Repairs:
     return heal
 
 
+def slow_switch(stage: PairStage, draw: Draw) -> Repairs:
+    stage.switch.seconds = draw.dice.uniform(FENCE_DELAY / 2, FENCE_DELAY - 2)
+    heal: Repairs = cut(stage, draw)
+    await_that(lambda: stage.fenced, PATIENCE, "a machine is off")
+    stage.switch.seconds = 0
+    if len(set(stage.switch.requests)) > 1:
+        raise Broken("each node fenced the other, although the switch took less than fence.delay")
+    return heal
+
+
 def confirm_dead(stage: PairStage, draw: Draw) -> Repairs:
     """In half of the rounds the leader has continued alone before, so the survivor's log is behind."""
     _, lost = stage.rest
@@ -73,4 +83,5 @@ def confirm_dead(stage: PairStage, draw: Draw) -> Repairs:
 ALONE = {"keeps": False, "alone": True}
 kind("cut-reboot", "a node reboots during a cut", needs=PAIR, **ALONE)(cut_reboot)
 kind("both-fence", "in a cut, each node switches the other off", needs=FENCE, **ALONE)(both_fence)
+kind("slow-switch", "in a cut, the power switch takes seconds", needs=FENCE, **ALONE)(slow_switch)
 kind("confirm-dead", "the leader is lost, and the operator says so", needs=PAIR, **ALONE)(confirm_dead)

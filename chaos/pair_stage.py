@@ -9,6 +9,9 @@ from typing import Any
 from chaos.stage import Broken, Stage
 from harness.power_switch import PowerSwitch
 
+# In seconds: shorter than the default, so that a run has more rounds.
+FENCE_DELAY = 7
+
 
 def lease_wait(text: str) -> float:
     """In seconds, from the text of `koi config check`."""
@@ -27,7 +30,7 @@ class PairStage(Stage):
         self.rest = self.previous_rest = (0.0, "")
         self.switch = PowerSwitch(self.folder, self._fence)
         if self.options.tiebreak == "fence":
-            self.settings += self.switch.section(self.names)
+            self.settings += self.switch.section(self.names, FENCE_DELAY)
             for name in self.names:
                 self.configure(name)
 

@@ -4,7 +4,7 @@ from typing import Any
 
 from chaos.oracle import Log
 from chaos.pair_checks import EpochHistory, interrupted_groups
-from chaos.pair_stage import lease_wait
+from chaos.pair_stage import FENCE_DELAY, lease_wait
 from chaos.table import Round
 from chaos.tiebreaks import TIEBREAKS, Majority
 
@@ -24,7 +24,7 @@ class Manual(Majority):
         self.wait: float = stage.wait
 
     def bound(self, text: str) -> float:
-        """A follower fences after two lease waits and grants after a third. A restart gets as long."""
+        """One lease wait each to miss the peer, to restart it, and before a grant."""
         return 2 * self.wait + lease_wait(text)
 
     def violations(self, stage: Any, row: Round, masters: dict[str, str]) -> list[str]:
@@ -43,6 +43,10 @@ class Manual(Majority):
 class Fence(Manual):
     word = "fence"
     fails_over = True
+
+    def bound(self, text: str) -> float:
+        """A leader that was not ready in its first turn fences after two delays."""
+        return super().bound(text) + 2 * FENCE_DELAY
 
 
 TIEBREAKS.update(manual=Manual, fence=Fence)

@@ -3,6 +3,7 @@
 import contextlib
 import socketserver
 import threading
+import time
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
@@ -17,6 +18,8 @@ class PowerSwitch:
         # Requests for these machines fail.
         self.unreachable: set[str] = set()
         self.requests: list[str] = []
+        # How long it takes to cut the power.
+        self.seconds = 0.0
         # While another thread holds it, requests wait, as at a slow device.
         self.lock = threading.RLock()
         switch = self
@@ -24,8 +27,9 @@ class PowerSwitch:
         class Handler(socketserver.StreamRequestHandler):
             def handle(self) -> None:
                 if not (name := self.rfile.readline().decode().strip()):
-                    return  # the agent was killed
+                    return  # a test of the device, or the agent was killed
                 switch.requests.append(name)
+                time.sleep(switch.seconds)
                 with switch.lock:
                     if name not in switch.unreachable:
                         power_off(name)
@@ -35,11 +39,12 @@ class PowerSwitch:
         self._server = socketserver.ThreadingUnixStreamServer(str(self.socket), Handler)
         threading.Thread(target=self._server.serve_forever, daemon=True).start()
 
-    def section(self, names: Iterable[str]) -> str:
-        """For koi.conf or the cluster definition."""
+    def section(self, names: Iterable[str], delay: int | None = None) -> str:
+        """For koi.conf or the cluster definition. `delay` replaces koi's default, in seconds."""
         defaults = f'  defaults {{\n    agent "{AGENT}"\n    socket "{self.socket}"\n  }}\n'
         nodes = "".join(f"  node {name} {{ plug {name} }}\n" for name in names)
-        return f"fence {{\n{defaults}{nodes}}}\n"
+        setting = "" if delay is None else f"  delay {delay}s\n"
+        return f"fence {{\n{setting}{defaults}{nodes}}}\n"
 
     def close(self) -> None:
         self._server.shutdown()

@@ -72,7 +72,7 @@ class KoiWithFence(FencedPair, Koi):
 
     def add_agent(self, host: Host) -> None:
         with host.path("/etc/koi/koi.conf").open("a") as conf:
-            conf.write(self.switch.section(PAIR))
+            conf.write(self.switch.section(PAIR, delay=0))
 
     def is_healthy(self) -> bool:
         return super().is_healthy() and self.lan.holders() == [self.leader()]

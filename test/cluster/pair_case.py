@@ -48,10 +48,10 @@ class PairCase(LifecycleCase):
         self.start("a")
         self.join("b", token)
 
-    def add_agents(self):
+    def add_agents(self, delay=0):
         for machine in self.site.running():
             self.advice(machine, "no usable agent")
-            machine.configure(machine.conf.read_text() + self.switch.section("ab"))
+            machine.configure(machine.conf.read_text() + self.switch.section("ab", delay))
             self.obeyed(machine, "reconfigure")
 
     def reconfigure(self, machine, key, value):

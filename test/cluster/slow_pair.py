@@ -22,7 +22,7 @@ class DailyWork(PairCase):
             "a simulated loss names the missing agent",
         )
         definition = self.site.folder / "cluster.conf"
-        definition.write_text(self.obeyed(a, "export", "--local") + self.switch.section("ab"))
+        definition.write_text(self.obeyed(a, "export", "--local") + self.switch.section("ab", 0))
         self.obeyed(a, "apply", str(definition), "--yes", "--settle", "200ms")
         master, standby = self.await_ok()
         self.assertIn("can be fenced", self.obeyed(standby, "simulate", "--kill", master.name))
@@ -66,8 +66,8 @@ class FailedAgent(PairCase):
         self.obeyed(master, "maintenance", "on", "--node", standby.name)
         with self.undisturbed(master):
             self.site.network.unplug(standby.name, "lan")
-            for machine in (master, standby):
-                self.advice(machine, "does not fence in maintenance")
+            self.advice(standby, "does not answer")
+            self.set(master, "written", "during the work")
             self.site.network.heal()
             self.obeyed(master, "maintenance", "off", "--node", standby.name)
             self.await_ok()

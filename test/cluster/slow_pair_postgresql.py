@@ -55,6 +55,28 @@ class Fence(PostgresqlPairCase):
             self.assertEqual(lost is standby, master.status()["groups"][0]["epoch"] == epoch)
 
 
+class Cables(PostgresqlPairCase):
+    def test_with_the_defaults_writes_outlast_cable_work_and_the_loss_of_the_masters_link(self):
+        self.create_pair("fence")
+        self.add_agents(delay=None)
+        self.start_client()
+        master, standby = self.await_ok()
+        self.obeyed(master, "maintenance", "on", "--node", standby.name)
+        self.site.network.unplug(standby.name, "lan")
+        self.assert_no_row_lost()
+        self.site.network.heal()
+        self.obeyed(master, "maintenance", "off", "--node", standby.name)
+        self.site.await_replicating()
+        self.await_ok()
+
+        self.site.network.unplug(master.name, "lan")
+        self.advice(master, "could not serve in its place")
+        self.await_fence(master)
+        self.assert_no_row_lost()
+        self.assertEqual([master.name], self.switch.requests)
+        self.repair()
+
+
 class Manual(PostgresqlPairCase):
     def test_the_master_continues_alone_and_the_standby_only_with_consent(self):
         self.create_pair("manual")

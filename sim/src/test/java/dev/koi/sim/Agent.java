@@ -31,9 +31,15 @@ final class Agent {
   Configuration.Fence fence =
       new Configuration.Fence(List.of("/usr/sbin/fence", "--off"), Duration.ofSeconds(30));
 
+  /** Runs the agents of {@link PowerControllers#section}. */
+  final PowerControllers controllers = new PowerControllers();
+
   Duration takes = Duration.ofMillis(500);
   boolean works = true;
   boolean hangs;
+
+  /** The nodes on which every service fails, as a virtual IP does without its link. */
+  final Set<String> unplugged = new HashSet<>();
 
   /** On so many machines it fails, the first ones that begin it, whatever it does elsewhere. */
   int failsOn;
@@ -66,11 +72,14 @@ final class Agent {
   }
 
   Scripts scripts(Scripts real, SimNode node, Distance far) {
-    return new ForwardingScripts(real) {
+    return new ForwardingScripts(controllers.scripts(real, node, far)) {
       @Override
       public void launch(Launch launch) {
         if (launch.command().getFirst().equals("/usr/sbin/fence")) {
           fence(launch, node, far);
+        } else if (unplugged.contains(node.name()) && launch.label().matches(".* (start|status)")) {
+          Ending.Report report = new Ending.Report(new Ending.Exited(1), List.of("no link"));
+          far.timeline.after(1, () -> node.tell(new Event.Ended(launch.id(), report)));
         } else {
           super.launch(launch);
         }

@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 
 /** Simulated daemons with a tiebreak, of which a and b vote, and an agent that ends machines. */
 final class PairCluster {
-  final Agent agent = new Agent();
+  final Agent agent;
   final Distance world;
   Tiebreak tiebreak;
 
@@ -27,6 +27,25 @@ final class PairCluster {
   }
 
   PairCluster(Tiebreak tiebreak, int machines, Profile profile, boolean classFence) {
+    this(tiebreak, machines, profile, classFence, new Agent());
+  }
+
+  /** With the default profile, and {@link PowerControllers#section} of these lines. */
+  static PairCluster fenced(String lines) {
+    Agent agent = new Agent();
+    agent.fence = PowerControllers.section(lines);
+    return fenced(agent);
+  }
+
+  static PairCluster fenced(Agent agent) {
+    PairCluster pair = new PairCluster(Tiebreak.FENCE, 2, Profile.NORMAL, false, agent);
+    pair.awaitOk();
+    return pair;
+  }
+
+  private PairCluster(
+      Tiebreak tiebreak, int machines, Profile profile, boolean classFence, Agent agent) {
+    this.agent = agent;
     this.tiebreak = tiebreak;
     var services = List.of(Distance.service("s", null, Distance.ALL));
     Site site = new Site(machines, machines, services, true, true, true, false, 0, null, profile);

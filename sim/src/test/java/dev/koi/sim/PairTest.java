@@ -142,10 +142,36 @@ class PairTest {
   }
 
   @Test
-  void nobodyIsFencedInMaintenanceOfEitherNode() {
+  void aStandbyThatRunsCannotBeConfirmedDead() {
+    PairCluster pair = new PairCluster(Tiebreak.MANUAL);
+    var answer = pair.confirmDead(pair.master(), pair.standby());
+    assertThat(answer.code()).isNotZero();
+    assertThat(answer.message()).contains("it is not down");
+  }
+
+  @Test
+  void aStandbyInMaintenanceCanBeUnpluggedAtOnce() {
     PairCluster pair = new PairCluster(Tiebreak.FENCE);
     SimNode master = pair.master();
-    pair.order(master, Request.maintenance(true, null, pair.standby().name(), Duration.ZERO));
+    SimNode standby = pair.standby();
+    pair.order(master, Request.maintenance(true, null, standby.name(), Duration.ZERO));
+    pair.world.cut(standby, true);
+    pair.pass(4);
+    assertThat(pair.problems(master)).contains("has given up its vote");
+    pair.order(master, Request.maintenance(true, null, standby.name(), Duration.ofHours(1)));
+    pair.world.cut(standby, false);
+    pair.pass(1);
+    pair.order(master, Request.maintenance(false, null, standby.name(), Duration.ZERO));
+    pair.awaitOk();
+    assertThat(pair.master()).isSameAs(master);
+    assertThat(pair.agent.asked).isEmpty();
+  }
+
+  @Test
+  void nobodyIsFencedInMaintenanceOfTheMaster() {
+    PairCluster pair = new PairCluster(Tiebreak.FENCE);
+    SimNode master = pair.master();
+    pair.order(master, Request.maintenance(true, null, master.name(), Duration.ZERO));
     pair.pass(1);
     pair.world.cut(master, true);
     pair.pass(4);

@@ -38,7 +38,7 @@ final class ShareableFiles {
   private static final Pattern SECRET_NAME =
       Pattern.compile("(?i)pas|pw|secret|token|key|credential|auth|community|_kg");
   private static final Pattern PLAIN_FENCE_KEY =
-      Pattern.compile("fence\\.(timeout|.*\\.(agent|action))");
+      Pattern.compile("fence\\.(timeout|delay|monitor_interval|.*\\.(agent|action))");
   private static final Pattern URL_PASSWORD = Pattern.compile("://[^:/\\s]*:(\\S+?)@");
   private static final Set<String> PLAIN_KEYS =
       Set.of("agent", "action", "timeout", "keyfile", "tls_key", "token_file", "password_file");

@@ -16,6 +16,7 @@ import java.util.UUID;
  * @param level the cluster's feature level
  * @param rejoined whether this member was created by a rejoin
  * @param diskStalled whether writes to its journal make no progress
+ * @param inMaintenance whether this node is in node maintenance
  * @param fencePermitted whether it has an agent for the peer, outside maintenance and its own stop
  */
 public record PairFacts(
@@ -26,7 +27,9 @@ public record PairFacts(
     int level,
     boolean rejoined,
     boolean diskStalled,
+    boolean inMaintenance,
     boolean fencePermitted,
+    ServingAbility ability,
     Times times,
     Moment now) {
 
@@ -34,9 +37,9 @@ public record PairFacts(
    * The configured durations.
    *
    * @param silence how long the peer may leave probes unanswered: W
-   * @param followerDelay how much longer a follower waits before it fences
+   * @param fenceDelay the length of each of the {@link FenceTurns}
    */
-  public record Times(Duration silence, Duration followerDelay, Duration agentTimeout) {}
+  public record Times(Duration silence, Duration fenceDelay, Duration agentTimeout) {}
 
   public PairView view() {
     return PairView.of(self, raft);

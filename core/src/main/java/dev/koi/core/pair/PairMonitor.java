@@ -3,6 +3,7 @@ package dev.koi.core.pair;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.name.MemberId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.Tiebreak;
 import dev.koi.core.raft.Envelope;
 import dev.koi.core.raft.PairState;
 import dev.koi.core.raft.PairView;
@@ -35,6 +36,7 @@ public final class PairMonitor {
   private final List<Long> discardedByPeer = new ArrayList<>();
   private final LongSupplier random;
   private final PeerProbes probes;
+  private final FenceTurns turns = new FenceTurns();
   private boolean answered;
   private long token;
   private long discarded;
@@ -80,6 +82,7 @@ public final class PairMonitor {
     PairView view = facts.view();
     MemberId peer = view.peer();
     probes.observe(facts);
+    boolean hasTurn = turns.advance(facts, probes.silence(facts.now()));
     if (agentStarted != null
         && facts.now().since(agentStarted).compareTo(facts.times().agentTimeout()) > 0) {
       out.add(new PairAction.KillAgent(agentRun));
@@ -93,7 +96,7 @@ public final class PairMonitor {
       return out;
     }
     updateToken(facts);
-    if (isFenceDue(facts)) {
+    if (hasTurn && mayFence(facts)) {
       agentStarted = facts.now();
       updateRaft(facts, out);
       out.add(new PairAction.StartAgent(++agentRun, peer.name()));
@@ -115,10 +118,18 @@ public final class PairMonitor {
     return out;
   }
 
-  /** A member that cannot write leaves too, so that it neither blocks commits nor is fenced. */
+  /**
+   * A member that cannot write leaves too, so that it neither blocks commits nor is fenced. So does
+   * one in maintenance, whose silence would block them because it must not be fenced.
+   */
   private void updateToken(PairFacts facts) {
     boolean leaving = leavingUntil != null && facts.now().isBefore(leavingUntil);
-    boolean retiring = leaving || facts.diskStalled();
+    // A missing vote is DEGRADED, which maintenance was not at the earlier levels.
+    boolean unfenceable =
+        facts.inMaintenance()
+            && facts.level() >= FeatureLevel.DERIVED_VERDICT
+            && facts.view().latest().tiebreak() == Tiebreak.FENCE;
+    boolean retiring = leaving || facts.diskStalled() || unfenceable;
     if (token != 0 && (facts.hasEnded() || (retiring && canLeave(facts)))) {
       discarded = token;
       token = 0;
@@ -144,13 +155,11 @@ public final class PairMonitor {
     return own != 0 && (!facts.view().votes() || facts.view().latest().holds(facts.self(), own));
   }
 
-  private boolean isFenceDue(PairFacts facts) {
+  private boolean mayFence(PairFacts facts) {
     PairView view = facts.view();
-    Duration delay = view.actsAlone() ? Duration.ZERO : facts.times().followerDelay();
     return facts.fencePermitted()
         && view.mayFence()
         && (view.actsAlone() || token != 0)
-        && probes.isSilent(facts, delay)
         && !facts.now().isBefore(nextFence);
   }
 

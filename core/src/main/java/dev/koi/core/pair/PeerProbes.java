@@ -115,10 +115,10 @@ public final class PeerProbes {
 
   /** Whether the peer has not replied as a member for W. */
   public boolean isSilent(PairFacts facts) {
-    return isSilent(facts, Duration.ZERO);
+    return silence(facts.now()).compareTo(facts.times().silence()) > 0;
   }
 
-  boolean isSilent(PairFacts facts, Duration longer) {
-    return facts.now().waitedSince(silentSince).compareTo(facts.times().silence().plus(longer)) > 0;
+  public Duration silence(Moment now) {
+    return now.waitedSince(silentSince);
   }
 }

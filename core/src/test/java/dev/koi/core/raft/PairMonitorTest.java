@@ -24,6 +24,7 @@ import dev.koi.core.name.Tiebreak;
 import dev.koi.core.pair.PairAction;
 import dev.koi.core.pair.PairFacts;
 import dev.koi.core.pair.PairMonitor;
+import dev.koi.core.pair.ServingAbility;
 import dev.koi.core.raft.RaftMessage.PairProbe;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
@@ -48,10 +49,22 @@ class PairMonitorTest {
   private int level = FeatureLevel.PAIRS;
   private boolean stalled;
   private boolean permitted = true;
+  private ServingAbility ability = ServingAbility.FULL;
 
   private PairFacts facts() {
     return new PairFacts(
-        Council.CLUSTER, A, a.state, wanted, level, false, stalled, permitted, TIMES, a.now());
+        Council.CLUSTER,
+        A,
+        a.state,
+        wanted,
+        level,
+        false,
+        stalled,
+        false,
+        permitted,
+        ability,
+        TIMES,
+        a.now());
   }
 
   private void begin(Lone member) {
@@ -199,6 +212,22 @@ class PairMonitorTest {
   }
 
   @Test
+  void aLeaderThatMayBeUnableToServeLetsItsPeerGoFirst() {
+    begin(leader(FENCE));
+    ability = ServingAbility.DOUBTFUL;
+    assertAgentStartsAfter(1_600);
+  }
+
+  @Test
+  void aNodeThatCannotServeFencesOnlyInTheFirstTurnAfterItHasRecovered() {
+    begin(leader(FENCE));
+    ability = ServingAbility.NONE;
+    pass(2_500);
+    ability = ServingAbility.FULL;
+    assertAgentStartsAfter(700);
+  }
+
+  @Test
   void aFreshReplyCancelsTheAgent() {
     begin(leader(FENCE));
     long old = sent().nonce();
@@ -232,7 +261,7 @@ class PairMonitorTest {
     pass(2_010);
     assertThat(all(PairAction.KillAgent.class)).containsExactly(new PairAction.KillAgent(1));
     assertThat(monitor.fenceFailure()).contains("fence.timeout");
-    assertAgentStartsAfter(4_990);
+    assertAgentStartsAfter(5_180);
     perform(monitor.agentEnded(facts(), 1, null));
     assertThat(view(a).peerVotes()).isTrue();
     perform(monitor.confirmDead(facts()));

@@ -5,12 +5,14 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Links;
+import dev.koi.node.links.Path;
 import dev.koi.node.links.PeerAddress;
 import dev.koi.node.port.Datagrams;
 import dev.koi.wire.datagram.MessageCodec;
 import dev.koi.wire.frame.Packet;
 import dev.koi.wire.frame.Priority;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -127,6 +129,16 @@ public final class Post {
   public @Nullable String hostOf(NodeId node, Moment now) {
     InetAddress host = PeerAddress.choose(links.paths(now), node);
     return host == null ? null : AddressText.of(host);
+  }
+
+  /** See {@link Datagrams#hasLink}. True if no address of the node is known. */
+  public boolean hasLinkTo(NodeId node, Moment now) {
+    List<InetSocketAddress> addresses =
+        links.paths(now).stream()
+            .filter(path -> path.peer().equals(node) && path.origin() != Path.Origin.MULTICAST)
+            .map(Path::address)
+            .toList();
+    return addresses.isEmpty() || datagrams.hasLink(addresses);
   }
 
   /** See {@link Datagrams#sendFailures}. */

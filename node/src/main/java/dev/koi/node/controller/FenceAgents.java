@@ -9,16 +9,15 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason;
-import dev.koi.core.runner.Ending;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.ScsiPrograms;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
-import dev.koi.node.events.EndingWords;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
 import dev.koi.node.quorum.Agreement;
 import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.FenceAgent;
 import dev.koi.wire.config.ScsiFence;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +33,7 @@ public final class FenceAgents {
   /** Agents have the launch ids between this and twice this; workers have all others. */
   private static final long FIRST_ID = 1L << 40;
 
-  /** The upper half of these ids is for {@link #launchForPeer}. */
+  /** The upper half of these ids is for {@link #launchForPeer} and {@link FenceDevices}. */
   public static final long FIRST_PEER_ID = FIRST_ID + FIRST_ID / 2;
 
   private final Self self;
@@ -44,6 +43,7 @@ public final class FenceAgents {
   private final Agreement agreement;
   private final Controller controller;
   private final Fencing fencing = new Fencing(FIRST_ID);
+  private final OverdueReboots overdue = new OverdueReboots();
 
   public FenceAgents(
       Self self,
@@ -81,11 +81,11 @@ public final class FenceAgents {
 
   /** A script ended; returns whether it was an agent. */
   public boolean ended(Event.Ended end, Moment now) {
+    overdue.ended(end.launch());
     if (end.launch() <= FIRST_ID || end.launch() >= FIRST_PEER_ID) {
       return false;
     }
-    boolean succeeded = end.report().ending().equals(new Ending.Exited(0));
-    perform(fencing.ended(end.launch(), succeeded ? null : EndingWords.of(end.report()), now), now);
+    perform(fencing.ended(end.launch(), FenceOutput.failure(end.report()), now), now);
     return true;
   }
 
@@ -98,8 +98,8 @@ public final class FenceAgents {
   private void perform(List<Output> outputs, Moment now) {
     for (Output output : outputs) {
       switch (output) {
-        case Output.Launch launch -> launch(launch);
-        case Output.Kill kill -> scripts.kill(Set.of(kill.id()));
+        case Output.Launch launch -> launch(launch, now);
+        case Output.Kill kill -> kill(kill.id(), now);
         case Output.Propose(Change change) -> {
           if (change instanceof Change.Released r) {
             diary.note(
@@ -129,7 +129,7 @@ public final class FenceAgents {
    * Starts the agent for the other node of a pair, under an id that is none of this class. It has
    * no group and no epoch.
    */
-  public void launchForPeer(long id, NodeName peer) {
+  public void launchForPeer(long id, NodeName peer, Moment now) {
     Configuration.Fence fence = Objects.requireNonNull(self.configuration().fence());
     diary.warn(
         peer + " does not answer: running its fence agent: " + FenceLaunch.describe(fence, peer));
@@ -138,7 +138,32 @@ public final class FenceAgents {
         .heard()
         .named(peer.text())
         .ifPresent(node -> environment.put("KOI_FENCE_ID", node.id().toString()));
-    scripts.launch(FenceLaunch.of(id, fence, peer, environment));
+    start(id, fence, peer, environment, now);
+  }
+
+  private void start(
+      long id,
+      Configuration.Fence fence,
+      NodeName node,
+      Map<String, String> variables,
+      Moment now) {
+    FenceAgent agent = fence.agents().get(node);
+    boolean offOnly = agent != null && agent.action().equals("reboot") && overdue.contains(node);
+    if (offOnly) {
+      diary.warn(
+          "The last reboot of "
+              + node
+              + " took longer than fence.timeout, so it is only switched off now."
+              + " Switch it on yourself, and raise fence.timeout");
+    }
+    overdue.started(id, node, now.plus(fence.timeout()));
+    scripts.launch(FenceLaunch.of(id, fence, node, offOnly, variables));
+  }
+
+  /** Kills an agent that is over its time, or no longer needed. */
+  public void kill(long id, Moment now) {
+    overdue.killed(id, now);
+    scripts.kill(Set.of(id));
   }
 
   /** See {@link Fencing#fenced}. */
@@ -146,7 +171,7 @@ public final class FenceAgents {
     fencing.fenced(targets);
   }
 
-  private void launch(Output.Launch launch) {
+  private void launch(Output.Launch launch, Moment now) {
     Configuration.Fence fence = self.configuration().fence();
     if (fence == null) {
       throw new IllegalStateException("no fence agent is configured: " + launch);
@@ -168,7 +193,7 @@ public final class FenceAgents {
             "KOI_FENCE_ID", launch.node().toString(),
             "KOI_GROUP", launch.group().text(),
             "KOI_EPOCH", launch.epoch().toString());
-    scripts.launch(FenceLaunch.of(launch.id(), fence, launch.name(), environment));
+    start(launch.id(), fence, launch.name(), environment, now);
   }
 
   private NodeName name() {

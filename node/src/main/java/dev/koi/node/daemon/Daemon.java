@@ -153,6 +153,8 @@ public final class Daemon implements Handler {
       stepRunner(now);
     } while ((changeCount() != changes || node.post.hasMailForSelf() != hadOwnMessages)
         && ++iterations < MAX_ITERATIONS);
+    boolean ending = node.departure.hasBegun() || node.handover.isUnderWay();
+    node.fenceDevices.step(ending || node.pair.expectsFence(now), now);
     publish(now);
     node.watchmen.step();
     node.router.step(now);

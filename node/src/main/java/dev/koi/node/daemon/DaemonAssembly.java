@@ -36,6 +36,7 @@ import dev.koi.node.base.Settings;
 import dev.koi.node.controller.ClusterState;
 import dev.koi.node.controller.Controller;
 import dev.koi.node.controller.FenceAgents;
+import dev.koi.node.controller.FenceDevices;
 import dev.koi.node.controller.HeartbeatExchange;
 import dev.koi.node.controller.LeaseService;
 import dev.koi.node.events.Chronicle;
@@ -80,6 +81,7 @@ import dev.koi.node.state.Takeover;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.EventList;
 import dev.koi.node.status.FailureList;
+import dev.koi.node.status.FenceProblems;
 import dev.koi.node.status.HealthMonitor;
 import dev.koi.node.status.LocalFaults;
 import dev.koi.node.status.Onlooker;
@@ -115,6 +117,7 @@ final class DaemonAssembly {
   final HeartbeatExchange heartbeats;
   final Controller controller;
   final FenceAgents fences;
+  final FenceDevices fenceDevices;
   final PairService pair;
   final PairLeadership pairLead;
 
@@ -200,8 +203,6 @@ final class DaemonAssembly {
     controller =
         new Controller(self, post, diary, memory, state, agreement, store, leases, heartbeats);
     fences = new FenceAgents(self, ports.scripts(), diary, state, agreement, controller);
-    pair = new PairService(self, ports, post, diary, state, fences, store);
-    pairLead = new PairLeadership(pair, state, agreement, diary);
 
     Sealed tickets =
         new Sealed(new LastWords(self.id(), links.tickets(), state::heard), self.incarnation());
@@ -209,6 +210,8 @@ final class DaemonAssembly {
     runner =
         new GroupSupervisor(
             self, ports, post, memory, diary, watchmen, state::nameOf, this::memberNames, loaded);
+    pair = new PairService(self, ports, post, diary, state, fences, runner, store);
+    pairLead = new PairLeadership(pair, state, agreement, diary);
     Arp arp = ports.arp();
     gateway =
         arp != null
@@ -237,6 +240,17 @@ final class DaemonAssembly {
     if (gateway != null) {
       health.monitor(gateway::findings);
     }
+    fenceDevices =
+        new FenceDevices(
+            self,
+            ports,
+            state,
+            at ->
+                Stream.concat(
+                        Stream.ofNullable(pair.fenceTarget()),
+                        FenceProblems.targets(cluster, at).stream())
+                    .toList());
+    health.monitor(_ -> fenceDevices.findings());
     onlooker = new Onlooker(self, diary, runner::givingUp, state, heartbeats);
 
     AnswerPager pager = new AnswerPager(ports.entropy());

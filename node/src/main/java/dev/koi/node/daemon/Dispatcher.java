@@ -54,6 +54,7 @@ final class Dispatcher {
       case Event.Ended e -> {
         if (!node.runner.ended(e, now) && !node.fences.ended(e, now)) {
           node.pair.ended(e, now);
+          node.fenceDevices.ended(e, now);
         }
       }
       case Event.Progressed p -> node.runner.progressed(p, now);

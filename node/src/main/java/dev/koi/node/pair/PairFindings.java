@@ -12,9 +12,11 @@ import dev.koi.core.pair.PairFacts;
 import dev.koi.core.pair.PairGroups;
 import dev.koi.core.pair.PairMonitor;
 import dev.koi.core.pair.PeerProbes;
+import dev.koi.core.pair.ServingAbility;
 import dev.koi.core.raft.Members;
 import dev.koi.core.raft.PairView;
 import dev.koi.wire.config.Configuration;
+import dev.koi.wire.config.Durations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -69,6 +71,17 @@ final class PairFindings {
           "run `koi rejoin` on the node whose store is to be given up",
           true);
     }
+    if (!monitor.dependsOnPeer(facts)
+        && !facts.view().peerVotes()
+        && isInMaintenance(peer, agreed, heard)) {
+      return new Finding(
+          peer
+              + " is in maintenance and has given up its vote: this node continues without it, and"
+              + " after a restart it waits for "
+              + peer,
+          "when the work is done and %1$s runs: `koi maintenance off --node %1$s`".formatted(peer),
+          true);
+    }
     if (!monitor.dependsOnPeer(facts)) {
       return facts.view().peerVotes()
           ? null
@@ -99,6 +112,11 @@ final class PairFindings {
         true);
   }
 
+  private static boolean isInMaintenance(NodeName peer, Agreed agreed, Heard heard) {
+    return heard.called(peer).stream()
+        .anyMatch(node -> agreed.spec().nodeMaintenance().containsKey(node.id()));
+  }
+
   /** A store from a restore or {@code koi force-new-cluster} answers no probes. */
   private static boolean isInOtherStore(NodeName peer, PairFacts facts, Heard heard) {
     for (Peer node : heard.called(peer)) {
@@ -125,7 +143,16 @@ final class PairFindings {
     if (PairGroups.maintenanceForbidsFence(agreed, peer)) {
       return "koi does not fence in maintenance";
     }
-    return facts.fencePermitted() ? "it is being fenced" : "it cannot be fenced";
+    if (!facts.fencePermitted()) {
+      return "it cannot be fenced";
+    }
+    if (monitor.isFencing()) {
+      return "it is being fenced";
+    }
+    return facts.ability() == ServingAbility.NONE
+        ? "it is not fenced while this node could not serve in its place"
+        : "it is fenced in this node's next turn (fence.delay is %s)"
+            .formatted(Durations.text(facts.times().fenceDelay()));
   }
 
   private static Finding notInForce(PairFacts facts) {

@@ -9,10 +9,13 @@ import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.message.Seat;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.MemberId;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.name.Tiebreak;
 import dev.koi.core.pair.PairAction;
 import dev.koi.core.pair.PairFacts;
 import dev.koi.core.pair.PairGroups;
 import dev.koi.core.pair.PairMonitor;
+import dev.koi.core.pair.ServingAbility;
 import dev.koi.core.raft.Bytes;
 import dev.koi.core.raft.Envelope;
 import dev.koi.core.raft.Members;
@@ -20,27 +23,27 @@ import dev.koi.core.raft.PairView;
 import dev.koi.core.raft.RaftMessage;
 import dev.koi.core.raft.Stored;
 import dev.koi.core.recovery.Recovery;
-import dev.koi.core.runner.Ending;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.consensus.RecoveredState;
 import dev.koi.node.controller.ClusterState;
 import dev.koi.node.controller.FenceAgents;
+import dev.koi.node.controller.FenceOutput;
 import dev.koi.node.events.Diary;
-import dev.koi.node.events.EndingWords;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ledger;
 import dev.koi.node.port.Ports;
 import dev.koi.node.quorum.Backend;
 import dev.koi.node.quorum.raft.Member;
 import dev.koi.node.quorum.raft.StoreSide;
+import dev.koi.node.runner.GroupSupervisor;
 import dev.koi.wire.config.Configuration;
 import dev.koi.wire.raft.EnvelopeCodec;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +60,7 @@ public final class PairService {
   private final Diary diary;
   private final ClusterState state;
   private final FenceAgents fences;
+  private final GroupSupervisor runner;
   private final @Nullable StoreSide store;
   private final PairMonitor monitor;
 
@@ -66,6 +70,7 @@ public final class PairService {
   private @Nullable UUID founding;
   private List<Incarnation> fenceTargets = List.of();
   private boolean stopping;
+  private ServingAbility ability = ServingAbility.FULL;
 
   public PairService(
       Self self,
@@ -74,6 +79,7 @@ public final class PairService {
       Diary diary,
       ClusterState state,
       FenceAgents fences,
+      GroupSupervisor runner,
       Backend backend) {
     this.self = self;
     this.ports = ports;
@@ -81,6 +87,7 @@ public final class PairService {
     this.diary = diary;
     this.state = state;
     this.fences = fences;
+    this.runner = runner;
     this.store = backend instanceof StoreSide embedded ? embedded : null;
     this.monitor = new PairMonitor(self.process(), ports.entropy()::draw, self.began());
     if (store != null) {
@@ -92,7 +99,43 @@ public final class PairService {
     return monitor;
   }
 
+  /** The other node, if this one is of a pair with {@code tiebreak fence}. */
+  public @Nullable NodeName fenceTarget() {
+    PairView view = fencedPair();
+    MemberId peer = view == null ? null : view.peer();
+    return peer == null ? null : peer.name();
+  }
+
+  /** Whether the peer has been silent for half the time after which it may be fenced. */
+  public boolean expectsFence(Moment now) {
+    PairView view = fencedPair();
+    return view != null
+        && view.mayFence()
+        && monitor.probes().silence(now).compareTo(self.electorWait().dividedBy(2)) > 0;
+  }
+
+  private @Nullable PairView fencedPair() {
+    PairView view = member == null ? null : PairView.of(member.id(), member.raft());
+    return view != null && view.committed().tiebreak() == Tiebreak.FENCE ? view : null;
+  }
+
+  private ServingAbility currentAbility(Moment now) {
+    NodeName peer = expectsFence(now) ? fenceTarget() : null;
+    if (peer == null) {
+      return ServingAbility.FULL;
+    }
+    boolean linked =
+        state.heard().named(peer.text()).map(node -> post.hasLinkTo(node.id(), now)).orElse(true);
+    return ServingAbility.of(
+        runner.report(now),
+        state.agreed(),
+        self.id(),
+        linked,
+        group -> runner.address(group, _ -> true) != null);
+  }
+
   public void step(Moment now) {
+    ability = currentAbility(now);
     PairFacts facts = facts(now);
     if (facts != null) {
       if (facts.store().equals(founding)) {
@@ -126,8 +169,7 @@ public final class PairService {
     if (facts == null) {
       return;
     }
-    String failure =
-        end.report().ending().equals(new Ending.Exited(0)) ? null : EndingWords.of(end.report());
+    String failure = FenceOutput.failure(end.report());
     if (failure == null) {
       fences.fenced(fenceTargets);
     } else {
@@ -171,7 +213,8 @@ public final class PairService {
     PairFacts.Times times =
         new PairFacts.Times(
             self.electorWait(),
-            self.electorWait(),
+            Collections.max(
+                List.of(self.electorWait(), fence == null ? Duration.ZERO : fence.delay())),
             fence == null ? Duration.ZERO : fence.timeout());
     return new PairFacts(
         member.cluster(),
@@ -181,9 +224,17 @@ public final class PairService {
         member.state().agreed().level(),
         ledger.origin().left() != null,
         store.isDiskStalled(now),
+        isInMaintenance(member),
         mayFence,
+        ability,
         times,
         now);
+  }
+
+  /** Either the log or the leader's copy of the agreed state may have the news first. */
+  private boolean isInMaintenance(Member own) {
+    return state.agreed().spec().nodeMaintenance().containsKey(self.id())
+        || own.state().agreed().spec().nodeMaintenance().containsKey(self.id());
   }
 
   private void received(Envelope envelope, Moment now) {
@@ -206,13 +257,13 @@ public final class PairService {
               PairGroups.heldBy(state.agreed(), start.peer()).values().stream()
                   .map(Holder::incarnation)
                   .toList();
-          fences.launchForPeer(FenceAgents.FIRST_PEER_ID + start.run(), start.peer());
+          fences.launchForPeer(FenceAgents.FIRST_PEER_ID + start.run(), start.peer(), facts.now());
         }
         case PairAction.KillAgent kill -> {
           diary.warn(
               "The fence agent is killed: it is over its time, or no longer needed. The other node"
                   + " may still be switched off");
-          ports.scripts().kill(Set.of(FenceAgents.FIRST_PEER_ID + kill.run()));
+          fences.kill(FenceAgents.FIRST_PEER_ID + kill.run(), facts.now());
         }
         case PairAction.FoundStore found -> found(found, facts);
         case PairAction.Rejoin rejoin -> {

@@ -15,6 +15,14 @@ public interface Datagrams {
     send(to, datagram);
   }
 
+  /**
+   * Whether an interface that leads to one of a peer's addresses has its link. Never blocks: it is true
+   * until the opposite is known, so ask repeatedly.
+   */
+  default boolean hasLink(List<InetSocketAddress> peer) {
+    return true;
+  }
+
   /** Sends that have been failing for seconds, one sentence each, with address and cause. */
   default List<String> sendFailures() {
     return List.of();

@@ -48,6 +48,7 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
   /** Datagrams of one sleep, so that what is due soon need not wait for the whole buffer. */
   private static final int MOST_AT_ONCE = 64;
 
+  private final LinkProbe linkProbe = new LinkProbe();
   private final DatagramChannel channel;
   private final SendBuffer sendBuffer;
   private final SendFailures failures = new SendFailures();
@@ -181,6 +182,11 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
   @Override
   public List<String> sendFailures() {
     return failures.persistent(System.nanoTime());
+  }
+
+  @Override
+  public boolean hasLink(List<InetSocketAddress> peer) {
+    return linkProbe.hasLink(peer);
   }
 
   @Override

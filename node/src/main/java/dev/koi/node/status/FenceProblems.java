@@ -18,27 +18,33 @@ import java.util.TreeMap;
  * Reports the runners that this elector could not fence. koi.conf alone cannot tell: it lists only
  * electors.
  */
-final class FenceProblems {
+public final class FenceProblems {
 
   private static final String NO_AGENT = "koi.conf on this elector has no agent for that";
 
   private FenceProblems() {}
 
-  static List<Finding> findings(ClusterView cluster, Moment now) {
-    Configuration configuration = cluster.self().configuration();
-    Configuration.Fence fence = configuration.fence();
-    if (!cluster.self().isElector() || configuration.node().yieldsLead() || !usesFencing(cluster)) {
+  /** The runners of class fence that this node would have to fence as their leader. */
+  public static List<NodeName> targets(ClusterView cluster, Moment now) {
+    if (!cluster.self().isElector()
+        || cluster.self().configuration().node().yieldsLead()
+        || !usesFencing(cluster)) {
       return List.of();
     }
+    return cluster.heard().fresh(now, cluster.self().patience()).stream()
+        .filter(peer -> peer.card().runner() && !peer.id().equals(cluster.self().id()))
+        .filter(peer -> mayNeedFencing(cluster, peer))
+        .map(peer -> peer.card().name())
+        .toList();
+  }
+
+  static List<Finding> findings(ClusterView cluster, Moment now) {
+    Configuration.Fence fence = cluster.self().configuration().fence();
     NodeName self = cluster.self().settings().name();
     int level = cluster.agreed().level();
     Map<String, List<String>> byCause = new TreeMap<>();
-    for (Peer peer : cluster.heard().fresh(now, cluster.self().patience())) {
-      NodeName name = peer.card().name();
-      boolean other = peer.card().runner() && !peer.id().equals(cluster.self().id());
-      if (other
-          && mayNeedFencing(cluster, peer)
-          && (fence == null || !fence.covers(name, self, level))) {
+    for (NodeName name : targets(cluster, now)) {
+      if (fence == null || !fence.covers(name, self, level)) {
         String refusal = fence == null ? null : fence.refusal(name, self, level);
         byCause
             .computeIfAbsent(refusal == null ? NO_AGENT : refusal, _ -> new ArrayList<>())

@@ -29,7 +29,7 @@ public final class HealthMonitor {
   private final Diary diary;
   private final Consumer<NodeHealth> publisher;
   private List<Finding> resources = List.of();
-  private Function<Moment, List<Finding>> tiebreak = _ -> List.of();
+  private final List<Function<Moment, List<Finding>>> sources = new ArrayList<>();
   private List<Finding> logged = List.of();
   private @Nullable Moment sampled;
 
@@ -49,9 +49,9 @@ public final class HealthMonitor {
     this.publisher = publisher;
   }
 
-  /** Adds the problems of the tiebreak. */
+  /** Adds the problems of another component, such as the tiebreak. */
   public void monitor(Function<Moment, List<Finding>> findings) {
-    tiebreak = findings;
+    sources.add(findings);
   }
 
   /** The files and folders that are lost now. */
@@ -107,7 +107,7 @@ public final class HealthMonitor {
   private List<Finding> monitored(Moment now) {
     List<Finding> findings = new ArrayList<>(store.stalls(now));
     findings.addAll(resources);
-    findings.addAll(tiebreak.apply(now));
+    sources.forEach(source -> findings.addAll(source.apply(now)));
     return findings;
   }
 

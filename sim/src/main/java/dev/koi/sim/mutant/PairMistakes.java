@@ -10,6 +10,7 @@ final class PairMistakes {
   private static final String RAFT = "core/src/main/java/dev/koi/core/raft/";
   private static final String VIEW = RAFT + "PairView.java";
   private static final String MONITOR = "core/src/main/java/dev/koi/core/pair/PairMonitor.java";
+  private static final String TURNS = "core/src/main/java/dev/koi/core/pair/FenceTurns.java";
 
   static final List<Mutant> ALL =
       List.of(
@@ -63,6 +64,9 @@ final class PairMistakes {
                   new Mutant.Edit(
                       "boolean mayTakeOver() {",
                       "boolean mayTakeOver() { return !actsAlone(); } boolean isComplete() {"))),
+          of("pair-fences-late-in-its-turn", TURNS, " && turn != before", ""),
+          of("pair-fences-though-it-cannot-serve", TURNS, "(turn > 0 || ", "(true || "),
+          of("pair-keeps-its-vote-in-maintenance", MONITOR, " || unfenceable", ""),
           of("pair-same-generations", RAFT + "Generations.java", "? EVEN : ODD", "? ALL : ALL"),
           of(
               "pair-third-node-joins",

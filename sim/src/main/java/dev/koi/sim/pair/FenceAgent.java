@@ -3,6 +3,8 @@ package dev.koi.sim.pair;
 import dev.koi.sim.Chance;
 import dev.koi.sim.Timeline;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** One machine's means to switch its peer off. */
 final class FenceAgent {
@@ -11,11 +13,17 @@ final class FenceAgent {
     PROMPT,
     /** It takes so long that the peer may start its own agent, and both end up off. */
     SLOW,
+    /** It takes up to 20 s, which the default of {@code fence.delay} covers. */
+    IPMI,
     /** The peer is running again before the result arrives. */
     LATE_RESULT,
     FAILING,
     HANGING,
   }
+
+  /** Those that fit the short times of most rounds. */
+  static final List<Behaviour> BRIEF =
+      Stream.of(Behaviour.values()).filter(each -> each != Behaviour.IPMI).toList();
 
   static final Duration TIMEOUT = Duration.ofSeconds(4);
 
@@ -32,10 +40,15 @@ final class FenceAgent {
 
   /** The power switch carries out its order even if the caller has died since. */
   void run(Machine target, Runnable succeeded, Runnable failed) {
-    long off = behaviour == Behaviour.SLOW ? chance.millis(900, 2_000) : chance.millis(10, 200);
+    long off =
+        switch (behaviour) {
+          case SLOW -> chance.millis(900, 2_000);
+          case IPMI -> chance.millis(15_000, 20_000);
+          case PROMPT, LATE_RESULT, FAILING, HANGING -> chance.millis(10, 200);
+        };
     busyUntil = Math.max(busyUntil, timeline.now() + off);
     switch (behaviour) {
-      case PROMPT, SLOW -> {
+      case PROMPT, SLOW, IPMI -> {
         timeline.after(off, target::crash);
         timeline.after(off + chance.millis(1, 100), succeeded);
       }

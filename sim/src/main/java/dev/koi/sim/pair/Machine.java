@@ -2,6 +2,7 @@ package dev.koi.sim.pair;
 
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
+import dev.koi.core.pair.ServingAbility;
 import dev.koi.core.raft.Stored;
 import dev.koi.sim.Chance;
 import java.util.UUID;
@@ -15,6 +16,8 @@ final class Machine {
   final FenceAgent agent;
   Journal journal;
   Tiebreak wanted = Tiebreak.NONE;
+  ServingAbility ability = ServingAbility.FULL;
+  boolean inMaintenance;
 
   /** The highest that it has known, in any store. */
   int generation;

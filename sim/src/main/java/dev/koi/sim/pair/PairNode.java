@@ -35,6 +35,11 @@ final class PairNode {
   private static final Duration WAIT = Duration.ofSeconds(1);
   private static final Duration HEARTBEAT = Duration.ofMillis(70);
   private static final PairFacts.Times TIMES = new PairFacts.Times(WAIT, WAIT, FenceAgent.TIMEOUT);
+
+  /** The defaults of {@code fence.delay} and {@code fence.timeout}. */
+  private static final PairFacts.Times IPMI_TIMES =
+      new PairFacts.Times(WAIT, Duration.ofSeconds(22), Duration.ofSeconds(60));
+
   private static final RaftSettings.Pace PACE =
       new RaftSettings.Pace(HEARTBEAT, Duration.ofMillis(250), Duration.ofMillis(400));
   private static final RaftSettings.Limits LIMITS =
@@ -81,11 +86,13 @@ final class PairNode {
         journal.member,
         state,
         machine.wanted,
-        FeatureLevel.PAIRS,
+        FeatureLevel.SUPPORTED,
         journal.rejoined,
         journal.isStalled(),
-        !isStopping(),
-        TIMES,
+        machine.inMaintenance,
+        !isStopping() && world.pair.stream().noneMatch(each -> each.inMaintenance),
+        machine.ability,
+        world.defaultTimes ? IPMI_TIMES : TIMES,
         world.now());
   }
 

@@ -1,6 +1,7 @@
 package dev.koi.sim.pair;
 
 import dev.koi.core.name.Tiebreak;
+import dev.koi.core.pair.ServingAbility;
 import dev.koi.core.raft.MembersChange;
 import dev.koi.core.raft.PairView;
 import dev.koi.core.raft.RaftInput;
@@ -62,6 +63,8 @@ final class PairOperator {
     for (Machine machine : world.pair) {
       machine.disk(Journal.Condition.WORKING);
       machine.agent.behaviour = FenceAgent.Behaviour.PROMPT;
+      machine.ability = ServingAbility.FULL;
+      machine.inMaintenance = false;
       machine.start();
     }
     change(new MembersChange.Remove(world.third.journal.member));

@@ -32,6 +32,9 @@ final class PairWorld {
   /** Without clients Raft falls silent, so no later message makes up for a lost one. */
   boolean idle;
 
+  /** Most rounds shorten the times of a fence, so that more happens in a run. */
+  boolean defaultTimes;
+
   private final Chance chance;
   private long uuids;
 

@@ -37,7 +37,7 @@ final class RandomFaults {
         },
         () -> machine.leave(chance.pick(List.of(Withdrawal.Purpose.values()))),
         () -> machine.disk(chance.pick(List.of(Journal.Condition.values()))),
-        () -> machine.agent.behaviour = chance.pick(List.of(FenceAgent.Behaviour.values())),
+        () -> machine.agent.behaviour = chance.pick(FenceAgent.BRIEF),
         () -> world.operator.leader().ifUp(PairNode::transfer),
         () -> world.pair.forEach(world.operator::confirmDead),
         () ->

@@ -25,6 +25,8 @@ final class Rounds {
     SURVIVORS_IN_TURN,
     LOST_PROMOTION,
     PARTITION,
+    SLOW_DEVICES,
+    CABLE_WORK,
     UNNOTICED_DEPARTURE,
     INTERRUPTED_CHANGE,
     THIRD_NODE,
@@ -58,6 +60,8 @@ final class Rounds {
       case SURVIVORS_IN_TURN -> staged.survivorsInTurn();
       case LOST_PROMOTION -> staged.lostPromotion();
       case PARTITION -> staged.partition();
+      case SLOW_DEVICES -> staged.slowDevices();
+      case CABLE_WORK -> staged.cableWork();
       case UNNOTICED_DEPARTURE -> staged.unnoticedDeparture();
       case INTERRUPTED_CHANGE -> staged.interruptedChange();
       case THIRD_NODE -> staged.thirdNode();

@@ -1,6 +1,7 @@
 package dev.koi.sim.pair;
 
 import dev.koi.core.name.Tiebreak;
+import dev.koi.core.pair.ServingAbility;
 import dev.koi.core.raft.RaftMessage.Accepted;
 import dev.koi.sim.Chance;
 import java.util.List;
@@ -122,6 +123,43 @@ final class StagedFaults {
     driver.pass(1_200);
     standby.ifUp(PairNode::transfer);
     driver.pass(FAILOVER_MILLIS);
+  }
+
+  /** With the default times one machine outlives a partition, also if the leader is ready late. */
+  void slowDevices() {
+    if (leader.wanted != Tiebreak.FENCE) {
+      return;
+    }
+    world.defaultTimes = true;
+    world.idle = true;
+    leader.ability = chance.pick(List.of(ServingAbility.values()));
+    boolean fails = chance.once(0.3);
+    Machine survivor = leader.ability == ServingAbility.FULL && !fails ? leader : standby;
+    leader.agent.behaviour = fails ? FenceAgent.Behaviour.FAILING : FenceAgent.Behaviour.IPMI;
+    standby.agent.behaviour = FenceAgent.Behaviour.IPMI;
+    network.drop(PairNetwork.ALL);
+    driver.pass(chance.between(2_000, 20_000));
+    leader.ability = ServingAbility.FULL;
+    leader.agent.behaviour = FenceAgent.Behaviour.IPMI;
+    driver.require(
+        45_000,
+        () -> isAlone(survivor) && !leader.agent.isBusy() && !standby.agent.isBusy(),
+        survivor.name() + " does not outlive a partition with slow devices");
+    world.pair.forEach(machine -> machine.agent.behaviour = FenceAgent.Behaviour.PROMPT);
+    world.defaultTimes = false;
+  }
+
+  /** The standby is put into maintenance, may restart, and is unplugged. */
+  void cableWork() {
+    world.oracle.forbidsFences = true;
+    standby.inMaintenance = true;
+    if (chance.once(0.5)) {
+      standby.crash();
+      standby.start();
+    }
+    driver.pass(1_500);
+    network.drop(PairNetwork.ALL);
+    driver.require(FAILOVER_MILLIS, () -> isAlone(leader), "maintenance blocks the leader");
   }
 
   /** A request to leave arrives, at once or after a new token, and the standby gets no entries. */

@@ -50,7 +50,8 @@ final class Assembly {
     return command.isEmpty() && agents.isEmpty()
         ? null
         : new Configuration.Fence(
-            command, values.get(FenceSettings.TIMEOUT), agents, FenceAgentTraits.refusals(command, agents));
+            command, values.get(FenceSettings.TIMEOUT), values.get(FenceSettings.DELAY),
+            values.get(FenceSettings.MONITOR_INTERVAL), agents, FenceAgentTraits.refusals(command, agents));
   }
 
   private Configuration.Node node(GroupsConfig groups) {

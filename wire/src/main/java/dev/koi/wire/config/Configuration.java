@@ -53,12 +53,16 @@ public record Configuration(
    * Section {@code fence}.
    *
    * @param command a program and its arguments, for nodes without an agent; empty: none
+   * @param delay how long each node of a pair leaves to the agent of the other; at least W counts
+   * @param monitorInterval between two tests of a device; zero: no tests
    * @param agents the ClusterLabs agent of each node that has one
    * @param refusals by program, or {@code fence.command}: why koi does not run it
    */
   public record Fence(
       List<String> command,
       Duration timeout,
+      Duration delay,
+      Duration monitorInterval,
       Map<NodeName, FenceAgent> agents,
       Map<String, String> refusals) {
 
@@ -68,9 +72,9 @@ public record Configuration(
       refusals = Map.copyOf(refusals);
     }
 
-    /** With programs of which none is refused. */
+    /** With programs of which none is refused, for devices that act at once and are not tested. */
     public Fence(List<String> command, Duration timeout, Map<NodeName, FenceAgent> agents) {
-      this(command, timeout, agents, Map.of());
+      this(command, timeout, Duration.ZERO, Duration.ZERO, agents, Map.of());
     }
 
     /** With one command for all nodes. */

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * How one node is fenced by a ClusterLabs fence agent.
  *
  * @param program an absolute path
- * @param action {@code off} or {@code reboot}
+ * @param action as configured, {@code off} or {@code reboot}
  * @param parameters in the order in which the agent gets them; no value contains a control
  *     character
  */
@@ -36,6 +36,11 @@ public record FenceAgent(String program, String action, Map<String, String> para
         .filter(p -> isSecret(p.getKey()))
         .map(Map.Entry::getValue)
         .toList();
+  }
+
+  /** The same agent and device with another action. */
+  public FenceAgent withAction(String other) {
+    return new FenceAgent(program, other, parameters);
   }
 
   /** The agent's standard input. */

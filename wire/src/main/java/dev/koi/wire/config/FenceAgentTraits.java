@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,12 +23,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param refusal why its success proves nothing; null if it does
  * @param cyclesByDefault whether {@code reboot} uses {@code method cycle} unless told otherwise
- * @param powerTimeout its default of {@code power_timeout}, in seconds; 0: unknown
+ * @param powerTimeout its default of {@code power_timeout}, in seconds
+ * @param powerWait its default of {@code power_wait}, in seconds
  */
-record FenceAgentTraits(@Nullable String refusal, boolean cyclesByDefault, long powerTimeout) {
+record FenceAgentTraits(
+    @Nullable String refusal, boolean cyclesByDefault, long powerTimeout, long powerWait) {
 
   /** In {@link #refusals}; an agent's program is an absolute path. */
   static final String COMMAND = "fence.command";
+
+  /** How the refusal of an agent ends that isolates a machine. */
+  static final String CUTS_NETWORK =
+      " only cuts the network, and succeeds while the machine still runs";
+
+  /** The default of the ClusterLabs library, which koi also assumes of other agents. */
+  private static final long USUAL_POWER_TIMEOUT = 20;
+
+  /** An option of fence_azure_arm, which is on with any value. */
+  private static final Pattern NETWORK_OPTION = Pattern.compile("(--)?network[-_]fencing");
 
   private static final Set<String> STORAGE_AGENTS = Set.of("fence_scsi", "fence_mpath");
   private static final int SEARCHED_BYTES = 1 << 20;
@@ -37,8 +50,9 @@ record FenceAgentTraits(@Nullable String refusal, boolean cyclesByDefault, long 
       Pattern.compile("(?m)^[^#\\n]*([\"']fabric_fencing[\"']|automatic=\\\\?[\"']1)");
 
   private static final Pattern CYCLES = defaultOf("method", "\"cycle\"");
-  private static final Pattern POWER_TIMEOUT =
-      defaultOf("power_timeout", "(?:[\"']([0-9]{1,6})[\"']|([A-Z_]+))");
+  private static final String SECONDS = "(?:[\"']?([0-9]{1,6})|([A-Z_]+))";
+  private static final Pattern POWER_TIMEOUT = defaultOf("power_timeout", SECONDS);
+  private static final Pattern POWER_WAIT = defaultOf("power_wait", SECONDS);
 
   private static Pattern defaultOf(String option, String value) {
     return Pattern.compile("all_opt\\[\"" + option + "\"]\\[\"default\"] *= *" + value);
@@ -56,8 +70,14 @@ record FenceAgentTraits(@Nullable String refusal, boolean cyclesByDefault, long 
               + " fence_scsi`, so it can succeed without fencing";
     } else if (name.startsWith("fence_heuristics_")) {
       refusal = name + " only tests a condition, and succeeds without fencing";
+    } else if (name.startsWith("fence_aws_vpc")) {
+      refusal = name + CUTS_NETWORK;
     }
-    return new FenceAgentTraits(refusal, CYCLES.matcher(text).find(), powerTimeout(text));
+    return new FenceAgentTraits(
+        refusal,
+        CYCLES.matcher(text).find(),
+        seconds(POWER_TIMEOUT, text, USUAL_POWER_TIMEOUT),
+        seconds(POWER_WAIT, text, 0));
   }
 
   /** By program for the agents, and under {@link #COMMAND} if a word of the command names one. */
@@ -74,7 +94,18 @@ record FenceAgentTraits(@Nullable String refusal, boolean cyclesByDefault, long 
         refusals.put(program, why);
       }
     }
+    refuseNetworkOption(COMMAND, command, refusals);
+    for (FenceAgent agent : agents.values()) {
+      refuseNetworkOption(agent.program(), agent.parameters().keySet(), refusals);
+    }
     return refusals;
+  }
+
+  private static void refuseNetworkOption(
+      String key, Collection<String> options, Map<String, String> refusals) {
+    if (options.stream().anyMatch(NETWORK_OPTION.asMatchPredicate())) {
+      refusals.putIfAbsent(key, "with network-fencing the agent" + CUTS_NETWORK);
+    }
   }
 
   private static String read(String program) {
@@ -90,16 +121,16 @@ record FenceAgentTraits(@Nullable String refusal, boolean cyclesByDefault, long 
     }
   }
 
-  private static long powerTimeout(String text) {
-    Matcher found = POWER_TIMEOUT.matcher(text);
+  private static long seconds(Pattern option, String text, long otherwise) {
+    Matcher found = option.matcher(text);
     if (!found.find()) {
-      return 0;
+      return otherwise;
     }
     if (found.group(1) != null) {
       return Long.parseLong(found.group(1));
     }
     Matcher constant =
         Pattern.compile(found.group(2) + " *= *[\"']([0-9]{1,6})[\"']").matcher(text);
-    return constant.find() ? Long.parseLong(constant.group(1)) : 0;
+    return constant.find() ? Long.parseLong(constant.group(1)) : otherwise;
   }
 }

@@ -26,6 +26,9 @@ final class FenceChecks {
 
   private static final String USE_ANOTHER = "; use an agent that switches the machine off";
 
+  /** For the start of an agent and its login, before the device gets its order. */
+  private static final long LOGIN_SECONDS = 2;
+
   private final Values values;
   private final FenceSections sections;
   private final Problems problems;
@@ -116,6 +119,7 @@ final class FenceChecks {
     }
     FenceAgentTraits traits = FenceAgentTraits.of(agent.program());
     checkTimeout(node, at, agent, traits);
+    checkDelay(node, at, agent, traits);
     String method =
         agent.parameters().getOrDefault("method", traits.cyclesByDefault() ? "cycle" : "onoff");
     if (agent.action().equals("reboot") && method.equalsIgnoreCase("cycle")) {
@@ -139,22 +143,53 @@ final class FenceChecks {
   }
 
   private void checkTimeout(NodeName node, Position at, FenceAgent agent, FenceAgentTraits traits) {
-    long waits =
+    if (ScsiFence.isAgent(agent.program())) {
+      return; // koi removes the key itself, and waits for no power
+    }
+    boolean reboots = agent.action().equals("reboot");
+    long step =
         seconds(agent, "power_timeout", traits.powerTimeout())
-            + seconds(agent, "power_wait", 0)
-            + seconds(agent, "delay", 0);
+            + seconds(agent, "power_wait", traits.powerWait());
+    long waits = seconds(agent, "delay", 0) + (reboots ? 2 : 1) * step;
     Duration timeout = values.get(FenceSettings.TIMEOUT);
     if (waits >= timeout.toSeconds()) {
       problems.warning(
           at,
-          ("fence.node.%s: the agent may wait %ds for the machine to go off, and koi kills it after"
+          ("fence.node.%s: the agent may wait %ds for the machine to go %s, and koi kills it after"
                   + " %s; write fence { timeout %ds }, or a shorter power_timeout")
-              .formatted(node, waits, Durations.text(timeout), Math.min(waits + 30, 600)));
+              .formatted(
+                  node,
+                  waits,
+                  reboots ? "off and on" : "off",
+                  Durations.text(timeout),
+                  Math.min(waits + 30, 600)));
+    }
+  }
+
+  private void checkDelay(NodeName node, Position at, FenceAgent agent, FenceAgentTraits traits) {
+    long needed =
+        LOGIN_SECONDS
+            + seconds(agent, "delay", 0)
+            + seconds(agent, "power_timeout", traits.powerTimeout())
+            + seconds(agent, "power_wait", 0);
+    Duration delay = values.get(FenceSettings.DELAY);
+    if (values.get(ClusterSettings.TIEBREAK).kind() == Tiebreak.FENCE
+        && needed > delay.toSeconds()) {
+      problems.warning(
+          at,
+          ("fence.node.%s: the agent may need %ds to cut the power, and fence.delay is %s, so a"
+               + " network partition can switch both machines off; write fence { delay %ds }, or a"
+               + " shorter power_timeout if the device is faster")
+              .formatted(node, needed, Durations.text(delay), Math.min(needed, 600)));
     }
   }
 
   private static long seconds(FenceAgent agent, String parameter, long otherwise) {
-    String text = agent.parameters().getOrDefault(parameter, "");
+    String text =
+        agent
+            .parameters()
+            .getOrDefault(
+                parameter, agent.parameters().getOrDefault(parameter.replace('_', '-'), ""));
     return text.matches("[0-9]{1,6}") ? Long.parseLong(text) : otherwise;
   }
 

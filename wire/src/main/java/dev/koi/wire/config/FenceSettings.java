@@ -22,12 +22,34 @@ final class FenceSettings {
       Setting.of(
               "fence.timeout",
               new Kind.Span(Duration.ofSeconds(1), Fencing.MAX_TIMEOUT),
-              "30s",
+              "60s",
               "How long the agent may take; then it is killed, which is a failure. After a failure it is"
-                  + " called again 5 s later, until it succeeds.")
+                  + " called again 5 s later, or with a tiebreak in this node's next turn, until it"
+                  + " succeeds.")
           .inPlace();
 
-  static final List<Setting<?>> ALL = List.of(COMMAND, TIMEOUT);
+  /** The default covers a login and the 20 s that the ClusterLabs agents allow a device. */
+  static final Setting<Duration> DELAY =
+      Setting.of(
+              "fence.delay",
+              new Kind.Span(Duration.ZERO, Fencing.MAX_TIMEOUT),
+              "22s",
+              "With `tiebreak fence`: how long each node leaves to the agent of the other, so that they do"
+                  + " not switch each other off. It must cover the time until the power is off, and be the"
+                  + " same on both. It delays the takeover from a lost master. At least one lease wait"
+                  + " counts.")
+          .inPlace();
+
+  static final Setting<Duration> MONITOR_INTERVAL =
+      Setting.of(
+              "fence.monitor_interval",
+              new Kind.Span(Duration.ZERO, Duration.ofHours(24)),
+              "60s",
+              "How often a node tests each device that it may have to use, with the agent's action"
+                  + " `monitor`. `0s` turns the tests off.")
+          .inPlace();
+
+  static final List<Setting<?>> ALL = List.of(COMMAND, TIMEOUT, DELAY, MONITOR_INTERVAL);
 
   private FenceSettings() {}
 

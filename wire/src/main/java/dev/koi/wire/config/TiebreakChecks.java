@@ -112,6 +112,9 @@ final class TiebreakChecks {
     if (fence != null && fence.namesScsi(node)) {
       refusal = "fence_scsi leaves the machine running; add a witness in place of the tiebreak";
     }
+    if (refusal != null && refusal.endsWith(FenceAgentTraits.CUTS_NETWORK)) {
+      return; // FenceChecks warns: a release accepted such a file, so it must still start
+    }
     if (refusal != null) {
       problems.error(
           at, "cluster.tiebreak fence needs an agent that switches " + node + " off: " + refusal);

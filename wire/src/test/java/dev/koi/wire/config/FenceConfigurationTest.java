@@ -134,13 +134,14 @@ class FenceConfigurationTest {
       delimiter = '|',
       value = {
         "fence_brocade | plug 1 | 30s | needs unfencing",
-        "fence_sbd | action reboot | 60s | `method cycle`, which is its default",
+        "fence_sbd | action reboot | 90s | `method cycle`, which is its default",
         "fence_sbd | plug 1 | 60s |",
         "fence_azure_arm | plug 1 | 30s | may wait 150s for the machine to go off",
         "fence_azure_arm | plug 1 | 180s |",
         "fence_ibmz | plug 1 | 30s | write fence { timeout 330s }",
-        "fence_ipmilan | power_timeout 40 | 30s | may wait 40s",
-        "fence_ipmilan | action reboot | 30s |",
+        "fence_ipmilan | power_timeout 40 | 30s | may wait 42s",
+        "fence_ipmilan | action reboot | 30s | may wait 44s for the machine to go off and on",
+        "fence_ipmilan | action reboot | 60s |",
       })
   void theDefaultsOfAnInstalledAgentCount(
       String agent, String line, String timeout, String warning) {
@@ -154,6 +155,62 @@ class FenceConfigurationTest {
     } else {
       assertThat(problems).singleElement().asString().contains(warning);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "action reboot | '' |",
+        "lanplus 1 | delay 5s | write fence { delay 22s }",
+        "power_timeout 3 | delay 5s |",
+        "power_timeout 40 | '' | write fence { delay 42s }",
+        "delay 10 | '' | write fence { delay 32s }",
+      })
+  void theDelayOfAPairMustCoverItsAgent(String parameter, String setting, String warning) {
+    List<Problem> problems = pair("fence_ipmilan", parameter, setting).problems();
+    if (warning == null) {
+      assertThat(problems).isEmpty();
+    } else {
+      assertThat(problems).hasSize(2).allMatch(problem -> problem.text().contains(warning));
+    }
+  }
+
+  /** The agents are not run. Azure's takes the option as given, whatever its value. */
+  @ParameterizedTest
+  @CsvSource({
+    "fence_aws_vpc_net, region x",
+    "fence_azure_arm, network-fencing 1",
+    "fence_azure_arm, network_fencing 0"
+  })
+  void aPairStartsWithAnAgentThatOnlyCutsTheNetworkAndDoesNotUseIt(String agent, String line) {
+    Loaded loaded = pair(agent, line, "");
+    assertThat(loaded.problems()).anyMatch(p -> p.text().contains("only cuts the network"));
+    Configuration.Fence fence = requireNonNull(requireNonNull(loaded.configuration()).fence());
+    assertThat(fence.covers(new NodeName("a"))).isFalse();
+  }
+
+  private static Loaded pair(String agent, String parameter, String setting) {
+    return Loader.parse(
+        "c",
+        """
+        cluster {
+          password "long enough to be good"
+          electors "a, b"
+          transport "10.0.0.1, 10.0.0.2"
+          tiebreak fence
+        }
+        fence {
+          defaults {
+            agent %s
+            %s
+          }
+          %s
+          node a { plug a }
+          node b { plug b }
+        }
+        """
+            .formatted(agent, parameter, setting));
   }
 
   @Test

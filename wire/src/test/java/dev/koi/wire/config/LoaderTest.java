@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -333,7 +334,10 @@ class LoaderTest {
     assertThat(Loader.parse("c", PASSWORD + fence).configuration()).isNull();
     Loaded armed = Loader.parse("c", PASSWORD + "cluster { electors \"a b c\" }\n" + fence);
     assertThat(configuration(armed).fence())
-        .isEqualTo(new Configuration.Fence(List.of("/x", "off"), Duration.ofSeconds(30)));
+        .isEqualTo(
+            new Configuration.Fence(
+                List.of("/x", "off"), Duration.ofSeconds(60), Duration.ofSeconds(22), Duration.ofSeconds(60),
+                Map.of(), Map.of()));
     assertThat(Loader.parse("c", PASSWORD + "group { type run }").configuration()).isNull();
     assertThat(
             Loader.parse("c", PASSWORD + "group web { type x failback \"after soon\" }").problems())
