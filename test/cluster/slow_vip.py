@@ -66,6 +66,9 @@ class VipTest(ClusterCase):
             return "the link of front is down" in self.site[standby].koi("status", "-o", "wide").stdout
 
         self.eventually(cause, "the standby has noticed")
+        status = self.site[self.master].status()
+        self.assertEqual("DEGRADED", status["verdict"])
+        self.assertIn("This node cannot take", str(status["problems"]))
         refused = self.site[self.master].koi("promote", standby)
         self.assertEqual(1, refused.returncode)
         self.assertIn("the link of front is down", refused.stdout)
