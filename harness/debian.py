@@ -15,7 +15,7 @@ ROOT = Path(__file__).resolve().parents[1]
 CACHE = ROOT / "build/debian"
 SUITES = {12: "bookworm", 13: "trixie"}
 SUITE = SUITES[12]
-LAST_RELEASE = "2a4f82ef"
+LEVEL_2_RELEASE, LAST_RELEASE = "2a4f82ef", "f92a7942"
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "DEBIAN_FRONTEND": "noninteractive"}
 
 
@@ -68,16 +68,16 @@ def deb():
     return deb_in(ROOT / "build/dist")
 
 
-def released_deb():
-    """Of the last release: from the folder $KOI_RELEASE_DIST, or a cached build from the git history."""
-    if folder := os.environ.get("KOI_RELEASE_DIST"):
+def released_deb(commit=LAST_RELEASE):
+    """A cached build from the git history. That of the last release may be in $KOI_RELEASE_DIST."""
+    if commit == LAST_RELEASE and (folder := os.environ.get("KOI_RELEASE_DIST")):
         return deb_in(folder)
-    name = f"koi-{LAST_RELEASE}"
+    name = f"koi-{commit}"
     with building(name) as folder:
         if folder:
             with tempfile.TemporaryDirectory() as source:
                 archive = Path(source, "source.tar")
-                run("git", "-C", ROOT, "archive", "--output", archive, LAST_RELEASE)
+                run("git", "-C", ROOT, "archive", "--output", archive, commit)
                 run("tar", "-xf", archive, "-C", source)
                 run(Path(source, "bin/package"))
                 shutil.move(Path(source, "build/dist"), folder)

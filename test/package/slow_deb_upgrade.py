@@ -1,4 +1,4 @@
-"""Upgrades from the .deb of the last release to that of this checkout, under systemd."""
+"""Upgrades from the .deb of a release to that of this checkout, under systemd."""
 
 import json
 import re
@@ -29,10 +29,17 @@ case $1 in
 esac
 """
 
+DEFINITION = f"""\
+service postgresql {{ template postgresql  secret token {{ text "kept" }} }}
+service vip {{ template vip  address {VIP}/24 }}
+"""
+
 
 class UpgradeCase(unittest.TestCase):
+    release = debian.LAST_RELEASE
+
     def boot(self, root, names):
-        """Machines with the last release installed, and the new package in /root/new."""
+        """Machines with the release installed, and the new package in /root/new."""
         folder = Path(self.enterContext(tempfile.TemporaryDirectory(dir=debian.CACHE)))
         network = Network()
         self.addCleanup(network.remove)
@@ -42,7 +49,7 @@ class UpgradeCase(unittest.TestCase):
             network.connect(name, "lan", f"192.0.2.{number}/24")
             node = Container(name, root, folder / name, network.machine(name))
             self.addCleanup(self.remove, node)
-            shutil.copy(debian.released_deb(), node.home)
+            shutil.copy(debian.released_deb(self.release), node.home)
             (node.home / "new").mkdir()
             shutil.copy(debian.deb(), node.home / "new")
             (node.home / "trace").write_text(TRACE)
@@ -126,15 +133,15 @@ class Writer(threading.Thread):
         self.join()
 
 
-class PostgresqlUpgradeTest(UpgradeCase):
-    def set_up_cluster(self):
+class PostgresqlCase(UpgradeCase):
+    def set_up_cluster(self, on_each):
         nodes = self.boot(debian.database_root(13), "abc")
         tokens = []
         for node in nodes:
             node.run("pg_createcluster --start $(ls /usr/lib/postgresql) main")
             said = node.run(f"koi join {tokens.pop()}" if tokens else "koi init")
             tokens += re.findall(r"koi join .*?(koi1-\S+)", said)
-            node.run(f"koi service add postgresql && koi service add vip {VIP}/24")
+            node.run(on_each)
             self.start(node)
         eventually(lambda: nodes[0].attempt("koi status").returncode == 0, "the cluster is OK", 600)
         return nodes
@@ -147,19 +154,75 @@ class PostgresqlUpgradeTest(UpgradeCase):
         services = json.loads(node.run("koi service list -o json"))["services"]
         return next(service["scripts"] for service in services if service["name"] == "postgresql")
 
-    def test_a_rolling_upgrade_under_writes(self):
-        nodes = self.set_up_cluster()
-        before = self.master(nodes[0])
-        edited, standby, master = sorted(nodes, key=lambda node: node.name == before[0])
+    def upgrade(self, node, nodes):
+        """No script but the checks runs, and the loop ends whichever node is asked."""
+        services = "cat /var/log/trace; head -n 1 /var/lib/postgresql/*/main/postmaster.pid"
+        running, daemon = node.run(services), node.run(MAIN_PID)
+        said = node.run(INSTALL_NEW)
+        self.assertIn("took over", said)
+        self.assertNotEqual(daemon, node.run(MAIN_PID))
+        for asked in nodes:
+            asked.run(RELEASED_LOOP)
+        self.assertEqual(running, node.run(services))
+        return said
+
+    def start_writing(self, master, standby):
         master.run(
             "cd / && runuser -u postgres -- psql -c \"create user app password 'app'\""
             " -c 'create database app owner app'"
         )
         self.assertEqual("CREATE TABLE\n", sql(standby, "create table rows (n int)").stdout)
-        edited.run("echo '# my change' >>/etc/koi/services/85-postgresql/follow")
         writer = Writer(standby)
         writer.start()
         self.addCleanup(writer.stop)
+        return writer
+
+
+class DefinitionUpgradeTest(PostgresqlCase):
+    def test_new_findings_wait_for_finalize_and_the_definition_stays_usable(self):
+        nodes = self.set_up_cluster("true")
+        nodes[0].run(f"echo '{DEFINITION}' >cluster.conf")
+        nodes[0].run("koi apply cluster.conf --yes")
+        nodes[0].run(RELEASED_LOOP)
+        before = self.master(nodes[0])
+        first, second, master = sorted(nodes, key=lambda node: node.name == before[0])
+        writer = self.start_writing(master, first)
+        master.run(f"koi drain {first.name} && koi drain {second.name}")
+
+        for node in (first, second, master):
+            self.upgrade(node, nodes)
+            self.assertEqual(before, self.master(node))
+            writer.await_more()
+        self.assertEqual([], writer.errors)
+        self.assertRegex(master.run("koi status"), r"(?s)NOTICES.*No standby can take over")
+        self.assertIn("level 4", master.run("koi upgrade finalize"))
+        self.assertEqual(4, master.attempt("koi status").returncode)
+        master.run(f"koi undrain {first.name} && koi undrain {second.name}")
+        master.run(RELEASED_LOOP)
+
+        master.run("koi key rotate && koi service set postgresql settings.work_mem=8MB --cluster")
+        self.assertEqual("8MB\n", sql(first, "show work_mem").stdout)
+        self.assertEqual("kept", first.run("cat /etc/koi/services/85-postgresql/token").strip())
+        master.run(RELEASED_LOOP)
+        master.run("systemctl stop koinode")
+        writer.await_more()
+        writer.stop()
+        rows = set(map(int, sql(first, "select n from rows").stdout.split()))
+        self.assertEqual(set(), set(writer.acknowledged) - rows)
+        master.run("systemctl start koinode")
+        master.run(RELEASED_LOOP)
+        self.passed = True
+
+
+class LocalServicesUpgradeTest(PostgresqlCase):
+    release = debian.LEVEL_2_RELEASE
+
+    def test_a_rolling_upgrade_under_writes(self):
+        nodes = self.set_up_cluster(f"koi service add postgresql && koi service add vip {VIP}/24")
+        before = self.master(nodes[0])
+        edited, standby, master = sorted(nodes, key=lambda node: node.name == before[0])
+        edited.run("echo '# my change' >>/etc/koi/services/85-postgresql/follow")
+        writer = self.start_writing(master, standby)
 
         for node in (edited, standby, master):
             said = self.upgrade(node, nodes)
@@ -178,18 +241,6 @@ class PostgresqlUpgradeTest(UpgradeCase):
         master.run("systemctl start koinode")
         master.run(RELEASED_LOOP)
         self.passed = True
-
-    def upgrade(self, node, nodes):
-        """No script but the checks runs, and the loop ends whichever node is asked."""
-        services = "cat /var/log/trace; head -n 1 /var/lib/postgresql/*/main/postmaster.pid"
-        running, daemon = node.run(services), node.run(MAIN_PID)
-        said = node.run(INSTALL_NEW)
-        self.assertIn("took over", said)
-        self.assertNotEqual(daemon, node.run(MAIN_PID))
-        for asked in nodes:
-            asked.run(RELEASED_LOOP)
-        self.assertEqual(running, node.run(services))
-        return said
 
     def check_edit_is_named(self, edited, asked):
         def notices():
