@@ -186,14 +186,16 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
 
   /** Whether the releases up to feature level 3 said OK despite it. */
   private static boolean wasOk(Cause cause, Agreed agreed) {
-    return switch (cause) {
-      case Cause.QuorumNeedsNode _, Cause.QuorumTooSmall _, Cause.EpochPinned _ -> true;
-      case Cause.GrantBlocked blocked -> !(blocked.obstacle() instanceof Obstacle.OtherBackend);
-      case Cause.NoStandby none ->
-          none.standbys().keySet().stream()
-              .allMatch(node -> SingleLosses.isSetAside(agreed, none.group(), node));
-      default -> false;
-    };
+    if (cause instanceof Cause.GrantBlocked blocked) {
+      return !(blocked.obstacle() instanceof Obstacle.OtherBackend);
+    }
+    if (cause instanceof Cause.NoStandby none) {
+      return none.standbys().keySet().stream()
+          .allMatch(node -> SingleLosses.isSetAside(agreed, none.group(), node));
+    }
+    return cause instanceof Cause.QuorumNeedsNode
+        || cause instanceof Cause.QuorumTooSmall
+        || cause instanceof Cause.EpochPinned;
   }
 
   private static Level level(Facts facts, List<Cause> causes) {

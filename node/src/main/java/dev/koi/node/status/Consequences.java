@@ -63,26 +63,19 @@ final class Consequences {
   /** Whether another cause says the same, and more exactly. */
   private boolean isRepeated(Cause cause) {
     List<Cause> all = assessment.causes();
-    return switch (cause) {
-      case Cause.QuorumNeedsNode _ ->
-          all.stream()
-              .anyMatch(
-                  c -> c instanceof Cause.TwoElectors || c instanceof Cause.QuorumNeedsMaster);
-      case Cause.EpochPinned pinned -> all.contains(new Cause.DemotionUnconfirmed(pinned.group()));
-      case Cause.GrantBlocked blocked ->
-          switch (blocked.obstacle()) {
-            case Obstacle.PromotedElsewhere(NodeId node) ->
-                all.contains(new Cause.NodeUnavailable(node));
-            case Obstacle.DataAtRisk _ ->
-                all.stream()
-                    .anyMatch(
-                        c ->
-                            c instanceof Cause.ReplicationRisk r
-                                && r.group().equals(blocked.group()));
-            default -> false;
-          };
-      default -> false;
-    };
+    if (cause instanceof Cause.EpochPinned pinned) {
+      return all.contains(new Cause.DemotionUnconfirmed(pinned.group()));
+    }
+    if (cause instanceof Cause.GrantBlocked(_, Obstacle.PromotedElsewhere(NodeId node))) {
+      return all.contains(new Cause.NodeUnavailable(node));
+    }
+    if (cause instanceof Cause.GrantBlocked(GroupName group, Obstacle.DataAtRisk _)) {
+      return all.stream()
+          .anyMatch(c -> c instanceof Cause.ReplicationRisk r && r.group().equals(group));
+    }
+    return cause instanceof Cause.QuorumNeedsNode
+        && all.stream()
+            .anyMatch(c -> c instanceof Cause.TwoElectors || c instanceof Cause.QuorumNeedsMaster);
   }
 
   /** A risk of the whole group follows from the state of its standbys. */
@@ -90,7 +83,7 @@ final class Consequences {
     return switch (risk) {
       case Risk.StandbyUnusable unusable -> List.of(unusable.node().text());
       case Risk.NoFailover none -> none.missing().stream().map(name -> name.text()).toList();
-      default ->
+      case Risk.WritesBlocked _, Risk.Unprotected _, Risk.LagExceeded _ ->
           Groups.concerned(cluster.agreed(), group, cluster.heard()).stream()
               .filter(peer -> !cluster.agreed().group(group).isHeldBy(peer.id()))
               .map(peer -> peer.card().name().text())
