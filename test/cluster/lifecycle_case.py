@@ -22,6 +22,7 @@ class LifecycleCase(StoreCase):
         """a begins a cluster. Returns the tokens that init printed."""
         said = self.obeyed(self.site["a"], "init", *CONF)
         self.assertIn("this node is a at 10.9.0.1:42012", said)
+        self.assertIn("only two machines", said)
         self.start("a")
         return re.findall(r"koi join (koi1-\S+)", said)
 

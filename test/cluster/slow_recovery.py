@@ -3,7 +3,7 @@
 import unittest
 
 from harness.machines import now
-from lifecycle_case import LifecycleCase
+from lifecycle_case import CONF, LifecycleCase
 
 BACKUP = "/etc/koi/state.backup"
 
@@ -83,6 +83,61 @@ class ForceNewCluster(RecoveryCase):
         c.start()
         self.whole("bc")
         self.assertEqual("kept", self.value(b, "site/owner"))
+
+
+class TwoVoters(RecoveryCase):
+    names = ("a", "b")
+
+    def advice(self, machine):
+        """What status, why and confirm-dead say once b is missed."""
+        self.eventually(lambda: machine.status()["electors"]["heard"] == 1, "b is missed")
+        asked = (["status"], ["why"], ["confirm-dead", "b", "--yes", "--reason", "test", "--timeout", "3s"])
+        return [" ".join(machine.koi(*words).stdout.split()) for words in asked]
+
+    def test_the_survivor_is_told_a_way_out_that_works(self):
+        a, b = self.site["a"], self.site["b"]
+        said = self.obeyed(b, "join", self.found()[0], *CONF)
+        self.start("b")
+        self.whole("ab")
+        self.assertIn("tiebreak manual", said)
+        self.assertIn("gateway", a.koi("status").stdout)
+        b.kill()
+        for text in self.advice(a):
+            self.assertIn("`koi force-new-cluster` on a", text)
+            self.assertNotRegex(text, "join-token|tiebreak")
+        since = now()
+        self.obeyed(a, "force-new-cluster", "--yes")
+        self.assertEqual("a", self.promoted(since).node)
+
+
+class TiebreakAsInitAdvises(RecoveryCase):
+    names = ("a", "b")
+
+    def test_the_second_node_joins_a_pair(self):
+        a = self.site["a"]
+        said = self.obeyed(a, "init", *CONF)
+        self.assertIn("`koi config set cluster.tiebreak CHOICE`", said)
+        self.obeyed(a, "config", "set", "cluster.tiebreak", "manual")
+        self.start("a")
+        self.join("b", next(word for word in said.split() if word.startswith("koi1-")))
+        self.eventually(lambda: "The tiebreak is manual" in a.koi("status").stdout, "it is in force")
+
+
+class TwoElectorsWithoutAStore(TwoVoters):
+    def test_the_survivor_is_told_a_way_out_that_works(self):
+        a = self.site["a"]
+        options = ("--no-store", "--password", "two electors", "--address", "a=10.9.0.1,b=10.9.0.2")
+        for name in self.names:
+            self.obeyed(self.site[name], "init", *options, *CONF)
+            self.start(name)
+        self.eventually(lambda: a.koi("promote", "b").returncode == 0, "b is master")
+        self.stop("b")
+        for text in self.advice(a):
+            self.assertIn("`koi config set cluster.quorum 1`", text)
+        since = now()
+        self.obeyed(a, "config", "set", "cluster.quorum", "1")
+        self.obeyed(a, "reconfigure")
+        self.assertEqual("a", self.promoted(since).node)
 
 
 if __name__ == "__main__":

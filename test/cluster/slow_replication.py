@@ -1,5 +1,7 @@
 """Data-aware failover with real daemons, and a shell service whose position is a number in a file."""
 
+import shlex
+import subprocess
 from harness.case import LONG_LEASE
 from harness.machines import now
 from store_case import StoreCase
@@ -127,6 +129,33 @@ class ReplicationTest(ReplicationCase):
         self.site["a"].start()
         self.assertEqual("a", self.promoted(since).node)
         self.assert_all_follow("a", rows)
+
+
+class AcceptedLossTest(ReplicationCase):
+    def test_passing_over_a_node_that_is_ahead_asks_on_a_terminal_and_warns_elsewhere(self):
+        c = self.site["c"]
+        self.settle_on("a")
+        self.obeyed(c, "stop", "c")
+        self.eventually(lambda: "the replica set is a, b;" in self.obeyed(c, "events"), "c has left the set")
+        self.write(40, "a", "b")
+        self.obeyed(c, "demote")
+        for order in (("stop", "a"), ("stop", "b"), ("start", "c")):
+            self.obeyed(c, *order)
+        self.eventually(lambda: c.koi("status").stdout.count("answered") == 3, "all have given a position")
+        lead = "c is known to lack writes. a is reachable and ahead of c by 40"
+        for order in (["promote", "c"], ["move", "default", "c"], ["elect"]):
+            with self.subTest(order):
+                said = self.declined(c, *order, "--accept-data-loss")
+                self.assertRegex(said, f"(?s){lead}.*y/N.*nothing is changed")
+        self.assertRegex(self.obeyed(c, "promote", "c", "--accept-data-loss"), f"(?s){lead}.*c is master")
+
+    def declined(self, machine, *words):
+        """What the command prints on a terminal, where the answer is no."""
+        line = shlex.join(map(str, machine.command("koi", *words)))
+        options = {"input": "n\n", "text": True, "capture_output": True, "env": machine.environment()}
+        return subprocess.run(
+            ["script", "-qc", line, "/dev/null"], check=False, timeout=120, **options
+        ).stdout
 
 
 class ForcedClusterTest(ReplicationCase):

@@ -5,13 +5,17 @@ import dev.koi.cli.definition.Invocation;
 import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.Output;
 import dev.koi.cli.definition.World;
+import dev.koi.core.name.GroupName;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import dev.koi.wire.api.StatusView;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,10 +73,43 @@ final class Asking {
 
   /** Returns null if the command may go on. */
   private @Nullable Response confirm() {
+    if (options.acceptDataLoss) {
+      return confirmDataLoss();
+    }
     CommandDefinition.Confirmation confirmation = line.definition().confirmation();
     return confirmation != null
             && (confirmation.ofScriptsToo() || world.in().terminal().getAsBoolean())
         ? Consent.refusal(confirmation.question().apply(line), options, world)
+        : null;
+  }
+
+  /** Without a status the order is sent all the same, and its own answer says what is wrong. */
+  private @Nullable Response confirmDataLoss() {
+    StatusView status = quietStatus().status();
+    if (status == null) {
+      return null;
+    }
+    String group = Objects.requireNonNullElse(line.group(), GroupName.DEFAULT.text());
+    String named =
+        status.nodes().stream()
+            .filter(node -> node.id().equals(line.node()))
+            .map(StatusView.Node::name)
+            .findFirst()
+            .orElse(line.node());
+    DataLossWarning warning =
+        DataLossWarning.of(
+            status.groups().stream()
+                .filter(each -> each.name().equals(group))
+                .flatMap(each -> Stream.ofNullable(each.replication()))
+                .flatMap(each -> each.replicas().stream())
+                .toList(),
+            named);
+    if (warning == null) {
+      return null;
+    }
+    world.err().println((warning.avoidable() ? "warning: " : "note: ") + warning.text());
+    return warning.avoidable() && world.in().terminal().getAsBoolean()
+        ? Consent.refusal("give up the writes that the new master lacks?", options, world)
         : null;
   }
 

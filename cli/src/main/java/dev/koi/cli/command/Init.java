@@ -255,6 +255,9 @@ final class Init implements Callable<Integer>, Documented {
           };
       List<String> tokens = NextSteps.tokens(ring, nodes.endpoints(), tiebreak().kind());
       said.addAll(NextSteps.join(tokens));
+      if (tiebreak().kind() == Tiebreak.NONE) {
+        said.addAll(TiebreakText.guide("run `koi config set cluster.tiebreak CHOICE` before the start"));
+      }
       return tokens;
     } catch (IOException e) {
       said.add("No join token was made: " + Problems.of(e));

@@ -14,12 +14,14 @@ import dev.koi.cli.setup.NewCluster;
 import dev.koi.cli.setup.OwnAddress;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.Tiebreak;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.config.HostName;
 import dev.koi.wire.config.InitOptions;
 import dev.koi.wire.config.InitOptions.Folders;
 import dev.koi.wire.config.TiebreakChoice;
+import dev.koi.wire.config.TiebreakText;
 import dev.koi.wire.join.JoinAnswer;
 import dev.koi.wire.join.JoinRequest;
 import dev.koi.wire.join.JoinToken;
@@ -206,6 +208,11 @@ final class JoinCommand implements Callable<Integer>, Documented {
         (noRunner ? grant.witnessNotes() : grant.notes())
             .forEach(note -> said.add("warning: " + note));
         said.addAll(NextSteps.start(List.of(file), world));
+        if (grant.electors().size() == 2 && grant.tiebreak() == Tiebreak.NONE) {
+          said.addAll(
+              TiebreakText.guide(
+                  "run `koi config set cluster.tiebreak CHOICE` and `koi reconfigure` on both"));
+        }
         yield reply.done(String.join("\n", said), Map.of("changed", true));
       }
       case JoinAnswer.Refused _, JoinAnswer.UnknownToken _, JoinAnswer.Retry _ ->

@@ -18,9 +18,12 @@ class ReplicasTextTest {
           1,
           1,
           List.of(
-              new ReplicationView.Node("a", "master", true, false, "2 900", null, null, null),
-              new ReplicationView.Node("b", "following", true, true, "2 860", 40L, null, null),
-              new ReplicationView.Node("c", "joining", false, false, null, null, null, null)),
+              new ReplicationView.Node(
+                  "a", "master", true, false, "2 900", null, null, null, null, null),
+              new ReplicationView.Node(
+                  "b", "following", true, true, "2 860", 40L, null, null, null, null),
+              new ReplicationView.Node(
+                  "c", "joining", false, false, null, null, null, null, null, null)),
           null,
           null,
           null);

@@ -9,6 +9,7 @@ import dev.koi.node.quorum.StoreTrouble;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.EtcdProblems;
 import dev.koi.node.status.EventList;
+import dev.koi.node.status.LostQuorum;
 import dev.koi.wire.api.Access;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Command.AnsweredBy;
@@ -136,11 +137,13 @@ final class Waits {
       return Response.refused(
           Refusal.NOT_IN_TIME, request.node() + " did not answer in time; it may go on");
     }
+    String next = "\nnext: " + LostQuorum.advice(cluster, now);
     if (cluster.leads()) {
-      return Response.refused(Refusal.NO_QUORUM, "too few electors were heard in time; nothing is changed");
+      return Response.refused(
+          Refusal.NO_QUORUM, "too few electors were heard in time; nothing is changed" + next);
     }
     return cluster.leader() == null
-        ? Response.refused(Refusal.NO_LEADER, "no leader is heard; koi status says who is")
+        ? Response.refused(Refusal.NO_LEADER, "no leader is heard" + next)
         : Response.refused(Refusal.NOT_IN_TIME, "the leader did not answer in time; it may go on");
   }
 }

@@ -10,6 +10,7 @@ import dev.koi.core.replication.Risk;
 import dev.koi.core.status.Assessment;
 import dev.koi.core.status.Assessment.Cause;
 import dev.koi.core.status.Groups;
+import dev.koi.core.time.Moment;
 import dev.koi.node.status.ProblemOrder.Consequence;
 import dev.koi.wire.api.StatusView.Problem;
 import java.util.ArrayList;
@@ -29,16 +30,16 @@ final class Consequences {
     this.cluster = cluster;
   }
 
-  static List<Consequence> of(Assessment assessment, ClusterView cluster) {
+  static List<Consequence> of(Assessment assessment, ClusterView cluster, Moment now) {
     Consequences describer = new Consequences(assessment, cluster);
-    List<Consequence> all = describer.describe(assessment.causes());
-    for (Consequence each : describer.describe(assessment.notices())) {
+    List<Consequence> all = describer.describe(assessment.causes(), now);
+    for (Consequence each : describer.describe(assessment.notices(), now)) {
       all.add(Consequence.alone(each.problem().asNotice()));
     }
     return all;
   }
 
-  private List<Consequence> describe(List<Cause> causes) {
+  private List<Consequence> describe(List<Cause> causes, Moment now) {
     List<Consequence> all = new ArrayList<>();
     Map<Consequence, List<GroupName>> withoutStandby = new LinkedHashMap<>();
     for (Cause cause : causes) {
@@ -55,7 +56,7 @@ final class Consequences {
           String next = GroupNames.filledIn(String.valueOf(reasons.problem().next()), groups);
           all.add(new Consequence(ProblemList.problem(text, null, next), reasons.nodes()));
         });
-    FailoverProblems.of(causes.stream().filter(cause -> !isRepeated(cause)).toList(), cluster)
+    FailoverProblems.of(causes.stream().filter(cause -> !isRepeated(cause)).toList(), cluster, now)
         .forEach(problem -> all.add(Consequence.alone(problem)));
     return all;
   }

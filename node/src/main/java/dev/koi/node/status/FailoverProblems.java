@@ -6,6 +6,7 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.English;
 import dev.koi.core.status.Assessment.Cause;
+import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView.Problem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,7 +29,7 @@ final class FailoverProblems {
   }
 
   /** What is the same for several groups is one problem. */
-  static List<Problem> of(List<Cause> causes, ClusterView cluster) {
+  static List<Problem> of(List<Cause> causes, ClusterView cluster, Moment now) {
     FailoverProblems problems = new FailoverProblems(cluster);
     causes.forEach(problems::describe);
     List<Problem> all = new ArrayList<>();
@@ -37,7 +38,7 @@ final class FailoverProblems {
     boolean explained =
         cluster.leads() && cluster.self().configuration().cluster().gateway() != null;
     if (causes.contains(new Cause.ViewUnconfirmed()) && leader != null && !explained) {
-      all.add(problems.unconfirmedView(leader));
+      all.add(problems.unconfirmedView(leader, now));
     }
     problems.neededElectors(causes).ifPresent(all::add);
     problems.found.forEach(
@@ -64,13 +65,13 @@ final class FailoverProblems {
     return names.isEmpty() ? Optional.empty() : Optional.of(ProblemList.problem(text, null, next));
   }
 
-  private Problem unconfirmedView(NodeId leader) {
+  private Problem unconfirmedView(NodeId leader, Moment now) {
     String self = cluster.self().settings().name().text();
     return cluster.leads()
         ? ProblemList.problem(
             "The leader has no quorum, so it renews and grants no lease",
             self,
-            "start koinode on the other electors, or repair the network to them")
+            LostQuorum.advice(cluster, now))
         : ProblemList.problem(
             "The leader, %s, did not answer: this view may be out of date".formatted(name(leader)),
             self,

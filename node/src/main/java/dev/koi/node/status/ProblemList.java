@@ -112,7 +112,7 @@ final class ProblemList {
   /** What helps when no leader is heard. */
   static String leaderless(ClusterView cluster, Moment now) {
     if (!cluster.usesEtcd()) {
-      return "check that koinode is running on the other electors";
+      return LostQuorum.advice(cluster, now);
     }
     if (!cluster.self().isElector()) {
       return "the store is etcd: `koi status` on an elector says whether it can use it";
@@ -123,6 +123,14 @@ final class ProblemList {
   }
 
   private Problem cause(GroupName group, Obstacle obstacle, Moment now) {
+    if (obstacle instanceof Obstacle.NoQuorum) {
+      String text = English.of(obstacle, id -> cluster.nameOf(id).text());
+      return problem(text, null, LostQuorum.advice(cluster, now));
+    }
+    if (obstacle instanceof Obstacle.DataAtRisk(Blocker blocker)
+        && (blocker instanceof Blocker.Outdated || blocker instanceof Blocker.TooFewAnswers)) {
+      return ReplicaProblems.needsConsent(cluster, group, blocker, now);
+    }
     if (obstacle instanceof Obstacle.CollectingPositions c) {
       return ReplicaProblems.collecting(cluster, group, c.blocker());
     }
@@ -153,7 +161,7 @@ final class ProblemList {
     return switch (obstacle) {
       case Obstacle.NoCandidate _ ->
           "see the list of candidates; 'koi start NODE' if it was stopped, 'koi recover NODE' if it failed";
-      case Obstacle.NoQuorum _ -> "start koinode on the other electors, or repair the network between them";
+      case Obstacle.NoQuorum _ -> null; // see cause
       case Obstacle.AddressInUse _ -> null;
       case Obstacle.AddressNotFree _ -> "wait a few seconds; only a node with ready services sends probes";
       case Obstacle.PromisesStand _ -> "wait a few seconds, then start the electors that are not heard";

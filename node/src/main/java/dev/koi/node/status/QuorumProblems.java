@@ -36,6 +36,9 @@ final class QuorumProblems {
         || (cluster.storeMember() == null && wantsPair(cluster))) {
       return List.of();
     }
+    if (!electors.hasLeader() || (!cluster.usesEtcd() && electors.heard() < electors.known())) {
+      return List.of(); // a vote can be added only with a quorum; see LostQuorum
+    }
     if (causes.contains(new Cause.TwoElectors())) {
       String who = cluster.self().configuration().cluster().hasStore() ? "voters" : "electors";
       String text =
@@ -66,7 +69,8 @@ final class QuorumProblems {
   private static String choices(ClusterView cluster) {
     return cluster.self().configuration().cluster().hasStore()
         ? "; or set cluster.tiebreak on both: `manual` survives the loss of the standby, `fence`"
-            + " that of either node (docs/pairs.md)"
+            + " that of either node (docs/pairs.md); for addresses and stateless services alone,"
+            + " a pair can be set up with `tiebreak gateway ADDRESS` (docs/gateway.md)"
         : "; or, for addresses and stateless services, set `tiebreak gateway ADDRESS`"
             + " (docs/gateway.md)";
   }

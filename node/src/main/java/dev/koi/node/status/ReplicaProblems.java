@@ -1,6 +1,8 @@
 package dev.koi.node.status;
 
 import dev.koi.core.agreed.ClusterSpec;
+import dev.koi.core.elector.GroupReplicas;
+import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.NodeState;
@@ -9,8 +11,11 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ReplicationWords;
 import dev.koi.core.replication.Blocker;
+import dev.koi.core.replication.Completeness;
 import dev.koi.core.replication.Condition;
+import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.Risk;
+import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView.Problem;
 import dev.koi.wire.text.LagAmounts;
 import java.util.List;
@@ -106,6 +111,21 @@ public final class ReplicaProblems {
               + ". If etcd was not restored, the last master has every write";
       case Blocker.NoneReady _ -> "`koi group show " + group + "` says why it is no candidate";
     };
+  }
+
+  /** Says of each replica that has answered what {@code --accept-data-loss} would risk with it. */
+  static Problem needsConsent(ClusterView cluster, GroupName group, Blocker blocker, Moment now) {
+    StringBuilder text = new StringBuilder(ReplicationWords.of(blocker));
+    Situation at = cluster.situation(now);
+    GroupReplicas replicas = at == null ? null : GroupReplicas.of(group, at);
+    if (replicas != null) {
+      for (Replica node : replicas.heard().reports().keySet()) {
+        Completeness known =
+            Completeness.of(node, replicas.survey(), cluster.agreed().group(group).replicas());
+        text.append(known == null ? "" : ". " + node + " " + known.words());
+      }
+    }
+    return ProblemList.problem(text.toString(), null, advice(group, blocker));
   }
 
   /** A node in maintenance runs no script, so waiting for its position does not help. */

@@ -1,18 +1,24 @@
 package dev.koi.node.status;
 
 import dev.koi.core.agreed.GroupState;
+import dev.koi.core.elector.Candidates;
 import dev.koi.core.elector.GroupReplicas;
+import dev.koi.core.elector.Situation;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.replication.Completeness;
 import dev.koi.core.replication.Condition;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaFacts;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.replication.Succession;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.Phase;
 import dev.koi.wire.api.ReplicationView;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +34,12 @@ final class ReplicaViews {
   private final Phase phase;
   private final @Nullable ReplicaSet set;
 
-  private ReplicaViews(GroupReplicas replicas, GroupState state, Phase phase) {
+  /** The leader's view of a group without a master; otherwise null. */
+  private final @Nullable Succession forced;
+
+  private ReplicaViews(
+      GroupReplicas replicas, GroupState state, Phase phase, @Nullable Succession forced) {
+    this.forced = forced;
     this.phase = phase;
     this.replicas = replicas;
     this.state = state;
@@ -42,7 +53,27 @@ final class ReplicaViews {
         GroupReplicas.of(name, cluster.agreed(), cluster.heard(), cluster.self().patience(), now);
     return replicas == null
         ? null
-        : new ReplicaViews(replicas, cluster.agreed().group(name), phase).view();
+        : new ReplicaViews(
+                replicas, cluster.agreed().group(name), phase, forced(cluster, name, now))
+            .view();
+  }
+
+  /** The choice that {@code koi elect --accept-data-loss} would lead to. */
+  private static @Nullable Succession forced(ClusterView cluster, GroupName name, Moment now) {
+    Situation at = cluster.agreed().group(name).holder() == null ? cluster.situation(now) : null;
+    GroupReplicas replicas = at == null ? null : GroupReplicas.of(name, at);
+    if (at == null || replicas == null) {
+      return null;
+    }
+    Candidates candidates = new Candidates(at);
+    List<Replica> ready =
+        replicas.heard().reports().keySet().stream()
+            .filter(
+                node ->
+                    Candidates.mayServe(
+                        candidates.fitnessApartFromData(at.heard().peer(node.id()), name)))
+            .toList();
+    return new Succession(replicas.survey(), replicas.heard(), ready, Set.of(), null, true);
   }
 
   private ReplicationView view() {
@@ -95,6 +126,11 @@ final class ReplicaViews {
         lag = usable.position().lagBehind(master.position());
       }
     }
+    Completeness known = forced == null ? null : Completeness.of(node, forced.survey(), set);
+    boolean chosen =
+        forced != null
+            && forced.decide(Succession.WAIT_FOR_MOVE) instanceof Succession.Grant grant
+            && grant.to().equals(node);
     return new ReplicationView.Node(
         node.name().text(),
         word,
@@ -103,7 +139,9 @@ final class ReplicaViews {
         position == null ? null : position.toString(),
         lag,
         report == null ? null : report.facts().restartPending(),
-        report == null ? null : report.facts().setAside());
+        report == null ? null : report.facts().setAside(),
+        known == null ? null : known.word(),
+        chosen ? Boolean.TRUE : null);
   }
 
   private boolean isGivenUp() {

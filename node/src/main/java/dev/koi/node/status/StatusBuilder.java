@@ -236,7 +236,7 @@ public final class StatusBuilder {
     all.addAll(QuorumProblems.of(assessment.causes(), facts.electors(), cluster));
     all.addAll(problems.masterless(DefinitionFindings.unexplained(facts.groups(), found), facts.now()));
     all.addAll(ProblemList.notices(ReplicaNotices.of(facts)));
-    return ProblemOrder.of(all, Consequences.of(assessment, cluster));
+    return ProblemOrder.of(all, Consequences.of(assessment, cluster, facts.now()));
   }
 
   private NodeHealth healthOf(Peer peer, Moment now) {

@@ -112,21 +112,13 @@ final class StoreProblems {
                 "not heard: a voting member of the store",
                 name,
                 null,
-                "start koinode there" + (quorate ? removal(name) : recovery(members, now))));
+                "start koinode there" + (quorate ? removal(name) : "")));
       }
     }
   }
 
   private static String removal(String name) {
     return "; if it is gone for good, run `koi member remove " + name + "`";
-  }
-
-  /** Empty while enough voters are heard to elect a leader. */
-  private String recovery(Members members, Moment now) {
-    StatusView.Electors voters = voters(cluster, now);
-    return voters != null && voters.heard() < members.majority()
-        ? "; if half of the voters or more are gone for good, run `koi force-new-cluster` here"
-        : "";
   }
 
   private void silent(StoreMember member, List<Problem> problems, Moment now) {

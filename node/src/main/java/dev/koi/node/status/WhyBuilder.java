@@ -94,8 +94,7 @@ public final class WhyBuilder {
         new Blocker(
             "No leader: %s hears these electors: %s"
                 .formatted(self, heard.isEmpty() ? "none" : GroupNames.list(heard)),
-            "start koinode on the other electors, or repair the network to them; `koi status` lists"
-                + " them");
+            LostQuorum.advice(cluster, now));
     StoreTrouble trouble = cluster.storeTrouble(now);
     if (trouble != null) {
       Finding cause =
@@ -121,7 +120,7 @@ public final class WhyBuilder {
       blockers.add(
           new Blocker(
               "The leader has no quorum, so it renews and grants no lease",
-              "start koinode on the other electors, or repair the network to them"));
+              LostQuorum.advice(cluster, at.now())));
     }
     SortedSet<GroupName> only = new TreeSet<>(List.of(name));
     problems.masterless(only, at.now()).forEach(p -> blockers.add(blocker(p)));

@@ -48,6 +48,11 @@ public record ReplicationView(
    *     known
    * @param restartPending what only a restart would apply; null if nothing
    * @param setAside the copies of its data that are no longer in use; null if there is none
+   * @param completeness while there is no master: {@code complete} (it has every acknowledged
+   *     write), {@code behind}, stale (the last master went on without it) or {@code unknown}; null
+   *     if it has given no position, or no leader answers
+   * @param losesLeast true for the replica that {@code koi elect --accept-data-loss} would promote
+   *     now; otherwise null
    */
   @Json
   public record Node(
@@ -58,7 +63,9 @@ public record ReplicationView(
       @Nullable String position,
       @Nullable Long lag,
       @Nullable String restartPending,
-      @Nullable List<String> setAside) {
+      @Nullable List<String> setAside,
+      @Nullable String completeness,
+      @Nullable Boolean losesLeast) {
     public Node {
       Checks.present(node, "replicas.node");
       Checks.present(state, "replicas.state");
@@ -87,7 +94,9 @@ public record ReplicationView(
                         null,
                         null,
                         r.restartPending,
-                        r.setAside))
+                        r.setAside,
+                        r.completeness,
+                        r.losesLeast))
             .toList(),
         maxFailoverLag,
         lastBackupMillis,

@@ -17,6 +17,19 @@ public final class TiebreakText {
         "  " + promise(Tiebreak.GATEWAY));
   }
 
+  /** What to choose, above a line that says how. */
+  public static List<String> guide(String how) {
+    return List.of(
+        "With only two machines, the loss of either stops the other too, unless you choose one of"
+            + " these:",
+        "  a witness         the best choice, if any third machine can vote (docs/witness.md)",
+        "  tiebreak fence    for data, if each machine can switch the other off, as by IPMI",
+        "  tiebreak manual   for data otherwise; a lost master is replaced when you confirm it",
+        "  tiebreak gateway  for addresses and stateless services only; has its own set-up"
+            + " (docs/gateway.md)",
+        "For fence or manual, " + how + " (docs/pairs.md).");
+  }
+
   public static String promise(Tiebreak tiebreak) {
     return "tiebreak "
         + tiebreak.word()
