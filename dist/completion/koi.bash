@@ -121,6 +121,7 @@ _koi_argument() {
     'koi service set:0') echo 'nothing' ;;
     'koi service set:1') echo 'nothing' ;;
     'koi service remove:0') echo 'nothing' ;;
+    'koi service hand-back:0') echo 'nothing' ;;
     'koi service refresh:0') echo 'nothing' ;;
     'koi config get:0') echo 'keys' ;;
     'koi config set:0') echo 'keys' ;;
@@ -234,6 +235,7 @@ _koi_options() {
     'koi service add') echo '--cluster -c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id --if-missing --in-place --name -C --no-color --no-wait -o --output -p --port --priority --ready --reason --secret --secrets-from --settle -t --timeout --yes' ;;
     'koi service set') echo '--cluster -c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id --in-place -C --no-color --no-wait --node -o --output -p --port --ready --reason --secret --settle -t --timeout --yes' ;;
     'koi service remove') echo '--cluster -c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id --in-place -C --no-color --no-wait -o --output -p --port --ready --reason --secret --settle -t --timeout --yes' ;;
+    'koi service hand-back') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi service list') echo '-c --color -d --debug -f --file --group -h --help -C --no-color -o --output' ;;
     'koi service refresh') echo '-c --color -d --debug -f --file --group -h --help -C --no-color -o --output' ;;
     'koi config') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
@@ -266,7 +268,7 @@ _koi_words() {
     'koi upgrade:0') echo 'status finalize' ;;
     'koi witness:0') echo 'add list status remove' ;;
     'koi import:0') echo 'keepalived' ;;
-    'koi service:0') echo 'templates add set remove list refresh' ;;
+    'koi service:0') echo 'templates add set remove hand-back list refresh' ;;
     'koi config:0') echo 'check list get set history rollback' ;;
     'koi key:0') echo 'new rotate' ;;
     'koi token:0') echo 'create list revoke' ;;
@@ -286,7 +288,7 @@ _koi() {
       continue
     fi
     case "$place $word" in
-      'koi status' | 'koi tree' | 'koi local' | 'koi failures' | 'koi events' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi replica' | 'koi replica list' | 'koi replica reinit' | 'koi replica prune' | 'koi replica backup' | 'koi replica restore' | 'koi replica forget' | 'koi apply' | 'koi export' | 'koi restart' | 'koi reload' | 'koi cancel' | 'koi start' | 'koi stop' | 'koi recover' | 'koi drain' | 'koi undrain' | 'koi maintenance' | 'koi reconfigure' | 'koi confirm-dead' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi noop' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi exec' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi init' | 'koi join' | 'koi join-token' | 'koi witness' | 'koi witness add' | 'koi witness list' | 'koi witness status' | 'koi witness remove' | 'koi import' | 'koi import keepalived' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service set' | 'koi service remove' | 'koi service list' | 'koi service refresh' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi config history' | 'koi config rollback' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi version')
+      'koi status' | 'koi tree' | 'koi local' | 'koi failures' | 'koi events' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi replica' | 'koi replica list' | 'koi replica reinit' | 'koi replica prune' | 'koi replica backup' | 'koi replica restore' | 'koi replica forget' | 'koi apply' | 'koi export' | 'koi restart' | 'koi reload' | 'koi cancel' | 'koi start' | 'koi stop' | 'koi recover' | 'koi drain' | 'koi undrain' | 'koi maintenance' | 'koi reconfigure' | 'koi confirm-dead' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi noop' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi exec' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi init' | 'koi join' | 'koi join-token' | 'koi witness' | 'koi witness add' | 'koi witness list' | 'koi witness status' | 'koi witness remove' | 'koi import' | 'koi import keepalived' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service set' | 'koi service remove' | 'koi service hand-back' | 'koi service list' | 'koi service refresh' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi config history' | 'koi config rollback' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi version')
         place="$place $word"
         continue
         ;;

@@ -31,6 +31,37 @@ class ScriptsTest(ScriptsCase):
         self.assertEqual("0", a.sql("SELECT count(*) FROM pg_replication_slots"))
         self.assertEqual([], a.set_aside() + c.set_aside())
 
+    def test_a_master_that_is_stopped_leaves_no_settings_that_make_commits_wait(self):
+        a, config = self.a, self.a.folder / "config"
+        self.form(self.b)
+        a.demote("move")
+        a.run("mkdir", "-p", config / "conf.d")
+        (config / "postgresql.conf").write_text("include_dir 'conf.d'\n")
+        a.variables["CONFIG_DIR"] = config
+        for epoch, reason in enumerate(("stop", "move"), 2):
+            a.promote(epoch, self.b)
+            self.assertEqual(["zz-koi.conf"], os.listdir(config / "conf.d"))
+            a.demote(reason)
+            a.run("./status", code=92)  # so koi does not run `stop`
+            self.assertEqual([], os.listdir(config / "conf.d"))
+
+    def test_hand_back_without_debians_layout_names_a_command_that_accepts_commits(self):
+        a, b = self.a, self.b
+        self.form(b)
+        variables = {"KOI_HAND_BACK": "apply", "KOI_MASTER": a.name, "KOI_SETTINGS": "work_mem=9MB\n"}
+        self.assertIn("still runs", a.run("./hand-back", code=1, **variables))
+        a.demote("move")
+        b.run("./stop")
+        self.assertNotIn("KOI_RUN", b.run("./hand-back", **variables))
+        self.assertTrue((b.data / "standby.signal").exists())
+        said = a.run("./hand-back", **variables)
+        self.assertEqual(said, a.run("./hand-back", **variables))
+        server = a.spawn(*(line[8:] for line in said.splitlines() if line.startswith("KOI_RUN ")))
+        self.addCleanup(lambda: (server.send_signal(signal.SIGINT), server.communicate()))
+        self.assertTrue(any("ready to accept connections" in line for line in server.stdout))
+        a.sql("INSERT INTO t VALUES (2)")
+        self.assertEqual(("1 2", "9MB"), (a.rows(), a.sql("SHOW work_mem")))
+
     def test_members_of_the_set_have_slots_until_they_leave_the_cluster(self):
         a, slots = self.a, "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots"
         a.promote(1, KOI_SET_MEMBERS="db-1 dead listed", KOI_CLUSTER_MEMBERS="db-1 dead witness")

@@ -67,7 +67,7 @@ class ReloadTest(ReloadCase):
 
     def test_the_same_file_changes_nothing(self):
         pid, begin = self.begin(), now()
-        self.assertIn("the configuration is unchanged", self.reconfigure(alone()))
+        self.assertRegex(self.reconfigure(alone()), "is unchanged in koi.conf\n.*service.conf")
         self.assert_is(pid)
         self.assertEqual([], self.site.log.moves(begin))
 

@@ -105,7 +105,7 @@ class HarmTest(ScriptsCase):
         self.fails("signal", "killed by signal 9")
         self.script("grandchildren", "stop", "sleep 1000 & sleep 1000\n")
         self.eventually(lambda: self.states().get("grandchildren", {}).get("state") == "Promoted", "it runs")
-        shutil.rmtree(self.services / "grandchildren")  # its stop goes with it, so it is not begun
+        shutil.rmtree(self.services / "grandchildren")  # its stop hangs, and costs no master
         self.eventually(lambda: "grandchildren" not in self.states(), "it is gone")
         self.script("bit", "start", "exit 1\n", mode=0o644)
         self.eventually(lambda: self.states().get("bit", {}).get("state") == "Promoted",
@@ -119,6 +119,21 @@ class HarmTest(ScriptsCase):
         self.await_only_the_witness()
         self.obeyed(self.machine, "recover")
         self.eventually(self.is_master, "it is master again")
+
+    def test_a_service_whose_folder_is_removed_is_stopped_by_its_own_script(self):
+        self.begin()
+        self.script(".server", "end.sh", 'kill "$(cat pid)"\n', mode=0o644)
+        self.script(".server", "stop", ". ./end.sh\n")
+        self.script(".server", "start", "setsid sleep 1000 >&- 2>&- &\necho $! >pid\n")
+        (self.services / ".server").rename(self.services / "daemon")
+        self.eventually(lambda: self.states().get("daemon", {}).get("state") == "Promoted", "it runs")
+        self.script("later", "status", "")
+        self.eventually(lambda: "later" in self.states(), "the folder was read with the pid file")
+        self.assertEqual(1, self.sleepers())
+        shutil.rmtree(self.services / "daemon")
+        self.eventually(lambda: "daemon" not in self.states(), "it is forgotten")
+        self.eventually(lambda: self.sleepers() == 0, "it is stopped", 20)
+        self.assertTrue(self.is_master())
 
     def test_a_folder_that_is_removed_while_its_script_runs(self):
         before = self.begin()

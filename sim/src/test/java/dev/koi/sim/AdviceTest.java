@@ -112,7 +112,20 @@ class AdviceTest {
     cluster.restart("a");
     assertThat(AdviceCases.status(cluster))
         .noneMatch(text -> text.contains("member remove"))
-        .anyMatch(text -> text.startsWith("c: ") && text.contains("`koi force-new-cluster`"));
+        .anyMatch(text -> text.contains("`koi force-new-cluster`"));
+  }
+
+  @Test
+  void withoutAQuorumEveryAnswerNamesTheWayOut() {
+    GroupCluster cluster = new GroupCluster("");
+    List.of("b", "c").forEach(node -> cluster.node(node).crash());
+    cluster.world.pass(Duration.ofSeconds(5));
+    for (String line : List.of("koi status", "koi why", "koi confirm-dead b --yes --reason test")) {
+      assertThat(new CommandLineBridge(cluster, folder).run(line).output())
+          .as(line)
+          .contains("force-new-cluster")
+          .doesNotContain("member remove", "join-token");
+    }
   }
 
   @Test
@@ -164,7 +177,7 @@ class AdviceTest {
   /** The commands that texts of the product name within a sentence, each with a file that does. */
   private static Map<String, Path> recommended() throws IOException {
     Matcher headings =
-        Pattern.compile("(?m)^### koi ([a-z-]+( [a-z]+(?= |$))?)")
+        Pattern.compile("(?m)^### koi ([a-z-]+( [a-z][a-z-]*(?= |$))?)")
             .matcher(Files.readString(ROOT.resolve("docs/commands.md")));
     List<String> commands = new ArrayList<>(List.of("handover"));
     headings.results().forEach(heading -> commands.addFirst(heading.group(1)));
@@ -226,6 +239,7 @@ class AdviceTest {
                 "test/cluster/slow_witness.py",
                 List.of(
                     "witness", "witness add", "witness list", "witness status", "witness remove")),
+            Map.entry("test/package/slow_leaving.py", List.of("service hand-back")),
             Map.entry("test/cluster/slow_doctor.py", List.of("doctor")),
             Map.entry(
                 "test/cluster/slow_http.py", List.of("token create", "token list", "token revoke")),

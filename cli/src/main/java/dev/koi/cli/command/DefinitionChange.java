@@ -16,6 +16,7 @@ import dev.koi.wire.definition.Bundle;
 import dev.koi.wire.definition.Definition;
 import dev.koi.wire.definition.DefinitionCipher;
 import dev.koi.wire.definition.DefinitionDiff;
+import dev.koi.wire.definition.DefinitionEdits;
 import dev.koi.wire.definition.DefinitionParser;
 import dev.koi.wire.info.Entry;
 import dev.koi.wire.info.Mistake;
@@ -47,6 +48,8 @@ final class DefinitionChange {
    * nothing.
    */
   private @Nullable String question;
+
+  private @Nullable String keepsLocal;
 
   private DefinitionChange(String command, Options options, World world) {
     this.options = options;
@@ -203,6 +206,12 @@ final class DefinitionChange {
     return send(request, Bundle.EMPTY, Definition.EMPTY);
   }
 
+  /** Takes a service out of the definition, and leaves it running as a local one. */
+  int release(String group, String service) throws Refused {
+    keepsLocal = group + "/" + service;
+    return edit(now -> new DefinitionEdits(now, group, service).remove());
+  }
+
   void warn(String warning) {
     report.warn(warning);
   }
@@ -277,7 +286,7 @@ final class DefinitionChange {
             null,
             summary,
             null,
-            RolloutFlags.of(options),
+            RolloutFlags.of(options).keepingLocal(keepsLocal),
             consent());
     return send(request, bundle, wanted);
   }

@@ -72,6 +72,7 @@ final class ServiceCommands {
         .addSubcommand(new Add(options, world))
         .addSubcommand(new ServiceEdits.SetKeys(options, world))
         .addSubcommand(new ServiceEdits.Remove(options, world))
+        .addSubcommand(new HandBackCommand(options, world))
         .addSubcommand(new ListServices(options, world))
         .addSubcommand(new Refresh(options, world));
   }

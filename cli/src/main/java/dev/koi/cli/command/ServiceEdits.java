@@ -175,7 +175,8 @@ final class ServiceEdits {
       return new Page(
           Purpose.FILES,
           "Removes a service from the cluster's definition. It is stopped on all nodes. Its data"
-              + " stays. It asks first if the service runs.",
+              + " stays. It asks first if the service runs. To go on using it without koi, run 'koi"
+              + " service hand-back' instead.",
           "koi service remove redis --cluster");
     }
   }

@@ -39,6 +39,9 @@ public final class FeatureLevel {
   /** A key rotation also replaces the key that signs and encrypts the definition. */
   public static final int DEFINITION_KEY = 4;
 
+  /** The operation that hands a service back to the system. */
+  public static final int HAND_BACK = 4;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = 4;
 

@@ -59,7 +59,11 @@ public record GroupChange(GroupName group, List<ServiceChange> services) {
   /** Such as {@code restart nginx, add vip}. */
   public String words() {
     return services.stream()
-        .map(change -> change.kind().name().toLowerCase(Locale.ROOT) + " " + change.service())
+        .map(
+            change ->
+                change.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ')
+                    + " "
+                    + change.service())
         .collect(Collectors.joining(", "));
   }
 }

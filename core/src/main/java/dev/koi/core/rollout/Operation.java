@@ -35,10 +35,12 @@ public record Operation(
     PRUNE,
     BACKUP,
     /** The whole group returns to a point in time. */
-    RESTORE;
+    RESTORE,
+    /** The service leaves koi on all nodes. The operation's node is the master, which keeps it. */
+    HAND_BACK;
 
     public String word() {
-      return name().toLowerCase(Locale.ROOT);
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
@@ -77,6 +79,7 @@ public record Operation(
       case REINIT -> ServiceChange.Kind.REINIT;
       case PRUNE -> ServiceChange.Kind.PRUNE;
       case BACKUP -> ServiceChange.Kind.BACKUP;
+      case HAND_BACK -> ServiceChange.Kind.HAND_BACK;
       case RESTORE ->
           switch (Objects.requireNonNull(restore).stage()) {
             case PREPARE -> ServiceChange.Kind.PREPARE;

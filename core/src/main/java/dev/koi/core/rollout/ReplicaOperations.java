@@ -51,8 +51,11 @@ public final class ReplicaOperations {
     this.heard = heard;
   }
 
-  /** An operation that names its service is accepted as it is. */
+  /** A restart or reload, which names its service, is accepted as it is. */
   public static Outcome resolve(Operation asked, Situation at) {
+    if (asked.verb() == Operation.Verb.HAND_BACK) {
+      return HandBackRollout.resolve(asked, at);
+    }
     if (asked.service() != null) {
       return new Accepted(asked);
     }
@@ -120,7 +123,7 @@ public final class ReplicaOperations {
                   : on(node);
       case BACKUP -> master == null ? new Refused(noMaster) : on(master);
       case RESTORE -> restore(master);
-      case PRUNE, RESTART, RELOAD -> on(node);
+      case PRUNE, RESTART, RELOAD, HAND_BACK -> on(node);
     };
   }
 
@@ -225,6 +228,12 @@ public final class ReplicaOperations {
               ("group %s stops for a moment, and returns to %s on all nodes;"
                       + " later changes are then only in the data that is set aside")
                   .formatted(group, RestoreRollout.goal(operation)));
+      case HAND_BACK ->
+          node.equals(operation.node())
+              ? List.of(
+                  "service %s is stopped, leaves koi, and no longer fails over from %s"
+                      .formatted(operation.service(), node))
+              : List.of();
       case RESTART, RELOAD, BACKUP -> List.of();
     };
   }

@@ -44,6 +44,9 @@ public sealed interface RolloutFailure {
   /** The restored data was promoted, and a node then failed its check. */
   record AfterRestore(NodeName restored, RolloutFailure cause) implements RolloutFailure {}
 
+  /** The node that was to keep a service is no longer the last master of its group. */
+  record MasterChanged(GroupName group) implements RolloutFailure {}
+
   /** For people. */
   default String words() {
     return switch (this) {
@@ -64,6 +67,7 @@ public sealed interface RolloutFailure {
                + " or runs an older koi. Bring it back, or first list the group's `runners` without"
                + " it")
               .formatted(n.group(), n.node());
+      case MasterChanged m -> m.group() + " got another master meanwhile; run the command again";
       case MoveFailed m -> "%s did not move away from %s".formatted(m.group(), m.master());
       case BecameMaster b ->
           "%s has become the master of %s, and keeps its data".formatted(b.node(), b.group());

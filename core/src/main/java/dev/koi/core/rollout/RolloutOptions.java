@@ -1,6 +1,7 @@
 package dev.koi.core.rollout;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a roll-out proceeds.
@@ -9,16 +10,31 @@ import java.time.Duration;
  * @param mayInterrupt the user has agreed to restarting a master that has no standby
  * @param settleMillis how long a node must stay healthy before the next one is changed
  * @param readyMillis how long a node may stay unhealthy while none of its scripts works on that
+ * @param keepsLocal {@code GROUP/SERVICE} of a service that the revision lacks, and that goes on as
+ *     a local one; usually null
  */
 public record RolloutOptions(
-    boolean inPlace, boolean mayInterrupt, long settleMillis, long readyMillis) {
+    boolean inPlace,
+    boolean mayInterrupt,
+    long settleMillis,
+    long readyMillis,
+    @Nullable String keepsLocal) {
 
   public static final RolloutOptions DEFAULT = new RolloutOptions(false, false, 2_000, 120_000);
 
   private static final long RECOVERY_MILLIS = 10_000;
 
+  public RolloutOptions(
+      boolean inPlace, boolean mayInterrupt, long settleMillis, long readyMillis) {
+    this(inPlace, mayInterrupt, settleMillis, readyMillis, null);
+  }
+
+  public RolloutOptions keepingLocal(@Nullable String place) {
+    return new RolloutOptions(inPlace, mayInterrupt, settleMillis, readyMillis, place);
+  }
+
   public RolloutOptions interrupting() {
-    return new RolloutOptions(inPlace, true, settleMillis, readyMillis);
+    return new RolloutOptions(inPlace, true, settleMillis, readyMillis, keepsLocal);
   }
 
   /** A long wait between the nodes tries a new revision; the former one needs no trial. */

@@ -128,6 +128,9 @@ public final class RolloutScheduler {
 
   /** Returns whether all is done. */
   private boolean advance(RolloutTurn turn) {
+    if (target.handsBack()) {
+      return new HandBackRollout(turn, record).advance();
+    }
     health.before.take(turn);
     if (target.restores()) {
       return new RestoreRollout(turn, record, health).advance();

@@ -28,20 +28,27 @@ public record ServiceChange(ServiceName service, Kind kind, Scope scope) {
     /** Its script {@code restore} recovers a copy while it runs. */
     PREPARE,
     /** That script puts the copy in place while it is stopped. */
-    RESTORE;
+    RESTORE,
+    /** It is stopped, set up to run without koi, and taken out of the folder. */
+    HAND_BACK;
 
     /** The script that runs before the service goes on; null if none does. */
     public @Nullable String script() {
       return switch (this) {
         case REINIT, PRUNE, BACKUP -> name().toLowerCase(Locale.ROOT);
         case PREPARE, RESTORE -> "restore";
-        case ADD, ADOPT, RELEASE, KEEP, UPDATE, RELOAD, RESTART, REMOVE -> null;
+        case ADD, ADOPT, RELEASE, KEEP, UPDATE, RELOAD, RESTART, REMOVE, HAND_BACK -> null;
       };
     }
 
     /** Whether the service is stopped first. */
     public boolean stops() {
-      return this == RESTART || this == REMOVE || this == REINIT || this == RESTORE;
+      return this == RESTART || removes() || this == REINIT || this == RESTORE;
+    }
+
+    /** Whether the group no longer has the service afterwards. */
+    public boolean removes() {
+      return this == REMOVE || this == HAND_BACK;
     }
 
     /** Whether nothing that runs is touched. */

@@ -55,6 +55,10 @@ public record Target(
         Mode.TAKE_BACK, -token, revision, origin, bundle, pieces, highest, operation, options);
   }
 
+  public boolean handsBack() {
+    return operation != null && operation.verb() == Operation.Verb.HAND_BACK;
+  }
+
   boolean restores() {
     return operation != null && operation.restore() != null;
   }

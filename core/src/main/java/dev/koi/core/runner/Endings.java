@@ -138,10 +138,9 @@ final class Endings {
       turn.say(new RunnerReason.Done(service.name(), Action.STOP, end.outcome()));
       return down(service);
     }
-    if (service.gone() && end.outcome() instanceof ScriptOutcome.NotBegun) {
-      // Its folder was being removed while we looked, and the script went last: as absent as one that went
-      // first. Whoever removes a service from a master shall not lose the master by it.
-      turn.say(Progress.absent(service, Action.STOP));
+    if (service.gone() && (end.outcome() instanceof ScriptOutcome.NotBegun || service.spec().isCopy())) {
+      // Whoever removes a service from a master shall not lose the master by it.
+      turn.say(new RunnerReason.ScriptFailed(service.name(), Action.STOP, end.outcome(), end.lastLine()));
       return down(service);
     }
     return Faults.tell(fail(turn, service, end), new Phase.Failed(true));

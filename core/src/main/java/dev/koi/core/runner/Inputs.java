@@ -17,7 +17,7 @@ final class Inputs {
   static void apply(Turn turn, RunnerInput input) {
     switch (input) {
       case RunnerInput.Tick _ -> {}
-      case RunnerInput.Found found -> found(turn, found.services());
+      case RunnerInput.Found found -> found(turn, found.services(), found.copiesOfRemoved());
       case RunnerInput.Ended ended -> ended(turn, ended);
       case RunnerInput.Progressed progress -> progressed(turn, progress);
       case RunnerInput.Surveyed surveyed -> surveyed(turn, surveyed);
@@ -47,7 +47,7 @@ final class Inputs {
     }
   }
 
-  private static void found(Turn turn, List<ServiceSpec> specs) {
+  private static void found(Turn turn, List<ServiceSpec> specs, List<ServiceSpec> copies) {
     Map<ServiceName, ServiceSpec> now = new TreeMap<>();
     specs.forEach(spec -> now.put(spec.name(), spec));
     now.forEach(
@@ -58,10 +58,25 @@ final class Inputs {
             return service;
           }
           turn.say(new RunnerReason.Vanished(name));
-          return service.with(service.spec(), true);
+          return vanished(service, copies);
         });
     turn.found = true;
     turn.cleaning = false;
+  }
+
+  /** A copy may lack what the scripts need, so it confirms no demotion (SAFETY R5). */
+  private static ServiceRun vanished(ServiceRun service, List<ServiceSpec> copies) {
+    Promotion promotion = service.suspected().promotion();
+    for (ServiceSpec copy : copies) {
+      if (copy.name().equals(service.name())
+          && (promotion == null || promotion.bare())
+          && !(service.phase() instanceof Phase.Asked)) {
+        ServiceRun gone = service.with(SettingsChange.merge(service, copy), true);
+        // A status may have missed its files before the removal was seen, and then stop has too.
+        return gone.phase().equals(new Phase.Failed(true)) ? gone.with(new Phase.Stopping()) : gone;
+      }
+    }
+    return service.with(service.spec(), true);
   }
 
   private static ServiceRun found(Turn turn, @Nullable ServiceRun known, ServiceSpec spec) {

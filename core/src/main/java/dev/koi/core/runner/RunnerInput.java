@@ -13,10 +13,15 @@ public sealed interface RunnerInput {
   record Tick() implements RunnerInput {}
 
   /** What the services folder holds now: all of it. */
-  record Found(List<ServiceSpec> services) implements RunnerInput {
+  record Found(List<ServiceSpec> services, List<ServiceSpec> copiesOfRemoved) implements RunnerInput {
 
     public Found {
       services = List.copyOf(services);
+      copiesOfRemoved = List.copyOf(copiesOfRemoved);
+    }
+
+    public Found(List<ServiceSpec> services) {
+      this(services, List.of());
     }
   }
 

@@ -43,6 +43,9 @@ public record ServiceSpec(
     ServiceOptions options,
     ServiceSetup setup) {
 
+  /** Begins the name of a folder with the copy from which a removed service is stopped. */
+  public static final String COPY_PREFIX = ".removed..copy-";
+
   /** Stands for every action of a service whose settings are not known. 127: it did not run. */
   private static final List<String> REFUSAL =
       List.of("/bin/sh", "-c", "echo 'not run: its service.conf cannot be used' >&2; exit 127");
@@ -118,6 +121,11 @@ public record ServiceSpec(
 
   private ServiceSpec with(Map<Action, Script> actions, ServiceSetup next) {
     return new ServiceSpec(name, priority, single, folder, actions, disabled, adapter, options, next);
+  }
+
+  /** Whether its scripts are those of a copy, because its own folder was removed. */
+  boolean isCopy() {
+    return scripts.values().stream().anyMatch(script -> script.path().contains("/" + COPY_PREFIX));
   }
 
   /** Whether its actions need koi-guard. */

@@ -49,7 +49,7 @@ import java.util.stream.Stream;
  *   group G [runners=a,b] [prefer=a] [failback=MS]   declares or changes a group
  *   plan a,b G KIND[:SCOPE]...           what these nodes have to do with the service web
  *   settings a,b groups|in_place|restart
- *   begin roll_out|take_back|catch_up [in-place] [may-interrupt] [ready=MS] [order=VERB]
+ *   begin roll_out|take_back|catch_up [in-place] [may-interrupt] [ready=MS] [order=VERB] [hand-back]
  *   preview [in-place] [remove=G] [resource=G]       the last two change a group's settings
  *   b G CONDITION | b G then CONDITION   see {@link Condition}; then: after its next step
  *   b FLAG | b not FLAG                  see {@link PlayedNode#flags}
@@ -220,6 +220,12 @@ final class RolloutCluster {
             200,
             ready == null ? 1_000 : Long.parseLong(ready));
     long token = mode == Target.Mode.ROLL_OUT ? 7 : mode == Target.Mode.TAKE_BACK ? -7 : 0;
+    if (List.of(w).contains("hand-back")) {
+      return Target.of(
+          token,
+          Operation.of(Operation.Verb.HAND_BACK, PlayedNode.WEB, Cast.DB, new NodeName("a")),
+          options);
+    }
     String order = option(w, "order");
     if (order != null) {
       return Target.of(

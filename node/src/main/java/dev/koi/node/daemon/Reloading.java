@@ -304,7 +304,9 @@ public final class Reloading {
       said.add("  node.force_restart: " + OnReload.RESTART.words());
     }
     if (said.isEmpty()) {
-      return self.settings().name() + ": the configuration is unchanged";
+      return self.settings().name() + ": the configuration is unchanged in koi.conf\n"
+          + "An edited service.conf needs no reload: koinode reads it at once, and `koi status` says if"
+          + " the change waits for a restart.";
     }
     return self.settings().name() + ": the configuration is reloaded\n" + String.join("\n", said);
   }

@@ -110,6 +110,9 @@ final class CopyPlan {
         continue;
       }
       try {
+        if (present == null) {
+          new KeptFolder(node, group, service.name()).refuseIfHandedBack();
+        }
         boolean repair = target.mode() == Target.Mode.ROLL_OUT;
         Stream.ofNullable(ServicePlan.of(node, service, folder, present, renderer, repair))
             .forEach(services::add);
@@ -119,7 +122,7 @@ final class CopyPlan {
     }
     for (InstalledService left : installed.values()) {
       if (left.marker() != null) {
-        services.add(ServicePlan.ofRemoved(group, folder, left, target.origin()));
+        services.add(ServicePlan.ofRemoved(group, folder, left, target));
       }
     }
   }

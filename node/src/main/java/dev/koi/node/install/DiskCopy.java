@@ -61,6 +61,9 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
     submit(
         ticket,
         node -> {
+          if (target.handsBack()) {
+            return new Planned(HandBack.plan(node, target, check), List.of(), null);
+          }
           if (target.operation() != null) {
             return new Planned(OperationPlan.of(node, target, check), List.of(), null);
           }
@@ -79,6 +82,9 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
     submit(
         ticket,
         node -> {
+          if (target.handsBack()) {
+            HandBack.carryOut(node, target);
+          }
           if (target.operation() != null) {
             return new Installed();
           }

@@ -3,6 +3,7 @@ package dev.koi.node.install;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.ServiceChange;
+import dev.koi.core.rollout.Target;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.wire.definition.RenderedService;
 import dev.koi.wire.definition.ServiceDefinition;
@@ -144,11 +145,12 @@ record ServicePlan(
 
   /** For a service that the definition no longer has. A rollback gives an adopted one back. */
   static ServicePlan ofRemoved(
-      GroupName group, Path groupFolder, InstalledService installed, long origin)
+      GroupName group, Path groupFolder, InstalledService installed, Target target)
       throws IOException {
     ServiceOptions options = installed.options();
     ServiceChange change =
-        origin < Objects.requireNonNull(installed.marker()).adopted()
+        target.origin() < Objects.requireNonNull(installed.marker()).adopted()
+                || (group + "/" + installed.name()).equals(target.options().keepsLocal())
             ? new ServiceChange(
                 installed.name(), ServiceChange.Kind.RELEASE, ServiceChange.Scope.SERVICE)
             : new ServiceChange(

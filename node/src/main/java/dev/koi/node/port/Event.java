@@ -77,7 +77,8 @@ public sealed interface Event {
       List<String> complaints,
       List<ServiceProblem> problems,
       List<ServiceDigest> digests,
-      Redaction secretFiles)
+      Redaction secretFiles,
+      List<ServiceSpec> copiesOfRemoved)
       implements Look {
 
     public Found {
@@ -85,6 +86,7 @@ public sealed interface Event {
       complaints = List.copyOf(complaints);
       problems = List.copyOf(problems);
       digests = List.copyOf(digests);
+      copiesOfRemoved = List.copyOf(copiesOfRemoved);
     }
 
     /** Of services without secret files. */
@@ -94,7 +96,7 @@ public sealed interface Event {
         List<String> complaints,
         List<ServiceProblem> problems,
         List<ServiceDigest> digests) {
-      this(group, services, complaints, problems, digests, Redaction.NONE);
+      this(group, services, complaints, problems, digests, Redaction.NONE, List.of());
     }
 
     /** Of services that are nothing but their action scripts. */
@@ -105,7 +107,7 @@ public sealed interface Event {
 
     /** The same with other lines for the log. */
     public Found withComplaints(List<String> other) {
-      return new Found(group, services, other, problems, digests, secretFiles);
+      return new Found(group, services, other, problems, digests, secretFiles, copiesOfRemoved);
     }
 
     /** Of the group {@code default}, without problems for the status. */

@@ -46,6 +46,7 @@ public final class ServiceFolder {
   private final Path folder;
   private final Path workingDir;
   private final ServiceConfigurer configurer;
+  private final RemovedServices removed = new RemovedServices();
   private final ServiceConfEdits edits = new ServiceConfEdits();
 
   /**
@@ -86,7 +87,11 @@ public final class ServiceFolder {
       problems.forEach(problem -> complaints.add(problem.text() + "; " + problem.advice()));
       List<ServiceDigest> digests = ServiceDigester.of(folder, scan, complaints);
       Redaction secrets = secretFiles(scan, complaints);
-      return new Event.Found(group, services, complaints, problems, digests, secrets);
+      List<ServiceSpec> copies = new ArrayList<>();
+      for (FolderScan.Service copy : removed.copies(folder, scan.services(), complaints)) {
+        copies.add(configurer.configure(spec(copy), copy, new ArrayList<>()));
+      }
+      return new Event.Found(group, services, complaints, problems, digests, secrets, copies);
     } catch (IOException e) {
       boolean missing = Files.notExists(folder, LinkOption.NOFOLLOW_LINKS);
       String cause = missing ? " does not exist" : " cannot be read: " + Words.of(e);

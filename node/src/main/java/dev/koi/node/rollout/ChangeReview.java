@@ -159,6 +159,9 @@ final class ChangeReview {
       }
       return;
     }
+    if (empty && operation.verb() == Operation.Verb.HAND_BACK && !warnings.isEmpty()) {
+      return; // the nodes tell of an earlier hand-back
+    }
     String name = operation.service().text();
     if (groups().size() > 1) {
       error("the groups %s have a service %s: name one with --group".formatted(groups(), name));

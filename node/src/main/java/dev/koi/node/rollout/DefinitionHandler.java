@@ -6,6 +6,7 @@ import dev.koi.core.elector.Situation;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.time.Moment;
@@ -123,11 +124,7 @@ public final class DefinitionHandler implements RequestHandler {
                       + " them with `koi apply FILE --local`"));
     } else if (cluster.agreed().revision() > 0
         && cluster.agreed().level() < FeatureLevel.DEFINITION) {
-      reply.with(
-          Response.refused(
-              Refusal.FAILED,
-              "this needs feature level 3, and the cluster is at level %d: run `koi upgrade finalize`"
-                  .formatted(cluster.agreed().level())));
+      reply.with(needsLevel(FeatureLevel.DEFINITION));
     } else if (current == null) {
       reply.again();
     } else if (request.command() == Command.DEFINITION_CHANGE) {
@@ -138,6 +135,13 @@ public final class DefinitionHandler implements RequestHandler {
     } else {
       reply.with(view(current, request.command() == Command.EXPORT));
     }
+  }
+
+  private Response needsLevel(int level) {
+    return Response.refused(
+        Refusal.FAILED,
+        "this needs feature level %d, and the cluster is at level %d: run `koi upgrade finalize`"
+            .formatted(level, cluster.agreed().level()));
   }
 
   private Response view(Term current, boolean withText) {
@@ -168,6 +172,14 @@ public final class DefinitionHandler implements RequestHandler {
     due = now;
     if (request.intent() == ChangeRequest.Intent.CANCEL) {
       cancel(current, request.id(), envelope, reply, now);
+      return;
+    }
+    Operation operation = request.operation();
+    boolean handsBack =
+        request.options().keepsLocal() != null
+            || (operation != null && operation.verb() == Operation.Verb.HAND_BACK);
+    if (handsBack && cluster.agreed().level() < FeatureLevel.HAND_BACK) {
+      reply.with(needsLevel(FeatureLevel.HAND_BACK));
       return;
     }
     if (!drafts.containsKey(request.id()) && drafts.size() >= MAX_DRAFTS) {

@@ -129,6 +129,7 @@ final class GroupWorker {
   /** What the folder held at the last look. */
   private List<ServiceSpec> inFolder = List.of();
 
+  private List<ServiceSpec> copiesOfRemoved = List.of();
   private final OutputSecrets secrets;
 
   /** The step of a roll-out; null if none is under way. */
@@ -409,6 +410,7 @@ final class GroupWorker {
 
   void look(Event.Look look, Moment now) {
     if (look instanceof Event.Found found) {
+      copiesOfRemoved = found.copiesOfRemoved();
       selfReport.folderProblems(found.problems());
       secrets.found(found);
       digests =
@@ -433,7 +435,7 @@ final class GroupWorker {
     List<ServiceSpec> folder = update == null ? read : update.visible(read);
     Folders.Source source = assignment.source();
     List<ServiceSpec> all = earlier.withMissing(folder, source == null ? "" : source.folder());
-    feed(new RunnerInput.Found(all), now);
+    feed(new RunnerInput.Found(all, copiesOfRemoved), now);
     if (!all.equals(folder)) {
       feed(new RunnerInput.Found(folder), now);
     }
@@ -749,7 +751,11 @@ final class GroupWorker {
    */
   private void replicate(Moment now) {
     while (replication.look(services)) {
-      boolean stays = current && stopping == null && withdrawal == null;
+      boolean stays =
+          current
+              && stopping == null
+              && withdrawal == null
+              && (update == null || !update.handsBack());
       Goal goal = holder.goal(conditions(now), now);
       RunnerInput input =
           replication.step(

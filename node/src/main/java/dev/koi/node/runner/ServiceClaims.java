@@ -130,7 +130,8 @@ final class ServiceClaims {
         found.complaints(),
         problems,
         found.digests(),
-        found.secretFiles());
+        found.secretFiles(),
+        found.copiesOfRemoved());
   }
 
   /** A promoted service keeps its settings until it is demoted, whatever its file says by now. */

@@ -64,6 +64,11 @@ final class ServiceUpdate {
     return keepsServicesDown() && change.stopsGroup();
   }
 
+  /** Whether its server may run without koi by now, so that no final position may disturb it. */
+  boolean handsBack() {
+    return stopsGroup() && !change.names(kind -> kind == ServiceChange.Kind.HAND_BACK).isEmpty();
+  }
+
   /** Whether the group lacks a service for now, so that this node must not be granted it. */
   boolean isIncomplete() {
     return keepsServicesDown() && !change.stopped().isEmpty();
@@ -103,8 +108,7 @@ final class ServiceUpdate {
     if (services.unconfirmed() && replacesData) {
       failure =
           "the demotion of " + change.group() + " is not confirmed, so its data is left alone";
-    } else if (services.unconfirmed()
-        && !change.names(kind -> kind == ServiceChange.Kind.REMOVE).isEmpty()) {
+    } else if (services.unconfirmed() && !change.names(ServiceChange.Kind::removes).isEmpty()) {
       failure = "the demotion of " + change.group() + " is not confirmed, so no service is removed";
     }
     phase = Phase.SCRIPTS;

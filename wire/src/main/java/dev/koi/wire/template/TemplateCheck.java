@@ -60,7 +60,7 @@ public final class TemplateCheck {
    * @param what the subject of a message about it
    * @throws TemplateException with its output, if it fails
    */
-  static List<String> run(ProcessBuilder command, Path folder, String what)
+  public static List<String> run(ProcessBuilder command, Path folder, String what)
       throws TemplateException, IOException {
     Path output = Files.createTempFile("koi-check-", ".out");
     try {
