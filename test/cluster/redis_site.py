@@ -89,7 +89,7 @@ class Replica:
             check=False,
         )
         assert ": line " not in done.stdout, f"{action} on {self.name}: {done.stdout}"
-        return done.returncode, done.stdout
+        return done.returncode, done.stdout.replace("KOI_BACKUP none\n", "")  # every status says it
 
     def run(self, action, code=0, **variables):
         actual, output = self.call(action, **variables)
