@@ -1,8 +1,10 @@
 """Roll-outs of the cluster definition, judged by what the services' scripts write."""
 
 import json
+import os
 import re
 import signal
+import subprocess
 
 from definition_case import DefinitionCase, witness
 
@@ -128,8 +130,23 @@ class RolloutTest(DefinitionCase):
         self.assertEqual(before, self.history()["history"])
 
     def answer(self, reply, command):
-        """What the command prints on a terminal."""
-        return self.site["a"].run("sh", "-c", f"echo {reply} | script -qec '{command}' /dev/null").stdout
+        """What the command asks on a terminal."""
+        machine = self.site["a"]
+        keyboard, terminal = os.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        os.write(keyboard, f"{reply}\n".encode())
+        done = subprocess.run(
+            machine.command(*command.split()),
+            stdin=terminal,
+            stdout=terminal,
+            stderr=subprocess.PIPE,
+            text=True,
+            env=machine.environment(),
+            timeout=300,
+            check=False,
+        )
+        return done.stderr
 
     def test_rollback_and_a_weaker_class_ask_on_a_terminal_and_warn_elsewhere(self):
         self.begin_with(version(1))
@@ -139,14 +156,14 @@ class RolloutTest(DefinitionCase):
         self.assertRegex(self.answer("n", f"koi apply {self.file(weaker)}"), r"although .*weaker class")
         self.assertIn("weaker class", "".join(self.apply(weaker, "--dry-run")["warnings"]))
         self.assertEqual(revision, self.history()["revision"])
-        self.assertIn("is done", self.answer("y", "koi config rollback --settle 0"))
+        self.assertIn("[y/N]", self.answer("y", "koi config rollback --settle 0"))
         self.assert_everywhere(CONF, "v1")
 
     def test_node_with_an_edited_file_is_degraded_and_chosen_last(self):
         text = witness("file rules { text strict }")
         master = self.begin_with(text)
         edited, other = (self.site[name] for name in self.names if name != master)
-        edited.run("sh", "-c", "echo open >/etc/koi/services/01-witness/rules")
+        (edited.folder / "etc/services/01-witness/rules").write_text("open")
         self.eventually(lambda: other.status()["verdict"] == "DEGRADED", "the edit is noticed")
         self.assertIn("edit of rules", self.change("restart", "witness", code=1)["message"])
         self.assertIn("witness differs", self.obeyed(other, "group", "show", "default", "-o", "json"))
