@@ -102,6 +102,7 @@ class TwoVoters(RecoveryCase):
         self.assertIn("tiebreak manual", said)
         self.assertIn("gateway", a.koi("status").stdout)
         b.kill()
+        self.eventually(lambda: a.status()["leader"] is None, "a has stepped down")
         for text in self.advice(a):
             self.assertIn("`koi force-new-cluster` on a", text)
             self.assertNotRegex(text, "join-token|tiebreak")
