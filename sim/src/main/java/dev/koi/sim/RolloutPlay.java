@@ -30,6 +30,9 @@ final class RolloutPlay implements Play {
   /** For so long after faults, the leader may still avoid a node or learn of an order. */
   private static final long AFTERMATH = 12 * SECOND;
 
+  /** A round with a {@link RolloutFault} takes about a minute, which would fill a short run. */
+  private static final long FIRST_FAULT = 90 * SECOND;
+
   /** Until the checks have found a {@link RolloutFault}. */
   private static final long FAULT_SHOWS = 12 * SECOND;
 
@@ -96,7 +99,8 @@ final class RolloutPlay implements Play {
       storm(own);
       return;
     }
-    fault = kind == 6 || kind == 9 ? RolloutFault.draw(stage, data != null, own) : null;
+    boolean sick = (kind == 6 || kind == 9) && scene.now() >= FIRST_FAULT;
+    fault = sick ? RolloutFault.draw(stage, data != null, own) : null;
     if (fault == null) {
       List<RolloutOperator.Change> changes =
           own.once(0.15)
