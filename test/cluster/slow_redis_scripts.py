@@ -335,6 +335,27 @@ class RoleChangeTest(ScriptsCase):
         self.assertTrue(any(b"alone0" in file.read_bytes() for file in kept.glob("appendonlydir/*")))
         self.assertIn(f"KOI_SOLE_COPY {kept}\n", self.b.run("status", 91))
 
+    def test_hand_back_keeps_the_data_if_the_own_settings_name_other_paths(self):
+        a = self.a
+        a.configure(f"dir {a.service}", f"unixsocket {a.service}/socket")
+        self.form()
+        a.demote()
+        a.run("stop")
+        said = a.run("hand-back", KOI_HAND_BACK="apply")
+        command = [line[8:] for line in said.splitlines() if line.startswith("KOI_RUN ")]
+        server = self.enterContext(subprocess.Popen(command, stdout=subprocess.PIPE, text=True))
+        self.addCleanup(server.kill)
+        self.assertTrue(any("Ready to accept connections" in line for line in server.stdout))
+        self.assertEqual((10, "master"), (a.admin("DBSIZE"), a.info("role")))
+        self.assertFalse((a.service / "socket").exists())
+
+    def test_hand_back_refuses_own_settings_that_name_a_master(self):
+        variables = {"KOI_HAND_BACK": "check", "KOI_MASTER": self.a.name}
+        self.a.configure("replicaof no one")
+        self.a.run("hand-back", **variables)
+        self.a.configure(f"SlaveOf {self.b.address} {self.b.port}")
+        self.assertIn("remove replicaof", self.a.run("hand-back", 1, **variables))
+
     def test_expired_certificate_for_clients_is_a_problem(self):
         certificate, key = issue(self.a.service, "a", -1)
         port = demo.free_ports(socket.SOCK_STREAM, 1)[0]
