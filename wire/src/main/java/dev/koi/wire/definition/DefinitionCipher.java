@@ -88,7 +88,7 @@ public final class DefinitionCipher {
       others.add(new KnownKey(switched ? signing : next, _ -> true));
       signing = switched ? next : signing;
     }
-    keys.former().forEach(old -> others.add(new KnownKey(old.key(), old.bundles()::contains)));
+    keys.former().forEach(old -> others.add(new KnownKey(old.key(), id -> keys.accepts(old, id))));
     return new DefinitionCipher(signing.secret(), others);
   }
 

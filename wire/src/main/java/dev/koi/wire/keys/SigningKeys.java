@@ -24,7 +24,7 @@ public record SigningKeys(@Nullable Key current, @Nullable Key next, List<Former
   /** So many keys are kept without a revision, for the secrets in older backups. */
   private static final int MIN_KEPT = 16;
 
-  /** A replaced key. Its signature counts only for these bundles, which were stored by then. */
+  /** A replaced key, with the bundles that were stored by then and that no older key lists. */
   public record Former(Key key, List<String> bundles) {
 
     public Former {
@@ -34,6 +34,17 @@ public record SigningKeys(@Nullable Key current, @Nullable Key next, List<Former
 
   public SigningKeys {
     former = List.copyOf(former);
+  }
+
+  /**
+   * Whether the signature of a former key counts for this bundle. A key signs before the previous
+   * one is dropped, so its first bundles may be listed with that one.
+   */
+  public boolean accepts(Former signer, String bundle) {
+    return former.stream()
+        .skip(former.indexOf(signer))
+        .limit(2)
+        .anyMatch(each -> each.bundles().contains(bundle));
   }
 
   SigningKeys withNext(@Nullable Key key) {
@@ -53,7 +64,7 @@ public record SigningKeys(@Nullable Key current, @Nullable Key next, List<Former
     List<Former> kept = new ArrayList<>();
     for (Former older : former) {
       own.removeAll(older.bundles());
-      if (kept.size() + 1 < MIN_KEPT || older.bundles().stream().anyMatch(stored::contains)) {
+      if (kept.size() + 1 < MIN_KEPT || stored.stream().anyMatch(id -> accepts(older, id))) {
         kept.add(older);
       }
     }

@@ -121,6 +121,17 @@ class DefinitionCipherTest {
     }
   }
 
+  @Test
+  void aRevisionFromTheMiddleOfARotationOutlastsLaterOnes() throws Exception {
+    KeyFile file = KeyFile.generate(bytes(1), "k1");
+    Bundle stored = DefinitionCipher.of(rotation(file, 2, List.of()).get(2)).seal(parse(SECRETS));
+    for (int number = 2; number < 30; number++) {
+      file = rotation(file, number, List.of(stored.id())).getLast();
+      assertThat(DefinitionCipher.of(file).open(stored).text()).isEqualTo(parse(SECRETS).text());
+    }
+    assertThat(file.signing().former()).hasSizeLessThan(20);
+  }
+
   /** The key file before the rotation, and after each step. */
   private static List<KeyFile> rotation(KeyFile file, int number, List<String> stored)
       throws Exception {
