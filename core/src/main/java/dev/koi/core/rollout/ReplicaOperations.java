@@ -187,6 +187,13 @@ public final class ReplicaOperations {
 
   /** Continues "it was stopped" by what that means for the data; empty unless it is a restore. */
   public static String resultOfStopping(@Nullable Operation operation, Agreed agreed) {
+    if (operation != null
+        && operation.verb() == Operation.Verb.HAND_BACK
+        && operation.node() != null) {
+      return (", but standbys that have left do not return, and writes may wait for them. To"
+              + " finish, run `koi service hand-back %s --group %s`")
+          .formatted(operation.service(), operation.group());
+    }
     Operation.Restore restore = operation == null ? null : operation.restore();
     if (operation == null || restore == null) {
       return "";

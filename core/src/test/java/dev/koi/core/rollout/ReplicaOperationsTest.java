@@ -6,6 +6,7 @@ import dev.koi.core.agreed.Agreed;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.replication.ReplicaFacts;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,18 @@ class ReplicaOperationsTest {
     assertThat(ReplicaOperations.mayDo(Operation.Verb.PRUNE, cache)).isTrue();
     assertThat(ReplicaOperations.mayDo(Operation.Verb.RESTORE, List.of(ReplicaFacts.NONE)))
         .isTrue();
+  }
+
+  @Test
+  void aCancelledHandBackSaysThatStandbysMayBeGone() {
+    Operation operation =
+        Operation.of(
+            Operation.Verb.HAND_BACK,
+            new ServiceName("pg"),
+            new GroupName("db"),
+            new NodeName("a"));
+    assertThat(ReplicaOperations.resultOfStopping(operation, Agreed.EMPTY))
+        .contains("writes may wait", "`koi service hand-back pg --group db`");
   }
 
   @Test
