@@ -1,5 +1,6 @@
 """The PostgreSQL template's scripts when something is wrong: lost writes, certificates, the stanza."""
 
+import os
 import re
 import shutil
 import time
@@ -37,6 +38,27 @@ class ServerTest(ScriptsCase):
         a.run("sh", "-c", """cd "$PGDATA"; : >postgresql.conf; echo 'local all all peer' >pg_hba.conf""")
         a.start_by_hand()
         self.await_rows(a, "1 99")
+
+    def test_clone_that_cannot_fit_beside_the_kept_data_is_not_begun(self):
+        a, b = self.a, self.b
+        self.form(b)
+        b.position()
+        self.write_unreplicated(a, 99)
+        a.demote("lease-lost", 800)
+        b.promote(2)
+        (a.root / "stat").write_text("#!/bin/sh\necho 1280 4096\n")  # free blocks, and their size
+        (a.root / "stat").chmod(0o755)
+        said = a.follow(b, code=1, KOI_KEEP_DATA=1, PATH=f"{a.root}:{os.environ['PATH']}")
+        self.assertRegex(said, r"needs \d\d MB beside .* 5 MB are free")
+        self.assertEqual(("1 99", False), (a.rows(), (a.state / "new").exists()))
+        a.follow(b, KOI_KEEP_DATA=1)
+        self.assertEqual("1", a.rows())
+
+    def test_rehearsal_takes_no_changes_from_the_publishers_of_production(self):
+        self.a.variables.update(STANZA="main", REHEARSAL="true")
+        self.form()
+        launchers = "SELECT count(*) FROM pg_stat_activity WHERE backend_type LIKE 'logical replication%'"
+        self.assertEqual("0", self.a.sql(launchers))
 
     def test_warning_at_each_login_keeps_no_standby_from_following(self):
         a, b = self.a, self.b

@@ -39,6 +39,8 @@ print_cluster_settings() {
     setting archive_command "$(print_archive_command)"
   elif [ "$REHEARSAL" = true ]; then
     setting archive_mode off
+    # A restored subscription would take the changes from production's slot on the publisher.
+    setting max_logical_replication_workers 0
   fi
   if [ -n "${TLS_CERT:-}" ]; then
     setting ssl on

@@ -113,6 +113,25 @@ create_database() {
   install_directory "$STATE/new" koi-new
 }
 
+# check_room_for_clone CONNINFO: a copy that cannot fit would fill the disk and load the master at each retry.
+# The master may have shrunk, and this file system may compress, so the smaller of two sizes counts.
+check_room_for_clone() {
+  has_database || return 0
+  remove_directory "$STATE/new"
+  read -r free block_size <<EOF
+$(stat -f -c '%a %S' "$STATE")
+EOF
+  free=$((free * block_size >> 20))
+  own_size=$(du -sm "$PGDATA/base" | cut -f 1)
+  [ "$free" -lt "${own_size:-0}" ] || return 0
+  # Without an answer, the clone itself finds out.
+  needed=$(echo "SELECT least(pg_tablespace_size('pg_default') >> 20, $own_size)" | run_psql 60 "$1") ||
+    return 0
+  [ "$free" -ge "$needed" ] ||
+    fail "A clone needs $needed MB beside $PGDATA, and $free MB are free. Make room; or run" \
+      "\`koi stop $KOI_NODE\`, move that folder to another disk, and run \`koi start $KOI_NODE\`."
+}
+
 # clone CONNINFO SLOT. A usable data directory stays in place until the copy is complete.
 clone() {
   has_database || mark_incomplete

@@ -93,7 +93,7 @@ fail_with_log() {
 # behind, which only a primary ignores.
 launch() {
   if [ -n "${SOCKET_DIR:-}" ]; then set -- "$@" -c "unix_socket_directories=\"$SOCKET_DIR\""; fi
-  if [ "$REHEARSAL" = true ]; then set -- "$@" -c archive_mode=off; fi
+  if [ "$REHEARSAL" = true ]; then set -- "$@" -c archive_mode=off -c max_logical_replication_workers=0; fi
   for target in $RECOVERY_TARGETS; do set -- "$@" -c "$target="; done
   read -r version <"$PGDATA/PG_VERSION"
   if [ "$version" = 15 ]; then set -- "$@" -c promote_trigger_file=; fi
