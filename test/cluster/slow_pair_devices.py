@@ -42,7 +42,7 @@ class FailedDevice(PairCase):
         for name in "ab":
             self.advice(a, f"The fence device of {name} fails its test: exit code 1: FileNotFoundError")
         self.assertEqual("DEGRADED", a.status()["verdict"])
-        definition.write_text(text)
+        definition.write_text(text.replace("revision 0", "revision 1"))
         self.obeyed(a, "apply", str(definition), "--yes", "--settle", "200ms")
         self.await_ok()
         self.assertEqual([], self.switch.requests)
