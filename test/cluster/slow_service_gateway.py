@@ -185,6 +185,29 @@ class LostInMaintenance(RunningPair):
         self.type_on(self.standby, block)
         self.await_served_by(self.standby)
 
+    def test_it_also_takes_over_by_way_of_tiebreak_none(self):
+        last = self.site[self.standby]
+        self.obeyed(last, "maintenance", "on")
+        self.power_off(self.master)
+        self.await_problem(self.standby, "not heard")
+        with_gateway = last.conf.read_text()
+        without = re.sub(r"(?m)^ *tiebreak .*", "tiebreak none", with_gateway)
+        last.configure(without)
+        self.obeyed(last, "reconfigure")
+        self.obeyed(last, "maintenance", "off")
+        self.await_problem(self.standby, "koi confirm-dead")
+        advice = re.search(r"confirm-dead \S+", str(last.status()))[0].split()
+        advice += ["--yes", "--reason", "off"]
+        self.eventually(lambda: last.koi(*advice).returncode == 0, "it is accepted")
+        self.await_served_by(self.standby)
+        last.configure(with_gateway)
+        self.obeyed(last, "reconfigure")
+        self.await_served_by(self.standby)
+
+        last.configure(without)  # outside maintenance, the quorum of two stays
+        self.obeyed(last, "reconfigure")
+        self.await_problem(self.standby, "only 1 of 2 needed")
+
 
 class ArpFindings(RunningPair):
     def test_a_lost_router_a_switch_that_answers_and_a_new_address(self):

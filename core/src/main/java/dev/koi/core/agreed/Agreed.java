@@ -62,6 +62,11 @@ public record Agreed(
     return spec.level();
   }
 
+  /** Whether the cluster, a group or a node is in maintenance. */
+  public boolean hasAnyMaintenance() {
+    return maintenance || !spec.groupMaintenance().isEmpty() || !spec.nodeMaintenance().isEmpty();
+  }
+
   /** Whether the group is in maintenance: the cluster is, the group itself, or its holder's node. */
   public boolean maintenance(GroupName name) {
     Holder holder = group(name).holder();

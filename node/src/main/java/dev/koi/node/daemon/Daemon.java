@@ -141,6 +141,7 @@ public final class Daemon implements Handler {
     node.pair.step(now);
     if (node.gateway != null) {
       node.gateway.step(now);
+      node.ports.files().setPeerLostInMaintenance(node.gateway.isPeerLostInMaintenance(now));
     }
     do {
       changes = changeCount();

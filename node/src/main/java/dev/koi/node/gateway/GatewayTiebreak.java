@@ -122,6 +122,13 @@ public final class GatewayTiebreak {
     send(check, now.minus(interval), now);
   }
 
+  /** A node that has just started has not had the time to hear its peer. */
+  public boolean isPeerLostInMaintenance(Moment now) {
+    return state.agreed().hasAnyMaintenance()
+        && now.since(self.began()).compareTo(self.patience()) > 0
+        && !PeerFacts.of(state.heard(), self.id(), self.heartbeat(), now).peerHeard();
+  }
+
   /** An interface that is down keeps its place, since it usually comes back as it was. */
   private void reattachIfSilent(Moment now) {
     ArpLink found = link == null || replies.isSilent(now) ? arp.attach() : null;

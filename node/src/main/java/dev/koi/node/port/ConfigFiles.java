@@ -22,6 +22,9 @@ public interface ConfigFiles {
   /** What was read means the same as the running configuration, but may have other slips. */
   default void unchanged(Reread.Fresh fresh) {}
 
+  /** While this is set, a reload that removes {@code tiebreak gateway} keeps no quorum of two. */
+  default void setPeerLostInMaintenance(boolean lost) {}
+
   /** Of the files that this node runs with. */
   default Review review() {
     return Stated.NOTHING.review();

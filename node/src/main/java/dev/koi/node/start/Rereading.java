@@ -10,6 +10,7 @@ import dev.koi.node.port.KeyFiles;
 import dev.koi.node.port.Reread;
 import dev.koi.wire.backup.RecoveryRequest;
 import dev.koi.wire.config.Changed;
+import dev.koi.wire.config.GatewayMark;
 import dev.koi.wire.config.OnReload;
 import dev.koi.wire.config.PeersFile;
 import dev.koi.wire.config.Problem;
@@ -49,6 +50,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   private final DiskCopy definition;
   private volatile Reread.Fresh current;
   private volatile @Nullable PeersFile savedPeers;
+  private volatile boolean peerLostInMaintenance;
 
   /** Whether the last reading found a request to replace the store, which takes a restart. */
   private volatile boolean recovering;
@@ -176,7 +178,31 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   /** What the files say now, or why a reload refuses them. It blocks. */
   Reread readForReload() {
     Reread read = readFiles();
+    if (read instanceof Reread.Fresh next && leavesGatewayAlone(next)) {
+      read = readWithoutGatewayMark();
+    }
     return read instanceof Reread.Fresh fresh && !recovering ? credentials.forReload(fresh) : read;
+  }
+
+  @Override
+  public void setPeerLostInMaintenance(boolean lost) {
+    peerLostInMaintenance = lost;
+  }
+
+  /** The operator does this to end the maintenance alone, which a quorum of two would prevent. */
+  private boolean leavesGatewayAlone(Reread.Fresh next) {
+    return peerLostInMaintenance
+        && current.configuration().cluster().gateway() != null
+        && next.configuration().cluster().gateway() == null;
+  }
+
+  private Reread readWithoutGatewayMark() {
+    try {
+      GatewayMark.remove(Path.of(current.configuration().node().stateDir()));
+    } catch (IOException e) {
+      journal.say(Journal.Level.ERROR, "The quorum of two stays: " + Words.of(e));
+    }
+    return readFiles();
   }
 
   private Reread readFiles() {

@@ -26,6 +26,10 @@ public final class GatewayMark {
     }
   }
 
+  public static void remove(Path stateDir) throws IOException {
+    Files.deleteIfExists(stateDir.resolve(NAME));
+  }
+
   /** Sets the quorum of a marked node whose files no longer say how a master is agreed on. */
   static void apply(Values values, Position origin) {
     if (values.get(ClusterSettings.TIEBREAK).equals(TiebreakChoice.NONE)

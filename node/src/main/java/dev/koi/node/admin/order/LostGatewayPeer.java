@@ -36,13 +36,10 @@ final class LostGatewayPeer {
   }
 
   static boolean isAbout(Request request, Situation at) {
-    Agreed agreed = at.agreed();
     return request.command() == Command.CONFIRM_DEAD
         && request.group() == null
         && at.lacksPeer()
-        && (agreed.maintenance()
-            || !agreed.spec().groupMaintenance().isEmpty()
-            || !agreed.spec().nodeMaintenance().isEmpty());
+        && at.agreed().hasAnyMaintenance();
   }
 
   /** A node that has restarted does not know the name of the other, so it takes any but its own. */
