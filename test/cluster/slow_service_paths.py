@@ -179,6 +179,16 @@ class Scripts(PathsCase):
     def test_a_mount_point_may_be_in_a_folder_of_the_user(self):
         self.assertEqual("tmpfs\n", self.mount(0, self.home / "new/data"))
 
+    def test_options_that_mount_applies_afterwards_work_in_a_folder_of_the_user(self):
+        commands = """for FS_OPTIONS in bind,ro bind,unbindable bind,_netdev; do
+            KOI_ACTION=promote sh service || exit
+            findmnt --mtab -nro OPTIONS,PROPAGATION "$FS_DIRECTORY" | grep -ow "${FS_OPTIONS#*,}"
+            umount "$FS_DIRECTORY"
+        done"""
+        source = {"FS_DEVICE": "/run", "FS_TYPE": "auto", "FS_OPTIONS": ""}
+        said = self.script(0, "filesystem", commands, FS_DIRECTORY=self.home / "data", **source)
+        self.assertEqual(["ro", "unbindable", "_netdev"], said.split())
+
     def place_records(self, then=":"):
         commands = f"KOI_ACTION=stop; . ./service; claim_server; place_records || exit; {then}"
         said = self.script(0, "nfs", commands, NFS_DIRECTORY=self.home, NFS_VERSIONS="3 4")
@@ -197,12 +207,23 @@ class Scripts(PathsCase):
     def test_nfs_clients_are_notified_of_what_statd_may_read(self):
         (self.make("home/.koi-nfs/v3/sm", USER) / "client").write_text("client server\n")
         said = self.place_records(
-            f"""statd_user() {{ id -u {USER}; }}; prepare_records
+            f"""statd_user() {{ id -u {USER}; }}; prepare_records; cd "$RECORDS/v3"
             sm-notify() {{ cat "$4"/sm.bak/*; }}; notify_for first; wait
             ln -s {self.dummy} "$RECORDS/v3/sm.bak/other"; notify_for second; wait"""
         )
         self.assertIn("client first", said)
         self.assertNotIn(DUMMY, said)
+
+    def test_the_notifier_keeps_to_its_records_when_their_folder_is_replaced(self):
+        (self.make("home/.koi-nfs/v3/sm", USER) / "client").write_text("client server\n")
+        self.place_records(
+            """mkdir -p /run/other/v3/sm.bak; touch /run/other/v3/sm.bak/kept
+            start_daemon() { ("${@:2}"); }; sm-notify() { :; }; present_addresses() { echo first; }
+            lockd_in_grace() { [[ ! -L $RECORDS ]]; }
+            sleep() { mv "$RECORDS" "$RECORDS.moved"; ln -s /run/other "$RECORDS"; }
+            begin_lock_recovery; rm "$RECORDS"; mv "$RECORDS.moved" "$RECORDS"
+            ls /run/other/v3/sm.bak/kept && ! has_files "$RECORDS/v3/sm.bak" """
+        )
 
     def test_the_nfs_records_are_copied_to_memory_if_the_disk_is_full(self):
         self.place_records(

@@ -46,8 +46,7 @@ statd_user() {
 # statd runs as the owner of its folder `sm`. The distribution's user has another number on each node.
 give_records_to_statd() {
   local user
-  user=$(statd_user) &&
-    setpriv --reuid "$user" --regid 65534 --clear-groups test -x "$PWD" || user=0
+  user=$(statd_user) || user=0
   echo "$user" >"$RUN/statd.user" && chown -hR "$user" v3
 }
 
@@ -60,9 +59,20 @@ statd_answers() {
   rpcinfo -T tcp 127.0.0.1 100024 1 >/dev/null 2>&1
 }
 
+# enter_statd_folder FOLDER: for a daemon, which the owner of the directory then cannot lead elsewhere.
+enter_statd_folder() {
+  { enter_folder "$1" && [[ -O .. ]]; } || fail "$1 was replaced by another user."
+}
+
+# statd refuses a relative path.
+run_statd() {
+  enter_statd_folder "$1"
+  exec rpc.statd --foreground --no-notify --state-directory-path /proc/self/cwd/.
+}
+
 # start_statd FOLDER
 start_statd() {
-  start_daemon rpc.statd rpc.statd --foreground --no-notify --state-directory-path "$1"
+  start_daemon rpc.statd run_statd "$1"
   await_daemon rpc.statd statd_answers
 }
 
@@ -92,8 +102,8 @@ stop_statd() {
 # It gets copies, because it deletes them, and another failover may come before the client has reclaimed.
 notify_for() {
   local folder=$RUN/notify-$1 record
-  mkdir -p "$folder/sm" "$folder/sm.bak" && as_statd cat "$RECORDS/v3/state" >"$folder/state" || return 1
-  for record in "$RECORDS/v3/sm.bak/"*; do
+  mkdir -p "$folder/sm" "$folder/sm.bak" && as_statd cat state >"$folder/state" || return 1
+  for record in sm.bak/*; do
     as_statd sed "s/ [^ ]*\$/ $1/" "$record" >"$folder/sm.bak/${record##*/}" || return 1
   done
   chown -R "$(<"$RUN/statd.user")" "$folder" || return 1
@@ -103,6 +113,7 @@ notify_for() {
 # The addresses come up after this service is promoted, and a client reclaims as soon as it is told.
 notify_clients() {
   local address notified=''
+  enter_statd_folder "$RECORDS/v3"
   while lockd_in_grace; do
     for address in $(present_addresses); do
       [[ "$notified " == *" $address "* ]] || { notify_for "$address" && notified+=" $address"; }
@@ -110,7 +121,7 @@ notify_clients() {
     sleep 1
   done
   if [[ -n $notified ]]; then
-    as_statd rm -f "$RECORDS/v3/sm.bak/"*
+    as_statd rm -f sm.bak/*
   else
     : >"$RUN/unnotified"
   fi
