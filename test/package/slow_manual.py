@@ -45,7 +45,7 @@ class ManualCase(unittest.TestCase):
         return [self.machines[name] for name in names]
 
     def power_on(self, name):
-        self.network.connect(name, "lan", f"192.0.2.{'abc'.index(name) + 1}/24")
+        self.network.connect(name, "lan", f"192.0.2.{'abcd'.index(name) + 1}/24")
         self.machines[name].boot()
 
     def power_off(self, name):
@@ -127,7 +127,7 @@ class ExamplesTest(ManualCase):
         self.assertEqual("OK\n2\n", a.run(f"printf 'SET k v\\nWAIT 2 0\\n' | {client}"))
 
 
-class PostgresqlTest(ManualCase):
+class PostgresqlCase(ManualCase):
     def new_machines(self, names):
         """With the server that Debian's package starts, which the shared root lacks."""
         machines = super().new_machines(names)
@@ -136,14 +136,20 @@ class PostgresqlTest(ManualCase):
             machine.run("chown postgres /mnt/backups")
         return machines
 
+    def await_first_backup(self):
+        a = self.machines["a"]
+        info = "runuser -u postgres -- pgbackrest --repo1-path=/mnt/backups --output=json info"
+        eventually(lambda: any(each["backup"] for each in json.loads(a.run(info))), "the first backup", 300)
+
     def sql(self, statement, address="192.0.2.10"):
         return self.machines["a"].run(f'psql postgresql://app:change-me@{address}/app -Atqc "{statement}"')
 
+
+class PostgresqlTest(PostgresqlCase):
     def test_backups_a_failover_a_setting_and_the_example(self):
         a, _, _ = self.new_machines("abc")
         page = self.page("start/postgresql.md").until("## 6.")
-        info = "runuser -u postgres -- pgbackrest --repo1-path=/mnt/backups --output=json info"
-        eventually(lambda: any(each["backup"] for each in json.loads(a.run(info))), "the first backup", 300)
+        self.await_first_backup()
         self.lose_b_and_finish(page)
 
         page = self.page("how-to/change-a-setting.md").until("Add this line")
