@@ -38,15 +38,15 @@ class SpareElectorTest {
   }
 
   @Test
-  void theOnlyElectorIsDegradedWhileItIsTheMasterAndHasAStandby() {
+  void theOnlyElectorOfTwoRunnersIsDegradedWhicheverIsMaster() {
     Distance far = Distance.withStore(1, 2, 1, true);
     order(far, Command.PROMOTE, "a");
     assertEverywhere(far, Verdict.DEGRADED, "No failover of default is possible", WITNESS);
     order(far, Command.STOP, "b");
-    assertEverywhere(far, Verdict.OK);
+    assertEverywhere(far, Verdict.DEGRADED, "koi start b");
     order(far, Command.START, "b");
     order(far, Command.PROMOTE, "b");
-    assertEverywhere(far, Verdict.OK);
+    assertEverywhere(far, Verdict.DEGRADED, "The quorum needs a");
     far.cut(far.master(), true);
     far.pass(Duration.ofSeconds(5));
     assertThat(far.master().name()).isEqualTo("a");
@@ -67,7 +67,7 @@ class SpareElectorTest {
     assertEverywhere(bully(2, 2), Verdict.DEGRADED, "Both electors are needed", "`runner false`");
     assertEverywhere(bully(3, 3), Verdict.DEGRADED, "No failover", "set cluster.quorum to 2");
     assertEverywhere(bully(3, 2), Verdict.OK);
-    assertEverywhere(bully(2, 1), Verdict.OK, "two masters are possible");
+    assertEverywhere(bully(2, 1), Verdict.DEGRADED, "two masters are possible");
   }
 
   @Test
