@@ -9,7 +9,7 @@ from pathlib import Path
 from harness.case import LONG_LEASE, PATIENCE, PAUSE
 from harness.machines import demo
 
-MANUAL = Path(__file__).resolve().parents[2] / "docs/services.md"
+MANUAL = Path(__file__).resolve().parents[2] / "docs/reference/local-services.md"
 
 # Notes every action but status.
 SERVICE = """\
@@ -36,7 +36,7 @@ group web {
 
 def procedure():
     """The commands of the manual's section: those that add the check, and the one that fails it."""
-    section = MANUAL.read_text().partition("## Checks that only rank")[2].partition("\n## ")[0]
+    section = MANUAL.read_text().partition("## Writing a folder by hand")[2].partition("\n## ")[0]
     return re.findall(r"(?m)(?:^    .*\n)+", section)
 
 

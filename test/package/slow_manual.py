@@ -112,8 +112,14 @@ class ExamplesTest(ManualCase):
         self.await_ok()
         self.page("how-to/systemd-service.md").until("Then let the program crash")
 
-        self.apply_example("scripts")
         runs = "pgrep -f '^/usr/bin/sleep infinity'"
+        page = self.page("how-to/own-scripts.md").until("Delete the group")
+        self.assertEqual(["b"], self.where(runs))
+        a.run("sed -i '/^revision /d; /^group batch/,$d' cluster.conf")
+        page.finish()
+        self.assertEqual([], self.where(runs))
+
+        self.apply_example("scripts")
         for name in "ab":
             a.run(f"koi move default {name}")
             self.assertEqual([name], self.where(runs))

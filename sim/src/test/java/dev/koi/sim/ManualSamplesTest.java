@@ -81,7 +81,7 @@ class ManualSamplesTest {
     return output.replaceAll("[\\d.]+ m?s\\b|\\d\\d:[\\d:.]+", "TIME").replaceAll("\\s+", " ");
   }
 
-  /** The master b is lost and returns; then b and c are lost. */
+  /** The master b is lost and returns; c is drained for a while; then b and c are lost. */
   private Map<String, String> outputs() {
     Map<String, String> outputs = new TreeMap<>();
     cluster.settle();
@@ -104,6 +104,14 @@ class ManualSamplesTest {
     cluster.settle();
     outputs.put(
         "why", WhyText.render(requireNonNull(cluster.ask(Request.of(Command.WHY)).why()), look()));
+
+    cluster.move("default", "b");
+    cluster.order(Request.about(Command.DRAIN, "c"));
+    cluster.settle();
+    outputs.put("status with c drained", StatusText.render(cluster.status(), look()));
+    cluster.order(Request.about(Command.UNDRAIN, "c"));
+    cluster.move("default", "c");
+    cluster.settle();
 
     lose("b", "c");
     outputs.put("status without a quorum", StatusText.render(cluster.status(), look()));
