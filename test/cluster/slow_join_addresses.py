@@ -22,7 +22,7 @@ class AddressCase(LifecycleCase):
 class ByTheManual(AddressCase):
     def test_no_old_address_is_left(self) -> None:
         self.three()
-        list_both, wait, list_new = blocks("operations.md", "Changing the nodes' addresses")
+        list_both, wait, list_new = blocks("how-to/change-addresses.md", "Change the nodes' addresses")
         for name in self.names:
             run_block(self, self.site[name], list_both)
         for name in self.names:

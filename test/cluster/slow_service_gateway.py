@@ -22,6 +22,13 @@ LEASE = LONG_LEASE.replace("lease_hard 6s", "lease_hard 5s").replace("guard_budg
 WATCH_SECONDS = 10
 
 
+def setup_blocks() -> list[str]:
+    """The start page's commands without nginx, because these tests run HAProxy."""
+    replacements = REPLACEMENTS | {"service nginx { template nginx }\n": ""}
+    headings = ("2. Create the pair", "3. Apply the services", "4. Check")
+    return [blocks("start/two-machines.md", heading, **replacements)[0] for heading in headings]
+
+
 class GatewayCase(KeepalivedCase):
     names = ("a", "b")
 
@@ -77,7 +84,7 @@ class FromKeepalived(GatewayCase):
 
 class Refusals(GatewayCase):
     def test_the_gateway_and_a_node_are_no_virtual_ip(self):
-        self.init_both(blocks("gateway.md", "Set up", **REPLACEMENTS)[0])
+        self.init_both(setup_blocks()[0])
         for address, why in (("10.9.0.3/24", "is the gateway"), ("10.9.0.2/24", "a node's own address")):
             self.refused("a", ("service", "add", "vip", address, "-f", "/etc/koi/koi.conf"), why)
         self.assertEqual([], list(self.site["a"].folder.glob("etc/services/*vip")))
@@ -85,7 +92,7 @@ class Refusals(GatewayCase):
 
 class Faults(GatewayCase):
     def test_set_up_and_faults(self):
-        init, add, wait = blocks("gateway.md", "Set up", **REPLACEMENTS)
+        init, add, wait = setup_blocks()
         self.init_both(init)
         for name in self.names:
             self.start_haproxy(name)
@@ -149,7 +156,7 @@ class Faults(GatewayCase):
 class RunningPair(GatewayCase):
     def setUp(self):
         super().setUp()
-        init, add, wait = blocks("gateway.md", "Set up", **REPLACEMENTS)
+        init, add, wait = setup_blocks()
         self.init_both(init)
         for name in self.names:
             self.start_haproxy(name)
@@ -245,7 +252,7 @@ class ToWitness(GatewayCase):
 
     def setUp(self):
         super().setUp()
-        init, add, wait = blocks("gateway.md", "Set up", **REPLACEMENTS)
+        init, add, wait = setup_blocks()
         self.init_both(init)
         for name in "ab":
             self.start_haproxy(name)

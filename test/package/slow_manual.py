@@ -104,6 +104,18 @@ class WebTest(ManualCase):
         b.run(f"umask 077; cat >/etc/koi/koi.key <<'END'\n{a.run('cat /etc/koi/koi.key')}END")
         self.lose_b_and_finish(page)
 
+        page = self.page("gateway.md").until("Run these commands on the standby")
+        for name in "ba":
+            Walkthrough("gateway.md", {name: self.machines[name]}).follow(
+                page.rest.partition("Check that")[0]
+            )
+            standby = f"koi status | grep -E '^{name} +Standby'"
+            eventually(lambda standby=standby: len(self.where(standby)) == 2, f"{name} is a standby")
+        self.await_ok()
+        self.assertEqual(
+            ["a", "b"], self.where("grep 'status_interval.*5s' /etc/koi/services/*-nginx/service.conf")
+        )
+
 
 class ExamplesTest(ManualCase):
     def test_a_unit_as_the_first_service_then_scripts_then_redis(self):
