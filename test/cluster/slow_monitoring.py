@@ -74,7 +74,7 @@ class MonitoringTest(HttpCase):
         )
         self.assertRegex(text, r'\nkoi_failovers_total\{cause="[a-z-]+",group="default",planned="false"\} 1')
         served = set(re.findall(r"koi_\w+", text)) | NOT_HERE
-        for file in (SHIPPED / "alerts.yml", SHIPPED / "grafana.json", ROOT / "docs/monitoring.md"):
+        for file in (SHIPPED / "alerts.yml", SHIPPED / "grafana.json", ROOT / "docs/reference/metrics.md"):
             self.assertEqual(set(), set(re.findall(r"koi_\w+", file.read_text())) - served, file)
 
     def test_a_holder_without_a_quorum_is_no_master_in_the_metrics(self):
