@@ -78,7 +78,7 @@ class ScriptCase(unittest.TestCase):
         words = " ".join(f"{name}={shlex.quote(str(value))}" for name, value in variables.items())
         folder = "/opt/check" if action in ("check", "change") else "/opt/drbd"  # a check gets no secrets
         code, output = guest.attempt(f"cd {folder}; {words} ./service 2>&1")
-        return code, output.strip()
+        return code, output.replace("KOI_BACKUP none", "").strip()  # every status says it
 
     def act(self, guest, action, **more):
         code, output = self.attempt(guest, action, **more)
