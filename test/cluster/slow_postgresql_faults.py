@@ -7,7 +7,7 @@ import time
 import unittest
 
 from dated_certificates import issue
-from postgresql_scripts import PATIENCE, ScriptsCase
+from postgresql_scripts import PATIENCE, PROGRAMS, ScriptsCase
 
 from harness.machines import demo
 
@@ -81,6 +81,14 @@ class ServerTest(ScriptsCase):
             rules.write("host all app 10.9.0.0/24 scram-sha-256\n")
         self.assertEqual(2, len(compared()))
 
+    def test_the_systems_authorities_do_not_replace_tls_ca(self):
+        a, system = self.a, self.a.root / "scratch"
+        certificate, key = issue(system, a.name, 99)
+        shutil.chown(key, "postgres")
+        a.run("openssl", "rehash", system)
+        a.variables.update(TLS_CERT=certificate, TLS_KEY=key, TLS_CA=issue(a.service, "other", 99)[0])
+        self.assertIn("would not accept it", a.run("./validate", code=1, SSL_CERT_DIR=system))
+
     def test_expired_certificate_is_a_problem_and_refuses_only_its_own_change(self):
         a = self.a
         certificate, key = issue(a.service, a.name, -1)
@@ -128,6 +136,35 @@ class StanzaTest(ScriptsCase):
                 **variables,
             )
         replica.promote(1)
+
+    @unittest.skipIf(shutil.which("pg_conftool") is None, "missing: postgresql-common")
+    def test_settings_of_a_hand_back_survive_what_pg_upgradecluster_does(self):
+        a, old, new = self.a, self.repository / "old", self.repository / "new"
+        self.form()
+        self.archive(a)
+        a.demote("move")
+        a.run("mkdir", old, new)
+        a.run("cp", a.data / "pg_hba.conf", a.data / "postgresql.conf", old)
+        (old / "postgresql.conf").write_text("data_directory = '/none'\n Port 1 # own\ngeqo = off")
+        variables = {"KOI_HAND_BACK": "apply", "KOI_MASTER": a.name, "KOI_SETTINGS": "work_mem=9MB\n"}
+        a.run("./hand-back", CONFIG_DIR=old, **variables)
+        text = (old / "postgresql.conf").read_text()
+        a.run("./hand-back", CONFIG_DIR=old, **variables)
+        self.assertEqual(text, (old / "postgresql.conf").read_text())
+
+        # It copies no included file, and edits the first line that has a setting.
+        a.run("cp", old / "pg_hba.conf", old / "postgresql.conf", new)
+        a.data = a.data.rename(new / "data")
+        for name, value in (("data_directory", a.data), ("port", "2")):
+            a.run("pg_conftool", new / "postgresql.conf", "set", name, value)
+
+        def show(name):
+            return a.run(PROGRAMS / "postgres", "-D", new, "-C", name).strip()
+
+        expected = {"data_directory": str(a.data), "port": "2", "work_mem": "9216", "geqo": "off"}
+        self.assertEqual(expected, {name: show(name) for name in expected})
+        command = show("archive_command").replace("%p", "pg_wal/00000002.history")
+        a.run("env", "-C", a.data, "sh", "-c", command)
 
     def test_timeline_that_no_standby_has_stays_out_of_the_archive(self):
         a, b, c = self.a, self.b, self.c

@@ -83,6 +83,20 @@ class DecisionsTest(unittest.TestCase):
                 )
                 self.assertEqual(rival, self.shell(script, arrivals=arrival + " x\n", **histories))
 
+    def test_refusal_of_two_histories_names_the_way_during_an_upgrade(self):
+        script = (
+            "utc() { echo $1; }; archived_history() { :; }; (refuse_ambiguity 2 '1 0/A x' false) 2>&1 || :"
+        )
+        refusal = self.shell(script, STANZA="main", arrivals="300 1 15 x\n")
+        self.assertRegex(refusal, "--timeline 2 or --timeline 1.*`koi upgrade finalize`")
+
+    def test_own_rules_are_compared_only_when_every_leader_knows_files(self):
+        (self.folder / "data.koi").mkdir()
+        (self.folder / "data.koi/facts").write_text("own_rules 7 20\ncompare work_mem=1\n")
+        for level, files in ((3, ""), (4, "/pg_hba.conf=7 ")):
+            said = self.shell("pid=$$; print_facts", KOI_FEATURE_LEVEL=level)
+            self.assertEqual(f"KOI_COMPARE {files}work_mem=1", said)
+
     def test_segment_size_follows_from_a_backup(self):
         for segment, megabytes in ((0x09, 16), (0x02, 64), (0x90, 1)):
             script = f"find_segment_size 3/9000100 0000000100000003{segment:08X}; echo $segment_size"
@@ -117,3 +131,12 @@ class DecisionsTest(unittest.TestCase):
         script = 'cd "${PGDATA%/*}"; report_certificates cache $F c $F.crt both'
         self.assertEqual("", self.shell(script, F="new"))
         self.assertIn("both expired", self.shell(script, F="old"))
+
+    def test_the_root_above_a_trusted_intermediate_counts_too(self):
+        script = "list_certificates() { printenv $1; }; print_certificate_ends CHAIN CA"
+        for authorities, end in (
+            ("@8|root|middle @5|root|root", 5),
+            ("@8|root|middle @5|root|root @9|root|root", 8),
+        ):
+            ends = self.shell(script, CHAIN="@7|middle|db", CA=authorities.replace(" ", "\n"))
+            self.assertEqual(f"7 CHAIN\n{end} CA", ends)

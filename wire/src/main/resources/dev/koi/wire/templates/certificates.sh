@@ -17,17 +17,31 @@ sort_certificate_ends() {
   cut -s -d '|' -f 1 | date -f - +%s | sort -n
 }
 
+# Reads a chain, a line `=` and the trusted certificates. Prints a line for each authority on the way to the
+# root, with `END|;` for each of its certificates.
+print_needed_authorities() {
+  awk -F '|' '
+    $0 == "=" { trusted = 1; next }
+    !trusted { issuers[$2]; next }
+    { ends[$3] = ends[$3] $1 "|;"; if (parent[$3] != $3) parent[$3] = $2 }
+    END {
+      for (first in issuers)
+        for (name = first; (name in ends) && !seen[name]++; name = parent[name]) print ends[name]
+    }'
+}
+
 # print_certificate_ends CHAIN [AUTHORITIES]: prints SECONDS FILE for each, or - for unknown seconds.
-# A chain needs all its certificates. Of the authorities only one is needed, which has issued the chain.
+# A chain needs all its certificates. Of each authority above it, the latest certificate is enough.
 print_certificate_ends() (
   chain=$(list_certificates "$1")
   end=$(printf '%s\n' "$chain" | sort_certificate_ends | head -n 1)
   printf '%s %s\n' "${end:--}" "$1"
   [ -n "${2:-}" ] || exit 0
   authorities=$(list_certificates "$2")
-  issuers=$(printf '%s\n' "$chain" = "$authorities" |
-    awk -F '|' '$0 == "=" { trusted = 1 } !trusted { issuer[$2] } trusted && $3 in issuer')
-  end=$(printf '%s\n' "${issuers:-$authorities}" | sort_certificate_ends | tail -n 1)
+  end=$(printf '%s\n' "$chain" = "$authorities" | print_needed_authorities | while read -r ends; do
+    printf %s "$ends" | tr ';' '\n' | sort_certificate_ends | tail -n 1
+  done | sort -n | head -n 1)
+  [ -n "$end" ] || end=$(printf '%s\n' "$authorities" | sort_certificate_ends | tail -n 1)
   printf '%s %s\n' "${end:--}" "$2"
 )
 

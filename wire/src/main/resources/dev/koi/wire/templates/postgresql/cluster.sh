@@ -15,8 +15,9 @@ shell_quote() {
 }
 
 # pgbackrest_command DATA: sets `command` to the call of pgBackRest that the server of this directory makes.
+# Without DATA it names the server's working directory, which stays right after a major upgrade.
 pgbackrest_command() {
-  shell_quote "$1"
+  if [ $# = 0 ]; then quoted=\"\$PWD\"; else shell_quote "$1"; fi
   command="pgbackrest --stanza=$STANZA --pg1-path=$quoted"
   if [ -f pgbackrest.conf ]; then
     shell_quote "$PWD/pgbackrest.conf"

@@ -40,7 +40,8 @@ print_facts() {
     case $key in
       pending) pending=$value${pending:+; $pending} ;;
       order) echo "KOI_RESTART_ORDER $value" ;;
-      own_rules) own_rules="/pg_hba.conf=${value%% *} " ;;
+      # An older leader would take the file for a setting that the older nodes lack.
+      own_rules) [ "${KOI_FEATURE_LEVEL:-0}" -lt 4 ] || own_rules="/pg_hba.conf=${value%% *} " ;;
       compare) echo "KOI_COMPARE $own_rules$value" ;;
       KOI_*) printf '%s %s\n' "$key" "$value" ;;
       collation)

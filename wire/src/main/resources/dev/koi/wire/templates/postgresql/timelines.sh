@@ -78,7 +78,8 @@ refuse_ambiguity() {
   fail "The stanza $STANZA has two histories, as after a restore on a second cluster." \
     "$(describe_timeline "$1" "$written" "$2" "$other")" \
     "$(describe_timeline "${rival#* }" "${rival% *}" "$other" "$2")" \
-    "Choose one with --timeline $1 or --timeline ${rival#* }."
+    "Choose one with --timeline $1 or --timeline ${rival#* }." \
+    "During an upgrade, run \`koi upgrade finalize\` first."
 }
 
 # describe_timeline TIMELINE LAST-WRITE HISTORY OTHER-HISTORY
