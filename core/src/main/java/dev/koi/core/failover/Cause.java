@@ -15,6 +15,7 @@ public enum Cause {
   MOVE("move", true, "The group was moved away from %s by an order"),
   DRAIN("drain", true, "%s was drained"),
   DEMOTE("demote", true, "%s was demoted by an order"),
+  ROLL_OUT("roll-out", true, "A roll-out stopped the group on %s"),
   STOP("stop", true, "The daemon or the services on %s were stopped"),
   FAILBACK("failback", true, "The group returned from %s to a node that it prefers"),
   SETTINGS("settings", true, "The group's settings changed, so %s had to give it up");

@@ -34,6 +34,9 @@ public final class FailoverAssembly {
   /** A leader notes its election within this time of starting to count. */
   private static final Duration SAME_TURN = Duration.ofMillis(50);
 
+  /** The leader notes an order after it has proposed the change. */
+  private static final Duration ORDER_DELAY = Duration.ofMillis(100);
+
   private static final What[] ENDINGS = {
     What.RECALLED,
     What.DEMOTING,
@@ -192,6 +195,10 @@ public final class FailoverAssembly {
             told -> until == null || !until.isBefore(told.at()) || ending.all().contains(told)));
 
     Told order = cause.planned() ? order(cause) : null;
+    if (order == null && (cause == Cause.DEMOTE || cause == Cause.MOVE)) {
+      order = rollOut();
+      cause = order != null && cause == Cause.DEMOTE ? Cause.ROLL_OUT : cause;
+    }
     EventDetail ordered = order == null ? EventDetail.NONE : order.happening().detail();
     String why =
         cause.sentence(from)
@@ -337,14 +344,27 @@ public final class FailoverAssembly {
 
   /** The latest order that can have caused it. A drain stays in force, so it may be old. */
   private @Nullable Told order(Cause cause) {
-    // The leader notes an order after it has proposed the change.
-    Moment until = first.at().plus(Duration.ofMillis(100));
+    Moment until = first.at().plus(ORDER_DELAY);
     Duration age = cause == Cause.DRAIN ? Duration.ofDays(365) : LOOK_BACK;
     return cluster
         .of(What.ORDER)
         .between(until.minus(age), until)
         .where(told -> leadsTo(cause, told))
         .last();
+  }
+
+  /**
+   * A roll-out steers a group as a user would, and may reach the master hours after its start. It
+   * counts unless a later order may be the cause.
+   */
+  private @Nullable Told rollOut() {
+    Told latest =
+        cluster
+            .of(What.ORDER)
+            .between(first.at().minus(Duration.ofDays(1)), first.at().plus(ORDER_DELAY))
+            .where(told -> !List.of("", "cancel").contains(told.happening().detail().code()))
+            .last();
+    return latest != null && leadsTo(Cause.ROLL_OUT, latest) ? latest : null;
   }
 
   private boolean leadsTo(Cause cause, Told order) {
@@ -362,6 +382,10 @@ public final class FailoverAssembly {
       case MOVE ->
           verb.equals("move") ? object.equals(group.text()) : verb.equals("promote") && ofGroup;
       case DEMOTE -> verb.equals("demote") && ofGroup;
+      case ROLL_OUT ->
+          verb.equals("replica")
+              ? object.equals("restore") && words.contains(group.text())
+              : List.of("apply,", "restart", "reload", "hand-back").contains(verb);
       case DRAIN -> verb.equals("drain") && ofNode;
       case STOP ->
           verb.equals("package")

@@ -159,7 +159,7 @@ class FailoverAssemblyTest {
             "detection a 0+0 FAILED <script-failed>",
             "lease wait a 0+900 <lapsed a>",
             "demotion a 50+0 <demoting>",
-            "cut a 400+0 FAILED <cut>");
+            "cut a 400+0 <cut>");
   }
 
   @Test
@@ -222,6 +222,27 @@ class FailoverAssemblyTest {
         .forEach((cause, orders) -> orders.forEach(o -> assertThat(by(cause, o)).as(o).isNull()));
     String demoted = A_IS_MASTER + "5 order demote\n10 c recalled 1 a code=demote";
     assertThat(EventScript.assemble(GroupName.DEFAULT, demoted).getFirst().by()).isEqualTo("ann");
+  }
+
+  @Test
+  void aRollOutIsNamedUnlessAnotherOrderExplainsIt() {
+    String apply = "10 order apply, revision 1 (adds pg)\n";
+    String demoted = "900000 c recalled 1 a code=demote";
+    assertThat(failover(apply + demoted).cause()).isEqualTo("roll-out");
+    assertThat(failover(apply + demoted).why())
+        .isEqualTo("A roll-out stopped the group on a (koi apply, revision 1 (adds pg)).");
+    for (String order : List.of("restart pg", "hand-back pg", "replica restore db --to latest")) {
+      assertThat(by("demote", order)).as(order).isEqualTo("ann");
+    }
+    assertThat(by("demote", "replica restore web --to latest")).isNull();
+    assertThat(failover(apply + "20 order demote --group db\n" + demoted).cause())
+        .isEqualTo("demote");
+    assertThat(
+            failover("5 order demote --group db\n" + apply + "20 c recalled 1 a code=demote")
+                .cause())
+        .isEqualTo("demote");
+    Failover moved = failover(apply + "900000 c recalled 1 a code=move");
+    assertThat(List.of(moved.cause(), moved.by())).containsExactly("move", "ann");
   }
 
   @Test
