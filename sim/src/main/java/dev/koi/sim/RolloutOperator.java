@@ -164,7 +164,7 @@ final class RolloutOperator {
             null,
             "simulated",
             operation,
-            new RolloutOptions(own.once(0.2), false, settle, READY_MILLIS),
+            RolloutOptions.of(own.once(0.2), false, settle, READY_MILLIS).withPerson(true),
             ChangeRequest.ANY);
     return new Change(request, definition);
   }

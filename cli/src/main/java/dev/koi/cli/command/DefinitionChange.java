@@ -3,8 +3,10 @@ package dev.koi.cli.command;
 import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.World;
 import dev.koi.cli.render.Words;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.ReplicaOperations;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
@@ -168,9 +170,15 @@ final class DefinitionChange {
   }
 
   private boolean isAsking() {
-    return intent() == ChangeRequest.Intent.COMMIT
-        && !options.yes
-        && world.in().terminal().getAsBoolean();
+    return intent() == ChangeRequest.Intent.COMMIT && hasPerson();
+  }
+
+  private boolean hasPerson() {
+    return !options.yes && world.in().terminal().getAsBoolean();
+  }
+
+  private RolloutOptions rolloutOptions() {
+    return RolloutFlags.of(options).keepingLocal(keepsLocal).withPerson(hasPerson());
   }
 
   /** Asks only on a terminal. */
@@ -189,20 +197,16 @@ final class DefinitionChange {
 
   /** {@code koi restart}, {@code koi reload} and most of {@code koi replica}. */
   int operate(Operation operation) throws Refused {
+    Operation.Restore restore = operation.restore();
+    // An older leader would ignore the timeline, and restore another one.
+    if (restore != null
+        && restore.timeline() != null
+        && client.featureLevel() < FeatureLevel.RESTORE_TIMELINE) {
+      throw Refused.because(ReplicaOperations.TIMELINE_NEEDS_UPGRADE);
+    }
     ChangeRequest request =
         new ChangeRequest(
-            intent(),
-            id,
-            0,
-            -1,
-            "",
-            0,
-            0,
-            null,
-            "",
-            operation,
-            RolloutFlags.of(options),
-            consent());
+            intent(), id, 0, -1, "", 0, 0, null, "", operation, rolloutOptions(), consent());
     return send(request, Bundle.EMPTY, Definition.EMPTY);
   }
 
@@ -286,7 +290,7 @@ final class DefinitionChange {
             null,
             summary,
             null,
-            RolloutFlags.of(options).keepingLocal(keepsLocal),
+            rolloutOptions(),
             consent());
     return send(request, bundle, wanted);
   }

@@ -67,6 +67,14 @@ final class DefinitionClient {
     patience = LEADER_RETURNS;
   }
 
+  int featureLevel() throws Refused {
+    Response response = ask(() -> sender.answer(Request.of(Command.UPGRADE_STATUS)));
+    if (response.upgrade() == null) {
+      throw new Refused(response);
+    }
+    return response.upgrade().level();
+  }
+
   DefinitionView history() throws Refused {
     return view(Command.CONFIG_HISTORY);
   }

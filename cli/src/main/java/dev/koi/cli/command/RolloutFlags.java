@@ -64,7 +64,7 @@ final class RolloutFlags {
   }
 
   static RolloutOptions of(Options options) {
-    return new RolloutOptions(
+    return RolloutOptions.of(
         options.has(IN_PLACE),
         false,
         millis(options, SETTLE, RolloutOptions.DEFAULT.settleMillis()),

@@ -70,9 +70,10 @@ final class UpgradeCommands {
                 "koi upgrade finalize"));
   }
 
-  /** A leader of the level 2 release takes its own highest level for the end of the upgrade. */
+  /** A leader of an earlier release takes its own highest level for the end of the upgrade. */
   private static Response unlessLeaderIsOlder(Response answer, Output out) {
-    if (!"The cluster is at feature level 2 already.".equals(answer.message())) {
+    if (!String.valueOf(answer.message())
+        .matches("The cluster is at feature level \\d+ already\\.")) {
       return answer;
     }
     RequestSender sender = new RequestSender(out.world(), out.line().options());
@@ -84,6 +85,8 @@ final class UpgradeCommands {
     String older = UpgradeText.olderLeader(view);
     return older == null
         ? answer
-        : Response.refused(Refusal.NOT_ELIGIBLE, "The cluster stays at feature level 2: " + older);
+        : Response.refused(
+            Refusal.NOT_ELIGIBLE,
+            "The cluster stays at feature level " + view.level() + ": " + older);
   }
 }

@@ -131,13 +131,15 @@ class GroupCommandsTest {
 
   @Test
   void finalizeFailsWhileTheLeaderIsOlderThanAnotherNode() throws IOException {
-    for (int ofB : new int[] {2, 3}) {
+    for (int[] levels : new int[][] {{2, 2}, {2, 3}, {3, 3}, {3, 4}}) {
+      int level = levels[0];
+      int ofB = levels[1];
       List<UpgradeView.Node> nodes =
           List.of(
-              new UpgradeView.Node("a", "voter", "0.1.0", 2, true),
+              new UpgradeView.Node("a", "voter", "0.1.0", level, true),
               new UpgradeView.Node("b", "voter", "0.2.0", ofB, true));
-      Response status = Response.upgrade(new UpgradeView(1, 2, 2, nodes, List.of()));
-      Response already = Response.done("The cluster is at feature level 2 already.");
+      Response status = Response.upgrade(new UpgradeView(1, level, level, nodes, List.of()));
+      Response already = Response.done("The cluster is at feature level " + level + " already.");
       daemon.close();
       Files.deleteIfExists(folder.resolve("koi.sock"));
       daemon =
@@ -145,10 +147,30 @@ class GroupCommandsTest {
               folder, line -> List.of(ApiJson.write(line.contains("finalize") ? already : status)));
 
       Run finalize = koi("upgrade finalize");
-      assertThat(finalize.code()).isEqualTo(ofB == 2 ? ExitCode.DONE : ExitCode.FAILED);
-      assertThat(finalize.err().contains("older koi than b")).isEqualTo(ofB == 3);
-      assertThat(koi("upgrade status").out().contains("older koi than b")).isEqualTo(ofB == 3);
+      assertThat(finalize.code()).isEqualTo(ofB == level ? ExitCode.DONE : ExitCode.FAILED);
+      assertThat(finalize.err().contains("older koi than b")).isEqualTo(ofB > level);
+      assertThat(koi("upgrade status").out().contains("older koi than b")).isEqualTo(ofB > level);
     }
+  }
+
+  @Test
+  void aTimelineIsNotSentToALeaderThatMayIgnoreIt() throws Exception {
+    answer = Response.upgrade(new UpgradeView(1, 3, 3, List.of(), List.of()));
+    Run run = koi("replica restore --to latest --timeline 2 --yes");
+    assertThat(ApiJson.request(daemon.question()).command()).isEqualTo(Command.UPGRADE_STATUS);
+    assertThat(run.err()).contains("`koi upgrade finalize`", "new cluster");
+    assertThat(run.code()).isEqualTo(ExitCode.FAILED);
+  }
+
+  @Test
+  void aRollOutIsAttendedOnlyOnATerminalAndWithoutYes() throws Exception {
+    answer = Response.refused(Refusal.FAILED, "no");
+    Run.fed("", true, "-f", conf.toString(), "restart", "db");
+    assertThat(daemon.question()).contains("attended");
+    Run.fed("", true, "-f", conf.toString(), "restart", "db", "--yes");
+    assertThat(daemon.question()).doesNotContain("attended");
+    Run.fed("", false, "-f", conf.toString(), "restart", "db");
+    assertThat(daemon.question()).doesNotContain("attended");
   }
 
   @Test

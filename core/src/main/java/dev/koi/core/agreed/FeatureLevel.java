@@ -36,6 +36,9 @@ public final class FeatureLevel {
   /** A roll-out is stored with the faults that the nodes had before it. */
   public static final int PRIOR_FAULTS = 4;
 
+  /** A roll-out is stored with whether a person has answered its questions. */
+  public static final int ATTENDED_ROLLOUTS = 4;
+
   /** A key rotation also replaces the key that signs and encrypts the definition. */
   public static final int DEFINITION_KEY = 4;
 

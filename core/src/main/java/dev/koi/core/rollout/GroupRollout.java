@@ -129,6 +129,7 @@ final class GroupRollout {
     List<RolloutTurn.Node> rejected =
         turn.nodes.stream().filter(this::isRepairedButRejected).toList();
     if (rejected.isEmpty()
+        || (change(master).interrupts() && !mayRestartForRepair())
         || !hasWaited("rejected", options.recovery())
         || rejected.stream()
             .noneMatch(node -> replicaState(node) == ReplicaReport.State.FOLLOW_FAILED)) {
@@ -141,6 +142,11 @@ final class GroupRollout {
       record.install(turn, master, group, true);
     }
     return true;
+  }
+
+  /** Taking back needs no consent, since a master must not keep the failed revision. */
+  private boolean mayRestartForRepair() {
+    return options.inPlace() || options.hasPerson() || !turn.isStrict();
   }
 
   private boolean isRepairedButRejected(RolloutTurn.Node node) {
@@ -396,7 +402,7 @@ final class GroupRollout {
       giveUpMove(master, new RolloutFailure.MoveFailed(master.name(), group));
     } else if (successor != null) {
       record.move(turn, group, master, successor);
-    } else if (options.mayInterrupt() && standbysStayDown(late)) {
+    } else if (options.mayInterrupt() && mayRestartForRepair() && standbysStayDown(late)) {
       record.withoutStandby.add(group);
       restartInPlace(master);
     } else if (late) {

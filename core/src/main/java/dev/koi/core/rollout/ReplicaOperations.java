@@ -28,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 public final class ReplicaOperations {
+  /** Nodes may be lost when a restore is needed, so it also names a way without them. */
+  public static final String TIMELINE_NEEDS_UPGRADE =
+      "--timeline needs feature level 4. Run `koi upgrade finalize`: it needs no master, and names"
+          + " each node to upgrade, start or remove first. Or restore on a new cluster, which has"
+          + " that level from `koi init` on";
+
   /** The result. */
   public sealed interface Outcome {}
 
@@ -131,8 +137,7 @@ public final class ReplicaOperations {
   private Outcome restore(@Nullable NodeName master) {
     Operation.Restore restore = Objects.requireNonNull(asked.restore());
     if (restore.timeline() != null && at.agreed().level() < FeatureLevel.RESTORE_TIMELINE) {
-      return new Refused(
-          "--timeline needs feature level 4: upgrade all nodes, then run `koi upgrade finalize`");
+      return new Refused(TIMELINE_NEEDS_UPGRADE);
     }
     NodeName node = asked.node();
     if (master != null && node != null && !master.equals(node)) {

@@ -12,35 +12,48 @@ import org.jspecify.annotations.Nullable;
  * @param readyMillis how long a node may stay unhealthy while none of its scripts works on that
  * @param keepsLocal {@code GROUP/SERVICE} of a service that the revision lacks, and that goes on as
  *     a local one; usually null
+ * @param attended true if a person answers the questions, and else null. Only a person can agree to
+ *     restarting a master whose standbys do not work: scripts with {@code --yes} rely on a refusal
  */
 public record RolloutOptions(
     boolean inPlace,
     boolean mayInterrupt,
     long settleMillis,
     long readyMillis,
-    @Nullable String keepsLocal) {
+    @Nullable String keepsLocal,
+    @Nullable Boolean attended) {
 
-  public static final RolloutOptions DEFAULT = new RolloutOptions(false, false, 2_000, 120_000);
+  public static final RolloutOptions DEFAULT = of(false, false, 2_000, 120_000);
 
   private static final long RECOVERY_MILLIS = 10_000;
 
-  public RolloutOptions(
+  /** This is no constructor, because the generator of the JSON adapter might choose it. */
+  public static RolloutOptions of(
       boolean inPlace, boolean mayInterrupt, long settleMillis, long readyMillis) {
-    this(inPlace, mayInterrupt, settleMillis, readyMillis, null);
+    return new RolloutOptions(inPlace, mayInterrupt, settleMillis, readyMillis, null, null);
   }
 
   public RolloutOptions keepingLocal(@Nullable String place) {
-    return new RolloutOptions(inPlace, mayInterrupt, settleMillis, readyMillis, place);
+    return new RolloutOptions(inPlace, mayInterrupt, settleMillis, readyMillis, place, attended);
   }
 
   public RolloutOptions interrupting() {
-    return new RolloutOptions(inPlace, true, settleMillis, readyMillis, keepsLocal);
+    return new RolloutOptions(inPlace, true, settleMillis, readyMillis, keepsLocal, attended);
+  }
+
+  public RolloutOptions withPerson(boolean present) {
+    return new RolloutOptions(
+        inPlace, mayInterrupt, settleMillis, readyMillis, keepsLocal, present ? true : null);
+  }
+
+  boolean hasPerson() {
+    return Boolean.TRUE.equals(attended);
   }
 
   /** A long wait between the nodes tries a new revision; the former one needs no trial. */
   RolloutOptions forTakingBack() {
     long settle = Math.min(settleMillis, DEFAULT.settleMillis);
-    return new RolloutOptions(inPlace, true, settle, readyMillis);
+    return of(inPlace, true, settle, readyMillis);
   }
 
   Duration settle() {

@@ -73,7 +73,11 @@ public record RolloutPreview(
                             ReplicaOperations.consequences(operation, peer, change.group())));
           }
         });
-    return new RolloutPreview(played.steps(), interruptions, played.cautions(), played.obstacle());
+    List<String> cautions = new ArrayList<>(played.cautions());
+    if (operation == null || operation.isRolling() || operation.verb() == Operation.Verb.REINIT) {
+      cautions.addAll(StandbyCautions.of(at, plans));
+    }
+    return new RolloutPreview(played.steps(), interruptions, cautions, played.obstacle());
   }
 
   /**
@@ -154,8 +158,11 @@ public record RolloutPreview(
                   group ->
                       "the master of "
                           + group
-                          + " reports a problem, and restarts in place if a repaired standby cannot"
-                          + " follow it")
+                          + " reports a problem, and "
+                          + (options.hasPerson()
+                              ? "restarts in place"
+                              : "the change needs --in-place")
+                          + " if a repaired standby cannot follow it")
               .toList();
       return new RolloutPreview(steps, List.copyOf(interruptions), cautions, null);
     }

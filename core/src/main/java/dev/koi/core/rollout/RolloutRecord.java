@@ -40,7 +40,7 @@ final class RolloutRecord {
   /** The groups whose master was restarted in place because its standbys were down. */
   final Set<GroupName> withoutStandby = new TreeSet<>();
 
-  /** The groups whose master will be restarted in place if a repaired standby cannot follow it. */
+  /** The groups whose master must be restarted in place if a repaired standby cannot follow it. */
   final Set<GroupName> mayRestartMaster = new TreeSet<>();
 
   private final Map<String, Moment> waits = new LinkedHashMap<>();

@@ -51,7 +51,9 @@ public final class RolloutScheduler {
 
   /** For a preview: every check passes, no wait lasts, and the user agrees to everything. */
   static RolloutScheduler assumingHealth(Target target) {
-    RolloutOptions options = new RolloutOptions(target.options().inPlace(), true, 0, 0);
+    RolloutOptions options =
+        RolloutOptions.of(target.options().inPlace(), true, 0, 0)
+            .withPerson(target.options().hasPerson());
     return new RolloutScheduler(
         target.with(options), new HealthChecks(options, true, new Baseline(null)));
   }

@@ -63,7 +63,7 @@ public record Target(
     return operation != null && operation.restore() != null;
   }
 
-  Target with(RolloutOptions other) {
+  public Target with(RolloutOptions other) {
     return new Target(mode, token, revision, origin, bundle, pieces, highest, operation, other);
   }
 

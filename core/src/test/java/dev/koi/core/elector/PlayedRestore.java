@@ -20,7 +20,7 @@ import java.util.TreeMap;
 
 /** A restore in a {@link ReplicatedCluster}: the real scheduler, and steps that take no time. */
 final class PlayedRestore {
-  private static final RolloutOptions OPTIONS = new RolloutOptions(false, true, 200, 2_000);
+  private static final RolloutOptions OPTIONS = RolloutOptions.of(false, true, 200, 2_000);
 
   Holds holds = Holds.NONE;
 

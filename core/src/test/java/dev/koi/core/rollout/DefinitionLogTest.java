@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class DefinitionLogTest {
 
-  private static final RolloutOptions OPTIONS = new RolloutOptions(true, false, 10, 20);
+  private static final RolloutOptions OPTIONS = RolloutOptions.of(true, false, 10, 20);
   private static final Operation RESTART =
       Operation.of(Operation.Verb.RESTART, new ServiceName("web"), null, null);
 
@@ -90,7 +90,7 @@ class DefinitionLogTest {
                 1,
                 2,
                 null,
-                new RolloutOptions(true, true, 10, 20)));
+                RolloutOptions.of(true, true, 10, 20)));
     assertThat(log.finished().rollout().phase().word()).isEqualTo("taken-back");
     assertThat(log.finished().rollout().failure()).isEqualTo("web failed");
     assertThat(begun(log.finished(), 1).current()).isEqualTo(3);

@@ -82,7 +82,7 @@ final class PlayedNode {
   /** What a group's condition becomes with its next step. */
   final Map<GroupName, Condition> next = new TreeMap<>();
 
-  /** silent, planning, stale (its reports lag behind its steps), stuck, forgetful. */
+  /** silent, planning, stale (its reports lag behind its steps), stuck, forgetful, blocks. */
   final Set<String> flags = new TreeSet<>();
 
   boolean elector = true;
@@ -241,7 +241,7 @@ final class PlayedNode {
                 Condition.DETACHED,
                 ReplicaReport.State.IDLE)
             .get(condition);
-    ReplicationPolicy policy = new ReplicationPolicy(1, false, true);
+    ReplicationPolicy policy = new ReplicationPolicy(1, flags.contains("blocks"), true);
     return new GroupReport(
             group,
             shown,

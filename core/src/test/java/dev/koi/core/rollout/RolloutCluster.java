@@ -51,6 +51,7 @@ import java.util.stream.Stream;
  *   settings a,b groups|in_place|restart
  *   begin roll_out|take_back|catch_up [in-place] [may-interrupt] [ready=MS] [order=VERB] [hand-back]
  *   preview [in-place] [remove=G] [resource=G]       the last two change a group's settings
+ *   begin|preview ... attended           a person answers the questions
  *   b G CONDITION | b G then CONDITION   see {@link Condition}; then: after its next step
  *   b FLAG | b not FLAG                  see {@link PlayedNode#flags}
  *   b fails | b refuses | b ahead        a step failed; its plan has an error; it has revision 9
@@ -205,7 +206,7 @@ final class RolloutCluster {
           node.flags.add(w[1]);
           heard = heard.silenced(Cast.node(node.name), now(), SETTINGS.patience());
         }
-        case "planning", "stale", "stuck", "forgetful" -> node.flags.add(w[1]);
+        case "planning", "stale", "stuck", "forgetful", "blocks" -> node.flags.add(w[1]);
         default -> throw new IllegalArgumentException(w[1]);
       }
     }
@@ -214,11 +215,12 @@ final class RolloutCluster {
   private static Target target(Target.Mode mode, String[] w) {
     String ready = option(w, "ready");
     RolloutOptions options =
-        new RolloutOptions(
-            List.of(w).contains("in-place"),
-            List.of(w).contains("may-interrupt"),
-            200,
-            ready == null ? 1_000 : Long.parseLong(ready));
+        RolloutOptions.of(
+                List.of(w).contains("in-place"),
+                List.of(w).contains("may-interrupt"),
+                200,
+                ready == null ? 1_000 : Long.parseLong(ready))
+            .withPerson(List.of(w).contains("attended"));
     long token = mode == Target.Mode.ROLL_OUT ? 7 : mode == Target.Mode.TAKE_BACK ? -7 : 0;
     if (List.of(w).contains("hand-back")) {
       return Target.of(

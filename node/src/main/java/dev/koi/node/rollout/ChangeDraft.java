@@ -1,5 +1,6 @@
 package dev.koi.node.rollout;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.declare.DeclarationPlan;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.message.Message;
@@ -113,6 +114,9 @@ final class ChangeDraft {
       return;
     }
     if (checks == null) {
+      if (at.agreed().level() < FeatureLevel.ATTENDED_ROLLOUTS) {
+        target = target.with(target.options().withPerson(false));
+      }
       checks = new NodeChannels(NodeRequest.Kind.CHECK, target, pieces.bundle(), leader.sender());
     }
     checks.update(at.heard(), at.now());
@@ -247,7 +251,7 @@ final class ChangeDraft {
       return;
     }
     String by = caller.envelope().by();
-    RolloutOptions options = interrupts ? request.options().interrupting() : request.options();
+    RolloutOptions options = interrupts ? target.options().interrupting() : target.options();
     Rollout.Start start =
         new Rollout.Start(request.id(), options, wallMillis, by, review.priorFaults());
     long number = review.revision();

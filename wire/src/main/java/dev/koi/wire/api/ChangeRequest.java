@@ -32,7 +32,7 @@ public record ChangeRequest(
     RolloutOptions options,
     String consent) {
 
-  /** The user agrees to whatever would stop. */
+  /** The user agrees to whatever would stop, except what needs {@link RolloutOptions#attended}. */
   public static final String ANY = "*";
 
   /** What is asked for. */

@@ -1,0 +1,65 @@
+package dev.koi.core.rollout;
+
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.replication.ReplicaReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** What a group lacks while a roll-out restarts a standby that no other one can replace. */
+final class StandbyCautions {
+
+  private StandbyCautions() {}
+
+  static List<String> of(Situation at, Map<NodeId, NodePlan> plans) {
+    return at.agreed().groups().keySet().stream()
+        .filter(group -> at.agreed().group(group).holder() != null)
+        .flatMap(group -> of(at, plans, group).stream())
+        .toList();
+  }
+
+  private static List<String> of(Situation at, Map<NodeId, NodePlan> plans, GroupName group) {
+    List<Peer> standbys =
+        at.heard().reporting(group).stream()
+            .filter(peer -> GroupHealth.runs(at, group, peer))
+            .filter(peer -> !at.agreed().group(group).isHeldBy(peer.id()))
+            .toList();
+    List<Peer> healthy =
+        standbys.stream()
+            .filter(peer -> peer.isFresh(at.now(), at.settings().patience()))
+            .filter(peer -> GroupHealth.of(at, group, peer).serves())
+            .toList();
+    List<String> cautions = new ArrayList<>();
+    for (Peer peer : healthy) {
+      NodePlan plan = plans.get(peer.id());
+      GroupChange change = plan == null ? null : plan.change(group);
+      if (plan == null || (change != null && change.needsAllNodes())) {
+        continue; // the user is asked about the stop of a whole group anyway
+      }
+      boolean stopsGroup =
+          plan.settings() == NodePlan.Reload.RESTART || (change != null && change.stopsGroup());
+      boolean restarts = stopsGroup || (change != null && change.interrupts());
+      if (restarts && healthy.size() == 1 && standbys.size() > 1) {
+        cautions.add(
+            "%s, the last healthy standby of %s, restarts, and no node can take over meanwhile"
+                .formatted(peer.card().name(), group));
+      }
+      if (stopsGroup && healthy.size() <= neededForCommits(peer, group)) {
+        cautions.add(
+            "commits of %s wait while %s restarts, because of `without_standbys block`"
+                .formatted(group, peer.card().name()));
+      }
+    }
+    return cautions;
+  }
+
+  private static int neededForCommits(Peer peer, GroupName group) {
+    GroupReport report = peer.group(group);
+    ReplicaReport replica = report == null ? null : report.replica();
+    return replica != null && replica.policy().blocks() ? replica.policy().syncReplicas() : 0;
+  }
+}
