@@ -108,3 +108,7 @@ class ManualTest(DefinitionCase):
         a, b, c = (self.installed(name, "groups/reports/worker/service.conf") for name in "abc")
         self.assertEqual((False, True, None), ("reports-b" in a, "reports-b" in b, c))
         self.assertNotIn("correct horse", self.obeyed(self.site["c"], "export"))
+
+        self.apply(example + "group spare { runners absent }\n", "--yes", "--no-wait")
+        advice = "correct `runners` in the cluster definition, then run `koi apply`"
+        self.eventually(lambda: advice in str(self.site["c"].status()), "the advice names the definition")

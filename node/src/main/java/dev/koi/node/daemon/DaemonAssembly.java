@@ -224,7 +224,7 @@ final class DaemonAssembly {
     startup = new Startup(self, diary, memory, runner);
     departure = new Departure(self, diary, memory, controller, pairLead, runner);
 
-    ClusterView cluster = new LiveClusterView(self, state, fences, store, links);
+    ClusterView cluster = new LiveClusterView(self, state, fences, store, links, ports.files());
     LocalFaults faults =
         new LiveLocalFaults(
             memory,

@@ -14,6 +14,7 @@ import dev.koi.node.controller.FenceAgents;
 import dev.koi.node.links.Duplicate;
 import dev.koi.node.links.Links;
 import dev.koi.node.links.Path;
+import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.quorum.Backend;
 import dev.koi.node.quorum.StoreTrouble;
 import dev.koi.node.quorum.raft.Member;
@@ -23,12 +24,22 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the {@link ClusterView} from the components that own the state. */
 record LiveClusterView(
-    Self self, ClusterState state, FenceAgents fences, Backend store, Links links)
+    Self self,
+    ClusterState state,
+    FenceAgents fences,
+    Backend store,
+    Links links,
+    ConfigFiles files)
     implements ClusterView {
 
   @Override
   public Heard heard() {
     return state.heard();
+  }
+
+  @Override
+  public boolean isDefined(String section) {
+    return files.review().isDefined(section);
   }
 
   @Override

@@ -74,6 +74,9 @@ public interface ClusterView {
         && !new RunnerScope(self().id(), self().settings().name()).includes(agreed().spec(), group);
   }
 
+  /** Whether the cluster definition has a section, such as {@code fence} or {@code group db}. */
+  boolean isDefined(String section);
+
   /** Whether the node's daemon is known to have ended. */
   boolean isGone(NodeId node);
 

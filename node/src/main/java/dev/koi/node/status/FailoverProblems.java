@@ -107,9 +107,10 @@ final class FailoverProblems {
           group,
           "No standby can take over " + GROUPS + ": it is configured on " + name(master) + " only",
           null,
-          "add the group on another runner and run `koi reconfigure` there; if it is meant to run"
-              + " on"
-              + " one node, write `runners %s` in its section".formatted(name(master)));
+          SettingAdvice.addGroup(
+                  cluster, group, "add the group on another runner and run `koi reconfigure` there")
+              + "; if it is meant to run on one node, write `runners %s` in its section"
+                  .formatted(name(master)));
     } else if (cause instanceof Cause.RunnersAbsent absent) {
       absent(absent);
     }
@@ -128,7 +129,8 @@ final class FailoverProblems {
                 unheard ? "not heard" : "not a runner"),
         null,
         (unheard ? "start koinode there" : "set node.runner to true there")
-            + ", or correct `runners` and run `koi reconfigure`");
+            + ", or "
+            + SettingAdvice.correctRunners(cluster, absent.group()));
   }
 
   private void add(GroupName group, String text, @Nullable String node, String next) {

@@ -77,7 +77,7 @@ public final class FenceProblems {
     } else {
       edit = "Name an agent that switches the machine off in";
     }
-    return edit + " koi.conf on every elector, then run `koi reconfigure`";
+    return edit + " " + SettingAdvice.fenceSection(cluster);
   }
 
   private static boolean usesFencing(ClusterView cluster) {

@@ -30,6 +30,7 @@ import java.util.function.ToLongFunction;
  */
 final class GroupProblems {
 
+  private final ClusterView cluster;
   private final Agreed agreed;
   private final Moment now;
 
@@ -37,6 +38,7 @@ final class GroupProblems {
   private final Map<Problem, List<GroupName>> found = new LinkedHashMap<>();
 
   private GroupProblems(ClusterView cluster, Moment now) {
+    this.cluster = cluster;
     this.agreed = cluster.agreed();
     this.now = now;
   }
@@ -213,7 +215,10 @@ final class GroupProblems {
                 "Listed as a runner of %s, which its koi.conf does not have",
                 node,
                 null,
-                "add the group to its koi.conf, then run `koi reconfigure " + node + "`"));
+                SettingAdvice.addGroup(
+                    cluster,
+                    group,
+                    "add the group to its koi.conf, then run `koi reconfigure " + node + "`")));
       }
     }
   }

@@ -150,10 +150,11 @@ final class ProblemList {
     }
     return spec.runners().isEmpty()
         ? problem("no runner that is heard has the group", null,
-            "add the group to koi.conf on a runner, then run `koi reconfigure` there")
+            SettingAdvice.addGroup(
+                cluster, group, "add the group to koi.conf on a runner, then run `koi reconfigure` there"))
         : problem("none of its runners (" + GroupNames.list(spec.runners()) + ") is heard and has the group",
             null,
-            "start koinode there, or correct `runners` and run `koi reconfigure`");
+            "start koinode there, or " + SettingAdvice.correctRunners(cluster, group));
   }
 
   /** Null: the obstacle itself says it, or it is over by itself. */

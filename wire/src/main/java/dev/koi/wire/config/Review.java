@@ -50,6 +50,7 @@ public final class Review {
   private final String flatFolder;
   private final Map<GroupName, Content> folders;
   private final Defined defined;
+  private final List<Section> definedSections;
 
   /**
    * Of one reading.
@@ -71,6 +72,8 @@ public final class Review {
     this.suspicious = problems.stream().filter(p -> p.suspicion() != Suspicion.NONE).toList();
     // The definition is not edited here, so it has none of the slips that these would show.
     this.sections = sections.stream().filter(s -> !DefinedSettings.isDefined(s.at())).toList();
+    this.definedSections =
+        sections.stream().filter(s -> DefinedSettings.isDefined(s.at())).toList();
     this.unterminated = unterminated;
     this.groups = groups;
     this.folders = folders;
@@ -78,6 +81,11 @@ public final class Review {
 
   public Defined defined() {
     return defined;
+  }
+
+  /** Whether the cluster definition has a section, such as {@code fence} or {@code group db}. */
+  public boolean isDefined(String head) {
+    return definedSections.stream().anyMatch(section -> section.head().equals(head));
   }
 
   /** What a node that runs with these files shows in {@code koi status}. */

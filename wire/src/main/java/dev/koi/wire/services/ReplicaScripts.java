@@ -24,6 +24,7 @@ final class ReplicaScripts {
     if (settings == null) {
       return conf;
     }
+    String source = ServiceMarker.isIn(folder) ? "the cluster definition" : ServiceConf.FILE_NAME;
     List<ReplicaAction> found = new ArrayList<>();
     for (ReplicaAction action : ReplicaAction.values()) {
       Path path = folder.resolve(action.word());
@@ -45,20 +46,20 @@ final class ReplicaScripts {
             new ServiceProblem(
                 Impact.DEGRADED,
                 path + " is missing, so no backup is taken",
-                "add the script (docs/replication.md), or remove the schedule from service.conf"));
+                "add the script (docs/replication.md), or remove the schedule from " + source));
       } else if (action == ReplicaAction.SYNC && !settings.synchronous()) {
         problems.add(
             new ServiceProblem(
                 Impact.DEGRADED,
                 "`synchronous false` has no effect without the script " + path,
-                "remove that line from service.conf"));
+                "remove that line from " + source));
       } else if (action == ReplicaAction.POSITION || action == ReplicaAction.FOLLOW) {
         problems.add(
             new ServiceProblem(
                 Impact.DEGRADED,
                 path + " is missing, so this node is no candidate: a replicated service needs it",
-                "add the script (docs/replication.md), or remove `replicated true` from"
-                    + " service.conf"));
+                "add the script (docs/replication.md), or remove `replicated true` from "
+                    + source));
       }
     }
     Replicated complete = settings.withScripts(found);

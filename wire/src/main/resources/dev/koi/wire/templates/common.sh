@@ -6,6 +6,15 @@ fail() {
   exit 1
 }
 
+# parameter_place PARAMETER VARIABLE: says where the user sets it. Call it in the service's folder.
+parameter_place() {
+  if [ -e .cluster ]; then
+    echo "the parameter $1 in the cluster definition"
+  else
+    echo "$2 in service.conf"
+  fi
+}
+
 # enter_folder PATH: makes it the working directory, and creates what is missing. It follows no link, because
 # another user may own a folder on the way. That user can replace a name, but not a working directory.
 enter_folder() {

@@ -33,6 +33,15 @@ class ReplicaScriptsTest {
   }
 
   @Test
+  void theAdviceNamesWhereTheServiceIsDeclared() throws IOException {
+    service("db", "replicated true", "position");
+    assertThat(FolderScan.of(folder).problems().toString()).contains("from service.conf");
+
+    Files.createFile(folder.resolve("db").resolve(ServiceMarker.FILE_NAME));
+    assertThat(FolderScan.of(folder).problems().toString()).contains("from the cluster definition");
+  }
+
+  @Test
   void aSyncThatCannotBeRunDoesNotCountAsAbsent() throws IOException {
     service("db", "replicated true", "position", "follow");
     Files.writeString(folder.resolve("db/sync"), "#!/bin/sh\n");
