@@ -109,6 +109,7 @@ class ManualTest(DefinitionCase):
         self.assertEqual((False, True, None), ("reports-b" in a, "reports-b" in b, c))
         self.assertNotIn("correct horse", self.obeyed(self.site["c"], "export"))
 
-        self.apply(example + "group spare { runners absent }\n", "--yes", "--no-wait")
+        self.apply(example + "group spare { runners c }\n", "--yes")
+        self.site["c"].kill()
         advice = "correct `runners` in the cluster definition, then run `koi apply`"
-        self.eventually(lambda: advice in str(self.site["c"].status()), "the advice names the definition")
+        self.eventually(lambda: advice in str(self.site["a"].status()), "the advice names the definition")
