@@ -204,7 +204,8 @@ struct probe probe_until_unanswered(struct neighbour_sockets sockets, struct tar
  * A switch with ARP suppression answers broadcast probes for a host that may have given the address up. By
  * RFC 9161 it leaves unicast probes to the host. Some answer those too, and then also a probe that is sent to
  * this node's own MAC address, which reaches no host. So a host has the address if the probes to it get more
- * answers than those to this node.
+ * answers than those to this node. A clone or an ipvlan sibling has this node's MAC address, so a made-up one
+ * stands in if the answer names that.
  */
 enum receiver { TO_ALL, TO_OWNER, TO_SELF, RECEIVERS };
 enum { MOST_ANSWERS = 8 * PROBES }; /* more are not from a switch's table */
@@ -217,6 +218,18 @@ struct search {
   struct answers *answers; /* for each target */
   struct probe outcome;    /* the search goes on while this is unanswered */
 };
+
+static const unsigned char unused_mac[MAC_SIZE] = {0x02, 'k', 'o', 'i', 0, 0};
+
+static bool names_own_mac(const struct target *target, const struct answers *answers) {
+  return answers->count[TO_ALL] > 0 && memcmp(answers->mac, target->link->mac, MAC_SIZE) == 0;
+}
+
+static bool is_from_host(const struct target *target, const struct answers *answers) {
+  /* No switch forwards a unicast to a clone. Its advertisement still arrives, because that is a multicast. */
+  if (target->ip.family == AF_INET6 && names_own_mac(target, answers)) return answers->count[TO_SELF] == 0;
+  return answers->count[TO_OWNER] > answers->count[TO_SELF];
+}
 
 static void count_answers(struct search *search, enum receiver to, uint64_t nanos) {
   uint64_t end = read_clock(CLOCK_MONOTONIC) + nanos;
@@ -242,6 +255,7 @@ static void ask(struct search *search, enum receiver to, uint64_t nanos) {
     if (to == TO_ALL ? answers->count[TO_ALL] > 0 : answers->count[to - 1] == 0) continue;
     struct target target = search->targets.items[i];
     target.receiver = to == TO_ALL ? NULL : to == TO_OWNER ? answers->mac : target.link->mac;
+    if (to == TO_SELF && names_own_mac(&target, answers)) target.receiver = unused_mac;
     for (int left = to == TO_ALL ? 1 : UNICAST_PROBES; left > 0; left--) {
       if (send_message(search->sockets, &target, false)) continue;
       search->outcome = (struct probe){.result = PROBE_FAILED, .target = &search->targets.items[i]};
@@ -261,7 +275,7 @@ struct probe probe_for_owner(struct neighbour_sockets sockets, struct targets ta
   ask(&search, TO_OWNER, nanos);
   ask(&search, TO_SELF, nanos);
   for (size_t i = 0; i < targets.count && search.outcome.result == PROBE_UNANSWERED; i++) {
-    if (answers[i].count[TO_OWNER] <= answers[i].count[TO_SELF]) continue;
+    if (!is_from_host(&targets.items[i], &answers[i])) continue;
     search.outcome = (struct probe){.result = PROBE_ANSWERED, .target = &targets.items[i]};
     memcpy(search.outcome.mac, answers[i].mac, MAC_SIZE);
   }

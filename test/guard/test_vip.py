@@ -251,6 +251,23 @@ class NeighboursTest(VipCase):
             self.assertEqual([], self.addresses("b"))
             self.assertEqual(self.mac("a"), self.ip("client", f"neighbour show {address}")[0]["lladdr"])
 
+    def test_a_duplicate_with_the_same_mac_address_is_refused(self):
+        self.ip("b", f"link set lan address {self.mac('a')}")
+        self.ip("a", f"address add {V6}/64 dev lan nodad")
+        self.assert_says(self.vip("b", "promote", V6), 1, "already in use")
+        # The answer to ARP is a unicast, which arrives only if the switch does not know the MAC address.
+        for host in "ab":
+            self.network.set_port(host, "lan", "learning", "off", "fdb_flush")
+        self.ip("a", f"address add {V4}/24 dev lan")
+        self.assert_says(self.vip("b", "promote", V4), 1, "already in use")
+
+    def test_a_switch_that_answers_for_this_node_is_no_duplicate(self):
+        self.network.set_port("b", "lan", "proxy_arp", "on")
+        self.network.remember("lan", V4, self.mac("b"))
+        if self.vip("b", "probe", V4)[0] == 0:
+            self.skipTest("this kernel's bridge answers no probes")
+        self.succeed("b", "promote", V4)
+
     def move_past_a_switch_that_answers(self, *addresses):
         arguments = [f"address {address}" for address in addresses]
         self.succeed("a", "promote", *arguments)
