@@ -39,6 +39,18 @@ class FenceDeviceTest {
     assertThat(agent.controllers.sessions).isEmpty();
   }
 
+  /** RequiredResources reports the program, which is no part of this simulation. */
+  @Test
+  void aPairDoesNotBlameTheDeviceForAMissingProgram() {
+    PairCluster pair = PairCluster.fenced("monitor_interval 1s");
+    pair.agent.controllers.failures = Integer.MAX_VALUE;
+    pair.agent.controllers.cause = "/simulated/fence is missing or not executable";
+    pair.pass(18);
+    assertThat(pair.problems(pair.master())).doesNotContain("fence device");
+    pair.agent.controllers.cause = "Unable to log in";
+    pair.await("the finding", () -> pair.problems(pair.master()).contains("fence device"));
+  }
+
   @Test
   void aCommandIsNeverRunAsATest() {
     Agent agent = new Agent();

@@ -27,6 +27,8 @@ final class PowerControllers {
   /** So many of the next requests fail. */
   int failures;
 
+  String cause = "Unable to log in";
+
   boolean monitorHangs;
 
   /** Agents for a, b and c, with koi's defaults but for these lines. */
@@ -67,7 +69,7 @@ final class PowerControllers {
         requests.add(action + " " + target.name());
         if (failures > 0) {
           failures--;
-          end(launch, Duration.ofMillis(100), 1, "Unable to log in");
+          end(launch, Duration.ofMillis(100), 1, cause);
         } else if (!action.equals("monitor")) {
           world.timeline.after(step.toNanos(), target::crash);
           end(launch, step.multipliedBy(action.equals("reboot") ? 2 : 1).plusMillis(1), 0);

@@ -2,6 +2,8 @@ package dev.koi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.Request;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +33,35 @@ class SlowFenceTest {
     pair.pass(50);
     assertThat(pair.agent.controllers.orders()).hasSize(2);
     assertThat(pair.master()).isSameAs(standby);
+  }
+
+  @Test
+  void aDrainedStandbyNamesTheWayOutWhenItsMasterDies() {
+    assertWayOut(Command.DRAIN, Command.UNDRAIN, "koi undrain ");
+  }
+
+  @Test
+  @Tag("long")
+  void aStoppedStandbyNamesTheWayOutWhenItsMasterDies() {
+    assertWayOut(Command.STOP, Command.START, "koi start ");
+  }
+
+  private static void assertWayOut(Command order, Command undo, String advice) {
+    PairCluster pair = PairCluster.fenced("");
+    SimNode master = pair.master();
+    SimNode standby = pair.standby();
+    pair.order(master, Request.about(order, standby.name()));
+    pair.pass(1);
+    master.crash();
+    pair.pass(5);
+    String confirm = "koi confirm-dead " + master.name();
+    Request request = Request.about(undo, standby.name());
+    String problems = pair.problems(standby);
+    assertThat(pair.ask(standby, request).message()).contains(confirm);
+    assertThat(problems).containsSubsequence(confirm, "then `" + advice + standby.name());
+    assertThat(pair.confirmDead(standby, master).code()).isZero();
+    pair.order(standby, request);
+    pair.await("the takeover", () -> standby.scripts().isMaster());
   }
 
   @Test

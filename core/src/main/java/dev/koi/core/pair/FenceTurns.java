@@ -19,10 +19,14 @@ final class FenceTurns {
   private long turn = NONE;
 
   /** To be called at every step. Returns whether a turn has just begun that this node may use. */
-  boolean advance(PairFacts facts, Duration silence) {
+  boolean advance(PairFacts facts, PeerProbes probes) {
+    // The peer's turns go on while this process pauses. Only the shortest turns begin anew then:
+    // they are for devices that act at once.
+    boolean shortest = facts.times().fenceDelay().compareTo(facts.times().silence()) <= 0;
+    Duration silence = shortest ? probes.silence(facts.now()) : probes.sinceContact(facts.now());
     long before = turn;
     turn = turnAt(silence, facts.times());
-    return turn != NONE && turn != before && mayUse(facts);
+    return turn != NONE && turn != before && probes.isSilent(facts) && mayUse(facts);
   }
 
   private static long turnAt(Duration silence, PairFacts.Times times) {

@@ -82,7 +82,7 @@ public final class PairMonitor {
     PairView view = facts.view();
     MemberId peer = view.peer();
     probes.observe(facts);
-    boolean hasTurn = turns.advance(facts, probes.silence(facts.now()));
+    boolean hasTurn = turns.advance(facts, probes);
     if (agentStarted != null
         && facts.now().since(agentStarted).compareTo(facts.times().agentTimeout()) > 0) {
       out.add(new PairAction.KillAgent(agentRun));

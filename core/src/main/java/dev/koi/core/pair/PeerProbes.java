@@ -32,6 +32,7 @@ public final class PeerProbes {
   private @Nullable Moment sentAt;
   private @Nullable Reply reply;
   private Moment silentSince;
+  private Moment lastContact;
   private Moment observed;
   private long configuration;
   private long sharedTerm;
@@ -41,6 +42,7 @@ public final class PeerProbes {
     sent = random >>> 2;
     echoed = sent;
     silentSince = now;
+    lastContact = now;
     observed = now;
   }
 
@@ -54,7 +56,10 @@ public final class PeerProbes {
         facts.now().since(observed).compareTo(facts.times().silence().dividedBy(2)) > 0;
     boolean shared = facts.raft().leader() != null || view.mayDemotePeer();
     long term = shared ? facts.raft().term() : sharedTerm;
-    if (paused || term != sharedTerm || (view.since() != configuration && view.peerVotes())) {
+    if (term != sharedTerm || (view.since() != configuration && view.peerVotes())) {
+      lastContact = facts.now();
+      silentSince = facts.now();
+    } else if (paused) {
       silentSince = facts.now();
     }
     sharedTerm = term;
@@ -88,6 +93,7 @@ public final class PeerProbes {
     Identity identity = identify(facts, envelope, probe);
     reply = new Reply(identity, probe, facts.now());
     if (identity == Identity.MEMBER) {
+      lastContact = facts.now();
       silentSince = facts.now();
     }
     return identity;
@@ -116,6 +122,11 @@ public final class PeerProbes {
   /** Whether the peer has not replied as a member for W. */
   public boolean isSilent(PairFacts facts) {
     return silence(facts.now()).compareTo(facts.times().silence()) > 0;
+  }
+
+  /** The silence including the pauses of this process, which is how the peer counts it. */
+  Duration sinceContact(Moment now) {
+    return now.waitedSince(lastContact);
   }
 
   public Duration silence(Moment now) {

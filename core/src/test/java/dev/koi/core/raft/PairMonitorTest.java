@@ -47,6 +47,7 @@ class PairMonitorTest {
   private Lone a = started(both(FENCE));
   private Tiebreak wanted = FENCE;
   private int level = FeatureLevel.PAIRS;
+  private PairFacts.Times times = TIMES;
   private boolean stalled;
   private boolean permitted = true;
   private ServingAbility ability = ServingAbility.FULL;
@@ -63,7 +64,7 @@ class PairMonitorTest {
         false,
         permitted,
         ability,
-        TIMES,
+        times,
         a.now());
   }
 
@@ -252,6 +253,24 @@ class PairMonitorTest {
     permitted = true;
     a.pass(2_000);
     assertAgentStartsAfter(810);
+  }
+
+  @Test
+  void aPauseDoesNotShiftTheTurns() {
+    times = new PairFacts.Times(TIMES.silence(), Duration.ofSeconds(4), TIMES.agentTimeout());
+    begin(follower(both(FENCE)));
+    pass(3_000);
+    a.pass(500);
+    assertAgentStartsAfter(1_500);
+  }
+
+  @Test
+  void aTurnThatBeginsJustAfterAPauseIsPassed() {
+    times = new PairFacts.Times(TIMES.silence(), Duration.ofSeconds(4), TIMES.agentTimeout());
+    begin(leader(FENCE));
+    a.pass(900);
+    assertAgentStartsAfter(8_100);
+    assertThat(all(PairAction.StartAgent.class)).hasSize(1);
   }
 
   @Test

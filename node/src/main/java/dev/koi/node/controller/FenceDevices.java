@@ -5,6 +5,7 @@ import dev.koi.core.elector.FenceDeviceMonitor;
 import dev.koi.core.elector.FenceDeviceMonitor.Result;
 import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.Tiebreak;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.port.Event;
@@ -122,7 +123,8 @@ public final class FenceDevices {
         add(untested, "koi runs fence.command only to fence", node);
       } else if (monitor.result(node) instanceof Result.Untestable) {
         add(untested, "its agent has no metadata that lists the action monitor", node);
-      } else if (monitor.result(node) instanceof Result.Failed(String words)) {
+      } else if (monitor.result(node) instanceof Result.Failed(String words)
+          && !isReportedAsResource(words)) {
         add(failed, words, node);
       }
     }
@@ -144,6 +146,14 @@ public final class FenceDevices {
                         + " fence { monitor_interval 0s }",
                     false)));
     return findings;
+  }
+
+  /** In a fenced pair the agent's program is a required resource, which has its own finding. */
+  private boolean isReportedAsResource(String failure) {
+    return self.configuration().cluster().tiebreak() == Tiebreak.FENCE
+        && settings != null
+        && settings.agents().values().stream()
+            .anyMatch(agent -> failure.endsWith(agent.program() + " " + FenceLaunch.MISSING));
   }
 
   private static void add(Map<String, List<String>> byCause, String cause, NodeName node) {

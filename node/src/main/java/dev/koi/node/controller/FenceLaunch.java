@@ -46,6 +46,9 @@ final class FenceLaunch {
   /** The exit code of a test that did not take place. The agents' own codes are far lower. */
   static final int UNTESTABLE = 99;
 
+  /** What a test says of a program that it cannot start. */
+  static final String MISSING = "is missing or not executable";
+
   /**
    * Goes on only if the agent's metadata lists {@code monitor}. A program that ignores its action
    * would fence when it is asked for that. So its text must show that it has metadata, and it gets
@@ -54,14 +57,14 @@ final class FenceLaunch {
    */
   private static final String IF_TESTABLE =
       """
-      [ -f "$0" ] && [ -x "$0" ] || { echo "$0 is missing or not executable"; exit 127; }
+      [ -f "$0" ] && [ -x "$0" ] || { echo "$0 %2$s"; exit 127; }
       grep -Eq '<resource-agent|<action |^[[:space:]]*(from|import) fencing' "$0" || exit %1$d
       metadata=$(unset KOI_FENCE_INPUT KOI_FENCE_SECRETS; echo action=metadata | "$0") || {
         grep -Eq '^[[:space:]]*(from|import) fencing' "$0" && exit 1 || exit %1$d
       }
       printf %%s "$metadata" | tr '\n' ' ' | grep -Eq '<action [^>]*name=.monitor[^a-z_-]' || exit %1$d
       """
-          .formatted(UNTESTABLE);
+          .formatted(UNTESTABLE, MISSING);
 
   private FenceLaunch() {}
 

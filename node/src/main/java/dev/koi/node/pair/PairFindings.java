@@ -108,8 +108,21 @@ final class PairFindings {
             : "so this node does not take over";
     return new Finding(
         peer + " does not answer, " + effect + ": " + cause(peer, facts, monitor, agreed),
-        "start " + peer + " or repair the network; or switch it off and run " + confirm + " here",
+        "start %s or repair the network; or switch it off and run %s here%s"
+            .formatted(peer, confirm, stepsToServe(facts.self().name(), agreed, heard)),
         true);
+  }
+
+  /** These orders cannot be committed before the confirmation. */
+  private static String stepsToServe(NodeName self, Agreed agreed, Heard heard) {
+    String steps = "";
+    if (heard.called(self).stream().anyMatch(own -> agreed.spec().drained().contains(own.id()))) {
+      steps += ", then `koi undrain " + self + "`";
+    }
+    if (heard.called(self).stream().anyMatch(own -> agreed.wish(own.id()).stopped())) {
+      steps += ", then `koi start " + self + "`";
+    }
+    return steps;
   }
 
   private static boolean isInMaintenance(NodeName peer, Agreed agreed, Heard heard) {

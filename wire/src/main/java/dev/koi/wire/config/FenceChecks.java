@@ -147,9 +147,7 @@ final class FenceChecks {
       return; // koi removes the key itself, and waits for no power
     }
     boolean reboots = agent.action().equals("reboot");
-    long step =
-        seconds(agent, "power_timeout", traits.powerTimeout())
-            + seconds(agent, "power_wait", traits.powerWait());
+    long step = powerTimeout(agent, traits) + seconds(agent, "power_wait", traits.powerWait());
     long waits = seconds(agent, "delay", 0) + (reboots ? 2 : 1) * step;
     Duration timeout = values.get(FenceSettings.TIMEOUT);
     if (waits >= timeout.toSeconds()) {
@@ -170,7 +168,7 @@ final class FenceChecks {
     long needed =
         LOGIN_SECONDS
             + seconds(agent, "delay", 0)
-            + seconds(agent, "power_timeout", traits.powerTimeout())
+            + powerTimeout(agent, traits)
             + seconds(agent, "power_wait", 0);
     Duration delay = values.get(FenceSettings.DELAY);
     if (values.get(ClusterSettings.TIEBREAK).kind() == Tiebreak.FENCE
@@ -182,6 +180,12 @@ final class FenceChecks {
                + " shorter power_timeout if the device is faster")
               .formatted(node, needed, Durations.text(delay), Math.min(needed, 600)));
     }
+  }
+
+  /** With 0 an agent waits without a limit, which says nothing about the speed of its device. */
+  private static long powerTimeout(FenceAgent agent, FenceAgentTraits traits) {
+    long written = seconds(agent, "power_timeout", 0);
+    return written == 0 ? traits.powerTimeout() : written;
   }
 
   private static long seconds(FenceAgent agent, String parameter, long otherwise) {

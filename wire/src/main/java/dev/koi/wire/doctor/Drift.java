@@ -43,6 +43,9 @@ final class Drift {
                         .computeIfAbsent(
                             items.getOrDefault(name, "missing"), _ -> new ArrayList<>())
                         .add(node));
+            if (name.equals(SharedSettings.FENCE_DELAY)) {
+              byValue.remove("missing");
+            }
             if (byValue.size() > 1) {
               String values =
                   byValue.entrySet().stream()

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** The settings that should be the same on all nodes. None of them is a secret. */
 public final class SharedSettings {
 
+  /** Only the two electors of a fenced pair report it. */
+  static final String FENCE_DELAY = "fence.delay";
+
   private final List<Item> items = new ArrayList<>();
 
   private SharedSettings() {}
@@ -28,6 +31,10 @@ public final class SharedSettings {
     all.add("", "cluster.quorum", cluster.hasStore() ? null : cluster.quorum());
     if (cluster.tiebreak() != Tiebreak.NONE) { // older nodes do not report it
       all.add("", "cluster.tiebreak", TiebreakChoice.of(cluster).text());
+    }
+    Configuration.Fence fence = configuration.fence();
+    if (fence != null && cluster.tiebreak() == Tiebreak.FENCE && configuration.node().elector()) {
+      all.add("", FENCE_DELAY, fence.delay());
     }
     Configuration.Time time = configuration.time();
     all.lease("", "time.", time.lease());

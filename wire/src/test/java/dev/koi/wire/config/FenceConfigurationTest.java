@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.koi.core.name.NodeName;
+import dev.koi.wire.api.NodeFacts;
+import dev.koi.wire.doctor.SharedSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -163,6 +165,7 @@ class FenceConfigurationTest {
       value = {
         "action reboot | '' |",
         "lanplus 1 | delay 5s | write fence { delay 22s }",
+        "power_timeout 0 | delay 5s | write fence { delay 22s }",
         "power_timeout 3 | delay 5s |",
         "power_timeout 40 | '' | write fence { delay 42s }",
         "delay 10 | '' | write fence { delay 32s }",
@@ -188,6 +191,12 @@ class FenceConfigurationTest {
     assertThat(loaded.problems()).anyMatch(p -> p.text().contains("only cuts the network"));
     Configuration.Fence fence = requireNonNull(requireNonNull(loaded.configuration()).fence());
     assertThat(fence.covers(new NodeName("a"))).isFalse();
+  }
+
+  @Test
+  void theDoctorComparesTheDelayOfAPair() {
+    Configuration pair = requireNonNull(pair("fence_ipmilan", "", "delay 30s").configuration());
+    assertThat(SharedSettings.of(pair)).contains(new NodeFacts.Item("", "fence.delay", "30s"));
   }
 
   private static Loaded pair(String agent, String parameter, String setting) {
