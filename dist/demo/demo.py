@@ -267,7 +267,8 @@ class Story:
         def well():
             self.await_settled()
             done = self.cluster.koi(node, "status")  # a busy machine may delay a node just now
-            return done.returncode == 0 and "\nPROBLEMS\n" not in done.stdout and done.stdout
+            quiet = {"PROBLEMS", "NOTICES"}.isdisjoint(done.stdout.splitlines())
+            return done.returncode == 0 and quiet and done.stdout
 
         text = await_that(well, PATIENCE, "koi status ends with 0", POLL)
         self.say()

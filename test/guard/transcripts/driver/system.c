@@ -237,5 +237,8 @@ int __wrap_mlockall(int flags) { return 0; }
 int __wrap_socket(int domain, int type, int protocol) { return -1; }
 int __wrap_flock(int file, int operation) { return 0; }
 
-/* The pids are not real. */
-int __wrap_kill(pid_t pid, int signal) { fail("kill", "the guard signals a process in a new way"); }
+/* The pids are not real. A script has no children here, so its process group ends with it. */
+int __wrap_kill(pid_t pid, int signal) {
+  if (pid >= -1) fail("kill", "the guard signals a process in a new way");
+  return -1;
+}

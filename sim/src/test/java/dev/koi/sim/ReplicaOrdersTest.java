@@ -62,7 +62,7 @@ class ReplicaOrdersTest {
     replica("b").positionFails = true;
     cluster.node("c").crash();
     cluster.settle();
-    StatusView.Problem problem = cluster.status().problems().getFirst();
+    StatusView.Problem problem = blockage();
     assertThat(problem.text())
         .contains(
             "1 of the 2 replicas needed",
@@ -271,7 +271,7 @@ class ReplicaOrdersTest {
   }
 
   private StatusView.Problem blockage() {
-    return cluster.status().problems().getFirst();
+    return cluster.status().problems().stream().filter(each -> each.text().contains("has no master")).findFirst().orElseThrow();
   }
 
   private void await(Verdict verdict) {

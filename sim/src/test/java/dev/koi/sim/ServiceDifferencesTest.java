@@ -128,7 +128,7 @@ class ServiceDifferencesTest {
     give("b", VIP, NEW_ADDRESS);
     give("c", VIP, OLD_ADDRESS);
     cluster.settle();
-    assertThat(cluster.status().problems().getLast().next())
+    assertThat(cluster.status().problems().getFirst().next())
         .contains("add the line \"vip/address\" to .node-specific");
 
     give("c", VIP, OLD_ADDRESS, ".node-specific", "vip/address\n");

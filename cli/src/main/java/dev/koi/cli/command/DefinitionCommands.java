@@ -98,7 +98,7 @@ final class DefinitionCommands {
             .action((line, world) -> run(line, world, DefinitionChange::cancel))
             .help(
                 Purpose.DEFINITION,
-                "Stops the running roll-out, restart, reload or replica operation. A new revision"
+                "Stops the running roll-out or operation. A new revision"
                     + " is taken back. If nothing runs, it changes nothing.",
                 "koi cancel"));
   }
