@@ -143,7 +143,8 @@ class ScriptsCase(unittest.TestCase):
         self.addCleanup(shutil.rmtree, folder)
         folder.chmod(0o755)
         shutil.copytree(TEMPLATE, folder / "service")
-        shutil.copy(TEMPLATE.parent / "certificates.sh", folder / "service")
+        for shared in ("certificates.sh", "common.sh"):
+            shutil.copy(TEMPLATE.parent / shared, folder / "service")
         (folder / "scratch").mkdir()
         shutil.chown(folder / "scratch", "postgres")
         (folder / "service/secrets").mkdir()

@@ -29,6 +29,16 @@ enter_folder() {
   return 1
 }
 
+# folder_user PATH: says which process works in this folder or has one of its files open. Fails if none does.
+# Only root sees the processes of other users.
+folder_user() (
+  pattern=$(readlink -f -- "$1" | sed 's/[][*?\\]/\\&/g')
+  pid=$(find /proc/[0-9]*/cwd /proc/[0-9]*/fd -lname "$pattern" -o -lname "$pattern/*" 2>/dev/null |
+    cut -d / -f 3 | sort -n | head -n 1)
+  [ -n "$pid" ] || exit 1
+  printf '%s\n' "$(cat "/proc/$pid/comm") (pid $pid) uses it. Let that finish, or stop it: kill $pid"
+)
+
 # port_owner PORT: says who listens on this TCP port. Fails if nobody does.
 port_owner() (
   # State 0A is LISTEN, and the tenth field is the socket's inode.
@@ -41,13 +51,13 @@ port_owner() (
       "If that is the distribution's own service, stop and disable it: koi starts the program itself."
     exit 0
   fi
-  name=$(cat "/proc/$pid/comm")
+  process_name=$(cat "/proc/$pid/comm")
   unit=$(sed -n 's|.*/system\.slice/\(.*/\)\{0,1\}\([^/]*\.service\)$|\2|p' "/proc/$pid/cgroup" | head -n 1)
   if [ -n "$unit" ] && [ "$unit" != koinode.service ]; then
-    printf '%s %s\n' "TCP port $1 is in use by $name (pid $pid) of the systemd unit $unit." \
+    printf '%s %s\n' "TCP port $1 is in use by $process_name (pid $pid) of the systemd unit $unit." \
       "koi starts the program itself, so run: systemctl disable --now $unit"
   else
-    printf '%s %s\n' "TCP port $1 is in use by $name (pid $pid)." \
+    printf '%s %s\n' "TCP port $1 is in use by $process_name (pid $pid)." \
       "Stop it and keep it from starting at boot, or choose another port."
   fi
 )

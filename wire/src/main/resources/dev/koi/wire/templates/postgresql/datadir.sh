@@ -166,10 +166,21 @@ is_fresh_clone() {
   [ -f "$STATE/cloned" ] && read -r epoch <"$STATE/cloned" && [ "$epoch" = "$KOI_EPOCH" ]
 }
 
+# directory_user DIRECTORY: says what uses it, and how to stop that. Fails if nothing does. Needs common.sh.
+directory_user() (
+  if { read -r pid <"$1/postmaster.pid"; } 2>/dev/null && [ "/proc/$pid/cwd" -ef "$1" ]; then
+    word=$(printf '%s\n' "$1" | sed "s/'/'\\\\''/g")
+    printf '%s\n' "a server runs in it. Stop it: runuser -u $(id -un) -- $BIN/pg_ctl stop -D '$word'"
+  else
+    folder_user "$1"
+  fi
+)
+
 # remove_former_directories [KEEP]: all of them, or of those that expire all but so many, the oldest first.
 # A backup that has never followed a master counts as the oldest.
+# One that is in use stays, which is a failure only without KEEP.
 remove_former_directories() {
-  keep=${1:-}
+  keep=${1:-} in_use=
   set --
   for former in "$PGDATA".old-[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z; do
     [ -d "$former" ] || continue
@@ -177,8 +188,14 @@ remove_former_directories() {
     if [ -e "$former/koi_unused" ]; then set -- "$former" "$@"; else set -- "$@" "$former"; fi
   done
   while [ $# -gt "${keep:-0}" ]; do
-    echo "Removing $1"
-    remove_directory "$1"
+    if use=$(directory_user "$1"); then
+      in_use="$in_use$1 is not deleted, because $use$NEWLINE"
+    else
+      echo "Removing $1"
+      remove_directory "$1"
+    fi
     shift
   done
+  printf %s "$in_use" >&2
+  [ -z "$in_use" ] || [ -n "$keep" ]
 }

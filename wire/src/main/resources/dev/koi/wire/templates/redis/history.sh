@@ -194,14 +194,23 @@ set_aside() {
   aside=$target
 }
 
+# delete_copy COPY: fails if it is in use.
+delete_copy() {
+  local use
+  if use=$(folder_user "$1"); then
+    echo "$REDIS_DATA/$1 is not deleted, because $use" >&2
+    return 1
+  fi
+  rm -rf "$1"
+}
+
 # Only after a complete synchronisation. Only the sets with a file `expires` count.
 prune_set_aside() {
   local copies=(set-aside/*-epoch-*/expires) keep=${REDIS_KEEP_ASIDE-}
   [[ $keep =~ ^[1-9][0-9]*$ ]] || keep=$DEFAULT_KEEP_ASIDE
   copies=("${copies[@]%/expires}")
   while ((${#copies[@]} > keep)); do
-    echo "Deleting $REDIS_DATA/${copies[0]}, because keep_aside is $keep."
-    rm -rf "${copies[0]}"
+    delete_copy "${copies[0]}" && echo "Deleted $REDIS_DATA/${copies[0]}, because keep_aside is $keep."
     copies=("${copies[@]:1}")
   done
 }
