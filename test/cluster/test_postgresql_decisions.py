@@ -10,7 +10,7 @@ from pathlib import Path
 from dated_certificates import issue
 from postgresql_scripts import TEMPLATE
 
-LIBRARIES = "lib settings wal origin datadir plan timelines facts ../certificates"
+LIBRARIES = "lib settings wal origin datadir plan timelines facts ../certificates ../common"
 
 
 class DecisionsTest(unittest.TestCase):
@@ -61,6 +61,30 @@ class DecisionsTest(unittest.TestCase):
         for keep, years in ((1, ["2020", "2022", "2024"]), ("", [])):
             self.shell(f"remove_former_directories {keep}")
             self.assertEqual(years, sorted(copy.name[9:13] for copy in self.folder.iterdir()))
+
+    def test_validate_refuses_a_setting_that_would_be_taken_back(self):
+        server = self.folder / "postgres"
+        server.write_text('#!/bin/sh\n[ "$1" = --version ] && echo "(PostgreSQL) 17" || echo "${NOW:-on}"\n')
+        server.chmod(0o700)
+        # Half a TLS set-up ends the script at its next check, before it starts a server.
+        accepted, off = "TLS needs both", "synchronous_commit=off"
+        for setting, facts, answer in (
+            (off, "", "allow_async_commits"),
+            ("Synchronous_Commit=Remote_Write", "", "allow_async_commits"),
+            (off, "NOW=off KOI_CHANGED=ALLOW_ASYNC_COMMITS", "allow_async_commits"),
+            ("fsync=0", "", "power cut"),
+            ("default_transaction_read_only=true", "NOW=off", "refuse writes"),
+            ("synchronous_commit=remote_apply", "", accepted),
+            (off, "ALLOW_ASYNC_COMMITS=true", accepted),
+            (off, "KOI_CHANGED=settings.work_mem", accepted),
+            (off, "NOW=local", accepted),
+            (off, "KOI_CATCH_UP=1", accepted),
+            (off, "-u KOI_CHANGED", accepted),
+        ):
+            with self.subTest(setting=setting, facts=facts):
+                change = {"KOI_SETTINGS": setting, "KOI_CHANGED": "settings." + setting.split("=")[0]}
+                script = f"env {facts} sh validate 2>&1 || :"
+                self.assertIn(answer, self.shell(script, POSTGRES=server, TLS_KEY="k", **change))
 
     def test_rival_timeline(self):
         restored = "1 0/A x\n# restored at 100 from timeline 1"

@@ -137,7 +137,8 @@ final class DefinitionCommands {
         .help(
             Purpose.FILES,
             "Rolls out an earlier revision of the cluster's definition. It gets a new number."
-                + " Without a number it asks first. To stop what is running, use 'koi cancel'.",
+                + " Without a number it asks first on a terminal, and only warns elsewhere."
+                + " To stop what is running, use 'koi cancel'.",
             "koi config rollback",
             "koi config rollback 3 --dry-run");
   }

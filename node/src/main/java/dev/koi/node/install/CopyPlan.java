@@ -87,6 +87,9 @@ final class CopyPlan {
             renderer);
       }
     }
+    for (ServicePlan service : services) {
+      warnings.addAll(service.savedEdits());
+    }
     warnings.addAll(0, Weakenings.of(this).stream().map(NodePlan.CAUTION::concat).toList());
   }
 

@@ -12,12 +12,14 @@ import dev.koi.wire.services.FolderScan;
 import dev.koi.wire.services.ServiceConf;
 import dev.koi.wire.services.ServiceFile;
 import dev.koi.wire.services.ServiceMarker;
+import dev.koi.wire.template.ServiceRefresh;
 import dev.koi.wire.template.Template;
 import dev.koi.wire.template.TemplateException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,8 +54,8 @@ record ServicePlan(
   }
 
   /**
-   * The variables and files that the definition changes; null if the service is new to it on this
-   * node, or gets another user.
+   * The variables, settings and files that the definition changes; null if the service is new to it
+   * on this node, or gets another user.
    */
   @Nullable Set<String> changedNames() throws IOException {
     ServiceMarker marker = installed == null ? null : installed.marker();
@@ -70,7 +72,32 @@ record ServicePlan(
     Set<String> names = differingKeys(marker.files(), hashes);
     names.remove(ServiceConf.FILE_NAME);
     names.addAll(differingKeys(before.environment(), after.environment()));
+    differingKeys(before.settings(), after.settings()).forEach(key -> names.add("settings." + key));
     return names;
+  }
+
+  /** Says where each file that was edited on this node is saved before it is replaced. */
+  List<String> savedEdits() throws IOException {
+    ServiceMarker marker = installed == null ? null : installed.marker();
+    if (marker == null || wanted == null || files == null) {
+      return List.of();
+    }
+    List<String> notes = new ArrayList<>();
+    for (String name : marker.editedIn(files.folder)) {
+      Path file = files.folder.resolve(name);
+      ServiceFile next = wanted.files().get(name);
+      boolean replaced =
+          next == null
+              ? files.dropped.contains(name)
+              : !next.hash().equals(ServiceFile.hashAt(file));
+      if (replaced && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+        Path copy = wanted.folder().resolve(name).resolveSibling(ServiceRefresh.backupName(file));
+        notes.add(
+            "%s: this undoes an edit of %s; the edited file is saved as %s"
+                .formatted(place(), name, copy));
+      }
+    }
+    return notes;
   }
 
   private static Set<String> differingKeys(Map<String, String> one, Map<String, String> other) {
@@ -238,8 +265,10 @@ record ServicePlan(
     if (restart || (data && !installed.appliesFilesByReload(node))) {
       return ServiceChange.Kind.RESTART;
     }
+    boolean same =
+        before.equals(after) && !marker.editedIn(installed.path()).contains(ServiceConf.FILE_NAME);
     return data
         ? ServiceChange.Kind.RELOAD
-        : before.equals(after) ? ServiceChange.Kind.KEEP : ServiceChange.Kind.UPDATE;
+        : same ? ServiceChange.Kind.KEEP : ServiceChange.Kind.UPDATE;
   }
 }

@@ -91,7 +91,8 @@ class ServiceInstallTest {
     String text =
         app(
             "script validate { text \"#!/bin/sh\\necho ${KOI_CHANGED-all} $KOI_CATCH_UP; exit 1\" }"
-                + " file a { text 1 } secret b { text %d } environment { X 1 Y %<d }");
+                + " file a { text 1 } secret b { text %d } environment { X 1 Y %<d }"
+                + " settings { p 1 q %<d }");
     CopyPlan added = node.plan(text.formatted(1));
     PlanCheck.run(added);
     assertThat(added.errors).map(NodePlan.Finding::text).containsExactly("all 0");
@@ -100,7 +101,7 @@ class ServiceInstallTest {
     node.write(APP + "/a", "edited");
     CopyPlan changed = node.plan(text.formatted(2));
     PlanCheck.run(changed);
-    assertThat(changed.errors).map(NodePlan.Finding::text).containsExactly("Y b 0");
+    assertThat(changed.errors).map(NodePlan.Finding::text).containsExactly("Y b settings.q 0");
   }
 
   @Test
@@ -156,6 +157,21 @@ class ServiceInstallTest {
     assertThat(node.tree(APP))
         .containsEntry("a", "rw-r--r-- 1")
         .containsEntry("a.1.bak", "rw-r--r-- edited");
+  }
+
+  @Test
+  void restoringAFileIsAnUpdateAndNamesTheCopy() throws IOException {
+    String text = app("fall 2");
+    node.apply(text);
+    Path file = node.path(APP + "/service.conf");
+    for (String copy : List.of(file + ".1.bak", file + ".2.bak")) {
+      Files.writeString(file, Files.readString(file) + "\n; mine\n");
+      CopyPlan plan = node.plan(text);
+      assertThat(plan.warnings).singleElement().asString().endsWith("saved as " + copy);
+      assertThat(node.install(plan)).containsExactly("app UPDATE");
+      assertThat(Path.of(copy)).content().contains("mine");
+    }
+    assertThat(node.plan(app("fall 3")).warnings).isEmpty();
   }
 
   @Test

@@ -48,12 +48,21 @@ public record DefinitionDiff(List<String> lines, String summary) {
       List<String> owner =
           heading.stream().takeWhile(part -> !isBelowService(heading, part)).toList();
       String verb = !old.containsKey(owner) ? "add" : next.containsKey(owner) ? "change" : "remove";
-      changes.add(verb + " " + owner.getLast());
+      changes.add(verb + " " + name(owner));
     }
     List<String> named = changes.stream().limit(MAX_NAMED).toList();
     String more =
         changes.size() > MAX_NAMED ? " and " + (changes.size() - MAX_NAMED) + " more" : "";
     return new DefinitionDiff(lines, String.join(", ", named) + more);
+  }
+
+  /** A section {@code node a} holds settings; "remove node a" would read as a change of members. */
+  private static String name(List<String> heading) {
+    if (!heading.getLast().startsWith("node ")) {
+      return heading.getLast();
+    }
+    String section = heading.size() > 1 ? heading.get(heading.size() - 2) + " " : "";
+    return section + "settings of " + heading.getLast();
   }
 
   private static boolean isBelowService(List<String> heading, String part) {
