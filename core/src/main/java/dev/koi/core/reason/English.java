@@ -277,7 +277,8 @@ public final class English {
     return names.apply(id);
   }
 
-  private static String millis(Duration duration) {
+  /** In milliseconds, or in seconds from 10 s on. */
+  public static String millis(Duration duration) {
     long millis = duration.toMillis();
     return millis < 10_000 ? millis + " ms" : duration.toSeconds() + " s";
   }

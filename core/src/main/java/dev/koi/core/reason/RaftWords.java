@@ -3,7 +3,6 @@ package dev.koi.core.reason;
 import dev.koi.core.name.MemberId;
 import dev.koi.core.reason.RaftReason.Objection;
 import dev.koi.core.reason.RaftReason.Refusal;
-import java.time.Duration;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +15,9 @@ final class RaftWords {
   static String say(RaftReason reason) {
     return switch (reason) {
       case RaftReason.NobodyLeads n when n.lost() == null ->
-          "asks for an election: no leader for " + millis(n.silence());
+          "asks for an election: no leader for " + English.millis(n.silence());
       case RaftReason.NobodyLeads n ->
-          "asks for an election: leader " + name(n.lost()) + " was silent for " + millis(n.silence());
+          "asks for an election: leader " + name(n.lost()) + " was silent for " + English.millis(n.silence());
       case RaftReason.Stands s -> "candidate in term " + s.term() + ": a majority would vote for it";
       case RaftReason.Bidden b -> "candidate in term " + b.term() + ": " + name(b.by()) + " hands over";
       case RaftReason.Succeeds s ->
@@ -34,7 +33,7 @@ final class RaftWords {
       case RaftReason.VoteRefused v ->
           "no vote for " + name(v.to()) + " in term " + v.term() + ": " + objection(v.objection());
       case RaftReason.QuorumLost q ->
-          "steps down as leader: no majority was heard for " + millis(q.silence());
+          "steps down as leader: no majority was heard for " + English.millis(q.silence());
       case RaftReason.Diverged d ->
           "voids " + d.voided() + (d.voided() == 1 ? " entry" : " entries") + " after "
               + d.after() + ": " + name(d.leader()) + " has others";
@@ -112,9 +111,5 @@ final class RaftWords {
 
   private static String name(@Nullable MemberId member) {
     return member == null ? "nobody" : member.name().text();
-  }
-
-  private static String millis(Duration duration) {
-    return duration.toMillis() + " ms";
   }
 }

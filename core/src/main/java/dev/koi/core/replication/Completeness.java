@@ -10,7 +10,7 @@ public enum Completeness {
   BEHIND("is known to lack writes"),
   /** The last recorded replica set did not count on it. */
   STALE("is probably stale: the last master went on without it"),
-  UNKNOWN("may be complete: koi cannot tell whether a master acknowledged writes without it");
+  UNKNOWN("may lack acknowledged writes: koi cannot tell whether a master went on without it");
 
   private final String words;
 

@@ -6,6 +6,8 @@ import dev.koi.node.events.FailoverRecorder;
 import dev.koi.node.port.Clock;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.FailoverList;
+import dev.koi.node.status.HealthMonitor;
+import dev.koi.node.status.PairProblems;
 import dev.koi.node.status.Reply;
 import dev.koi.node.status.WhyBuilder;
 import dev.koi.wire.api.Command;
@@ -20,11 +22,14 @@ public final class ExplainHandler implements RequestHandler {
   private final ClusterView cluster;
   private final FailoverRecorder recorder;
   private final WhyBuilder why;
+  private final PairProblems pair;
 
-  public ExplainHandler(ClusterView cluster, Clock clock, FailoverRecorder recorder) {
+  public ExplainHandler(
+      ClusterView cluster, Clock clock, FailoverRecorder recorder, HealthMonitor health) {
     this.cluster = cluster;
     this.recorder = recorder;
-    this.why = new WhyBuilder(cluster, clock, recorder);
+    this.pair = new PairProblems(cluster, health);
+    this.why = new WhyBuilder(cluster, clock, recorder, pair);
   }
 
   @Override
@@ -53,7 +58,7 @@ public final class ExplainHandler implements RequestHandler {
           : null;
     }
     Situation at = cluster.situation(now);
-    return at == null ? null : new Simulation(cluster, at).response(request);
+    return at == null ? null : new Simulation(cluster, pair, at).response(request);
   }
 
   @Override

@@ -8,8 +8,10 @@ import dev.koi.core.name.MemberId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.pair.PairFacts;
 import dev.koi.core.pair.PairGroups;
+import dev.koi.core.reason.English;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
+import dev.koi.node.admin.order.Deaths;
 import dev.koi.node.events.Diary;
 import dev.koi.node.pair.PairService;
 import dev.koi.node.status.ClusterView;
@@ -71,7 +73,9 @@ public final class PeerDeathHandler implements RequestHandler {
       return;
     }
     diary.note(new NodeReason.Ordered("confirm-dead " + peer, request.by(), request.reason()));
-    pending.add(new Pending(request, peer, pair.confirmDead(facts), deadline, reply));
+    pending.add(
+        new Pending(
+            request, peer, pair.confirmDead(facts, Deaths.proof(request)), deadline, reply));
   }
 
   /** The name may be misspelt, and only a leader knows all names. */
@@ -107,7 +111,7 @@ public final class PeerDeathHandler implements RequestHandler {
     for (Peer node : cluster.heard().called(peer)) {
       Duration ago = facts.now().waitedSince(node.heardAt());
       if (ago.compareTo(wait) <= 0) {
-        return "%s was heard %d ms ago: it is not down".formatted(peer, ago.toMillis());
+        return "%s was heard %s ago: it is not down".formatted(peer, English.millis(ago));
       }
       for (Peer other : cluster.heard().fresh(facts.now(), cluster.self().patience())) {
         if (other.heartbeat().hears().contains(node.id())) {
@@ -117,7 +121,7 @@ public final class PeerDeathHandler implements RequestHandler {
     }
     return pair.monitor().probes().isSilent(facts)
         ? null
-        : "%s has not been silent for %d ms yet: try again".formatted(peer, wait.toMillis());
+        : "%s has not been silent for %s yet: try again".formatted(peer, English.millis(wait));
   }
 
   @Override

@@ -15,17 +15,20 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
+import dev.koi.core.pair.PairGroups;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.ElectorReason.Preference;
 import dev.koi.core.reason.English;
 import dev.koi.core.replication.Risk;
+import dev.koi.core.status.Assessment;
 import dev.koi.core.status.Groups;
 import dev.koi.node.admin.order.Plan;
 import dev.koi.node.admin.order.Plans;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.ElectorCount;
 import dev.koi.node.status.GroupNames;
+import dev.koi.node.status.PairProblems;
 import dev.koi.node.status.ReplicaProblems;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExplainRequest;
@@ -50,6 +53,7 @@ import org.jspecify.annotations.Nullable;
 final class Simulation {
 
   private final ClusterView cluster;
+  private final PairProblems pair;
   private final Situation at;
   private final List<Move> moves = new ArrayList<>();
 
@@ -58,8 +62,9 @@ final class Simulation {
 
   private final List<String> warnings = new ArrayList<>();
 
-  Simulation(ClusterView cluster, Situation at) {
+  Simulation(ClusterView cluster, PairProblems pair, Situation at) {
     this.cluster = cluster;
+    this.pair = pair;
     this.at = at;
   }
 
@@ -94,9 +99,14 @@ final class Simulation {
 
   private Response kill(Peer peer) {
     NodeName name = peer.card().name();
-    int spare =
-        peer.card().elector() ? ElectorCount.of(cluster, at.now()).spareWithout(peer.id(), at) : 1;
-    if (spare < 0) {
+    Assessment.Electors electors = ElectorCount.of(cluster, at.now());
+    int spare = peer.card().elector() ? electors.spareWithout(peer.id(), at) : 1;
+    List<String> unfenced = electors.voting().contains(peer.id()) ? whyNotFenced(name) : List.of();
+    warnings.addAll(unfenced);
+    if (!unfenced.isEmpty() && !peer.id().equals(cluster.self().id())) {
+      return withoutCommits(peer);
+    }
+    if (spare < 0 || !unfenced.isEmpty()) {
       for (GroupName group : Groups.inUse(at.agreed(), at.heard())) {
         Holder holder = at.agreed().group(group).holder();
         if (holder != null) {
@@ -128,7 +138,35 @@ final class Simulation {
     return view("If " + name + " failed, " + count() + ".");
   }
 
-  /** Adds what the other node of a pair reports against a failover, such as a missing agent. */
+  private List<String> whyNotFenced(NodeName lost) {
+    if (cluster.storeTiebreak() == Tiebreak.FENCE
+        && PairGroups.maintenanceForbidsFence(at.agreed(), lost)) {
+      return List.of("koi does not fence in maintenance.");
+    }
+    return pair.againstFencing(lost, at.now()).stream()
+        .map(each -> "On " + each.node() + ": " + each.text() + ".")
+        .toList();
+  }
+
+  /** SAFETY P2, P3: the leader of a pair renews leases alone, but commits only after a fence. */
+  private Response withoutCommits(Peer lost) {
+    NodeName name = lost.card().name();
+    for (GroupName group : Groups.inUse(at.agreed(), at.heard())) {
+      GroupState state = at.agreed().group(group);
+      if (state.holder() != null) {
+        boolean stays = !state.isHeldBy(lost.id());
+        String why = stays ? "the leader renews its lease" : "no grant can be committed";
+        moves.add(new Move(group.text(), masterOf(group), null, stays, why));
+        if (stays && state.replicas() != null && state.replicas().required() > 0) {
+          warn(group, "Writes to %s that need this standby would wait.");
+        }
+      }
+    }
+    warnings.add("That would last until " + name + " returns, or until `koi confirm-dead`.");
+    return view("If " + name + " failed, no change could be committed: " + count() + ".");
+  }
+
+  /** Adds what the other node of a pair reports against a failover, such as a full disk. */
   private void warnOfSurvivor(Peer lost) {
     for (Peer other : at.heard().freshElectors(at.now(), cluster.self().patience())) {
       Message.Report report = other.report();

@@ -6,6 +6,7 @@ import dev.koi.core.elector.FenceDeviceMonitor.Result;
 import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
+import dev.koi.core.pair.PairPhrases;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.port.Event;
@@ -133,7 +134,7 @@ public final class FenceDevices {
         (words, names) ->
             findings.add(
                 new Finding(
-                    subject(names) + " fails its test: " + words,
+                    subject(names) + PairPhrases.FAILS_TEST + words,
                     "check the device, the network to it, and its address and login in section"
                         + " fence; koi keeps testing it",
                     state.agreed().level() >= FeatureLevel.DERIVED_VERDICT)));
@@ -161,6 +162,6 @@ public final class FenceDevices {
   }
 
   private static String subject(List<String> names) {
-    return "The fence device of " + String.join(", ", names);
+    return PairPhrases.DEVICE + String.join(", ", names);
   }
 }

@@ -313,7 +313,7 @@ final class DaemonAssembly {
     StatusBuilder status = new StatusBuilder(cluster, ports.clock(), health);
     router.register(new StatusHandler(status, new FailureList(cluster)));
     router.register(new LocalHandler(cluster, status, runner::leaseView, post, ports.entropy()));
-    router.register(new ExplainHandler(cluster, ports.clock(), failovers));
+    router.register(new ExplainHandler(cluster, ports.clock(), failovers, health));
     router.register(new EventsHandler(new EventList(cluster, chronicle)));
     OrderHandler orders = new OrderHandler(cluster, state, controller, diary);
     router.register(orders);

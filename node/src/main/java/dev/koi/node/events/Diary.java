@@ -53,6 +53,15 @@ public final class Diary {
 
   /** A reason of a group's runner, which does not say itself which group it is. */
   public void note(Reason reason, @Nullable GroupName group) {
+    write(reason, group, names);
+  }
+
+  /** A reason about one node, which this daemon may never have heard. */
+  public void noteAbout(NodeName node, Reason reason) {
+    write(reason, null, _ -> node);
+  }
+
+  private void write(Reason reason, @Nullable GroupName group, Function<NodeId, NodeName> naming) {
     if (reason instanceof ElectorReason.Waiting waiting) {
       Class<?> obstacle = waiting.obstacle().getClass();
       if (obstacle.equals(waitingFor.put(waiting.group(), obstacle))) {
@@ -64,10 +73,10 @@ public final class Diary {
     if (reason instanceof RaftReason raft && !isNews(raft)) {
       return;
     }
-    String text = English.of(reason, id -> names.apply(id).text());
+    String text = English.of(reason, id -> naming.apply(id).text());
     boolean named = group != null && !group.equals(GroupName.DEFAULT);
     journal.say(LogLevels.of(reason), named ? group + ": " + text : text);
-    Happening happening = Noteworthy.of(reason, group, names);
+    Happening happening = Noteworthy.of(reason, group, naming);
     if (happening != null) {
       story.accept(happening.with(EventDetails.of(reason)));
     }

@@ -11,6 +11,7 @@ import dev.koi.core.name.Tiebreak;
 import dev.koi.core.pair.PairFacts;
 import dev.koi.core.pair.PairGroups;
 import dev.koi.core.pair.PairMonitor;
+import dev.koi.core.pair.PairPhrases;
 import dev.koi.core.pair.PeerProbes;
 import dev.koi.core.pair.ServingAbility;
 import dev.koi.core.raft.Members;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What {@code koi status} says about one node of a pair, with the step that helps. */
 final class PairFindings {
+  private static final String CHECK_NETWORK =
+      "check that the network and the firewalls of both nodes let UDP in to node.port";
+
   private PairFindings() {}
 
   static List<Finding> of(
@@ -37,14 +41,15 @@ final class PairFindings {
     List<Finding> findings = new ArrayList<>();
     MemberId peer = view.isActive() ? view.peer() : null;
     if (peer != null) {
-      Stream.ofNullable(ofPeer(peer.name(), facts, monitor, agreed, heard)).forEach(findings::add);
-      if (view.latest().tiebreak() == Tiebreak.FENCE
-          && (fence == null || !fence.switchesOff(peer.name()))) {
+      boolean noAgent =
+          view.latest().tiebreak() == Tiebreak.FENCE
+              && (fence == null || !fence.switchesOff(peer.name()));
+      Stream.ofNullable(ofPeer(peer.name(), facts, monitor, agreed, heard, noAgent))
+          .forEach(findings::add);
+      if (noAgent && findings.stream().noneMatch(f -> f.text().endsWith(PairPhrases.NO_AGENT))) {
         findings.add(
             new Finding(
-                "The tiebreak cannot fence "
-                    + peer.name()
-                    + ": this node has no usable agent for it",
+                PairPhrases.CANNOT_FENCE + peer.name() + ": " + PairPhrases.NO_AGENT,
                 ("add fence { node %s { ... } } to koi.conf here and run `koi reconfigure`,"
                         + " or to the cluster definition")
                     .formatted(peer.name()),
@@ -58,7 +63,12 @@ final class PairFindings {
   }
 
   private static @Nullable Finding ofPeer(
-      NodeName peer, PairFacts facts, PairMonitor monitor, Agreed agreed, Heard heard) {
+      NodeName peer,
+      PairFacts facts,
+      PairMonitor monitor,
+      Agreed agreed,
+      Heard heard,
+      boolean noAgent) {
     PeerProbes.Reply reply = monitor.probes().recent(facts);
     PeerProbes.Identity identity = reply == null ? null : reply.identity();
     String confirm = "`koi confirm-dead " + peer + " --reason '...'`";
@@ -86,11 +96,19 @@ final class PairFindings {
       return facts.view().peerVotes()
           ? null
           : new Finding(
-              "This node continues without "
+              PairPhrases.ALONE
                   + peer
                   + ": nothing would take over from it, and after a restart it waits for "
                   + peer,
-              "start koinode on " + peer + ", which then votes again by itself",
+              isHeard(peer, facts, heard)
+                  ? peer
+                      + " runs, and votes again once it has caught up; if this lasts, see its log,"
+                      + " and "
+                      + CHECK_NETWORK
+                  : "start koinode on "
+                      + peer
+                      + ", which then votes again by itself; if it runs, "
+                      + CHECK_NETWORK,
               true);
     }
     if (!monitor.probes().isSilent(facts) || identity == PeerProbes.Identity.RETURNING) {
@@ -107,10 +125,20 @@ final class PairFindings {
             ? "so no change can be committed"
             : "so this node does not take over";
     return new Finding(
-        peer + " does not answer, " + effect + ": " + cause(peer, facts, monitor, agreed),
-        "start %s or repair the network; or switch it off and run %s here%s"
-            .formatted(peer, confirm, stepsToServe(facts.self().name(), agreed, heard)),
+        peer + PairPhrases.NO_ANSWER + effect + ": " + cause(peer, facts, monitor, agreed, noAgent),
+        "if %s runs, %s; otherwise start it, %sor make sure that it is off and run %s here%s"
+            .formatted(
+                peer,
+                CHECK_NETWORK,
+                monitor.fenceFailure() == null ? "" : "repair the fence agent, ",
+                confirm,
+                stepsToServe(facts.self().name(), agreed, heard)),
         true);
+  }
+
+  private static boolean isHeard(NodeName peer, PairFacts facts, Heard heard) {
+    return heard.called(peer).stream()
+        .anyMatch(node -> node.isFresh(facts.now(), facts.times().silence().dividedBy(2)));
   }
 
   /** These orders cannot be committed before the confirmation. */
@@ -143,7 +171,8 @@ final class PairFindings {
     return false;
   }
 
-  private static String cause(NodeName peer, PairFacts facts, PairMonitor monitor, Agreed agreed) {
+  private static String cause(
+      NodeName peer, PairFacts facts, PairMonitor monitor, Agreed agreed, boolean noAgent) {
     if (!monitor.isAnswered()) {
       return "it may have continued alone while this node was down";
     }
@@ -151,13 +180,13 @@ final class PairFindings {
       return "it may be continuing alone";
     }
     if (monitor.fenceFailure() != null) {
-      return "its fence agent failed: " + monitor.fenceFailure();
+      return PairPhrases.AGENT_FAILED + monitor.fenceFailure();
     }
     if (PairGroups.maintenanceForbidsFence(agreed, peer)) {
       return "koi does not fence in maintenance";
     }
     if (!facts.fencePermitted()) {
-      return "it cannot be fenced";
+      return "it cannot be fenced" + (noAgent ? ", because " + PairPhrases.NO_AGENT : "");
     }
     if (monitor.isFencing()) {
       return "it is being fenced";

@@ -1,8 +1,10 @@
 package dev.koi.node.pair;
 
+import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.Holder;
+import dev.koi.core.agreed.Proof;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.NodeHealth.Finding;
@@ -22,6 +24,7 @@ import dev.koi.core.raft.Members;
 import dev.koi.core.raft.PairView;
 import dev.koi.core.raft.RaftMessage;
 import dev.koi.core.raft.Stored;
+import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.recovery.Recovery;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
@@ -179,9 +182,28 @@ public final class PairService {
   }
 
   /** Applies {@code koi confirm-dead} of the peer. Returns whether a new store is founded. */
-  public boolean confirmDead(PairFacts facts) {
-    perform(monitor.confirmDead(facts), facts);
+  public boolean confirmDead(PairFacts facts, Proof.ConfirmedDead proof) {
+    List<PairAction> actions = monitor.confirmDead(facts);
+    for (PairAction action : actions) {
+      if (action instanceof PairAction.FoundStore found) {
+        noteReleases(found.peer().name(), facts, proof);
+      }
+    }
+    perform(actions, facts);
     return founding != null;
+  }
+
+  /** A new store begins with vacant groups, so no leader reports the end of the peer's epochs. */
+  private void noteReleases(NodeName peer, PairFacts facts, Proof proof) {
+    Agreed old =
+        RecoveredState.replay(facts.raft().snapshot(), facts.raft().log()).image().agreed();
+    PairGroups.heldBy(old, peer)
+        .forEach(
+            (group, holder) ->
+                diary.noteAbout(
+                    peer,
+                    new ElectorReason.Released(
+                        group, old.group(group).epoch(), holder.node(), proof)));
   }
 
   public List<Finding> findings(Moment now) {

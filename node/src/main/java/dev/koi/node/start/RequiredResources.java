@@ -1,6 +1,7 @@
 package dev.koi.node.start;
 
 import dev.koi.core.name.Tiebreak;
+import dev.koi.core.pair.PairPhrases;
 import dev.koi.node.real.RealLedger;
 import dev.koi.node.real.ResourceCheck.Requirement;
 import dev.koi.node.real.ResourceCheck.Resource;
@@ -83,7 +84,7 @@ final class RequiredResources {
               Path.of(program),
               Requirement.EXECUTABLE,
               true,
-              "the tiebreak cannot use it",
+              PairPhrases.PROGRAM_UNUSABLE,
               "install it; Debian has the ClusterLabs agents in the package fence-agents"));
     }
   }

@@ -1,5 +1,6 @@
 package dev.koi.node.status;
 
+import dev.koi.core.heard.Peer;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.reason.NodeReason;
@@ -97,7 +98,16 @@ public final class HealthMonitor {
       findings.addFirst(finding(trouble));
     }
     findings.addAll(ownFindings(now));
+    PairProblems.removeRepeated(findings, cluster);
     return new NodeHealth(findings, OwnProblems.limitations(faults));
+  }
+
+  /** This node's present health, or what another one has reported. */
+  NodeHealth of(Peer peer, Moment now) {
+    if (peer.id().equals(cluster.self().id())) {
+      return health(now);
+    }
+    return peer.report() == null ? NodeHealth.NONE : peer.report().health();
   }
 
   List<Finding> ownFindings(Moment now) {

@@ -56,7 +56,7 @@ final class HealthProblems {
                   && (each.text().equals(reported) || each.text().equals(finding.text()));
       Problem whole = problem(node, finding);
       if (problems.stream().anyMatch(same)) {
-        problems.replaceAll(each -> same.test(each) ? whole : each);
+        problems.replaceAll(each -> same.test(each) && !each.effect() ? whole : each);
       } else {
         problems.add(whole.notice() ? problems.size() : 0, whole);
       }

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 /** What a person should look at, with the next step. */
 final class ProblemList {
 
+  static final String NO_LEADER = "no leader is heard";
+  static final String DEAF = "it is heard, but receives nothing from ";
+
   private final ClusterView cluster;
   private final Clock clock;
 
@@ -88,7 +91,7 @@ final class ProblemList {
     Situation at = cluster.situation(now);
     if (at == null) {
       if (!cluster.hearsLeader(now) && cluster.foundingWait() == null) {
-        problems.add(problem("no leader is heard", null, leaderless(cluster, now)));
+        problems.add(problem(NO_LEADER, null, leaderless(cluster, now)));
       }
       return problems;
     }
@@ -191,7 +194,7 @@ final class ProblemList {
       if (cluster.isDeaf(peer, now)) {
         problems.add(
             problem(
-                "it is heard, but receives nothing from " + cluster.self().settings().name(),
+                DEAF + cluster.self().settings().name(),
                 name.text(),
                 "check that its firewall and the network let UDP in to node.port"));
       } else if (peer.card().elector() && peer.isMute(now)) {

@@ -7,7 +7,6 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.GroupReport;
-import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.RankingCheck;
 import dev.koi.core.message.ServiceReport;
@@ -190,7 +189,7 @@ public final class StatusBuilder {
     for (Peer peer : heard().peers().values()) {
       if (FormerNodes.includes(cluster, peer, now)) {
         replaced.add(peer.id());
-      } else if (healthOf(peer, now).endangersFailover()) {
+      } else if (health.of(peer, now).endangersFailover()) {
         faulty.add(peer.id());
       }
     }
@@ -222,7 +221,7 @@ public final class StatusBuilder {
     Moment now = facts.now();
     List<StatusView.Problem> found = problems.list(health.ownFindings(now), facts.groups(), now);
     for (Peer peer : heard().fresh(now, patience())) {
-      found.addAll(HealthProblems.of(peer.card().name().text(), healthOf(peer, now)));
+      found.addAll(HealthProblems.of(peer.card().name().text(), health.of(peer, now)));
     }
     List<StatusView.Problem> all = withConsequences(found, assessment, facts);
     boolean well =
@@ -236,14 +235,9 @@ public final class StatusBuilder {
     all.addAll(QuorumProblems.of(assessment.causes(), facts.electors(), cluster));
     all.addAll(problems.masterless(DefinitionFindings.unexplained(facts.groups(), found), facts.now()));
     all.addAll(ProblemList.notices(ReplicaNotices.of(facts)));
-    return ProblemOrder.of(all, Consequences.of(assessment, cluster, facts.now()));
-  }
-
-  private NodeHealth healthOf(Peer peer, Moment now) {
-    if (peer.id().equals(self().id())) {
-      return health.health(now);
-    }
-    return peer.report() == null ? NodeHealth.NONE : peer.report().health();
+    List<StatusView.Problem> ordered =
+        ProblemOrder.of(all, Consequences.of(assessment, cluster, facts.now()));
+    return new PairProblems(cluster, health).causeFirst(ordered, facts.now());
   }
 
   private StatusView.Electors electors(Moment now) {
@@ -278,7 +272,7 @@ public final class StatusBuilder {
         peer.card().version(),
         services,
         paths.stream().map(path -> path(path, now)).toList(),
-        healthOf(peer, now).limitations(),
+        health.of(peer, now).limitations(),
         spec.drained().contains(peer.id()),
         GroupViews.maintenance(spec.nodeMaintenance().get(peer.id())));
   }

@@ -41,8 +41,11 @@ public final class WhyBuilder {
   private final ClusterView cluster;
   private final ProblemList problems;
   private final FailoverRecorder recorder;
+  private final PairProblems pair;
 
-  public WhyBuilder(ClusterView cluster, Clock clock, FailoverRecorder recorder) {
+  public WhyBuilder(
+      ClusterView cluster, Clock clock, FailoverRecorder recorder, PairProblems pair) {
+    this.pair = pair;
     this.cluster = cluster;
     this.problems = new ProblemList(cluster, clock);
     this.recorder = recorder;
@@ -64,11 +67,20 @@ public final class WhyBuilder {
     if (at == null && names.isEmpty()) {
       names.add(GroupName.DEFAULT);
     }
+    Problem waiting = pair.waiting(now).orElse(null);
     List<WhyView.Group> groups =
         names.stream()
             .map(name -> at == null ? withoutLeader(name, now) : explain(name, at))
+            .map(each -> waiting == null ? each : blockedBy(waiting, each))
             .toList();
     return Response.why(new WhyView(WhyView.VERSION, groups));
+  }
+
+  /** No other advice works while a pair can commit nothing. */
+  private static WhyView.Group blockedBy(Problem cause, WhyView.Group group) {
+    List<Blocker> blockers = new ArrayList<>(List.of(blocker(cause)));
+    group.blockers().forEach(other -> blockers.add(new Blocker(other.text(), null)));
+    return new WhyView.Group(group.group(), group.master(), group.why(), group.nodes(), blockers);
   }
 
   private WhyView.Group withoutLeader(GroupName name, Moment now) {
@@ -148,6 +160,8 @@ public final class WhyBuilder {
               "In maintenance: the group does not fail over",
               "run `koi maintenance off" + scope + "`"));
     }
+    pair.againstFencing(cluster.nameOf(holder.node()), at.now())
+        .forEach(p -> blockers.add(blocker(p)));
     GroupReplicas replicas = GroupReplicas.of(name, at);
     if (replicas != null) {
       replicas.risks().forEach(risk -> blockers.add(blocker(ReplicaProblems.problem(name, risk))));

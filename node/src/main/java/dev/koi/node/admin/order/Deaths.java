@@ -10,13 +10,13 @@ import dev.koi.core.elector.Testimony.Verdict;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.reason.English;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.GroupNames;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +24,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code koi confirm-dead} changes, or why it is refused. */
-final class Deaths implements OrderType {
+public final class Deaths implements OrderType {
 
   /** The log has it whole; what is agreed goes out with heartbeats. */
   private static final int LONGEST_REASON = 200;
@@ -71,18 +71,19 @@ final class Deaths implements OrderType {
                       + ", so nobody waits for it; nothing is changed"));
       case Verdict.WasHeard h ->
           refused(
-              name + " was heard " + millis(h.ago()) + " ago: it is not down. This is for a node that"
-                  + " nobody has heard for " + millis(h.within()) + " and that will never come back");
+              name + " was heard " + English.millis(h.ago()) + " ago: it is not down. This is for a node that"
+                  + " nobody has heard for " + English.millis(h.within()) + " and that will never come back");
       case Verdict.IsHeardBy h ->
           refused(
               name + " is heard by " + cluster.nameOf(h.elector())
                   + ": it is not down, but cut off from the leader");
       case Verdict.TooEarly t ->
-          refused("its lease may be valid for " + millis(t.remaining()) + " more: try again then");
+          refused("its lease may be valid for " + English.millis(t.remaining()) + " more: try again then");
     };
   }
 
-  static Proof.ConfirmedDead proof(Request request) {
+  /** Who has given the order, and why. */
+  public static Proof.ConfirmedDead proof(Request request) {
     String reason = request.reason() == null ? "" : request.reason();
     String kept = reason.substring(0, Math.min(reason.length(), LONGEST_REASON));
     return new Proof.ConfirmedDead(request.by() == null ? "someone" : request.by(), kept);
@@ -130,9 +131,5 @@ final class Deaths implements OrderType {
 
   private static Plan refused(String why) {
     return new Plan.Refused(Response.refused(Refusal.NOT_ELIGIBLE, why));
-  }
-
-  private static String millis(Duration duration) {
-    return duration.toMillis() + " ms";
   }
 }
