@@ -36,6 +36,18 @@ class PairAdviceTest {
   }
 
   @Test
+  void aLostNodeIsShownUntilItIsRemoved() {
+    PairCluster pair = new PairCluster(Tiebreak.FENCE);
+    SimNode lost = pair.master();
+    SimNode survivor = pair.standby();
+    lost.crash();
+    pair.await("the takeover", () -> survivor.equals(pair.master()));
+    assertThat(pair.status(survivor).nodes()).hasSize(2);
+    pair.order(survivor, Request.about(Command.MEMBER_REMOVE, lost.name()));
+    assertThat(pair.status(survivor).nodes()).hasSize(1);
+  }
+
+  @Test
   void aRefusedLoginIsPartOfTheForecast() {
     assertNoTakeoverIsForecast(withRefusedLogin(), "Unable to log in");
   }

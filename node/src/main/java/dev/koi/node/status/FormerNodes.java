@@ -33,9 +33,7 @@ final class FormerNodes {
       return false;
     }
     Members members = ours.raft().members();
-    // A pair removes a lost node by itself, and expects it back.
     return !members.voters().isEmpty()
-        && !members.pair().isSet()
         && !members.electors().contains(peer.card().name())
         && members.learners().stream().noneMatch(id -> id.name().equals(peer.card().name()));
   }
