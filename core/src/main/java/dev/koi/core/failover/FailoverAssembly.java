@@ -380,7 +380,9 @@ public final class FailoverAssembly {
                 .anyMatch(t -> t.by().node().toString().equals(object));
     return switch (cause) {
       case MOVE ->
-          verb.equals("move") ? object.equals(group.text()) : verb.equals("promote") && ofGroup;
+          verb.equals("move")
+              ? object.equals(group.text()) && (words.size() < 3 || !words.get(2).equals(from))
+              : verb.equals("promote") && ofGroup && !ofNode;
       case DEMOTE -> verb.equals("demote") && ofGroup;
       case ROLL_OUT ->
           verb.equals("replica")

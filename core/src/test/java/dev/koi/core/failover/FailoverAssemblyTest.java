@@ -246,6 +246,12 @@ class FailoverAssemblyTest {
   }
 
   @Test
+  void theOrderThatBroughtAGroupIsNotBlamedForItsNextMove() {
+    String events = "5 order move db a\n10 order restart pg\n20 c recalled 1 a code=move";
+    assertThat(failover(events).why()).contains("koi restart pg");
+  }
+
+  @Test
   void anOldOrderIsNamedOnlyIfItIsADrain() {
     assertThat(failover("10 order drain a\n900000 c recalled 1 a code=drain").by())
         .isEqualTo("ann");
