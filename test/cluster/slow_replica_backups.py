@@ -346,7 +346,7 @@ class RestoreTest(BackupCase):
         self.assert_no_row_lost()
 
     def is_blocked(self):
-        return "a restore of its data has begun" in self.problems() or "could lose" in self.problems()
+        return re.search("its restore waits for|could lose", self.problems())
 
 
 class LostClusterCase(BackupCase):

@@ -46,7 +46,7 @@ class ContentTest(unittest.TestCase):
         require("lintian", root=False)
         run("lintian", "--fail-on", "error", DEB, ETCD_DEB)
 
-    def test_it_is_complete_and_takes_at_most_100_mb(self):
+    def test_it_is_complete_and_takes_at_most_130_mb(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         run("dpkg-deb", "--extract", DEB, folder)
         self.assertLessEqual(int(run("du", "-s", "--block-size=1", folder).split()[0]), 130_000_000)

@@ -33,10 +33,11 @@ enter_folder() {
 # Only root sees the processes of other users.
 folder_user() (
   pattern=$(readlink -f -- "$1" | sed 's/[][*?\\]/\\&/g')
-  pid=$(find /proc/[0-9]*/cwd /proc/[0-9]*/fd -lname "$pattern" -o -lname "$pattern/*" 2>/dev/null |
+  who=$(find /proc/[0-9]*/cwd /proc/[0-9]*/fd -lname "$pattern" -o -lname "$pattern/*" 2>/dev/null |
     cut -d / -f 3 | sort -n | head -n 1)
-  [ -n "$pid" ] || exit 1
-  printf '%s\n' "$(cat "/proc/$pid/comm") (pid $pid) uses it. Let that finish, or stop it: kill $pid"
+  [ -n "$who" ] || exit 1
+  printf '%s %s\n' "$(cat "/proc/$who/comm") (pid $who) uses it." \
+    "Let that finish, or stop it: kill $who"
 )
 
 # port_owner PORT: says who listens on this TCP port. Fails if nobody does.
@@ -45,19 +46,19 @@ port_owner() (
   inode=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null |
     awk -v port="$(printf ':%04X' "$1")" '$4 == "0A" && $2 ~ port "$" { print $10; exit }')
   [ -n "$inode" ] || exit 1
-  pid=$(find /proc/[0-9]*/fd -lname "socket:\\[$inode\\]" 2>/dev/null | cut -d / -f 3 | sort -n | head -n 1)
-  if [ -z "$pid" ]; then
+  who=$(find /proc/[0-9]*/fd -lname "socket:\\[$inode\\]" 2>/dev/null | cut -d / -f 3 | sort -n | head -n 1)
+  if [ -z "$who" ]; then
     printf '%s %s\n' "TCP port $1 is in use by another user's process (see: ss -ltnp)." \
       "If that is the distribution's own service, stop and disable it: koi starts the program itself."
     exit 0
   fi
-  process_name=$(cat "/proc/$pid/comm")
-  unit=$(sed -n 's|.*/system\.slice/\(.*/\)\{0,1\}\([^/]*\.service\)$|\2|p' "/proc/$pid/cgroup" | head -n 1)
+  process_name=$(cat "/proc/$who/comm")
+  unit=$(sed -n 's|.*/system\.slice/\(.*/\)\{0,1\}\([^/]*\.service\)$|\2|p' "/proc/$who/cgroup" | head -n 1)
   if [ -n "$unit" ] && [ "$unit" != koinode.service ]; then
-    printf '%s %s\n' "TCP port $1 is in use by $process_name (pid $pid) of the systemd unit $unit." \
+    printf '%s %s\n' "TCP port $1 is in use by $process_name (pid $who) of the systemd unit $unit." \
       "koi starts the program itself, so run: systemctl disable --now $unit"
   else
-    printf '%s %s\n' "TCP port $1 is in use by $process_name (pid $pid)." \
+    printf '%s %s\n' "TCP port $1 is in use by $process_name (pid $who)." \
       "Stop it and keep it from starting at boot, or choose another port."
   fi
 )
