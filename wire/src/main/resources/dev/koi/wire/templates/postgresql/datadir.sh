@@ -168,7 +168,7 @@ is_fresh_clone() {
 
 # directory_user DIRECTORY: says what uses it, and how to stop that. Fails if nothing does. Needs common.sh.
 directory_user() (
-  if { read -r pid <"$1/postmaster.pid"; } 2>/dev/null && [ "/proc/$pid/cwd" -ef "$1" ]; then
+  if { read -r who <"$1/postmaster.pid"; } 2>/dev/null && [ "/proc/$who/cwd" -ef "$1" ]; then
     word=$(printf '%s\n' "$1" | sed "s/'/'\\\\''/g")
     printf '%s\n' "a server runs in it. Stop it: runuser -u $(id -un) -- $BIN/pg_ctl stop -D '$word'"
   else
