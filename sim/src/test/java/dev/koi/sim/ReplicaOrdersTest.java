@@ -271,7 +271,10 @@ class ReplicaOrdersTest {
   }
 
   private StatusView.Problem blockage() {
-    return cluster.status().problems().stream().filter(each -> each.text().contains("has no master")).findFirst().orElseThrow();
+    return cluster.status().problems().stream()
+        .filter(each -> each.text().contains("has no master"))
+        .findFirst()
+        .orElseThrow();
   }
 
   private void await(Verdict verdict) {
