@@ -42,7 +42,7 @@ class ModuleRun:
         self.begin = time.monotonic()
         self.deadline, self.terminated = self.begin + timeout, False
         self.wall = self.cpu = 0.0
-        path = os.pathsep.join(map(str, (file.parent, ROOT, ROOT / "clients/python")))
+        path = os.pathsep.join(map(str, (file.parent, ROOT / "test", ROOT, ROOT / "clients/python")))
         with open(self.output, "wb") as output:
             # A session of its own: the kernel shares the processors out by sessions first.
             self.process = subprocess.Popen(

@@ -14,6 +14,9 @@
     <dependency><groupId>dev.koi</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource><directory>../templates</directory><targetPath>dev/koi/wire/templates</targetPath></resource>
+    </resources>
     <plugins>
       <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId></plugin>
       <plugin>

@@ -13,7 +13,7 @@ from pathlib import Path
 from harness.machines import ROOT, demo
 from harness.pgclient import server_programs
 
-TEMPLATE = ROOT / "wire/src/main/resources/dev/koi/wire/templates/postgresql"
+TEMPLATE = ROOT / "templates/postgresql"
 PASSWORD = "5ecre7" * 10
 PATIENCE = 180
 PROGRAMS = server_programs()

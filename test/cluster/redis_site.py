@@ -18,7 +18,7 @@ from harness.machines import ROOT, demo
 from redis_client import Client
 
 KIND = os.environ.get("KOI_TEST_TEMPLATE", "redis")
-TEMPLATES = "wire/src/main/resources/dev/koi/wire/templates"
+TEMPLATES = "templates"
 RELEASED_TEMPLATES = "cli/src/main/resources/dev/koi/cli/templates"
 SHARED_FILES = ("common.sh", "certificates.sh")
 RELEASE = "2a4f82ef"

@@ -15,7 +15,7 @@ from harness.case import LONG_LEASE
 from harness.machines import ROOT
 from http_case import HttpCase
 
-SHIPPED = ROOT / "dist/monitoring"
+SHIPPED = ROOT / "packaging/monitoring"
 # Only a failed or a replicated service has these, or trouble with etcd.
 NOT_HERE = {"koi_service_failed", "koi_replica_lag", "koi_group_sync_standbys", "koi_store_trouble"}
 NOT_HERE |= {"koi_group_max_failover_lag", "koi_group_backup_age_seconds", "koi_group_archiver_failing"}

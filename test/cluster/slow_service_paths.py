@@ -12,7 +12,7 @@ from pathlib import Path
 from harness.tiers import also_quick
 
 ROOT = Path(__file__).resolve().parents[2]
-TEMPLATES = ROOT / "wire/src/main/resources/dev/koi/wire/templates"
+TEMPLATES = ROOT / "templates"
 USER = "nobody"
 DUMMY = "a-dummy-line-for-root-only\n"
 

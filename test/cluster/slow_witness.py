@@ -70,7 +70,7 @@ class WitnessTest(unittest.TestCase):
 
     def start_witness(self) -> None:
         """As the unit does, which test/package/slow_install.py runs."""
-        unit = (ROOT / "dist/koi-witness.service").read_text()
+        unit = (ROOT / "packaging/systemd/koi-witness.service").read_text()
         (arguments,) = re.findall(r"(?m)^ExecStart=/usr/sbin/koinode (.*)", unit)
         user = [f"--reuid={NOBODY.pw_uid}", f"--regid={NOBODY.pw_gid}", "--clear-groups"]
         command = self.w.command(shutil.which("setpriv"), *user, ROOT / "bin/koinode", *arguments.split())

@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-TEMPLATES = Path(__file__).resolve().parents[2] / "wire/src/main/resources/dev/koi/wire/templates"
+TEMPLATES = Path(__file__).resolve().parents[2] / "templates"
 PRELUDE = """
 ip link set lo up
 mount -t tmpfs run /run

@@ -27,7 +27,7 @@ ALONE = True
 
 SECONDS = float(os.environ.get("KOI_CHAOS_SECONDS", "180"))
 SEED = int(os.environ.get("KOI_CHAOS_SEED", "3894823461"))
-RELAY = ROOT / "chaos/relay.py"
+RELAY = ROOT / "test/chaos/relay.py"
 RECEIVER = """
 import socket, sys
 link = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)

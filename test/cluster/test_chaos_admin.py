@@ -9,7 +9,7 @@ from chaos.admin.deck import MAX_ATTEMPTS, UPGRADE, Deck
 from chaos.admin.reverts import REVERTS
 
 MEGABYTE = 2**20
-TEMPLATES = "wire/src/main/resources/dev/koi/wire/templates"
+TEMPLATES = "templates"
 
 
 def writes(*outcomes):
@@ -168,4 +168,4 @@ class RevertsTest(unittest.TestCase):
             for script, pattern, _ in revert.edits:
                 text = (ROOT / TEMPLATES / revert.database / script).read_text()
                 found = re.findall(pattern, text, re.MULTILINE)
-                self.assertEqual(1, len(found), f"adapt {name} in chaos/admin/reverts.py to {script}")
+                self.assertEqual(1, len(found), f"adapt {name} in test/chaos/admin/reverts.py to {script}")

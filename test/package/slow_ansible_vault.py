@@ -34,7 +34,9 @@ class VaultTest(unittest.TestCase):
             "koi_member_start": {},
             "koi_joiner_start": {},
         }
-        task = {"import_role": {"name": str(ROOT / "dist/ansible/roles/koi"), "tasks_from": "definition"}}
+        task = {
+            "import_role": {"name": str(ROOT / "packaging/ansible/roles/koi"), "tasks_from": "definition"}
+        }
         play = {"hosts": "localhost", "gather_facts": False, "tasks": [task]}
         (folder / "site.yml").write_text(json.dumps([play]))
 

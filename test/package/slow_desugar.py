@@ -1,4 +1,4 @@
-"""dist/Desugar.java: a program gives the same results after it was rewritten, and links nothing for them."""
+"""tools/Desugar.java: a program gives the same results after it was rewritten, and links nothing for them."""
 
 import subprocess
 import tempfile
@@ -125,7 +125,9 @@ def run(*command):
 
 class DesugarTest(unittest.TestCase):
     def setUp(self):
-        self.tools = Path(run("sh", "-c", '. dist/jdk.sh && use_jdk_25 && echo "$JAVA_HOME"').strip()) / "bin"
+        self.tools = (
+            Path(run("sh", "-c", '. tools/jdk.sh && use_jdk_25 && echo "$JAVA_HOME"').strip()) / "bin"
+        )
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.jar = self.folder / "cli-sample.jar"
 
@@ -144,7 +146,7 @@ class DesugarTest(unittest.TestCase):
             for file in self.folder.glob("*.class"):
                 archive.write(file, file.name)
         before, loaded_before = self.results_and_classes()
-        self.java("-Dstrip=true", "dist/Desugar.java", self.jar)
+        self.java("-Dstrip=true", "tools/Desugar.java", self.jar)
         after, loaded_after = self.results_and_classes()
         self.assertEqual(before, after)
         for name in classes:

@@ -9,7 +9,7 @@ from harness.guests import Site, each
 
 SLOW = True
 
-TEMPLATES = Path(__file__).resolve().parents[2] / "wire/src/main/resources/dev/koi/wire/templates"
+TEMPLATES = Path(__file__).resolve().parents[2] / "templates"
 DISK, SPARE = "/dev/disk/by-id/virtio-data", "/dev/disk/by-id/virtio-spare"
 VARIABLES = {
     "KOI_GROUP": "files",

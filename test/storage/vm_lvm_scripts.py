@@ -8,7 +8,7 @@ from harness.guests import Site
 
 SLOW = True
 
-TEMPLATES = debian.ROOT / "wire/src/main/resources/dev/koi/wire/templates"
+TEMPLATES = debian.ROOT / "templates"
 ONE, TWO, THREE = (f"/dev/disk/by-id/virtio-{name}" for name in ("one", "two", "three"))
 MASTER, STANDBY, UNFIT = 90, 91, 93
 PROVIDED = "/dev/my-data/* lvm volumes\n/dev/mapper/my--data-[!-]* lvm volumes"
@@ -298,7 +298,7 @@ class ScriptsTest(unittest.TestCase):
 
     def test_koinode_stops_before_the_units_that_take_its_disks_away(self):
         unit = "/run/systemd/system/koinode.service"
-        self.guest.write(unit, (debian.ROOT / "dist/koinode.service").read_text())
+        self.guest.write(unit, (debian.ROOT / "packaging/systemd/koinode.service").read_text())
         self.addCleanup(self.sh, f"rm {unit}")
         after = self.sh("systemctl show --property After --value koinode").split()
         patterns = "{blk-availability,lvm2-monitor,open-iscsi,iscsid,drbd-graceful*}.service"

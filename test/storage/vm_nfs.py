@@ -11,7 +11,7 @@ from harness.guests import Site, each
 
 SLOW = True
 
-TEMPLATES = Path(__file__).resolve().parents[2] / "wire/src/main/resources/dev/koi/wire/templates"
+TEMPLATES = Path(__file__).resolve().parents[2] / "templates"
 VIP = "192.0.2.10"
 DISK = "/dev/disk/by-id/virtio-data"
 SHARE = "/srv/data/share 192.0.2.0/24(rw,no_root_squash)"

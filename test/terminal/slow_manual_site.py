@@ -20,7 +20,7 @@ class SiteTest(unittest.TestCase):
         (self.root / "docs/README.md").write_text("# Index\n\n## Start\n\n- [A page](page.md)\n")
         (self.root / "docs" / "page.md").write_text(f"# A page\n\n{page}\n")
         (self.root / "Main.java").write_text("class Main {}\n")
-        command = [sys.executable, ROOT / "dist/manual/build_site.py", self.root]
+        command = [sys.executable, ROOT / "tools/manual/build_site.py", self.root]
         return subprocess.run(command, capture_output=True, text=True, check=False)
 
     def test_the_manual_builds_with_a_tab_for_each_kind_and_needs_no_other_host(self):

@@ -17,7 +17,7 @@ class BuildScriptsTest(unittest.TestCase):
         shutil.copy(ROOT / "pom.xml", self.root)
 
     def call(self, line, **variables):
-        script = f'for file in "$0"/dist/jars.sh "$0"/dist/version.sh; do . "$file"; done; {line}'
+        script = f'for file in "$0"/tools/jars.sh "$0"/tools/version.sh; do . "$file"; done; {line}'
         environment = {"PATH": os.environ["PATH"], **variables}
         words = ["sh", "-euc", script, ROOT]
         return subprocess.check_output(words, cwd=self.root, env=environment, text=True).split()

@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-TEMPLATES = Path(__file__).resolve().parents[2] / "wire/src/main/resources/dev/koi/wire/templates"
+TEMPLATES = Path(__file__).resolve().parents[2] / "templates"
 
 # A former master whose last writes nobody has acknowledged. The script ends when it connects.
 FORMER_MASTER = """

@@ -5,7 +5,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-TEMPLATES = Path(__file__).resolve().parents[2] / "wire/src/main/resources/dev/koi/wire/templates"
+TEMPLATES = Path(__file__).resolve().parents[2] / "templates"
 
 
 class TemplateAdviceTest(unittest.TestCase):

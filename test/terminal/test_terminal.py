@@ -121,7 +121,8 @@ class TerminalTest(unittest.TestCase):
     def bash(self, line):
         """What bash would offer for this line, typed up to its end."""
         words = line.split(" ")
-        script = (f"source {ROOT}/dist/completion/koi.bash; COMP_WORDS=({' '.join(repr(w) for w in words)});"
+        script = (f"source {ROOT}/packaging/completion/koi.bash; "
+                  f"COMP_WORDS=({' '.join(repr(w) for w in words)});"
                   f"COMP_CWORD={len(words) - 1}; _koi; printf '%s\\n' \"${{COMPREPLY[@]}}\"")
         done = subprocess.run(
             ["bash", "-c", script], capture_output=True, text=True, check=True, cwd=self.folder)
@@ -157,7 +158,7 @@ class TerminalTest(unittest.TestCase):
         self.addCleanup(os.close, master)
         self.addCleanup(os.waitpid, pid, 0)
         self.addCleanup(os.kill, pid, signal.SIGKILL)
-        os.write(master, f"fpath=({ROOT}/dist/completion $fpath); autoload -Uz compinit; "
+        os.write(master, f"fpath=({ROOT}/packaging/completion $fpath); autoload -Uz compinit; "
                          f"compinit -D; PATH={ROOT}/bin:$PATH; echo rea'dy'\n".encode())
         self.read_until(master, b"ready")
         os.write(master, b"koi config get node.po\t")
@@ -166,9 +167,9 @@ class TerminalTest(unittest.TestCase):
         self.read_until(master, b"status")
 
     def test_scripts_are_clean_for_their_shells(self):
-        subprocess.run(["bash", "-n", ROOT / "dist/completion/koi.bash"], check=True)
+        subprocess.run(["bash", "-n", ROOT / "packaging/completion/koi.bash"], check=True)
         if shutil.which("zsh"):
-            subprocess.run(["zsh", "-n", ROOT / "dist/completion/_koi"], check=True)
+            subprocess.run(["zsh", "-n", ROOT / "packaging/completion/_koi"], check=True)
 
 
 if __name__ == "__main__":

@@ -35,28 +35,28 @@ class PagesTest {
 
   @Test
   void theManPageOfKoiIsTheSame() throws IOException {
-    check("dist/man/koi.1",
+    check("packaging/man/koi.1",
         Roff.page("koi(1)", "koi - " + lower(KOI.about()), CommandsPage.text(KOI) + SEE_ALSO));
   }
 
   @Test
   void theManPageOfTheFileIsItsReference() throws IOException {
     String docs = Files.readString(ROOT.resolve("docs/configuration.md"));
-    check("dist/man/koi.conf.5",
+    check("packaging/man/koi.conf.5",
         Roff.page("koi.conf(5)", "koi.conf - configuration of a koi cluster's nodes", docs + SEE_ALSO));
   }
 
   @Test
   void theManPageOfTheDaemonIsItsPage() throws IOException {
     String docs = Files.readString(ROOT.resolve("docs/koinode.md"));
-    check("dist/man/koinode.8",
+    check("packaging/man/koinode.8",
         Roff.page("koinode(8)", "koinode - runs one node of a koi cluster", docs + SEE_ALSO));
   }
 
   @Test
   void completionsKnowWhatTheParserKnows() throws IOException {
-    check("dist/completion/koi.bash", new Completion(KOI).bash());
-    check("dist/completion/_koi", new Completion(KOI).zsh());
+    check("packaging/completion/koi.bash", new Completion(KOI).bash());
+    check("packaging/completion/_koi", new Completion(KOI).zsh());
   }
 
   private static final String SEE_ALSO = "\n## See also\n\n**koi**(1), **koi.conf**(5), **koinode**(8)\n";

@@ -3,8 +3,8 @@ package dev.koi.node.notify;
 import java.time.Duration;
 
 /**
- * The alerts that go to Alertmanager. Those that dist/monitoring/alerts.yml has too keep its names
- * and severities.
+ * The alerts that go to Alertmanager. Those that packaging/monitoring/alerts.yml has too keep its
+ * names and severities.
  */
 enum AlertRule {
   NO_QUORUM("KoiNoQuorum", true, 30, 0),

@@ -40,7 +40,7 @@ final class HeapTrim {
     }
   }
 
-  /** The heap is left with as much room as is in use (MaxHeapFreeRatio in dist/flags.sh). */
+  /** The heap is left with as much room as is in use (MaxHeapFreeRatio in tools/flags.sh). */
   private void collect(Runtime heap) {
     System.gc();
     collectedAt = System.nanoTime();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * AES-GCM of the system's OpenSSL (libcrypto 3), where it is installed.
  *
  * <p>Only the JVM's second compiler knows the processor's instructions for it, and our daemon has none, for
- * the sake of memory (dist/flags.sh). So there the runtime's own takes 15 us for a heartbeat and 110 for a
+ * the sake of memory (tools/flags.sh). So there the runtime's own takes 15 us for a heartbeat and 110 for a
  * full datagram, and this 1.5 and 3. The second compiler for the cipher alone was tried too: the JVM then
  * counts in all other code, which costs 17 MB and more time than is won.
  */

@@ -2,7 +2,7 @@ package dev.koi.node.real;
 
 import java.util.Map;
 
-/** Gives child processes the user's locale, which dist/locale.sh overrides for the JVM alone. */
+/** Gives child processes the user's locale, which tools/locale.sh overrides for the JVM alone. */
 public final class UserLocale {
 
   /** Empty if the user had no LC_ALL, else "=" and its value. Absent if nothing was overridden. */

@@ -13,7 +13,7 @@ public record WitnessLayout(Path root) {
 
   public static final WitnessLayout DEFAULT = new WitnessLayout(Path.of("/var/lib/koi-witness"));
 
-  /** The heap has room for so many full stores (dist/flags.sh). */
+  /** The heap has room for so many full stores (tools/flags.sh). */
   public static final int MAX_CLUSTERS = 64;
 
   /** What the section {@code node} of each cluster has besides {@code runner false}. */

@@ -129,7 +129,7 @@ class Network:
             self._drop(direction, self._port(who, switch), "ether type ip ip protocol udp")
 
     def relayed(self, switch):
-        """The switch carries no datagram any more: somebody else does (chaos/relay.py)."""
+        """The switch carries no datagram any more: somebody else does (test/chaos/relay.py)."""
         for port in self.switches[switch]:
             self._drop("iifname", port, "ether type ip ip protocol udp")
 

@@ -17,7 +17,7 @@ import tempfile
 import time
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 PREFIX = "koi-demo-"
 
 # Seconds at most for which a cluster is DEGRADED after all its guards were late, as when this machine stalls.

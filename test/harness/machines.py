@@ -18,7 +18,7 @@ from harness.scripts_log import ScriptsLog
 from harness.tiers import SLOW_TIER
 
 HERE = Path(__file__).resolve().parent
-ROOT = HERE.parent
+ROOT = HERE.parents[1]
 
 PASSWORD = "correct horse battery"
 

@@ -6,7 +6,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 UNITS = sorted((ROOT / "guard").rglob("*.c"))
 OPTIONS = ["-std=c11", "-Wall", "-Wextra", "-Werror", "-DKOI_TEST"]
 SANITIZERS = ["-g", "-O1", "-fsanitize=address,undefined", "-fno-sanitize-recover=all"]

@@ -5,4 +5,4 @@ Start with run.py, which takes the actions from deck.py and applies the rules of
 
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]

@@ -11,7 +11,7 @@ import time
 import unittest
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 CACHE = ROOT / "build/debian"
 SUITES = {12: "bookworm", 13: "trixie"}
 SUITE = SUITES[12]

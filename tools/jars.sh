@@ -17,10 +17,10 @@ jars_of() {
 copy_jars() { jars_of "$1" | xargs -d '\n' cp -t "$2"; }
 
 # desugar FOLDER [STRIP]: rewrites our own jars there, so that a failover generates no code
-# and a command little (dist/Desugar.java).
+# and a command little (tools/Desugar.java).
 desugar() {
   "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dstrip="${2:-false}" \
-    -cp "$1/*" dist/Desugar.java \
+    -cp "$1/*" tools/Desugar.java \
     "$1"/core-[0-9]*.jar "$1"/wire-[0-9]*.jar "$1"/node-[0-9]*.jar "$1"/cli-[0-9]*.jar
 }
 
@@ -34,6 +34,6 @@ build_id() {
   {
     jars_of "$1" | xargs -d '\n' cat
     shift
-    cat build/koi-guard "$JAVA_HOME/release" dist/*.sh dist/*.java "$@"
+    cat build/koi-guard "$JAVA_HOME/release" tools/*.sh tools/*.java "$@"
   } | sha256sum | cut -c 1-16
 }
