@@ -18,10 +18,11 @@ import time
 from collections import Counter
 from pathlib import Path
 
-from harness import parts, tiers
+from harness import tiers
 
 ROOT = Path(__file__).resolve().parents[1]
 RUN_MODULE = ROOT / "test/run_module.py"
+IMPORT_PATH = [ROOT / name for name in ("test", "test/cluster", "test/package", ".", "clients/python")]
 
 # Modules at once. Those of the slow tier have short leases, which lapse on a busy machine.
 QUICK_JOBS, SLOW_JOBS = 6, 2
@@ -42,7 +43,7 @@ class ModuleRun:
         self.begin = time.monotonic()
         self.deadline, self.terminated = self.begin + timeout, False
         self.wall = self.cpu = 0.0
-        path = os.pathsep.join(map(str, (file.parent, ROOT / "test", ROOT, ROOT / "clients/python")))
+        path = os.pathsep.join(map(str, (file.parent, *IMPORT_PATH)))
         with open(self.output, "wb") as output:
             # A session of its own: the kernel shares the processors out by sessions first.
             self.process = subprocess.Popen(
@@ -140,7 +141,6 @@ def interrupted(number, _frame):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--slow", action="store_true", help="run the slow tier instead of the quick one")
-    parser.add_argument("--part", choices=parts.NAMES, help="only the modules of this part")
     parser.add_argument("--jobs", type=int, help="how many modules run at once")
     parser.add_argument("--timeout", type=float, help="seconds after which a module is ended and fails")
     parser.add_argument("paths", nargs="+", type=Path, metavar="PATH", help="a folder of modules, or one")
@@ -149,8 +149,7 @@ def main():
     for path in (path.resolve() for path in options.paths):
         if not path.exists():
             parser.error(f"{path} does not exist")
-        files.update([*path.glob("test_*.py"), *path.glob("slow_*.py")] if path.is_dir() else [path])
-    files = {file for file in files if options.part in (None, parts.part_of(file))}
+        files.update([*path.rglob("test_*.py"), *path.rglob("slow_*.py")] if path.is_dir() else [path])
     for ending in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT):
         # SIGINT too: it is ignored where a shell began us in the background, and tests would inherit that.
         signal.signal(ending, interrupted)

@@ -1,4 +1,4 @@
-// Drives the dashboard in Chromium. Started by test/cluster/slow_dashboard.py, which owns the cluster:
+// Drives the dashboard in Chromium. Started by test/cluster/interfaces/slow_dashboard.py, which owns the cluster:
 // a line on standard output asks it to do something, and a line on standard input says that it is done.
 // usage: dashboard.mjs SCENARIO URL TOKEN SCREENSHOT_FOLDER
 

@@ -8,7 +8,7 @@ from template_case import TemplateCase
 from harness.case import LONG_LEASE
 from harness.machines import ROOT
 
-WITNESS = f'service witness {{\n  priority 1\n  from "{ROOT}/test/cluster/services/1-witness"\n  KEYS\n}}\n'
+WITNESS = f'service witness {{\n  priority 1\n  from "{ROOT}/test/fixtures/services/1-witness"\n  KEYS\n}}\n'
 
 
 def witness(keys=""):

@@ -24,7 +24,7 @@ class FixtureCase(level1.FixtureCase):
         add_machines(cls.site, cls.machine, cls.members)
         for machine in cls.site.machines.values():
             etc = machine.folder / "etc"
-            shutil.copytree(ROOT / "test/cluster/services/2-rows", etc / "groups/db/2-rows", symlinks=True)
+            shutil.copytree(ROOT / "test/fixtures/services/2-rows", etc / "groups/db/2-rows", symlinks=True)
             (etc / "groups/db/2-rows/service.conf").write_text("replicated true\n")
             (etc / "groups/web/vip").mkdir(parents=True)
             (etc / "groups/web/vip/service.conf").write_text("type vip\naddress 10.9.0.100/24\n")

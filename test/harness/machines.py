@@ -63,7 +63,7 @@ class Machine(demo.Node):
         """A service of these tests, or one with only this status script."""
         folder = self.folder / "etc/services" / name
         if script is None:
-            shutil.copytree(ROOT / "test/cluster/services" / name, folder, symlinks=True)
+            shutil.copytree(ROOT / "test/fixtures/services" / name, folder, symlinks=True)
         else:
             folder.mkdir()
             (folder / "status").write_text(script, encoding="ascii")

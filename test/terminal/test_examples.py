@@ -21,7 +21,7 @@ class ExamplesTest(unittest.TestCase):
             self.assertRegex(text, f"(<<END|```)\n{definition}(END|```)\n")
 
     def test_the_slow_tier_applies_all_others(self):
-        test = (ROOT / "test/package/slow_manual.py").read_text(encoding="utf-8")
+        test = (ROOT / "test/package/manual/slow_manual.py").read_text(encoding="utf-8")
         applied = re.findall(r'apply_example\("(.*)"\)', test)
         names = [file.parent.name for file in ROOT.glob("examples/*/cluster.conf")]
         self.assertCountEqual(names, [*PAGES, *applied])

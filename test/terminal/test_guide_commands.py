@@ -31,7 +31,7 @@ HERE = {
         "-f ./try/c/koi.conf --daemonize ./koinode.pid --log file",
 }
 
-# A cluster with a password, at the original's port: test/cluster/test_afar.py has one.
+# A cluster with a password, at the original's port: test/cluster/daemon/test_afar.py has one.
 ELSEWHERE = ("KOI_SECRET=devpass",)
 
 

@@ -62,7 +62,7 @@ class ContractTest {
     Map<String, String> sources = new HashMap<>();
     List<Path> files = new ArrayList<>(house.javaSources());
     for (String folder : List.of("test/cluster", "test/terminal")) {
-      try (Stream<Path> python = Files.list(house.root().resolve(folder))) {
+      try (Stream<Path> python = Files.walk(house.root().resolve(folder))) {
         files.addAll(python.filter(file -> file.toString().endsWith(".py")).toList());
       }
     }

@@ -216,35 +216,39 @@ class AdviceTest {
         Map.ofEntries(
             Map.entry("test/cluster/lifecycle_case.py", List.of("init", "join", "join-token")),
             Map.entry(
-                "test/cluster/slow_recovery.py",
+                "test/cluster/store/slow_recovery.py",
                 List.of("backup", "restore", "rejoin", "force-new-cluster")),
             Map.entry(
-                "test/cluster/slow_definition.py",
+                "test/cluster/definition/slow_definition.py",
                 List.of("apply", "export", "restart", "config history", "cancel")),
-            Map.entry("test/cluster/slow_postgresql_definition.py", List.of("service set")),
-            Map.entry("test/cluster/slow_replica_settings.py", List.of("reload")),
             Map.entry(
-                "test/cluster/slow_replica_backups.py",
+                "test/cluster/postgresql/slow_postgresql_definition.py", List.of("service set")),
+            Map.entry("test/cluster/replicas/slow_replica_settings.py", List.of("reload")),
+            Map.entry(
+                "test/cluster/replicas/slow_replica_backups.py",
                 List.of(
                     "replica list",
                     "replica reinit",
                     "replica prune",
                     "replica backup",
                     "replica restore")),
-            Map.entry("test/cluster/slow_handover.py", List.of("handover", "handover status")),
-            Map.entry("test/cluster/test_exec.py", List.of("exec")),
-            Map.entry("test/cluster/slow_rotation.py", List.of("key rotate")),
-            Map.entry("test/cluster/slow_service_keepalived.py", List.of("import keepalived")),
             Map.entry(
-                "test/cluster/slow_witness.py",
+                "test/cluster/upgrade/slow_handover.py", List.of("handover", "handover status")),
+            Map.entry("test/cluster/daemon/test_exec.py", List.of("exec")),
+            Map.entry("test/cluster/store/slow_rotation.py", List.of("key rotate")),
+            Map.entry(
+                "test/cluster/services/slow_service_keepalived.py", List.of("import keepalived")),
+            Map.entry(
+                "test/cluster/store/slow_witness.py",
                 List.of(
                     "witness", "witness add", "witness list", "witness status", "witness remove")),
             Map.entry("test/package/slow_leaving.py", List.of("service hand-back")),
-            Map.entry("test/cluster/slow_doctor.py", List.of("doctor")),
+            Map.entry("test/cluster/interfaces/slow_doctor.py", List.of("doctor")),
             Map.entry(
-                "test/cluster/slow_http.py", List.of("token create", "token list", "token revoke")),
+                "test/cluster/interfaces/slow_http.py",
+                List.of("token create", "token list", "token revoke")),
             Map.entry(
-                "test/cluster/test_packages.py",
+                "test/cluster/daemon/test_packages.py",
                 List.of("package init", "package run", "package remove")),
             Map.entry(cli + "FilesTest.java", List.of("key new", "config check")),
             Map.entry(cli + "ConfigKeysTest.java", List.of("config set", "config list")),

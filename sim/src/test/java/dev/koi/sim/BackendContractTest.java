@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What a user sees is the same with either store backend. test/cluster/slow_backends.py has the
- * same cases, and packages, with real daemons and a real etcd.
+ * What a user sees is the same with either store backend. test/cluster/etcd/slow_backends.py has
+ * the same cases, and packages, with real daemons and a real etcd.
  */
 class BackendContractTest {
 

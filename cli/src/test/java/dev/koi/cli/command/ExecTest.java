@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The cases in which {@code koi exec} starts nothing. test/cluster/test_exec.py has the others. */
+/**
+ * The cases in which {@code koi exec} starts nothing. test/cluster/daemon/test_exec.py has the
+ * others.
+ */
 class ExecTest {
 
   @TempDir Path folder;

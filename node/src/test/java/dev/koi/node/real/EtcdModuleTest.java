@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The module itself is tested against a real etcd, in test/cluster/slow_etcd.py. */
+/** The module itself is tested against a real etcd, in test/cluster/etcd/slow_etcd.py. */
 @Timeout(60)
 class EtcdModuleTest {
 

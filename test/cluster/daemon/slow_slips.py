@@ -4,7 +4,7 @@ import os
 import signal
 import subprocess
 
-import slow_handover
+from cluster.upgrade import slow_handover
 from harness.machines import demo
 
 TIMES = "profile relaxed\nheartbeat_interval 500ms\nelection_timeout 4s"

@@ -9,7 +9,7 @@ from pathlib import Path
 from harness.case import LONG_LEASE, PATIENCE, PAUSE
 from harness.machines import demo
 
-MANUAL = Path(__file__).resolve().parents[2] / "docs/reference/local-services.md"
+MANUAL = Path(__file__).resolve().parents[3] / "docs/reference/local-services.md"
 
 # Notes every action but status.
 SERVICE = """\

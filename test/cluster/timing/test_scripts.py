@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 from harness.machines import demo, now
-from test_daemon import FAST, AloneCase, alone
+from cluster.daemon.test_daemon import FAST, AloneCase, alone
 
 # It needs all of the machine: see test/side_by_side.py.
 ALONE = True

@@ -12,7 +12,7 @@ from harness import etcd_site
 from harness.case import LONG_LEASE, configuration
 from store_case import StoreCase
 
-PACKAGES = pathlib.Path(__file__).with_name("packages")
+PACKAGES = pathlib.Path(__file__).parents[1] / "packages"
 TRANSPORT = "10.9.0.1, 10.9.0.2, 10.9.0.3"
 GROUPS = "group web { type package }\n"
 # The lease outlasts the loss of a leader in either backend, also on a busy machine.

@@ -3,7 +3,7 @@
 import subprocess
 from pathlib import Path
 
-from test_input import KEY_OVERHEAD, STORE_BYTES, NodeCase, export
+from cluster.daemon.test_input import KEY_OVERHEAD, STORE_BYTES, NodeCase, export
 
 
 class FullStoreTest(NodeCase):

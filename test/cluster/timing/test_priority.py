@@ -8,7 +8,7 @@ import time
 import unittest
 
 from harness.machines import now
-from test_daemon import FAST, alone
+from cluster.daemon.test_daemon import FAST, alone
 from test_scripts import ScriptsCase
 
 # It measures time: see test/side_by_side.py.

@@ -1,6 +1,6 @@
 # For `promtool test rules`. Two nodes stop after 1 minute and the third after 3; all return after 9.
 rule_files:
-  - ../../packaging/monitoring/alerts.yml
+  - ../../../packaging/monitoring/alerts.yml
 evaluation_interval: 15s
 tests:
   - interval: 15s

@@ -9,7 +9,7 @@ import level2
 from json_shape import differences
 from level1 import read_lines
 from level2 import FIXTURES
-from test_level1 import ignore_late_guards
+from cluster.daemon.test_level1 import ignore_late_guards
 
 
 class StoppedStore(level2.FixtureCase):

@@ -1,6 +1,6 @@
 """What the elector promises, with a store: the same cases as without, where Raft elects the leader."""
 
-import test_loss
+from cluster.timing import test_loss
 from harness.machines import now
 
 # It measures time: see test/side_by_side.py.

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from harness.tiers import also_quick
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 TEMPLATES = ROOT / "templates"
 USER = "nobody"
 DUMMY = "a-dummy-line-for-root-only\n"

@@ -9,7 +9,7 @@ import unittest
 
 from harness.case import lacking
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 PAGE = ROOT / "docs/from-lite-raft.md"
 
 SLOW = True

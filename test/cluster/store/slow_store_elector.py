@@ -4,10 +4,10 @@ Left out, since they say nothing about the elector: masters that are mute or dea
 rules as those whose cable is pulled, and what a person types is refused before anybody is asked.
 """
 
-import test_cut
-import test_maintenance
-import test_orders
-import test_stop
+from cluster.timing import test_cut
+from cluster.timing import test_maintenance
+from cluster.daemon import test_orders
+from cluster.daemon import test_stop
 from harness.case import LONG_LEASE
 
 ELECTORS = 'electors "a, b, c"'

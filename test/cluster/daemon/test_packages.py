@@ -8,7 +8,7 @@ from harness.case import LONG_LEASE, ClusterCase, configuration
 
 SLOW = True
 
-SCRIPTS = pathlib.Path(__file__).with_name("packages")
+SCRIPTS = pathlib.Path(__file__).parents[1] / "packages"
 TRANSPORT = "10.9.0.1, 10.9.0.2, 10.9.0.3"
 
 

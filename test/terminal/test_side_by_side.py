@@ -10,7 +10,6 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from harness import parts
 from harness.programs import finish
 
 RUNNER = Path(__file__).resolve().parents[1] / "run"
@@ -80,16 +79,11 @@ class RunnerTest(unittest.TestCase):
             code, lines = self.summary(*options)
             self.assertEqual((0, [f"SKIPPED: f/test_{name}: ran" for name in names]), (code, lines[:-1]))
 
-    def test_the_parts_of_bin_test_run_each_slow_module_once(self):
-        test = 'class T(unittest.TestCase):\n  def test_it(self): self.skipTest("ran")\n'
-        self.module("slow_redis", test)
-        self.module("slow_unknown", test)
-        self.module("test_unknown", "ALONE = True\n" + test)
-        for part, module in (("redis", "slow_redis"), ("daemon", "slow_unknown"), ("timing", "test_unknown")):
-            _, lines = self.summary("--slow", "--part", part)
-            self.assertEqual([f"SKIPPED: f/{module}.T.test_it: ran"], lines[:-1])
-        listed = subprocess.check_output([RUNNER.parents[1] / "bin/test", "--parts"], text=True).split()
-        self.assertLessEqual(set(parts.NAMES), set(listed))
+    def test_each_module_is_in_a_folder_that_a_part_of_bin_test_runs(self):
+        parts = subprocess.check_output([RUNNER.parents[1] / "bin/test", "--parts"], text=True).split()
+        folders = [*parts[: parts.index("admin") + 1], "guard", "terminal"]
+        modules = [*RUNNER.parent.rglob("test_*.py"), *RUNNER.parent.rglob("slow_*.py")]
+        self.assertEqual([], [module for module in modules if module.parent.name not in folders])
 
     def test_a_module_that_hangs_is_ended_and_fails(self):
         self.module("test_a", "class T(unittest.TestCase):\n  def test_hangs(self): signal.pause()")
