@@ -17,15 +17,26 @@ fail() {
 
 if [ -L "$POSTGRES" ]; then POSTGRES=$(readlink -f "$POSTGRES"); fi
 BIN=${POSTGRES%/*}
-if [ -z "${PGDATA:-}" ]; then
-  case $BIN in
-    /usr/lib/postgresql/*/bin)
-      PGDATA=/var/lib/${BIN#/usr/lib/}
-      PGDATA=${PGDATA%/bin}/main
-      ;;
-    *) fail "$POSTGRES is not from Debian, so there is no default data directory. Give data=FOLDER." ;;
-  esac
-fi
+# Where the packages of Debian, PGDG and RHEL have their data. The last two have one unit that runs it.
+PACKAGE_DATA='' RPM_UNIT=''
+case $BIN in
+  /usr/lib/postgresql/*/bin)
+    version=${BIN#/usr/lib/postgresql/}
+    PACKAGE_DATA=/var/lib/postgresql/${version%/bin}/main
+    ;;
+  /usr/pgsql-*/bin)
+    version=${BIN#/usr/pgsql-}
+    PACKAGE_DATA=/var/lib/pgsql/${version%/bin}/data RPM_UNIT=postgresql-${version%/bin}.service
+    ;;
+  *)
+    if [ "$BIN" -ef /usr/bin ] && [ -d /var/lib/pgsql ]; then
+      PACKAGE_DATA=/var/lib/pgsql/data RPM_UNIT=postgresql.service
+    fi
+    ;;
+esac
+GIVEN_DATA=${PGDATA:-}
+[ -n "${PGDATA:=$PACKAGE_DATA}" ] ||
+  fail "$POSTGRES is not from Debian, PGDG or RHEL, so there is no default data directory. Give data=FOLDER."
 PGDATA=${PGDATA%/}
 DEBIAN_CONFIG=/etc/postgresql/${PGDATA#/var/lib/postgresql/}
 if [ -z "${CONFIG_DIR:-}" ] && [ -f "$DEBIAN_CONFIG/postgresql.conf" ]; then
@@ -54,6 +65,25 @@ if [ -d /var/log/postgresql ] && [ -w /var/log/postgresql ] && [ "$CONFIG_DIR" =
 else
   LOG=$STATE/server.log
 fi
+SERVER_OUTPUT=$LOG
+
+# Sets LOG to the file with the server's latest messages. PGDG and RHEL turn the logging collector on.
+find_log() {
+  LOG=$SERVER_OUTPUT
+  { read -r log_format collected <"$PGDATA/current_logfiles"; } 2>/dev/null || return 0
+  case $collected in /*) ;; *) collected=$PGDATA/$collected ;; esac
+  if [ "$log_format" = stderr ] && [ -f "$collected" ] && ! [ "$LOG" -nt "$collected" ]; then
+    LOG=$collected
+  fi
+}
+find_log
+
+# Sets `unit_data` to the data directory of RPM_UNIT, which a drop-in may have changed. False without one.
+find_unit_data() {
+  [ -n "$RPM_UNIT" ] && [ -d /run/systemd/system ] || return 1
+  unit_data=$(systemctl show --value -p Environment "$RPM_UNIT" | tr ' ' '\n' | sed -n 's/^PGDATA=//p')
+  [ -n "$unit_data" ] && unit_data=$(readlink -m "$unit_data")
+}
 
 # The checks do not depend on what is set for the role or the database.
 QUERY_OPTIONS='-c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0'

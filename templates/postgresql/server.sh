@@ -79,6 +79,7 @@ reload() {
 
 # fail_with_log MESSAGE: koi shows only the last line, so that one has the server's last error.
 fail_with_log() {
+  find_log
   tail -n 30 "$LOG" | grep -E 'FATAL|PANIC|ERROR|DETAIL|HINT' | tail -n 4 >&2
   cause=$(tail -n 30 "$LOG" | awk '
     /LOG:  starting PostgreSQL/ { cause = "" }
@@ -101,7 +102,7 @@ launch() {
     -c "data_directory=$PGDATA" -c "port=$PGPORT" -c "listen_addresses=$LISTEN" -c hot_standby=on \
     -c wal_log_hints=on -c full_page_writes=on -c restart_after_crash=off -c recovery_min_apply_delay=0 \
     -c "restore_command=${restore_command:-}" -c recovery_target_timeline=latest "$@" \
-    </dev/null >>"$LOG" 2>&1 &
+    </dev/null >>"$SERVER_OUTPUT" 2>&1 &
   launched=$!
   echo "$launched" >"$STATE/pid"
   read_clock

@@ -194,3 +194,19 @@ def python_root():
             run("cp", "-a", minimal_root(), root)
             chroot(root, "apt-get install -y --no-install-recommends python3 python3-apt")
     return CACHE / f"{SUITE}-python"
+
+
+def rpm_root() -> Path:
+    """Debian 13 with rpm, dnf, firewalld and PostgreSQL. As on RHEL, /bin/sh is bash and awk is gawk."""
+    name = f"{SUITES[13]}-rpm"
+    with building(name) as root:
+        if root:
+            run("cp", "-a", database_root(13), root)
+            chroot(
+                root,
+                """apt-get update
+                apt-get install -y --no-install-recommends rpm dnf firewalld nftables curl gawk gpg gpg-agent
+                systemctl disable firewalld
+                ln -sf bash /usr/bin/sh""",
+            )
+    return CACHE / name

@@ -27,6 +27,24 @@ class DecisionsTest(unittest.TestCase):
         self.assertEqual((0, ""), (done.returncode, done.stderr))
         return done.stdout.strip()
 
+    def test_the_default_data_directory_and_the_unit_follow_from_the_program(self):
+        for folder, expected in (
+            ("/usr/lib/postgresql/99/bin", "/var/lib/postgresql/99/main"),
+            ("/usr/pgsql-99/bin", "/var/lib/pgsql/99/data postgresql-99.service"),
+        ):
+            found = self.shell("echo $PGDATA $RPM_UNIT", POSTGRES=f"{folder}/postgres", PGDATA="")
+            self.assertEqual(expected, found)
+
+    def test_the_log_is_that_of_the_logging_collector_unless_the_server_ended_before_it_began(self):
+        output, collected = self.folder / "data.koi/server.log", self.folder / "data/log/Mon.log"
+        for file in (output, collected):
+            file.parent.mkdir(parents=True)
+            file.touch()
+        (self.folder / "data/current_logfiles").write_text("stderr log/Mon.log\n")
+        self.assertEqual(str(collected), self.shell('echo "$LOG"'))
+        os.utime(collected, (0, 0))
+        self.assertEqual(str(output), self.shell('echo "$LOG"'))
+
     def test_plan_of_follow(self):
         ahead = """
             rm -rf "$STATE"; mkdir "$STATE"; cd "$STATE"

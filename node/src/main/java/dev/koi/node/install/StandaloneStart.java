@@ -28,8 +28,8 @@ record StandaloneStart(
   /**
    * Reads a script's output. The other lines go into the report.
    *
-   * @param allowed the name that the unit must have, before {@code @} or {@code .service}; null:
-   *     any. Root starts the unit, so a script of another user has no free choice
+   * @param allowed the name that the unit must have, before a version, {@code @} or {@code
+   *     .service}; null: any. Root starts the unit, so a script of another user has no free choice
    */
   static StandaloneStart read(List<String> lines, @Nullable String allowed, HandBackReport report)
       throws TemplateException {
@@ -52,7 +52,9 @@ record StandaloneStart(
       }
     }
     String form =
-        allowed == null ? "\\w[\\w@:.\\\\-]*" : Pattern.quote(allowed) + "(@[\\w.-]+)?\\.service";
+        allowed == null
+            ? "\\w[\\w@:.\\\\-]*"
+            : Pattern.quote(allowed) + "(@[\\w.-]+|-[0-9]+)?\\.service";
     if (unit != null && !unit.matches(form)) {
       throw new TemplateException(
           "hand-back: expected %s, found '%s'"
