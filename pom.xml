@@ -14,6 +14,8 @@
     <module>testkit</module>
     <module>core</module>
     <module>wire</module>
+    <module>config</module>
+    <module>services</module>
     <module>node</module>
     <module>etcd</module>
     <module>cli</module>
@@ -51,6 +53,8 @@
     <dependencies>
       <dependency><groupId>dev.koi</groupId><artifactId>core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.koi</groupId><artifactId>wire</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.koi</groupId><artifactId>config</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.koi</groupId><artifactId>services</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.koi</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.koi</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.koi</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>

@@ -7,7 +7,7 @@
   <name>koi cli</name>
   <description>The command koi.</description>
   <dependencies>
-    <dependency><groupId>dev.koi</groupId><artifactId>wire</artifactId></dependency>
+    <dependency><groupId>dev.koi</groupId><artifactId>services</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>dev.koi</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
   </dependencies>

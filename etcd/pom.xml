@@ -17,9 +17,13 @@
     </dependencies>
   </dependencyManagement>
   <dependencies>
-    <!-- The daemon's class loader supplies these three, and none of their libraries. -->
+    <!-- The daemon's class loader supplies these four, and none of their libraries. -->
     <dependency>
       <groupId>dev.koi</groupId><artifactId>node</artifactId><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.koi</groupId><artifactId>config</artifactId><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>

@@ -7,7 +7,7 @@
   <name>koi node</name>
   <description>The daemon.</description>
   <dependencies>
-    <dependency><groupId>dev.koi</groupId><artifactId>wire</artifactId></dependency>
+    <dependency><groupId>dev.koi</groupId><artifactId>services</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>

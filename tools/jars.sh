@@ -21,7 +21,8 @@ copy_jars() { jars_of "$1" | xargs -d '\n' cp -t "$2"; }
 desugar() {
   "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dstrip="${2:-false}" \
     -cp "$1/*" tools/Desugar.java \
-    "$1"/core-[0-9]*.jar "$1"/wire-[0-9]*.jar "$1"/node-[0-9]*.jar "$1"/cli-[0-9]*.jar
+    "$1"/core-[0-9]*.jar "$1"/wire-[0-9]*.jar "$1"/config-[0-9]*.jar "$1"/services-[0-9]*.jar \
+    "$1"/node-[0-9]*.jar "$1"/cli-[0-9]*.jar
 }
 
 # class_path MODULES FOLDER: the same jars where they were copied to.

@@ -5,7 +5,7 @@
   <parent><groupId>dev.koi</groupId><artifactId>koi</artifactId><version>0.2.0</version></parent>
   <artifactId>wire</artifactId>
   <name>koi wire</name>
-  <description>Bytes and text to records and back.</description>
+  <description>Codecs and API records. Touches no file and no process.</description>
   <dependencies>
     <dependency><groupId>dev.koi</groupId><artifactId>core</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-javalite</artifactId></dependency>
@@ -14,9 +14,6 @@
     <dependency><groupId>dev.koi</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
-    <resources>
-      <resource><directory>../templates</directory><targetPath>dev/koi/wire/templates</targetPath></resource>
-    </resources>
     <plugins>
       <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId></plugin>
       <plugin>

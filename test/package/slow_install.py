@@ -67,7 +67,8 @@ class ContentTest(unittest.TestCase):
         sbom = json.loads((folder / "usr/share/doc/koi/sbom.cdx.json").read_text())
         listed = {f"{c['name']}-{c['version']}.jar" for c in sbom["components"] if c["type"] == "library"}
         jars = {jar.name for jar in folder.glob("usr/lib/koi/lib/*/*.jar")}
-        self.assertEqual(listed, {jar for jar in jars if not re.match(r"(core|wire|node|cli)-\d", jar)})
+        own = r"(core|wire|config|services|node|cli)-\d"
+        self.assertEqual(listed, {jar for jar in jars if not re.match(own, jar)})
 
     def test_koi_etcd_puts_the_module_where_koi_looks(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))

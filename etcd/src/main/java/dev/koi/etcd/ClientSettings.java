@@ -1,9 +1,9 @@
 package dev.koi.etcd;
 
+import dev.koi.config.EtcdConfig;
 import dev.koi.core.etcd.EtcdFailure.Cause;
 import dev.koi.node.log.Words;
 import dev.koi.node.real.SystemTrust;
-import dev.koi.wire.config.EtcdConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

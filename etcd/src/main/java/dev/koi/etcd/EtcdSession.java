@@ -2,12 +2,12 @@ package dev.koi.etcd;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import dev.koi.config.EtcdConfig;
 import dev.koi.core.etcd.EtcdFailure;
 import dev.koi.core.etcd.EtcdFailure.Cause;
 import dev.koi.etcd.UnaryCall.Rpc;
 import dev.koi.node.port.Etcd.Reply;
 import dev.koi.node.port.Etcd.Request;
-import dev.koi.wire.config.EtcdConfig;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;

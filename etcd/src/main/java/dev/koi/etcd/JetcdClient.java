@@ -4,12 +4,12 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import dev.koi.config.EtcdConfig;
 import dev.koi.core.etcd.EtcdFailure;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Journal;
 import dev.koi.node.real.BackgroundThreads;
 import dev.koi.node.real.EtcdClient;
-import dev.koi.wire.config.EtcdConfig;
 import io.grpc.Deadline;
 import io.netty.channel.EventLoop;
 import io.netty.channel.nio.NioEventLoopGroup;

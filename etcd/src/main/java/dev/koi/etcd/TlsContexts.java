@@ -1,11 +1,11 @@
 package dev.koi.etcd;
 
+import dev.koi.config.EtcdConfig;
+import dev.koi.config.tls.Certificates;
+import dev.koi.config.tls.CertifiedKey;
+import dev.koi.config.tls.CertifiedKey.Pem;
 import dev.koi.core.etcd.EtcdFailure.Cause;
 import dev.koi.node.log.Words;
-import dev.koi.wire.config.EtcdConfig;
-import dev.koi.wire.tls.Certificates;
-import dev.koi.wire.tls.CertifiedKey;
-import dev.koi.wire.tls.CertifiedKey.Pem;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;

@@ -1,8 +1,8 @@
 package dev.koi.node;
 
+import dev.koi.config.text.Arguments;
 import dev.koi.node.start.Koinode;
 import dev.koi.wire.api.ExitCode;
-import dev.koi.wire.text.Arguments;
 
 /** The program {@code koinode}. */
 public final class Main {

@@ -1,10 +1,10 @@
 package dev.koi.sim;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.EtcdConfig;
 import dev.koi.node.base.Settings;
 import dev.koi.node.port.Ports;
 import dev.koi.sim.etcd.SimEtcd;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.EtcdConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.koi.sim;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.message.Action;
 import dev.koi.core.name.GroupName;
@@ -9,7 +10,6 @@ import dev.koi.node.daemon.Inspection;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.wire.api.Command;
-import dev.koi.wire.config.Configuration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;

@@ -1,10 +1,10 @@
 package dev.koi.sim;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Loaded;
+import dev.koi.config.Loader;
+import dev.koi.config.Stated;
 import dev.koi.core.name.GroupName;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loaded;
-import dev.koi.wire.config.Loader;
-import dev.koi.wire.config.Stated;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.koi.sim;
 
+import dev.koi.config.GroupConfig;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.FeatureLevel;
@@ -11,7 +12,6 @@ import dev.koi.node.daemon.Inspection;
 import dev.koi.node.port.Event;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
-import dev.koi.wire.config.GroupConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,9 @@ package dev.koi.sim;
 
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.node.port.Event;
+import dev.koi.services.definition.DefinitionKeys;
 import dev.koi.wire.api.ApiJson;
+import dev.koi.wire.api.Bundle;
 import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
 import dev.koi.wire.api.Command;
@@ -13,8 +15,6 @@ import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.definition.Bundle;
-import dev.koi.wire.definition.DefinitionKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

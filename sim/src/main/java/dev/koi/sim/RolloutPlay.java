@@ -1,11 +1,11 @@
 package dev.koi.sim;
 
+import dev.koi.config.GroupConfig;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.node.daemon.Inspection;
-import dev.koi.wire.config.GroupConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,7 @@
 package dev.koi.sim;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.GroupsConfig;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.name.GroupName;
@@ -7,8 +9,6 @@ import dev.koi.core.name.Machine;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.base.Settings;
 import dev.koi.node.base.Transport;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.GroupsConfig;
 import dev.koi.wire.seal.KeyRing;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

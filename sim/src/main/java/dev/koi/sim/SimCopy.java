@@ -11,7 +11,7 @@ import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
 import dev.koi.sim.SimDefinition.Files;
 import dev.koi.sim.SimDefinition.Flaw;
-import dev.koi.wire.definition.Bundle;
+import dev.koi.wire.api.Bundle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import dev.koi.core.message.Action;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
-import dev.koi.wire.definition.Bundle;
+import dev.koi.wire.api.Bundle;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;

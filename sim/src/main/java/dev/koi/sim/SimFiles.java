@@ -1,13 +1,13 @@
 package dev.koi.sim;
 
+import dev.koi.config.Changed;
+import dev.koi.config.PeersFile;
+import dev.koi.config.Stated;
 import dev.koi.node.base.Settings;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Reread;
-import dev.koi.wire.config.Changed;
-import dev.koi.wire.config.PeersFile;
-import dev.koi.wire.config.Stated;
 import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package dev.koi.sim;
 
+import dev.koi.config.Configuration.Endpoint;
 import dev.koi.node.base.Transport;
 import dev.koi.node.port.Datagrams;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Names;
-import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.seal.Header;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

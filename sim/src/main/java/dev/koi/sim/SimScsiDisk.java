@@ -2,6 +2,8 @@ package dev.koi.sim;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Loader;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Watchdog;
 import dev.koi.core.name.Epoch;
@@ -12,8 +14,6 @@ import dev.koi.node.base.Settings;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Scripts;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,10 +14,12 @@ final class ArrowRules {
       Map.of(
           "core", List.of(),
           "wire", List.of("core"),
-          "node", List.of("core", "wire"),
-          "etcd", List.of("core", "wire", "node"),
-          "cli", List.of("core", "wire"),
-          "sim", List.of("core", "wire", "node"));
+          "config", List.of("core", "wire"),
+          "services", List.of("core", "wire", "config"),
+          "node", List.of("core", "wire", "config", "services"),
+          "etcd", List.of("core", "wire", "config", "node"),
+          "cli", List.of("core", "wire", "config", "services"),
+          "sim", List.of("core", "wire", "config", "services", "node"));
 
   private ArrowRules() {}
 

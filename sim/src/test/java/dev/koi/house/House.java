@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /** The checkout that the tests run in. */
 final class House {
 
-  static final List<String> MODULES = List.of("core", "wire", "node", "etcd", "cli", "sim");
+  static final List<String> MODULES =
+      List.of("core", "wire", "config", "services", "node", "etcd", "cli", "sim");
 
   private static final Set<String> OUTPUT =
       Set.of("target", "build", ".git", "__pycache__", "node_modules");

@@ -85,7 +85,7 @@ class SourceTest {
 
   @Test
   void aPackageOfAnotherModuleIsFound() {
-    assertThat(TextRules.checkPlace("wire/src/main/java/dev/koi/wire/config/A.java")).isEmpty();
+    assertThat(TextRules.checkPlace("config/src/main/java/dev/koi/config/A.java")).isEmpty();
     assertThat(TextRules.checkPlace("wire/src/main/java/dev/koi/core/A.java")).hasSize(1);
   }
 

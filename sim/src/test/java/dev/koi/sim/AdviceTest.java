@@ -198,7 +198,7 @@ class AdviceTest {
   /** Java sources and the scripts of templates, without the help pages. */
   private static List<Path> sources() throws IOException {
     List<Path> sources = new ArrayList<>();
-    for (String module : List.of("core", "wire", "node", "etcd", "cli")) {
+    for (String module : List.of("core", "wire", "config", "services", "node", "etcd", "cli")) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main"))) {
         files
             .filter(Files::isRegularFile)

@@ -1,12 +1,12 @@
 package dev.koi.sim;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Watchdog;
 import dev.koi.core.runner.Ending;
 import dev.koi.node.base.Settings;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

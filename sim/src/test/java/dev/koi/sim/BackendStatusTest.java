@@ -3,6 +3,7 @@ package dev.koi.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.etcd.EtcdFailure.Cause;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.base.Settings;
@@ -13,7 +14,6 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
-import dev.koi.wire.config.Configuration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;

@@ -3,6 +3,7 @@ package dev.koi.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.node.base.Settings;
@@ -17,7 +18,6 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.StatusView.Problem;
-import dev.koi.wire.config.Configuration;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

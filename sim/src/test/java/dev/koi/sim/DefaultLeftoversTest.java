@@ -3,12 +3,12 @@ package dev.koi.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Stated;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.guard.Leftover;
 import dev.koi.node.base.Settings;
 import dev.koi.node.port.Reread;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Stated;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

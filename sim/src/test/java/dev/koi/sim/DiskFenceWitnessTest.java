@@ -3,11 +3,11 @@ package dev.koi.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.message.Claim;
 import dev.koi.node.base.Settings;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

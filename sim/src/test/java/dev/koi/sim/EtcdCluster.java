@@ -3,6 +3,7 @@ package dev.koi.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.message.Claim;
 import dev.koi.core.name.Epoch;
@@ -15,7 +16,6 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.KvRequest;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;

@@ -2,11 +2,11 @@ package dev.koi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package dev.koi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.name.Tiebreak;
 import dev.koi.node.base.Settings;
 import dev.koi.node.port.Event;
@@ -11,7 +12,6 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -2,6 +2,9 @@ package dev.koi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.GroupsConfig;
+import dev.koi.config.Loader;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.Message;
@@ -9,9 +12,6 @@ import dev.koi.core.message.ReportSync;
 import dev.koi.core.message.StateSync;
 import dev.koi.core.name.GroupName;
 import dev.koi.node.base.Settings;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.GroupsConfig;
-import dev.koi.wire.config.Loader;
 import dev.koi.wire.frame.Frame;
 import java.time.Duration;
 import java.util.ArrayList;

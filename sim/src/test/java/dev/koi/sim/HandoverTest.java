@@ -2,13 +2,13 @@ package dev.koi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.lease.Profile;
 import dev.koi.node.base.Settings;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.Verdict;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

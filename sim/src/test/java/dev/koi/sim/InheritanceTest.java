@@ -2,6 +2,7 @@ package dev.koi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.ServiceSpec;
@@ -11,7 +12,6 @@ import dev.koi.node.port.Ports;
 import dev.koi.node.port.Scripts;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package dev.koi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.message.Claim;
 import dev.koi.node.base.Settings;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -3,6 +3,7 @@ package dev.koi.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.name.Tiebreak;
 import dev.koi.core.reason.English;
 import dev.koi.core.reason.RaftReason;
@@ -14,7 +15,6 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.api.SimulationView;
 import dev.koi.wire.api.StatusView.Problem;
 import dev.koi.wire.api.WhyView;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

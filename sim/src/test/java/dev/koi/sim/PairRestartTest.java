@@ -2,15 +2,15 @@ package dev.koi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Loader;
+import dev.koi.config.Stated;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Reread;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loader;
-import dev.koi.wire.config.Stated;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

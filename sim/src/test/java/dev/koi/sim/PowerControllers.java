@@ -2,11 +2,11 @@ package dev.koi.sim;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Loader;
 import dev.koi.core.runner.Ending;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -3,14 +3,14 @@ package dev.koi.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.doctor.Diagnosis;
 import dev.koi.node.base.Settings;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DoctorReport;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.doctor.Diagnosis;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

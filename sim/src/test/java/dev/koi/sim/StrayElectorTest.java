@@ -3,6 +3,7 @@ package dev.koi.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.message.Claim;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
@@ -10,7 +11,6 @@ import dev.koi.node.base.Settings;
 import dev.koi.node.daemon.Inspection;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;

@@ -4,14 +4,14 @@ import static dev.koi.sim.GroupCluster.section;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Loader;
 import dev.koi.node.base.Settings;
 import dev.koi.node.port.Event;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loader;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;

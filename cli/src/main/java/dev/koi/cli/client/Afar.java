@@ -1,14 +1,14 @@
 package dev.koi.cli.client;
 
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Configuration.Endpoint;
-import dev.koi.wire.config.Loaded;
-import dev.koi.wire.config.Loader;
-import dev.koi.wire.config.PeersFile;
-import dev.koi.wire.config.Problem;
-import dev.koi.wire.config.Severity;
-import dev.koi.wire.definition.DefinitionCipher;
-import dev.koi.wire.keys.ClusterKey;
+import dev.koi.config.Configuration;
+import dev.koi.config.Configuration.Endpoint;
+import dev.koi.config.Loaded;
+import dev.koi.config.Loader;
+import dev.koi.config.PeersFile;
+import dev.koi.config.Problem;
+import dev.koi.config.Severity;
+import dev.koi.config.keys.ClusterKey;
+import dev.koi.services.definition.DefinitionCipher;
 import dev.koi.wire.seal.KeyRing;
 import java.io.IOException;
 import java.nio.file.Path;

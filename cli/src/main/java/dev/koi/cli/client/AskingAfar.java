@@ -1,5 +1,6 @@
 package dev.koi.cli.client;
 
+import dev.koi.config.Configuration.Endpoint;
 import dev.koi.core.name.NodeId;
 import dev.koi.wire.api.AnswerPages;
 import dev.koi.wire.api.ApiJson;
@@ -9,7 +10,6 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.call.Outcome;
-import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.seal.KeyRing;
 import java.io.IOException;
 import java.io.PrintStream;

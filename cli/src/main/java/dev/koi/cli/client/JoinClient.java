@@ -1,11 +1,11 @@
 package dev.koi.cli.client;
 
+import dev.koi.config.Configuration.Endpoint;
+import dev.koi.config.join.JoinAnswer;
+import dev.koi.config.join.JoinExchange;
+import dev.koi.config.join.JoinRequest;
+import dev.koi.config.join.JoinToken;
 import dev.koi.core.time.Moment;
-import dev.koi.wire.config.Configuration.Endpoint;
-import dev.koi.wire.join.JoinAnswer;
-import dev.koi.wire.join.JoinExchange;
-import dev.koi.wire.join.JoinRequest;
-import dev.koi.wire.join.JoinToken;
 import dev.koi.wire.seal.Header;
 import java.io.IOException;
 import java.net.DatagramPacket;

@@ -1,6 +1,6 @@
 package dev.koi.cli.client;
 
-import dev.koi.wire.config.Configuration.Endpoint;
+import dev.koi.config.Configuration.Endpoint;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;

@@ -1,6 +1,6 @@
 package dev.koi.cli.client;
 
-import dev.koi.wire.definition.DefinitionCipher;
+import dev.koi.services.definition.DefinitionCipher;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

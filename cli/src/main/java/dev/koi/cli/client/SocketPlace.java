@@ -1,10 +1,10 @@
 package dev.koi.cli.client;
 
-import dev.koi.wire.config.Loader;
-import dev.koi.wire.info.Entry;
-import dev.koi.wire.info.InfoText;
-import dev.koi.wire.info.Mistake;
-import dev.koi.wire.info.Parsed;
+import dev.koi.config.Loader;
+import dev.koi.config.info.Entry;
+import dev.koi.config.info.InfoText;
+import dev.koi.config.info.Mistake;
+import dev.koi.config.info.Parsed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -1,11 +1,11 @@
 package dev.koi.cli.command;
 
+import dev.koi.config.EtcdConfig;
+import dev.koi.config.recovery.StoreFolder;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.StatusView;
-import dev.koi.wire.backup.StoreFolder;
-import dev.koi.wire.config.EtcdConfig;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Set;

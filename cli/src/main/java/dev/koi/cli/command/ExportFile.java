@@ -1,14 +1,14 @@
 package dev.koi.cli.command;
 
+import dev.koi.config.text.BoundedLines;
+import dev.koi.config.text.Encodings;
+import dev.koi.config.text.LookAlikes;
 import dev.koi.core.store.Key;
 import dev.koi.core.store.Weight;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.KvPair;
 import dev.koi.wire.api.KvRequest;
 import dev.koi.wire.api.MalformedRequest;
-import dev.koi.wire.text.BoundedLines;
-import dev.koi.wire.text.Encodings;
-import dev.koi.wire.text.LookAlikes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;

@@ -6,7 +6,7 @@ import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.World;
 import dev.koi.cli.setup.NewCluster;
-import dev.koi.wire.keys.KeyFile;
+import dev.koi.config.keys.KeyFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.LocalDate;

@@ -1,12 +1,12 @@
 package dev.koi.cli.command;
 
 import dev.koi.cli.definition.Options;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loaded;
-import dev.koi.wire.config.Loader;
-import dev.koi.wire.config.PeersFile;
-import dev.koi.wire.config.Problem;
-import dev.koi.wire.config.Severity;
+import dev.koi.config.Configuration;
+import dev.koi.config.Loaded;
+import dev.koi.config.Loader;
+import dev.koi.config.PeersFile;
+import dev.koi.config.Problem;
+import dev.koi.config.Severity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

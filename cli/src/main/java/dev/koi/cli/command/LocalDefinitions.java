@@ -1,11 +1,11 @@
 package dev.koi.cli.command;
 
+import dev.koi.services.definition.Definition;
+import dev.koi.services.definition.DefinitionCipher;
+import dev.koi.services.definition.DefinitionMerge;
+import dev.koi.wire.api.Bundle;
 import dev.koi.wire.api.NodeAnswer;
 import dev.koi.wire.api.StatusView;
-import dev.koi.wire.definition.Bundle;
-import dev.koi.wire.definition.Definition;
-import dev.koi.wire.definition.DefinitionCipher;
-import dev.koi.wire.definition.DefinitionMerge;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

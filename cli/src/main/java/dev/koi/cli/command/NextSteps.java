@@ -2,8 +2,8 @@ package dev.koi.cli.command;
 
 import dev.koi.cli.definition.World;
 import dev.koi.cli.setup.ConfigPlace;
+import dev.koi.config.Configuration.Endpoint;
 import dev.koi.core.name.Tiebreak;
-import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.seal.KeyRing;
 import java.nio.file.Path;
 import java.util.ArrayList;

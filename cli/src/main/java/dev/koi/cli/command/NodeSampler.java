@@ -1,13 +1,13 @@
 package dev.koi.cli.command;
 
+import dev.koi.config.doctor.Diagnosis;
+import dev.koi.config.doctor.Sample;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DoctorReport;
 import dev.koi.wire.api.NodeFacts;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
-import dev.koi.wire.doctor.Diagnosis;
-import dev.koi.wire.doctor.Sample;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,12 +2,12 @@ package dev.koi.cli.command;
 
 import dev.koi.cli.definition.World;
 import dev.koi.cli.setup.Swap;
+import dev.koi.config.KeyBook;
+import dev.koi.config.KeyChange;
+import dev.koi.config.info.Entry;
+import dev.koi.config.info.InfoText;
+import dev.koi.config.info.Parsed;
 import dev.koi.wire.api.ExitCode;
-import dev.koi.wire.config.KeyBook;
-import dev.koi.wire.config.KeyChange;
-import dev.koi.wire.info.Entry;
-import dev.koi.wire.info.InfoText;
-import dev.koi.wire.info.Parsed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

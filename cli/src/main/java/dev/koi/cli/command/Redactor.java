@@ -1,6 +1,6 @@
 package dev.koi.cli.command;
 
-import dev.koi.wire.doctor.ServiceConfText;
+import dev.koi.config.doctor.ServiceConfText;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -8,13 +8,13 @@ import dev.koi.cli.client.SocketPlace;
 import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.World;
 import dev.koi.cli.render.Words;
+import dev.koi.services.definition.DefinitionCipher;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.KvRequest;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.definition.DefinitionCipher;
 import java.io.IOException;
 import java.time.Duration;
 

@@ -2,8 +2,8 @@ package dev.koi.cli.command;
 
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Revision;
-import dev.koi.wire.definition.Definition;
-import dev.koi.wire.definition.DefinitionCipher;
+import dev.koi.services.definition.Definition;
+import dev.koi.services.definition.DefinitionCipher;
 import java.io.IOException;
 import java.util.Map;
 

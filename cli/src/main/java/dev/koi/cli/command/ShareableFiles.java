@@ -1,16 +1,16 @@
 package dev.koi.cli.command;
 
-import dev.koi.wire.config.DefinedSettings;
-import dev.koi.wire.config.KeyBook;
-import dev.koi.wire.config.KeyChange;
-import dev.koi.wire.config.KeyRow;
-import dev.koi.wire.doctor.ServiceConfText;
-import dev.koi.wire.info.Entry;
-import dev.koi.wire.info.InfoText;
-import dev.koi.wire.info.Mistake;
-import dev.koi.wire.info.Parsed;
-import dev.koi.wire.services.SecretFiles;
-import dev.koi.wire.services.ServiceMarker;
+import dev.koi.config.DefinedSettings;
+import dev.koi.config.KeyBook;
+import dev.koi.config.KeyChange;
+import dev.koi.config.KeyRow;
+import dev.koi.config.doctor.ServiceConfText;
+import dev.koi.config.info.Entry;
+import dev.koi.config.info.InfoText;
+import dev.koi.config.info.Mistake;
+import dev.koi.config.info.Parsed;
+import dev.koi.services.SecretFiles;
+import dev.koi.services.ServiceMarker;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.koi.config.HostName;
+import dev.koi.config.file.PathOwners;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DoctorReport;
@@ -13,8 +15,6 @@ import dev.koi.wire.api.MalformedRequest;
 import dev.koi.wire.api.Program;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.HostName;
-import dev.koi.wire.text.PathOwners;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -4,6 +4,9 @@ import dev.koi.cli.client.Pages;
 import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.World;
 import dev.koi.cli.setup.TokenFile;
+import dev.koi.config.Configuration;
+import dev.koi.config.Loader;
+import dev.koi.config.keys.ApiTokenFile;
 import dev.koi.wire.api.ApiToken;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.KvRequest;
@@ -11,8 +14,6 @@ import dev.koi.wire.api.KvView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.TokenJson;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class TokenRegistry {
 
   List<ApiToken> list() throws IOException {
     if (file != null) {
-      return TokenJson.readFile(file);
+      return ApiTokenFile.read(file);
     }
     List<ApiToken> tokens = new ArrayList<>();
     Pages pages = sender.pages(Command.KV_EXPORT, KvRequest.of(ApiToken.FOLDER));

@@ -1,7 +1,7 @@
 package dev.koi.cli.definition;
 
+import dev.koi.config.text.Encodings;
 import dev.koi.core.store.Store;
-import dev.koi.wire.text.Encodings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package dev.koi.cli.definition;
 
+import dev.koi.config.Durations;
 import dev.koi.wire.api.EventsRequest;
 import dev.koi.wire.api.Request;
-import dev.koi.wire.config.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

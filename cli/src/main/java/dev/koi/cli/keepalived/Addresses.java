@@ -2,9 +2,9 @@ package dev.koi.cli.keepalived;
 
 import dev.koi.cli.keepalived.Translation.Content;
 import dev.koi.cli.keepalived.Translation.Setting;
-import dev.koi.wire.info.InfoText;
-import dev.koi.wire.info.Mistake;
-import dev.koi.wire.services.ServiceConf;
+import dev.koi.config.info.InfoText;
+import dev.koi.config.info.Mistake;
+import dev.koi.services.ServiceConf;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashSet;

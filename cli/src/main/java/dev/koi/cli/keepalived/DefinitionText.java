@@ -4,7 +4,7 @@ import dev.koi.cli.keepalived.Translation.Content;
 import dev.koi.cli.keepalived.Translation.Group;
 import dev.koi.cli.keepalived.Translation.Purpose;
 import dev.koi.cli.keepalived.Translation.Service;
-import dev.koi.wire.info.InfoText;
+import dev.koi.config.info.InfoText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

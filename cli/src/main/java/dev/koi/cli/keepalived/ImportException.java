@@ -1,6 +1,6 @@
 package dev.koi.cli.keepalived;
 
-import dev.koi.wire.text.ControlCharacters;
+import dev.koi.config.text.ControlCharacters;
 
 /** The input cannot be imported. The message has the place and the cause. */
 public final class ImportException extends Exception {

@@ -1,7 +1,7 @@
 package dev.koi.cli.keepalived;
 
 import dev.koi.cli.keepalived.Finding.Kind;
-import dev.koi.wire.config.Closest;
+import dev.koi.config.Closest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.koi.cli.keepalived;
 
 import dev.koi.cli.keepalived.Finding.Kind;
-import dev.koi.wire.text.BoundedFile;
-import dev.koi.wire.text.Encodings;
+import dev.koi.config.file.BoundedFile;
+import dev.koi.config.text.Encodings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;

@@ -1,7 +1,7 @@
 package dev.koi.cli.keepalived;
 
 import dev.koi.cli.keepalived.Finding.Kind;
-import dev.koi.wire.text.ControlCharacters;
+import dev.koi.config.text.ControlCharacters;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

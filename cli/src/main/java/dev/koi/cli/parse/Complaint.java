@@ -2,8 +2,8 @@ package dev.koi.cli.parse;
 
 import dev.koi.cli.definition.Documented;
 import dev.koi.cli.definition.Invocation;
+import dev.koi.config.Closest;
 import dev.koi.wire.api.ExitCode;
-import dev.koi.wire.config.Closest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

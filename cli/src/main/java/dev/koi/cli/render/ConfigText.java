@@ -1,7 +1,7 @@
 package dev.koi.cli.render;
 
 import dev.koi.cli.render.Table.Cell;
-import dev.koi.wire.config.KeyRow;
+import dev.koi.config.KeyRow;
 import java.util.List;
 
 /** {@code koi config list}: every key, what holds, and who says so. */

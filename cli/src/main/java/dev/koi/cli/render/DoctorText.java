@@ -1,9 +1,9 @@
 package dev.koi.cli.render;
 
 import dev.koi.cli.render.Table.Cell;
+import dev.koi.config.doctor.Diagnosis;
 import dev.koi.wire.api.DoctorReport;
 import dev.koi.wire.api.NodeFacts;
-import dev.koi.wire.doctor.Diagnosis;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

@@ -1,10 +1,10 @@
 package dev.koi.cli.render;
 
 import dev.koi.cli.render.Table.Cell;
+import dev.koi.config.Durations;
 import dev.koi.core.message.NodeState;
 import dev.koi.wire.api.GroupsView;
 import dev.koi.wire.api.StatusView;
-import dev.koi.wire.config.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

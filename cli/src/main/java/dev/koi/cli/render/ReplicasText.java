@@ -1,10 +1,10 @@
 package dev.koi.cli.render;
 
 import dev.koi.cli.render.Table.Cell;
+import dev.koi.config.text.LagAmounts;
 import dev.koi.wire.api.GroupsView;
 import dev.koi.wire.api.ReplicationView;
 import dev.koi.wire.api.StatusView;
-import dev.koi.wire.text.LagAmounts;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;

@@ -1,12 +1,12 @@
 package dev.koi.cli.setup;
 
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.InitOptions;
-import dev.koi.wire.config.KeyBook;
-import dev.koi.wire.config.KeyChange;
-import dev.koi.wire.config.PeersFile;
-import dev.koi.wire.join.JoinAnswer;
-import dev.koi.wire.text.AtomicFile;
+import dev.koi.config.Configuration;
+import dev.koi.config.InitOptions;
+import dev.koi.config.KeyBook;
+import dev.koi.config.KeyChange;
+import dev.koi.config.PeersFile;
+import dev.koi.config.file.AtomicFile;
+import dev.koi.config.join.JoinAnswer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

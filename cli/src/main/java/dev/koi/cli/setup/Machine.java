@@ -1,7 +1,7 @@
 package dev.koi.cli.setup;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.lease.GroupClass;
-import dev.koi.wire.config.Configuration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

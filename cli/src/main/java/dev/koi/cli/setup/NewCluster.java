@@ -1,14 +1,14 @@
 package dev.koi.cli.setup;
 
-import dev.koi.wire.config.InitFile;
-import dev.koi.wire.config.InitOptions;
-import dev.koi.wire.config.InitOptions.Folders;
-import dev.koi.wire.config.Loaded;
-import dev.koi.wire.config.Loader;
-import dev.koi.wire.config.PeersFile;
-import dev.koi.wire.config.Problem;
-import dev.koi.wire.keys.Key;
-import dev.koi.wire.keys.KeyFile;
+import dev.koi.config.InitFile;
+import dev.koi.config.InitOptions;
+import dev.koi.config.InitOptions.Folders;
+import dev.koi.config.Loaded;
+import dev.koi.config.Loader;
+import dev.koi.config.PeersFile;
+import dev.koi.config.Problem;
+import dev.koi.config.keys.Key;
+import dev.koi.config.keys.KeyFile;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

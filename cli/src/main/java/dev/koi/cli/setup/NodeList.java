@@ -1,7 +1,7 @@
 package dev.koi.cli.setup;
 
+import dev.koi.config.Configuration.Endpoint;
 import dev.koi.core.name.NodeName;
-import dev.koi.wire.config.Configuration.Endpoint;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.koi.cli.setup;
 
-import dev.koi.wire.config.Configuration.Endpoint;
+import dev.koi.config.Configuration.Endpoint;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package dev.koi.cli.setup;
 
-import dev.koi.wire.config.KeyChange;
+import dev.koi.config.KeyChange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -3,9 +3,10 @@ package dev.koi.cli.setup;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.koi.config.file.AtomicFile;
+import dev.koi.config.keys.ApiTokenFile;
 import dev.koi.wire.api.ApiToken;
 import dev.koi.wire.api.TokenJson;
-import dev.koi.wire.text.AtomicFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -33,7 +34,7 @@ public final class TokenFile {
     try (FileChannel lockFile =
             FileChannel.open(Path.of(file + ".lock"), CREATE, WRITE, LinkOption.NOFOLLOW_LINKS);
         FileLock _ = lockFile.lock()) {
-      List<ApiToken> tokens = TokenJson.readFile(file);
+      List<ApiToken> tokens = ApiTokenFile.read(file);
       if (!change.test(tokens)) {
         return false;
       }

@@ -1,12 +1,12 @@
 package dev.koi.cli.setup;
 
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loader;
-import dev.koi.wire.config.WitnessLayout;
-import dev.koi.wire.join.JoinToken;
-import dev.koi.wire.keys.ClusterKey;
-import dev.koi.wire.template.DurableFiles;
-import dev.koi.wire.text.AtomicFile;
+import dev.koi.config.Configuration;
+import dev.koi.config.Loader;
+import dev.koi.config.WitnessLayout;
+import dev.koi.config.file.AtomicFile;
+import dev.koi.config.join.JoinToken;
+import dev.koi.config.keys.ClusterKey;
+import dev.koi.services.template.DurableFiles;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;

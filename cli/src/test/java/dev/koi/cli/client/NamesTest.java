@@ -2,7 +2,7 @@ package dev.koi.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.koi.wire.config.Configuration.Endpoint;
+import dev.koi.config.Configuration.Endpoint;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;

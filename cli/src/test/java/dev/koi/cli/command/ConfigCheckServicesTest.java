@@ -3,8 +3,8 @@ package dev.koi.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.message.Action;
-import dev.koi.wire.services.ServiceChecks;
-import dev.koi.wire.services.ServiceConf;
+import dev.koi.services.ServiceChecks;
+import dev.koi.services.ServiceConf;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

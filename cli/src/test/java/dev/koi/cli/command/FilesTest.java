@@ -2,10 +2,10 @@ package dev.koi.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Loader;
+import dev.koi.config.keys.KeyFile;
 import dev.koi.core.name.NodeName;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loader;
-import dev.koi.wire.keys.KeyFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

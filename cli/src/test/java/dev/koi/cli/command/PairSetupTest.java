@@ -2,7 +2,7 @@ package dev.koi.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.koi.wire.config.TiebreakText;
+import dev.koi.config.TiebreakText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

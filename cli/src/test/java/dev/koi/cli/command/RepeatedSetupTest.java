@@ -3,11 +3,11 @@ package dev.koi.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
+import dev.koi.config.join.JoinToken;
+import dev.koi.config.keys.KeyFile;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.JsonObjects;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.join.JoinToken;
-import dev.koi.wire.keys.KeyFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

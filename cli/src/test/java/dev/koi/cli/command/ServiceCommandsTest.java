@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
-import dev.koi.wire.services.FolderScan;
-import dev.koi.wire.services.ServiceConf;
-import dev.koi.wire.services.TemplateStamp;
-import dev.koi.wire.template.Template;
-import dev.koi.wire.template.TemplateCatalog;
+import dev.koi.services.FolderScan;
+import dev.koi.services.ServiceConf;
+import dev.koi.services.TemplateStamp;
+import dev.koi.services.template.Template;
+import dev.koi.services.template.TemplateCatalog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

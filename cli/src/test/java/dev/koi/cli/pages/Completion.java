@@ -2,7 +2,7 @@ package dev.koi.cli.pages;
 
 import dev.koi.cli.command.CommandTree;
 import dev.koi.cli.command.CommandTree.Option;
-import dev.koi.wire.config.KeyBook;
+import dev.koi.config.KeyBook;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -2,8 +2,8 @@ package dev.koi.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loader;
+import dev.koi.config.Configuration;
+import dev.koi.config.Loader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.koi.node.admin;
 
+import dev.koi.config.GroupConfig;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.message.Declarations;
 import dev.koi.core.message.Declarations.Definition;
@@ -10,7 +11,6 @@ import dev.koi.core.runner.PackageParameters;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Event;
 import dev.koi.wire.api.Refusal;
-import dev.koi.wire.config.GroupConfig;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

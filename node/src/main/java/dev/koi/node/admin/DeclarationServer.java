@@ -1,5 +1,7 @@
 package dev.koi.node.admin;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.GroupsConfig;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.declare.DeclarationPlan;
@@ -19,8 +21,6 @@ import dev.koi.node.controller.ClusterState;
 import dev.koi.node.controller.Controller;
 import dev.koi.node.events.Diary;
 import dev.koi.node.status.ClusterView;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.GroupsConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,7 @@
 package dev.koi.node.admin;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.doctor.SharedSettings;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
@@ -18,8 +20,6 @@ import dev.koi.wire.api.NodeFacts.Measurement;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.doctor.SharedSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

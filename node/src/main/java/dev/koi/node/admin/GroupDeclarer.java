@@ -1,5 +1,9 @@
 package dev.koi.node.admin;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.GroupConfig;
+import dev.koi.config.Problem;
+import dev.koi.config.Review;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.FeatureLevel;
@@ -20,10 +24,6 @@ import dev.koi.node.port.Folders;
 import dev.koi.node.status.ClusterView;
 import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Refusal;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.GroupConfig;
-import dev.koi.wire.config.Problem;
-import dev.koi.wire.config.Review;
 import dev.koi.wire.datagram.MessageCodec;
 import dev.koi.wire.frame.Frame;
 import java.time.Duration;

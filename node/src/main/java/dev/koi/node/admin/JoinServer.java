@@ -2,6 +2,12 @@ package dev.koi.node.admin;
 
 import static dev.koi.node.admin.PeersRecorder.endpoint;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Configuration.Endpoint;
+import dev.koi.config.join.JoinAnswer;
+import dev.koi.config.join.JoinExchange;
+import dev.koi.config.join.JoinRequest;
+import dev.koi.config.keys.KeyRotation;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.join.JoinPolicy;
@@ -23,14 +29,8 @@ import dev.koi.node.port.Ports;
 import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.quorum.raft.Member;
 import dev.koi.node.status.ClusterView;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.frame.Priority;
-import dev.koi.wire.join.JoinAnswer;
-import dev.koi.wire.join.JoinExchange;
-import dev.koi.wire.join.JoinRequest;
-import dev.koi.wire.keys.Hashes;
-import dev.koi.wire.keys.KeyRotation;
+import dev.koi.wire.seal.Hashes;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,5 +1,9 @@
 package dev.koi.node.admin;
 
+import dev.koi.config.keys.BadKeyFile;
+import dev.koi.config.keys.Key;
+import dev.koi.config.keys.KeyFile;
+import dev.koi.config.keys.KeyRotation;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
@@ -12,10 +16,6 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.keys.BadKeyFile;
-import dev.koi.wire.keys.Key;
-import dev.koi.wire.keys.KeyFile;
-import dev.koi.wire.keys.KeyRotation;
 import dev.koi.wire.seal.KeyRing;
 import java.util.List;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package dev.koi.node.admin;
 
+import dev.koi.config.Closest;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.name.GroupName;
-import dev.koi.wire.config.Closest;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;

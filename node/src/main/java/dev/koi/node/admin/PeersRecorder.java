@@ -1,5 +1,9 @@
 package dev.koi.node.admin;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Configuration.Endpoint;
+import dev.koi.config.PeerSightings;
+import dev.koi.config.PeersFile;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.join.JoinRecords;
 import dev.koi.core.name.NodeName;
@@ -13,10 +17,6 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.status.ClusterView;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Configuration.Endpoint;
-import dev.koi.wire.config.PeerSightings;
-import dev.koi.wire.config.PeersFile;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;

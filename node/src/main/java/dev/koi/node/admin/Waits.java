@@ -1,5 +1,6 @@
 package dev.koi.node.admin;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.time.Moment;
@@ -16,7 +17,6 @@ import dev.koi.wire.api.Command.AnsweredBy;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package dev.koi.node.base;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.ScsiFence;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.tenure.DiskRegistration.Result;
 import dev.koi.node.port.Scripts;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.ScsiFence;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

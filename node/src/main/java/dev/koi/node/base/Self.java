@@ -1,5 +1,6 @@
 package dev.koi.node.base;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.bully.BullySettings;
 import dev.koi.core.elector.Backing;
@@ -11,7 +12,6 @@ import dev.koi.core.message.Card;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package dev.koi.node.base;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.name.Machine;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.port.Reread;
-import dev.koi.wire.config.Configuration;
 import dev.koi.wire.seal.KeyRing;
 import java.util.UUID;
 

@@ -1,7 +1,7 @@
 package dev.koi.node.base;
 
+import dev.koi.config.Durations;
 import dev.koi.core.lease.Timing;
-import dev.koi.wire.config.Durations;
 
 /** Writes a lease's parameters for logs and status, under the names of their configuration keys. */
 public final class TimingText {

@@ -1,6 +1,6 @@
 package dev.koi.node.base;
 
-import dev.koi.wire.config.Configuration.Endpoint;
+import dev.koi.config.Configuration.Endpoint;
 import java.net.InetSocketAddress;
 import java.util.List;
 

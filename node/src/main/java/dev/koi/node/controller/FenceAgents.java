@@ -1,5 +1,8 @@
 package dev.koi.node.controller;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.FenceAgent;
+import dev.koi.config.ScsiFence;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.elector.Fencing;
 import dev.koi.core.elector.Fencing.Failure;
@@ -16,9 +19,6 @@ import dev.koi.node.events.Diary;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
 import dev.koi.node.quorum.Agreement;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.FenceAgent;
-import dev.koi.wire.config.ScsiFence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

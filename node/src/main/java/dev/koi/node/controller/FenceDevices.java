@@ -1,5 +1,6 @@
 package dev.koi.node.controller;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.elector.FenceDeviceMonitor;
 import dev.koi.core.elector.FenceDeviceMonitor.Result;
@@ -12,7 +13,6 @@ import dev.koi.node.base.Self;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Scripts;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

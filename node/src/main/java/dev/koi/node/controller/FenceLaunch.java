@@ -1,9 +1,9 @@
 package dev.koi.node.controller;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.FenceAgent;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.port.Scripts;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.FenceAgent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

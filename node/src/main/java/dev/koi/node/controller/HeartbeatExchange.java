@@ -1,5 +1,6 @@
 package dev.koi.node.controller;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.ChangeHistory;
 import dev.koi.core.agreed.FeatureLevel;
@@ -30,7 +31,6 @@ import dev.koi.node.membership.StateReplication;
 import dev.koi.node.quorum.Agreement;
 import dev.koi.node.quorum.Confirmer;
 import dev.koi.node.quorum.MetadataLog;
-import dev.koi.wire.config.Configuration;
 import dev.koi.wire.datagram.MalformedMessage;
 import java.time.Duration;
 import java.util.ArrayList;

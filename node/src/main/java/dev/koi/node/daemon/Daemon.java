@@ -1,5 +1,6 @@
 package dev.koi.node.daemon;
 
+import dev.koi.config.join.JoinExchange;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
@@ -15,7 +16,6 @@ import dev.koi.node.port.Handler;
 import dev.koi.node.port.Handovers;
 import dev.koi.node.port.Ports;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.join.JoinExchange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

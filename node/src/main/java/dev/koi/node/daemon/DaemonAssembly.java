@@ -1,5 +1,6 @@
 package dev.koi.node.daemon;
 
+import dev.koi.config.EtcdConfig;
 import dev.koi.core.agreed.DurableState;
 import dev.koi.core.event.What;
 import dev.koi.core.handover.HandoverState;
@@ -87,7 +88,6 @@ import dev.koi.node.status.LocalFaults;
 import dev.koi.node.status.Onlooker;
 import dev.koi.node.status.PackageList;
 import dev.koi.node.status.StatusBuilder;
-import dev.koi.wire.config.EtcdConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

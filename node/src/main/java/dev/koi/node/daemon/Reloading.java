@@ -1,5 +1,8 @@
 package dev.koi.node.daemon;
 
+import dev.koi.config.Changed;
+import dev.koi.config.OnReload;
+import dev.koi.config.Problem;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.Declaration;
@@ -13,9 +16,6 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Reread;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.Changed;
-import dev.koi.wire.config.OnReload;
-import dev.koi.wire.config.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

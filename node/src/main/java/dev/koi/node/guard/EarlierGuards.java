@@ -1,12 +1,12 @@
 package dev.koi.node.guard;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.lease.Watchdog;
 import dev.koi.node.guard.Cells.Head;
 import dev.koi.node.guard.EarlierCells.OfGroup;
 import dev.koi.node.guard.EarlierCells.Sound;
 import dev.koi.node.guard.EarlierCells.Unsound;
 import dev.koi.node.port.Guards.Earlier;
-import dev.koi.wire.config.Configuration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,6 @@
 package dev.koi.node.guard;
 
-import dev.koi.wire.config.Configuration;
+import dev.koi.config.Configuration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package dev.koi.node.http;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.text.LagAmounts;
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.LeaseView;
 import dev.koi.wire.api.LocalView;
 import dev.koi.wire.api.Request;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.text.LagAmounts;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;

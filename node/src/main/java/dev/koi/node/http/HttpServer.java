@@ -1,10 +1,10 @@
 package dev.koi.node.http;
 
+import dev.koi.config.Configuration;
 import dev.koi.node.api.InProcessRequests;
 import dev.koi.node.metrics.MeasurementQueue;
 import dev.koi.node.port.Journal;
 import dev.koi.node.real.BackgroundThreads;
-import dev.koi.wire.config.Configuration;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;

@@ -1,12 +1,12 @@
 package dev.koi.node.http;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.HostName;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.api.InProcessRequests;
 import dev.koi.node.metrics.MeasurementQueue;
 import dev.koi.node.port.Journal;
 import dev.koi.node.real.BackgroundThreads;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.HostName;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

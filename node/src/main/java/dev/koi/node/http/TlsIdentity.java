@@ -1,12 +1,12 @@
 package dev.koi.node.http;
 
+import dev.koi.config.ApiConfig;
+import dev.koi.config.EtcdConfig;
+import dev.koi.config.tls.Certificates;
+import dev.koi.config.tls.CertifiedKey;
+import dev.koi.config.tls.CertifiedKey.Pem;
+import dev.koi.config.tls.CredentialFiles;
 import dev.koi.node.log.Words;
-import dev.koi.wire.config.ApiConfig;
-import dev.koi.wire.config.EtcdConfig;
-import dev.koi.wire.tls.Certificates;
-import dev.koi.wire.tls.CertifiedKey;
-import dev.koi.wire.tls.CertifiedKey.Pem;
-import dev.koi.wire.tls.CredentialFiles;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;

@@ -1,5 +1,6 @@
 package dev.koi.node.http;
 
+import dev.koi.config.keys.ApiTokenFile;
 import dev.koi.wire.api.ApiToken;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.KvRequest;
@@ -70,7 +71,7 @@ final class TokenVerifier {
       return inStore(check, ApiToken.key(bearer.group(2)));
     }
     try {
-      return CompletableFuture.completedFuture(judge(check, TokenJson.readFile(file)));
+      return CompletableFuture.completedFuture(judge(check, ApiTokenFile.read(file)));
     } catch (IOException e) {
       return CompletableFuture.completedFuture(unavailable(String.valueOf(e.getMessage())));
     }

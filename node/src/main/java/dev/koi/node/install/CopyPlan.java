@@ -1,5 +1,6 @@
 package dev.koi.node.install;
 
+import dev.koi.config.info.Entries;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.GroupChange;
@@ -7,12 +8,11 @@ import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.rollout.Target;
 import dev.koi.node.port.DefinitionCopy;
-import dev.koi.wire.definition.Definition;
-import dev.koi.wire.definition.ServiceDefinition;
-import dev.koi.wire.definition.ServiceRenderer;
-import dev.koi.wire.info.Entries;
-import dev.koi.wire.services.ServiceMarker;
-import dev.koi.wire.template.TemplateException;
+import dev.koi.services.ServiceMarker;
+import dev.koi.services.definition.Definition;
+import dev.koi.services.definition.ServiceDefinition;
+import dev.koi.services.definition.ServiceRenderer;
+import dev.koi.services.template.TemplateException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.koi.node.install;
 
+import dev.koi.config.info.Entries;
+import dev.koi.config.info.Entry;
+import dev.koi.config.info.InfoText;
+import dev.koi.config.info.Parsed;
 import dev.koi.core.name.GroupName;
-import dev.koi.wire.info.Entries;
-import dev.koi.wire.info.Entry;
-import dev.koi.wire.info.InfoText;
-import dev.koi.wire.info.Parsed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.koi.node.install;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
@@ -9,10 +10,9 @@ import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Reread;
 import dev.koi.node.real.BackgroundThreads;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.definition.Bundle;
-import dev.koi.wire.definition.Definition;
-import dev.koi.wire.definition.DefinitionCipher;
+import dev.koi.services.definition.Definition;
+import dev.koi.services.definition.DefinitionCipher;
+import dev.koi.wire.api.Bundle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

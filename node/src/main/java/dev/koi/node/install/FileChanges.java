@@ -1,11 +1,11 @@
 package dev.koi.node.install;
 
-import dev.koi.wire.definition.RenderedService;
-import dev.koi.wire.services.FolderScan;
-import dev.koi.wire.services.ServiceMarker;
-import dev.koi.wire.services.TemplateStamp;
-import dev.koi.wire.template.NewService;
-import dev.koi.wire.template.TemplateException;
+import dev.koi.services.FolderScan;
+import dev.koi.services.ServiceMarker;
+import dev.koi.services.TemplateStamp;
+import dev.koi.services.definition.RenderedService;
+import dev.koi.services.template.NewService;
+import dev.koi.services.template.TemplateException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

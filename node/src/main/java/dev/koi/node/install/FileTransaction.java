@@ -1,12 +1,12 @@
 package dev.koi.node.install;
 
-import dev.koi.wire.info.Entries;
-import dev.koi.wire.info.Entry;
-import dev.koi.wire.info.InfoText;
-import dev.koi.wire.info.Parsed;
-import dev.koi.wire.services.FolderScan;
-import dev.koi.wire.template.DurableFiles;
-import dev.koi.wire.text.AtomicFile;
+import dev.koi.config.file.AtomicFile;
+import dev.koi.config.info.Entries;
+import dev.koi.config.info.Entry;
+import dev.koi.config.info.InfoText;
+import dev.koi.config.info.Parsed;
+import dev.koi.services.FolderScan;
+import dev.koi.services.template.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -2,9 +2,9 @@ package dev.koi.node.install;
 
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
-import dev.koi.wire.services.FolderScan;
-import dev.koi.wire.template.DurableFiles;
-import dev.koi.wire.template.TemplateException;
+import dev.koi.services.FolderScan;
+import dev.koi.services.template.DurableFiles;
+import dev.koi.services.template.TemplateException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

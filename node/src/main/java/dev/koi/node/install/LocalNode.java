@@ -1,13 +1,13 @@
 package dev.koi.node.install;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.DefinedSettings;
+import dev.koi.config.GroupConfig;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.port.Reread;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.DefinedSettings;
-import dev.koi.wire.config.GroupConfig;
-import dev.koi.wire.template.GroupFolders;
-import dev.koi.wire.template.ServicePlanner;
+import dev.koi.services.template.GroupFolders;
+import dev.koi.services.template.ServicePlanner;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

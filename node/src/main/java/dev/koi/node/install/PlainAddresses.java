@@ -3,7 +3,7 @@ package dev.koi.node.install;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.service.VipAddress;
 import dev.koi.core.service.VipRoute;
-import dev.koi.wire.template.TemplateException;
+import dev.koi.services.template.TemplateException;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;

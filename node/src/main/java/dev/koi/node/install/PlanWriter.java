@@ -1,15 +1,15 @@
 package dev.koi.node.install;
 
+import dev.koi.config.DefinedSettings;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.ServiceChange;
-import dev.koi.wire.config.DefinedSettings;
-import dev.koi.wire.definition.RenderedService;
-import dev.koi.wire.services.FolderScan;
-import dev.koi.wire.services.ServiceFile;
-import dev.koi.wire.services.ServiceMarker;
-import dev.koi.wire.services.TemplateStamp;
-import dev.koi.wire.template.DurableFiles;
-import dev.koi.wire.template.ServiceRefresh;
+import dev.koi.services.FolderScan;
+import dev.koi.services.ServiceFile;
+import dev.koi.services.ServiceMarker;
+import dev.koi.services.TemplateStamp;
+import dev.koi.services.definition.RenderedService;
+import dev.koi.services.template.DurableFiles;
+import dev.koi.services.template.ServiceRefresh;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

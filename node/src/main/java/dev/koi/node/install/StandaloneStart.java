@@ -1,6 +1,6 @@
 package dev.koi.node.install;
 
-import dev.koi.wire.template.TemplateException;
+import dev.koi.services.template.TemplateException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

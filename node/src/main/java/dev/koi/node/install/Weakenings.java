@@ -1,15 +1,15 @@
 package dev.koi.node.install;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.GroupConfig;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.service.BackupSchedule;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.StandbyOf;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.GroupConfig;
-import dev.koi.wire.definition.RenderedService;
-import dev.koi.wire.template.TemplateCatalog;
+import dev.koi.services.definition.RenderedService;
+import dev.koi.services.template.TemplateCatalog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

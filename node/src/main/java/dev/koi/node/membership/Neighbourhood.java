@@ -1,12 +1,12 @@
 package dev.koi.node.membership;
 
+import dev.koi.config.Configuration.Endpoint;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.Diary;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Links;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Names;
-import dev.koi.wire.config.Configuration.Endpoint;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Scripts;
-import dev.koi.wire.definition.Redaction;
+import dev.koi.services.definition.Redaction;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

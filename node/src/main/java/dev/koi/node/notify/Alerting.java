@@ -1,5 +1,6 @@
 package dev.koi.node.notify;
 
+import dev.koi.config.NotifyConfig;
 import dev.koi.node.api.InProcessRequests;
 import dev.koi.node.port.Journal;
 import dev.koi.wire.api.ApiJson;
@@ -7,7 +8,6 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.StatusView;
-import dev.koi.wire.config.NotifyConfig;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,11 +1,11 @@
 package dev.koi.node.notify;
 
+import dev.koi.config.Durations;
+import dev.koi.config.text.ControlCharacters;
 import dev.koi.node.real.UserLocale;
 import dev.koi.node.systemd.Systemd;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.EventView;
-import dev.koi.wire.config.Durations;
-import dev.koi.wire.text.ControlCharacters;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package dev.koi.node.notify;
 
+import dev.koi.config.NotifyConfig;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.api.InProcessRequests;
 import dev.koi.node.log.Words;
@@ -12,7 +13,6 @@ import dev.koi.wire.api.EventsRequest;
 import dev.koi.wire.api.EventsView;
 import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Request;
-import dev.koi.wire.config.NotifyConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

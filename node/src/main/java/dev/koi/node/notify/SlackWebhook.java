@@ -1,8 +1,8 @@
 package dev.koi.node.notify;
 
+import dev.koi.config.text.ControlCharacters;
 import dev.koi.wire.api.EventView;
 import dev.koi.wire.api.JsonObjects;
-import dev.koi.wire.text.ControlCharacters;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

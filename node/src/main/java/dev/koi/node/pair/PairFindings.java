@@ -1,5 +1,7 @@
 package dev.koi.node.pair;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Durations;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.heard.Heard;
@@ -16,8 +18,6 @@ import dev.koi.core.pair.PeerProbes;
 import dev.koi.core.pair.ServingAbility;
 import dev.koi.core.raft.Members;
 import dev.koi.core.raft.PairView;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Durations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -1,5 +1,6 @@
 package dev.koi.node.pair;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
@@ -41,7 +42,6 @@ import dev.koi.node.quorum.Backend;
 import dev.koi.node.quorum.raft.Member;
 import dev.koi.node.quorum.raft.StoreSide;
 import dev.koi.node.runner.GroupSupervisor;
-import dev.koi.wire.config.Configuration;
 import dev.koi.wire.raft.EnvelopeCodec;
 import java.time.Duration;
 import java.util.Collections;

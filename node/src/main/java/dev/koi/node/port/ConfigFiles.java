@@ -1,9 +1,9 @@
 package dev.koi.node.port;
 
-import dev.koi.wire.config.Changed;
-import dev.koi.wire.config.PeersFile;
-import dev.koi.wire.config.Review;
-import dev.koi.wire.config.Stated;
+import dev.koi.config.Changed;
+import dev.koi.config.PeersFile;
+import dev.koi.config.Review;
+import dev.koi.config.Stated;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package dev.koi.node.port;
 
+import dev.koi.config.GroupsConfig;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.Target;
-import dev.koi.wire.config.GroupsConfig;
-import dev.koi.wire.definition.Bundle;
+import dev.koi.wire.api.Bundle;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

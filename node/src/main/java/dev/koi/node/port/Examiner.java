@@ -1,8 +1,8 @@
 package dev.koi.node.port;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.name.NodeName;
 import dev.koi.wire.api.NodeFacts.Measurement;
-import dev.koi.wire.config.Configuration;
 import java.util.concurrent.Future;
 
 /** Measures this machine's disk and scripts for {@code koi doctor}. */

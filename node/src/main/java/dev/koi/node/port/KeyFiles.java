@@ -1,6 +1,6 @@
 package dev.koi.node.port;
 
-import dev.koi.wire.keys.KeyFile;
+import dev.koi.config.keys.KeyFile;
 import dev.koi.wire.seal.KeyRing;
 
 /** The node's key file, for a rotation. */

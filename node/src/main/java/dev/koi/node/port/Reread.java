@@ -1,9 +1,9 @@
 package dev.koi.node.port;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.EtcdConfig;
+import dev.koi.config.Stated;
 import dev.koi.core.name.NodeName;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.EtcdConfig;
-import dev.koi.wire.config.Stated;
 import dev.koi.wire.seal.KeyRing;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

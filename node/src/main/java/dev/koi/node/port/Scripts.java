@@ -3,7 +3,7 @@ package dev.koi.node.port;
 import dev.koi.core.handover.Session;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
-import dev.koi.wire.definition.Redaction;
+import dev.koi.services.definition.Redaction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.koi.node.real;
 
 import dev.koi.core.name.NodeName;
 import dev.koi.core.runner.PackageParameters;
-import dev.koi.wire.services.ScriptFile;
+import dev.koi.services.ScriptFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package dev.koi.node.real;
 
+import dev.koi.config.EtcdConfig;
 import dev.koi.node.port.Etcd;
-import dev.koi.wire.config.EtcdConfig;
 import java.time.Duration;
 
 /** A client with real connections, which {@link EtcdModule} supplies. */

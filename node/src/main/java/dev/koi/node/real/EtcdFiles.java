@@ -1,11 +1,11 @@
 package dev.koi.node.real;
 
+import dev.koi.config.file.AtomicFile;
+import dev.koi.config.recovery.RecoveryRequest;
+import dev.koi.config.recovery.StoreFolder;
 import dev.koi.node.port.Ledger.EtcdStart;
 import dev.koi.node.port.Ledger.Seed;
 import dev.koi.wire.backup.Backup;
-import dev.koi.wire.backup.RecoveryRequest;
-import dev.koi.wire.backup.StoreFolder;
-import dev.koi.wire.text.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package dev.koi.node.real;
 
+import dev.koi.config.EtcdConfig;
+import dev.koi.config.EtcdInstallation;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Journal;
-import dev.koi.wire.config.EtcdConfig;
-import dev.koi.wire.config.EtcdInstallation;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

@@ -1,8 +1,8 @@
 package dev.koi.node.real;
 
+import dev.koi.config.text.ControlCharacters;
 import dev.koi.core.runner.FactLines;
 import dev.koi.core.runner.ScriptLines;
-import dev.koi.wire.text.ControlCharacters;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

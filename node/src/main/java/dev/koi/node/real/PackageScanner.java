@@ -12,7 +12,7 @@ import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
-import dev.koi.wire.services.ServiceDigester;
+import dev.koi.services.ServiceDigester;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -3,7 +3,7 @@ package dev.koi.node.real;
 import dev.koi.core.gateway.ArpLink;
 import dev.koi.core.gateway.ArpPacket;
 import dev.koi.node.port.Arp;
-import dev.koi.wire.services.GatewayInterface;
+import dev.koi.services.GatewayInterface;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.nio.ByteBuffer;

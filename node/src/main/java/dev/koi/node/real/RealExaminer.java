@@ -1,11 +1,11 @@
 package dev.koi.node.real;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.doctor.MachineCheck;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.port.Examiner;
 import dev.koi.wire.api.NodeFacts.FailedDelivery;
 import dev.koi.wire.api.NodeFacts.Measurement;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.doctor.MachineCheck;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;

@@ -10,7 +10,7 @@ import dev.koi.node.guard.LauncherPipes;
 import dev.koi.node.guard.Seats;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
-import dev.koi.wire.definition.Redaction;
+import dev.koi.services.definition.Redaction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.koi.node.real;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.ScriptLines;
 import dev.koi.node.port.Scripts;
-import dev.koi.wire.definition.Redaction;
+import dev.koi.services.definition.Redaction;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.koi.node.real;
 
+import dev.koi.config.info.Mistake;
+import dev.koi.config.info.Position;
 import dev.koi.core.name.ServiceName;
-import dev.koi.wire.info.Mistake;
-import dev.koi.wire.info.Position;
-import dev.koi.wire.services.FolderScan;
-import dev.koi.wire.services.ServiceConf;
+import dev.koi.services.FolderScan;
+import dev.koi.services.ServiceConf;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

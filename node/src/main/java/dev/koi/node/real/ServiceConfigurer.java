@@ -1,12 +1,12 @@
 package dev.koi.node.real;
 
+import dev.koi.config.info.Mistake;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.service.ServiceType;
-import dev.koi.wire.info.Mistake;
-import dev.koi.wire.services.FolderScan;
-import dev.koi.wire.services.ServiceChecks;
+import dev.koi.services.FolderScan;
+import dev.koi.services.ServiceChecks;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,10 @@
 package dev.koi.node.real;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Configuration.Endpoint;
+import dev.koi.config.file.AtomicFile;
+import dev.koi.config.recovery.RecoveryRequest;
+import dev.koi.config.recovery.StoreFolder;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.join.JoinRecords;
 import dev.koi.core.join.JoinedNode;
@@ -15,14 +20,9 @@ import dev.koi.node.journal.DamagedJournal;
 import dev.koi.node.journal.JournalFolder;
 import dev.koi.node.port.Ledger;
 import dev.koi.wire.backup.Backup;
-import dev.koi.wire.backup.RecoveryRequest;
-import dev.koi.wire.backup.StoreFolder;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.journal.Note;
 import dev.koi.wire.store.Image;
 import dev.koi.wire.store.SnapshotCodec;
-import dev.koi.wire.text.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.koi.node.real;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.koi.wire.tls.Certificates;
+import dev.koi.config.tls.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.koi.node.rollout;
 
+import dev.koi.config.GroupsConfig;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.NodeProgress;
@@ -24,7 +25,6 @@ import dev.koi.wire.api.NodeRequest;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.GroupsConfig;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

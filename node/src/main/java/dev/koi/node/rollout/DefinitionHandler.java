@@ -1,5 +1,6 @@
 package dev.koi.node.rollout;
 
+import dev.koi.config.GroupsConfig;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.declare.DeclarationPlan;
 import dev.koi.core.elector.Situation;
@@ -21,6 +22,7 @@ import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.DefinitionFindings;
 import dev.koi.node.status.Reply;
+import dev.koi.wire.api.Bundle;
 import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
 import dev.koi.wire.api.Command;
@@ -29,8 +31,6 @@ import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.GroupsConfig;
-import dev.koi.wire.definition.Bundle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;

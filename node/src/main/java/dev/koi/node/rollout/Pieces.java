@@ -1,6 +1,6 @@
 package dev.koi.node.rollout;
 
-import dev.koi.wire.definition.Bundle;
+import dev.koi.wire.api.Bundle;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

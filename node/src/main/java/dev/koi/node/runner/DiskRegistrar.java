@@ -1,5 +1,7 @@
 package dev.koi.node.runner;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.ScsiFence;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupState;
@@ -17,8 +19,6 @@ import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.ScsiFence;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;

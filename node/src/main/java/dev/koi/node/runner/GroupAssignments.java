@@ -1,5 +1,7 @@
 package dev.koi.node.runner;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.GroupConfig;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
@@ -16,8 +18,6 @@ import dev.koi.core.runner.RunnerSettings;
 import dev.koi.node.guarding.GuardedGroup;
 import dev.koi.node.port.Folders.Source;
 import dev.koi.node.runner.GroupAssignment.Conflict;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.GroupConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
-import dev.koi.wire.definition.Redaction;
+import dev.koi.services.definition.Redaction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

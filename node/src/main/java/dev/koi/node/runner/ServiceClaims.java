@@ -1,5 +1,6 @@
 package dev.koi.node.runner;
 
+import dev.koi.config.ResourceOwners;
 import dev.koi.core.gateway.GatewayServices;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.message.ServiceProblem;
@@ -8,8 +9,7 @@ import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.service.VipRoute;
 import dev.koi.node.base.Self;
 import dev.koi.node.port.Event;
-import dev.koi.wire.config.ResourceOwners;
-import dev.koi.wire.services.NestedMounts;
+import dev.koi.services.NestedMounts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.koi.node.start;
 
+import dev.koi.config.Configuration.Endpoint;
 import dev.koi.node.real.MulticastGroup;
-import dev.koi.wire.config.Configuration.Endpoint;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.koi.node.start;
 
-import dev.koi.wire.text.Arguments;
+import dev.koi.config.text.Arguments;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.koi.node.start;
 
+import dev.koi.config.Configuration.LogLevel;
 import dev.koi.node.port.Journal;
-import dev.koi.wire.config.Configuration.LogLevel;
 
 /**
  * One cluster's part of a witness's log: each line begins with its name, and it has its own level.

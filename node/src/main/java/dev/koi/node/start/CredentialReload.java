@@ -1,11 +1,11 @@
 package dev.koi.node.start;
 
+import dev.koi.config.Changed;
+import dev.koi.config.Configuration;
+import dev.koi.config.OnReload;
+import dev.koi.config.tls.CredentialFiles;
+import dev.koi.config.tls.CredentialFiles.Fault;
 import dev.koi.node.port.Reread;
-import dev.koi.wire.config.Changed;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.OnReload;
-import dev.koi.wire.tls.CredentialFiles;
-import dev.koi.wire.tls.CredentialFiles.Fault;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,10 +1,10 @@
 package dev.koi.node.start;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.tls.CredentialFiles;
+import dev.koi.config.tls.CredentialFiles.Fault;
+import dev.koi.config.tls.CredentialFiles.Kind;
 import dev.koi.core.message.NodeHealth.Finding;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.tls.CredentialFiles;
-import dev.koi.wire.tls.CredentialFiles.Fault;
-import dev.koi.wire.tls.CredentialFiles.Kind;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

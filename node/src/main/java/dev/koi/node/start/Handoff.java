@@ -1,5 +1,6 @@
 package dev.koi.node.start;
 
+import dev.koi.config.EtcdConfig;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.handover.GroupSnapshot;
 import dev.koi.core.handover.HandoverState;
@@ -16,7 +17,6 @@ import dev.koi.node.real.RealFolders;
 import dev.koi.node.real.RealScripts;
 import dev.koi.node.real.ServiceFolder;
 import dev.koi.node.real.Yielding;
-import dev.koi.wire.config.EtcdConfig;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;

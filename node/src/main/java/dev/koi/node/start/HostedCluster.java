@@ -1,12 +1,12 @@
 package dev.koi.node.start;
 
+import dev.koi.config.DefinedSettings;
 import dev.koi.node.install.FileTransaction;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Journal.Level;
 import dev.koi.node.port.Reread;
-import dev.koi.wire.config.DefinedSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package dev.koi.node.start;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.EtcdConfig;
+import dev.koi.config.GatewayMark;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.Owed;
@@ -48,9 +51,6 @@ import dev.koi.node.state.EarlierRun;
 import dev.koi.node.systemd.Systemd;
 import dev.koi.wire.api.Program;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.EtcdConfig;
-import dev.koi.wire.config.GatewayMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

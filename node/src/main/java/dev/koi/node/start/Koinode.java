@@ -1,5 +1,6 @@
 package dev.koi.node.start;
 
+import dev.koi.config.DefinedSettings;
 import dev.koi.node.install.FileTransaction;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Event;
@@ -9,7 +10,6 @@ import dev.koi.node.real.Priority;
 import dev.koi.node.real.RealJournal;
 import dev.koi.node.systemd.Systemd;
 import dev.koi.wire.api.Program;
-import dev.koi.wire.config.DefinedSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,9 +1,9 @@
 package dev.koi.node.start;
 
+import dev.koi.config.Closest;
+import dev.koi.config.WitnessLayout;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.start.Options.Parsed;
-import dev.koi.wire.config.Closest;
-import dev.koi.wire.config.WitnessLayout;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

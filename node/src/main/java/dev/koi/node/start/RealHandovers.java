@@ -1,5 +1,6 @@
 package dev.koi.node.start;
 
+import dev.koi.config.Changed;
 import dev.koi.core.handover.HandoverObstacle;
 import dev.koi.core.handover.HandoverState;
 import dev.koi.node.guard.Companion;
@@ -8,7 +9,6 @@ import dev.koi.node.port.Handovers;
 import dev.koi.node.port.Reread;
 import dev.koi.node.real.ImmediateExit;
 import dev.koi.node.systemd.Systemd;
-import dev.koi.wire.config.Changed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package dev.koi.node.start;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.name.Tiebreak;
 import dev.koi.core.pair.PairPhrases;
 import dev.koi.node.real.RealLedger;
 import dev.koi.node.real.ResourceCheck.Requirement;
 import dev.koi.node.real.ResourceCheck.Resource;
-import dev.koi.wire.config.Configuration;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.koi.node.start;
 
+import dev.koi.config.WitnessLayout;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Journal.Level;
@@ -8,7 +9,6 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.WitnessLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

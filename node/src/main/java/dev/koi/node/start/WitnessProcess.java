@@ -1,5 +1,6 @@
 package dev.koi.node.start;
 
+import dev.koi.config.WitnessLayout;
 import dev.koi.node.api.UnixSocketServer;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Event;
@@ -8,7 +9,6 @@ import dev.koi.node.port.Journal.Level;
 import dev.koi.node.real.RealJournal;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.ExitCode;
-import dev.koi.wire.config.WitnessLayout;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

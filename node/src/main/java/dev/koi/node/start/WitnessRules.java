@@ -1,10 +1,10 @@
 package dev.koi.node.start;
 
+import dev.koi.config.ApiConfig;
+import dev.koi.config.Configuration;
+import dev.koi.config.NotifyConfig;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Reread;
-import dev.koi.wire.config.ApiConfig;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.NotifyConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

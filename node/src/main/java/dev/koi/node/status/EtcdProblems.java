@@ -1,9 +1,9 @@
 package dev.koi.node.status;
 
+import dev.koi.config.EtcdConfig;
 import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.node.quorum.StoreTrouble;
 import dev.koi.wire.api.StatusView;
-import dev.koi.wire.config.EtcdConfig;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;

@@ -1,5 +1,6 @@
 package dev.koi.node.status;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.GroupClass;
@@ -8,7 +9,6 @@ import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
-import dev.koi.wire.config.Configuration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package dev.koi.node.status;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.name.MemberId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.raft.PairView;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView;
-import dev.koi.wire.config.Configuration;
 import org.jspecify.annotations.Nullable;
 
 /** The way on for a node that hears too few voters. It needs none of those that are lost. */

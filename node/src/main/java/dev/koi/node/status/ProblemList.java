@@ -1,5 +1,6 @@
 package dev.koi.node.status;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
@@ -20,7 +21,6 @@ import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Clock;
 import dev.koi.wire.api.StatusView.Problem;
-import dev.koi.wire.config.Configuration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

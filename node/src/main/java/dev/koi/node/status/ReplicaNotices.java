@@ -1,5 +1,6 @@
 package dev.koi.node.status;
 
+import dev.koi.config.text.LagAmounts;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
@@ -8,7 +9,6 @@ import dev.koi.core.replication.ReplicaFacts;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.status.Assessment;
 import dev.koi.wire.api.StatusView;
-import dev.koi.wire.text.LagAmounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

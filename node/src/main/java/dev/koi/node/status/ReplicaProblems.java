@@ -1,5 +1,6 @@
 package dev.koi.node.status;
 
+import dev.koi.config.text.LagAmounts;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.Situation;
@@ -17,7 +18,6 @@ import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.Risk;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView.Problem;
-import dev.koi.wire.text.LagAmounts;
 import java.util.List;
 
 /** What status says about the replication of groups, with the command that helps. */

@@ -1,5 +1,6 @@
 package dev.koi.node.status;
 
+import dev.koi.config.TiebreakText;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
@@ -29,7 +30,6 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
-import dev.koi.wire.config.TiebreakText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

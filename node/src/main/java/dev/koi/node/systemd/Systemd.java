@@ -1,5 +1,6 @@
 package dev.koi.node.systemd;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
@@ -8,7 +9,6 @@ import dev.koi.node.daemon.Daemon;
 import dev.koi.node.daemon.Inspection;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Journal;
-import dev.koi.wire.config.Configuration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -3,13 +3,13 @@ package dev.koi.node.compat;
 import static dev.koi.node.compat.Fixtures.LEVEL1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Loaded;
+import dev.koi.config.Loader;
+import dev.koi.config.keys.KeyFile;
 import dev.koi.core.name.NodeName;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.KvPair;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loaded;
-import dev.koi.wire.config.Loader;
-import dev.koi.wire.keys.KeyFile;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -4,6 +4,8 @@ import static dev.koi.node.compat.Fixtures.LEVEL2;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Loader;
+import dev.koi.config.keys.KeyFile;
 import dev.koi.core.handover.HandoverState;
 import dev.koi.core.raft.Bytes;
 import dev.koi.core.raft.Content;
@@ -15,8 +17,6 @@ import dev.koi.node.journal.JournalFolder;
 import dev.koi.node.real.RealDisk;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.backup.Backup;
-import dev.koi.wire.config.Loader;
-import dev.koi.wire.keys.KeyFile;
 import dev.koi.wire.state.HandoverCodec;
 import dev.koi.wire.state.StateCodec;
 import dev.koi.wire.store.ProposalCodec;

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.FenceAgent;
 import dev.koi.core.elector.FenceDeviceMonitor;
 import dev.koi.core.elector.FenceDeviceMonitor.Result.Failed;
 import dev.koi.core.elector.FenceDeviceMonitor.Result.Passed;
@@ -11,8 +13,6 @@ import dev.koi.core.elector.FenceDeviceMonitor.Result.Untestable;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.runner.Ending;
 import dev.koi.node.port.Scripts;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.FenceAgent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

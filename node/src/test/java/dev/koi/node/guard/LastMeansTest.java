@@ -2,6 +2,7 @@ package dev.koi.node.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.guard.GuardPhase;
 import dev.koi.core.lease.Safeguards;
 import dev.koi.core.lease.Timing;
@@ -11,7 +12,6 @@ import dev.koi.node.port.Guards.Duties;
 import dev.koi.node.port.Guards.Handover;
 import dev.koi.node.port.Guards.Use;
 import dev.koi.node.real.GuardBinary;
-import dev.koi.wire.config.Configuration;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

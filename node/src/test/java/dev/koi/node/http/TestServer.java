@@ -1,5 +1,8 @@
 package dev.koi.node.http;
 
+import dev.koi.config.ApiConfig;
+import dev.koi.config.Configuration;
+import dev.koi.config.Loader;
 import dev.koi.node.api.InProcessRequests;
 import dev.koi.node.metrics.MeasurementQueue;
 import dev.koi.node.port.Event;
@@ -13,9 +16,6 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.TokenJson;
 import dev.koi.wire.api.TokenRole;
-import dev.koi.wire.config.ApiConfig;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

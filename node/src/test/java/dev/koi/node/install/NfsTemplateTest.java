@@ -2,17 +2,17 @@ package dev.koi.node.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.info.Entries;
+import dev.koi.config.info.Entry;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.rollout.NodePlan;
-import dev.koi.wire.definition.ServiceExporter;
-import dev.koi.wire.definition.ServiceRenderer;
-import dev.koi.wire.info.Entries;
-import dev.koi.wire.info.Entry;
-import dev.koi.wire.services.FolderScan;
-import dev.koi.wire.template.Template;
-import dev.koi.wire.template.TemplateCatalog;
-import dev.koi.wire.template.TemplateException;
+import dev.koi.services.FolderScan;
+import dev.koi.services.definition.ServiceExporter;
+import dev.koi.services.definition.ServiceRenderer;
+import dev.koi.services.template.Template;
+import dev.koi.services.template.TemplateCatalog;
+import dev.koi.services.template.TemplateException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

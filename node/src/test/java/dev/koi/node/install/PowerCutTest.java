@@ -6,7 +6,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.Target;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
-import dev.koi.wire.definition.Bundle;
+import dev.koi.wire.api.Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,12 +3,12 @@ package dev.koi.node.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.koi.config.KeyBook;
+import dev.koi.config.Loader;
+import dev.koi.config.Problem;
+import dev.koi.config.info.InfoText;
 import dev.koi.core.rollout.Target;
-import dev.koi.wire.config.KeyBook;
-import dev.koi.wire.config.Loader;
-import dev.koi.wire.config.Problem;
-import dev.koi.wire.definition.Definition;
-import dev.koi.wire.info.InfoText;
+import dev.koi.services.definition.Definition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

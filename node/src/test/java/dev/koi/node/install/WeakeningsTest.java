@@ -3,7 +3,7 @@ package dev.koi.node.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.service.ServiceOptions;
-import dev.koi.wire.services.ServiceConf;
+import dev.koi.services.ServiceConf;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

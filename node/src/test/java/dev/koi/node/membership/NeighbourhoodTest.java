@@ -2,6 +2,7 @@ package dev.koi.node.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration.Endpoint;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.time.Moment;
@@ -10,7 +11,6 @@ import dev.koi.node.links.LinkSettings;
 import dev.koi.node.links.Links;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.SeededEntropy;
-import dev.koi.wire.config.Configuration.Endpoint;
 import dev.koi.wire.frame.Packet;
 import dev.koi.wire.seal.KeyRing;
 import java.net.InetAddress;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.koi.config.EtcdConfig;
+import dev.koi.config.EtcdInstallation;
 import dev.koi.core.etcd.EtcdFailure;
 import dev.koi.node.port.Etcd;
 import dev.koi.node.port.Event;
-import dev.koi.wire.config.EtcdConfig;
-import dev.koi.wire.config.EtcdInstallation;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -2,8 +2,8 @@ package dev.koi.node.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Configuration.Endpoint;
 import dev.koi.node.real.MulticastGroup;
-import dev.koi.wire.config.Configuration.Endpoint;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

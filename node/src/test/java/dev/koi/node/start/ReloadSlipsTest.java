@@ -2,9 +2,9 @@ package dev.koi.node.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.keys.KeyFile;
+import dev.koi.config.recovery.RecoveryRequest;
 import dev.koi.node.port.Reread;
-import dev.koi.wire.backup.RecoveryRequest;
-import dev.koi.wire.keys.KeyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

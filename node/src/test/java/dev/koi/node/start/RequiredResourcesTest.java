@@ -2,8 +2,8 @@ package dev.koi.node.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loader;
+import dev.koi.config.Configuration;
+import dev.koi.config.Loader;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

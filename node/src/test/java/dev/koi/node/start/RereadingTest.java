@@ -2,9 +2,9 @@ package dev.koi.node.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.Changed;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Reread;
-import dev.koi.wire.config.Changed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

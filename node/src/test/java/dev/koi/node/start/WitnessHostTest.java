@@ -2,16 +2,16 @@ package dev.koi.node.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.ApiConfig;
+import dev.koi.config.Configuration;
+import dev.koi.config.NotifyConfig;
+import dev.koi.config.WitnessLayout;
+import dev.koi.config.keys.KeyFile;
 import dev.koi.node.port.Reread;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.ApiConfig;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.NotifyConfig;
-import dev.koi.wire.config.WitnessLayout;
-import dev.koi.wire.keys.KeyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package dev.koi.sim.fleet;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Loaded;
+import dev.koi.config.Loader;
+import dev.koi.config.keys.ClusterKey;
 import dev.koi.core.name.Machine;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.base.Settings;
 import dev.koi.node.base.Transport;
 import dev.koi.wire.api.Program;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Loaded;
-import dev.koi.wire.config.Loader;
-import dev.koi.wire.keys.ClusterKey;
 import dev.koi.wire.seal.KeyRing;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,11 +1,11 @@
 package dev.koi.sim.fleet;
 
+import dev.koi.config.Changed;
+import dev.koi.config.PeersFile;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Disk;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Reread;
-import dev.koi.wire.config.Changed;
-import dev.koi.wire.config.PeersFile;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

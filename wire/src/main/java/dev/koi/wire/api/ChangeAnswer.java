@@ -1,9 +1,10 @@
 package dev.koi.wire.api;
 
 import dev.koi.core.rollout.NodePlan;
-import dev.koi.wire.services.TemplateStamp;
+import dev.koi.wire.seal.Hashes;
 import io.avaje.jsonb.Json;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -68,6 +69,7 @@ public record ChangeAnswer(
 
   /** Names the interruptions, so that consent to them is consent to no others. */
   public String digest() {
-    return TemplateStamp.hash(String.join("\n", interruptions).getBytes(StandardCharsets.UTF_8));
+    byte[] text = String.join("\n", interruptions).getBytes(StandardCharsets.UTF_8);
+    return HexFormat.of().formatHex(Hashes.sha256(text));
   }
 }

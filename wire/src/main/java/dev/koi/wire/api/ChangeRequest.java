@@ -2,7 +2,6 @@ package dev.koi.wire.api;
 
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.RolloutOptions;
-import dev.koi.wire.definition.Bundle;
 import io.avaje.jsonb.Json;
 import org.jspecify.annotations.Nullable;
 

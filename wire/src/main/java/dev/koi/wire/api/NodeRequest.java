@@ -2,7 +2,6 @@ package dev.koi.wire.api;
 
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.Target;
-import dev.koi.wire.definition.Bundle;
 import io.avaje.jsonb.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.koi.wire.backup;
 
 import dev.koi.core.raft.Bytes;
-import dev.koi.wire.keys.Hashes;
+import dev.koi.wire.seal.Hashes;
 import dev.koi.wire.store.Image;
 import dev.koi.wire.store.MalformedSnapshot;
 import dev.koi.wire.store.SnapshotCodec;

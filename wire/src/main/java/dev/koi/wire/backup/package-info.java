@@ -1,4 +1,4 @@
-/** The backup file, and the request that has koinode replace its store. */
+/** The format of a backup of the store. */
 @NullMarked
 package dev.koi.wire.backup;
 

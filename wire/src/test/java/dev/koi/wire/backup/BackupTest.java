@@ -8,7 +8,7 @@ import dev.koi.core.raft.Bytes;
 import dev.koi.core.store.Command;
 import dev.koi.core.store.Key;
 import dev.koi.core.store.Store;
-import dev.koi.wire.keys.Hashes;
+import dev.koi.wire.seal.Hashes;
 import dev.koi.wire.store.Image;
 import dev.koi.wire.store.SnapshotCodec;
 import java.io.IOException;

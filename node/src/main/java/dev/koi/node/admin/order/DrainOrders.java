@@ -1,5 +1,6 @@
 package dev.koi.node.admin.order;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
@@ -10,7 +11,6 @@ import dev.koi.node.status.ClusterView;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

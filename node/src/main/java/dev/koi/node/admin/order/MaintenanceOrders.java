@@ -1,5 +1,6 @@
 package dev.koi.node.admin.order;
 
+import dev.koi.config.Durations;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.ClusterSpec;
@@ -15,7 +16,6 @@ import dev.koi.node.status.GroupNames;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,5 +1,7 @@
 package dev.koi.node.admin.order;
 
+import dev.koi.config.Configuration;
+import dev.koi.config.Durations;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
@@ -27,8 +29,6 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.Configuration;
-import dev.koi.wire.config.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package dev.koi.node.admin.order;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

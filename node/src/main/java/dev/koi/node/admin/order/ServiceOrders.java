@@ -1,5 +1,6 @@
 package dev.koi.node.admin.order;
 
+import dev.koi.config.Configuration;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.FeatureLevel;
@@ -18,7 +19,6 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import dev.koi.wire.config.Configuration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package dev.koi.node.quorum.etcd;
 
+import dev.koi.config.EtcdConfig;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.etcd.Continuity;
@@ -26,7 +27,6 @@ import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.quorum.StoreTrouble;
 import dev.koi.node.quorum.etcd.EtcdRecords.Leader;
 import dev.koi.node.state.Memory;
-import dev.koi.wire.config.EtcdConfig;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Function;

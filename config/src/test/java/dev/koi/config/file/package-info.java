@@ -1,0 +1,4 @@
+@NullMarked
+package dev.koi.config.file;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.koi.config.text;
+
+import org.jspecify.annotations.NullMarked;

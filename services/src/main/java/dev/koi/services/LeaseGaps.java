@@ -1,0 +1,244 @@
+package dev.koi.services;
+
+import dev.koi.config.Configuration;
+import dev.koi.config.GroupConfig;
+import dev.koi.config.ScsiFence;
+import dev.koi.core.guard.Leftover;
+import dev.koi.core.lease.GroupClass;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.service.ImpliedLeftovers;
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.ServiceRole;
+import dev.koi.core.service.ServiceType;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds what a cut cannot end within the lease, so that a node that is cut off may still have it
+ * when another is promoted (docs/fencing.md, "What outlives a kill"). The methods block.
+ */
+public final class LeaseGaps {
+
+  private static final String RESET = "give the group class watchdog or fence";
+
+  /** Agents of the provider heartbeat whose resource is only the processes that they start. */
+  private static final Set<String> PROCESS_AGENTS =
+      Set.of(
+          "anything",
+          "apache",
+          "Delay",
+          "Dummy",
+          "named",
+          "nginx",
+          "rsyncd",
+          "slapd",
+          "Squid",
+          "tomcat");
+
+  private static final Pattern CONTAINER_CLIENT =
+      Pattern.compile("(?<![\\w.-])(docker|docker-compose|podman|nerdctl|ctr)(?=\\s)");
+
+  private final GroupName group;
+  private final List<Leftover> ofGroup;
+
+  /** Whether a machine that cannot confirm its demotion is reset before the next promotion. */
+  private final boolean resets;
+
+  /** Whether it loses the shared disks instead, and keeps running. */
+  private final boolean losesDisks;
+
+  /** Null unless it loses them. */
+  private final @Nullable FencedDisks fencedDisks;
+
+  /** What would close a gap. */
+  private final String remedy;
+
+  private final GroupClass kind;
+  private final boolean hasStore;
+  private final Systemctl systemctl;
+
+  /** Runs a command of systemctl or LVM. */
+  interface Systemctl {
+    CommandOutput run(List<String> command) throws IOException;
+  }
+
+  public LeaseGaps(Configuration configuration, GroupName group) {
+    this(configuration, group, command -> CommandOutput.of(command, Map.of()));
+  }
+
+  LeaseGaps(Configuration configuration, GroupName group, Systemctl systemctl) {
+    this.systemctl = systemctl;
+    GroupConfig section = configuration.groups().sections().get(group);
+    this.kind = (section == null ? configuration.time().lease() : section.lease()).kind();
+    Configuration.Guards guards = configuration.node().guards();
+    this.group = group;
+    this.hasStore = configuration.cluster().hasStore();
+    this.ofGroup = section == null ? guards.leftovers() : section.leftovers();
+    Configuration.Fence fence = configuration.fence();
+    this.losesDisks =
+        kind == GroupClass.FENCE
+            && fence != null
+            && fence.agents().keySet().stream().anyMatch(fence::namesScsi);
+    this.fencedDisks = losesDisks && fence != null ? fencedDisks(fence, systemctl) : null;
+    this.resets =
+        kind == GroupClass.WATCHDOG || (kind == GroupClass.FENCE && !losesDisks) || guards.reboot();
+    this.remedy = losesDisks ? "use a fence agent that switches the machine off" : RESET;
+  }
+
+  /** All nodes of the section have the same devices. */
+  private static @Nullable FencedDisks fencedDisks(Configuration.Fence fence, Systemctl programs) {
+    for (NodeName node : fence.agents().keySet()) {
+      ScsiFence disk = fence.disk(node);
+      if (disk != null) {
+        return new FencedDisks(disk.devices(), Path.of("/sys/class/block"), programs);
+      }
+    }
+    return null;
+  }
+
+  /** For the leftovers that koi.conf names: a sentence for each gap, with what would close it. */
+  public List<String> ofGroup() {
+    return ofGroup.stream()
+        .flatMap(this::ofLeftover)
+        .map(gap -> "group " + group + ": " + gap)
+        .toList();
+  }
+
+  /**
+   * The same for one service.
+   *
+   * @param promotable whether its OCF agent offers promote and demote
+   * @param sharedDisk see {@link SharedDisks}
+   */
+  public List<String> ofService(
+      String name, ServiceOptions options, boolean promotable, @Nullable String sharedDisk) {
+    // node.last_resort does not help here, because it needs guards that still run.
+    if (sharedDisk != null && kind != GroupClass.WATCHDOG && kind != GroupClass.FENCE) {
+      return List.of("service " + name + " of " + group + ": " + ofSharedDisk(sharedDisk));
+    }
+    List<Leftover> leftovers = new ArrayList<>(options.leftovers());
+    List<String> gaps = new ArrayList<>();
+    String unfenced =
+        fencedDisks == null || sharedDisk == null ? null : fencedDisks.gap(sharedDisk);
+    if (unfenced != null) {
+      gaps.add(unfenced);
+    }
+    boolean onMaster = options.role() == null || options.role() == ServiceRole.MASTER;
+    switch (options.type()) {
+      case ServiceType.Systemd systemd when onMaster ->
+          leftovers.add(Leftover.named(systemd.unit()));
+      case ServiceType.Run run when onMaster && runsContainer(String.join(" ", run.command())) ->
+          gaps.add(
+              "killing its command does not end the container; run it as a unit with `type"
+                  + " systemd`, and "
+                  + remedy);
+      case ServiceType.Ocf ocf
+          when onMaster || (promotable && options.role() == ServiceRole.ANY) -> {
+        ImpliedLeftovers.of(options).stream().limit(1).forEach(leftovers::add);
+        boolean processes =
+            ocf.provider().equals("heartbeat") && PROCESS_AGENTS.contains(ocf.agent());
+        if (leftovers.isEmpty() && !processes && !resets) {
+          gaps.add(
+              ("only the agent %s:%s can undo what it has set up, and a cut may end it first; name"
+                      + " its address, mount or unit with `leftover`, or %s")
+                  .formatted(ocf.provider(), ocf.agent(), remedy));
+        }
+      }
+      case ServiceType.Scripts _, ServiceType.Vip _, ServiceType.Link _, ServiceType.Run _ -> {}
+      case ServiceType.Systemd _, ServiceType.Ocf _ -> {}
+    }
+    String volumes = options.environment().get("VOLUME_GROUP");
+    if (volumes != null && leftovers.remove(Leftover.named("/dev/" + volumes))) {
+      lateWrites("deactivating the volume group " + volumes).forEach(gaps::add);
+    }
+    leftovers.stream().distinct().flatMap(this::ofLeftover).forEach(gaps::add);
+    return gaps.stream().map(gap -> "service " + name + " of " + group + ": " + gap).toList();
+  }
+
+  private String ofSharedDisk(String disk) {
+    return ("class %s cannot protect a shared disk, and a node that hangs may corrupt %s; write"
+            + " `group %s { class watchdog }` for every node%s (see docs/fencing.md)")
+        .formatted(kind.word(), disk, group, hasStore ? ", or class fence with a fence agent" : "");
+  }
+
+  private Stream<String> ofLeftover(Leftover leftover) {
+    return switch (leftover.kind()) {
+      case ADDRESS, ROUTE -> Stream.empty();
+      case MOUNT -> lateWrites("unmounting " + leftover);
+      case UNIT -> ofUnit(leftover.name(), new HashSet<>());
+    };
+  }
+
+  /** The gaps of the unit, and of those that are PartOf= it and not yet among {@code seen}. */
+  private Stream<String> ofUnit(String unit, Set<String> seen) {
+    if (!seen.add(unit)) {
+      return Stream.empty();
+    }
+    if (unit.matches(".*\\.(mount|automount|swap)")) {
+      return lateWrites("stopping " + unit);
+    }
+    Map<String, String> shown = new HashMap<>();
+    try {
+      List<String> command =
+          List.of("systemctl", "show", "--property=Type,ExecStart,ExecStop,ConsistsOf", "--", unit);
+      CommandOutput output = systemctl.run(command);
+      if (output.exitCode() != 0) {
+        throw new IOException(output.cause());
+      }
+      for (String line : output.out().lines().filter(each -> each.contains("=")).toList()) {
+        String[] parts = line.split("=", 2);
+        shown.merge(parts[0], parts[1], String::concat);
+      }
+    } catch (IOException e) {
+      return withoutReset("systemctl does not tell how " + unit + " ends (" + e.getMessage() + ")");
+    }
+    List<String> gaps = new ArrayList<>(ofProperties(unit, shown).toList());
+    for (String part : shown.getOrDefault("ConsistsOf", "").split(" ", -1)) {
+      if (!part.isEmpty()) {
+        // systemctl puts a name with a backslash in double quotes, and doubles the backslash.
+        ofUnit(part.replace("\"", "").replace("\\\\", "\\"), seen).forEach(gaps::add);
+      }
+    }
+    return gaps.stream();
+  }
+
+  private Stream<String> ofProperties(String unit, Map<String, String> shown) {
+    if (unit.endsWith(".target") && shown.getOrDefault("ConsistsOf", "").isBlank()) {
+      return Stream.of(
+          "stopping " + unit + " stops no service; write PartOf=" + unit + " in their units");
+    }
+    if (runsContainer(shown.getOrDefault("ExecStart", "") + shown.getOrDefault("ExecStop", ""))) {
+      return withoutReset(unit + " runs a container, which koi cannot kill");
+    }
+    boolean undoneByCommand =
+        "oneshot".equals(shown.get("Type")) && !shown.getOrDefault("ExecStop", "").isBlank();
+    return undoneByCommand
+        ? withoutReset(
+            "only its ExecStop= undoes what " + unit + " has set up, and can outlast the lease")
+        : Stream.empty();
+  }
+
+  private static boolean runsContainer(String command) {
+    return CONTAINER_CLIENT.matcher(command).find();
+  }
+
+  private Stream<String> withoutReset(String gap) {
+    return resets ? Stream.empty() : Stream.of(gap + "; " + remedy);
+  }
+
+  private Stream<String> lateWrites(String what) {
+    return losesDisks
+        ? Stream.empty()
+        : withoutReset(what + " writes to its disk, and can outlast the lease");
+  }
+}

@@ -1,0 +1,165 @@
+package dev.koi.services;
+
+import dev.koi.core.guard.Leftover;
+import dev.koi.core.message.ServiceDigest;
+import dev.koi.core.service.BackupSchedule;
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.ServiceRole;
+import dev.koi.core.service.ServiceType;
+import dev.koi.core.service.StandbyOf;
+import dev.koi.core.service.VipAddress;
+import dev.koi.core.service.VipRoute;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hashes the meaning of each key of a service.conf, so that comments, order and spelling do not
+ * count. What describes the machine rather than the service is not compared: interfaces, paths and
+ * addresses to listen on.
+ */
+final class SettingDigests {
+
+  /** Variables of the templates that may differ between nodes, and that no rule below covers. */
+  private static final Set<String> NODE_SPECIFIC =
+      Set.of(
+          "DISCARD_UNLOGGED",
+          "NGINX_HOST",
+          "PROXY_MONITOR_PORT",
+          "REDIS_KEEP_ASIDE",
+          "TABLESPACE_FOLDERS",
+          "CLONE_RATE");
+
+  private static final Pattern LOCAL_NAME =
+      Pattern.compile("(?i)(.*_)?(nic|iface|ifname|interface|listen|bind)(_addr(ess(es)?)?|_ip)?");
+  private static final Pattern COMMAND_NAME = Pattern.compile("(?i)(.*_)?(command|cmd)");
+
+  /** The folders of an absolute path that is a word, or follows {@code =} in one. */
+  private static final Pattern FOLDERS = Pattern.compile("(?<=^|=)/(.*/)?");
+
+  private final SortedMap<String, Integer> hashes = new TreeMap<>();
+
+  private SettingDigests() {}
+
+  /** By key. One that has its default is left out. */
+  static SortedMap<String, Integer> of(ServiceOptions options) {
+    SettingDigests digests = new SettingDigests();
+    digests.addType(options.type());
+    digests.addCommon(options);
+    return digests.hashes;
+  }
+
+  private void addType(ServiceType type) {
+    add("type", type instanceof ServiceType.Scripts ? null : type.word());
+    switch (type) {
+      case ServiceType.Scripts _ -> {}
+      case ServiceType.Vip vip -> addVip(vip);
+      case ServiceType.Link link -> add("gateway", spelling(link.gateway()));
+      case ServiceType.Run run -> add("command", command(run.command()));
+      case ServiceType.Systemd systemd -> add("unit", systemd.unit());
+      case ServiceType.Ocf ocf -> {
+        add("agent", ocf.provider() + ":" + ocf.agent());
+        ocf.params().forEach((name, value) -> addVariable("params.", name, value));
+      }
+    }
+  }
+
+  private void addVip(ServiceType.Vip vip) {
+    List<VipAddress> addresses =
+        vip.addresses().stream().sorted(Comparator.comparing(VipAddress::key)).toList();
+    List<String> keys = addresses.stream().map(VipAddress::key).toList();
+    add("address", String.join(" ", keys));
+    // Without one it is that of the node's subnet, which may well be the same.
+    addUnless(
+        addresses.stream().anyMatch(address -> address.prefix() == null),
+        "prefix length",
+        addresses.stream().map(each -> "" + each.prefix()).collect(Collectors.joining(" ")));
+    List<String> routes = vip.routes().stream().map(each -> route(each, keys)).sorted().toList();
+    add("route", routes.isEmpty() ? null : routes);
+  }
+
+  /** A source that is not among the service's addresses is the node's own, and differs. */
+  private static String route(VipRoute route, List<String> addresses) {
+    String source = spelling(route.source());
+    boolean shared = source != null && addresses.contains(source);
+    return route.key() + " via " + spelling(route.gateway()) + (shared ? " src " + source : "");
+  }
+
+  private static @Nullable String spelling(@Nullable String address) {
+    return address == null ? null : Leftover.named(address).key();
+  }
+
+  private void addCommon(ServiceOptions options) {
+    add("user", options.user());
+    ServiceRole usualRole =
+        switch (options.type()) {
+          case ServiceType.Scripts _, ServiceType.Link _ -> ServiceRole.ANY;
+          case ServiceType.Ocf _ -> null; // it depends on the agent
+          case ServiceType.Vip _, ServiceType.Run _, ServiceType.Systemd _ -> ServiceRole.MASTER;
+        };
+    add("role", options.role() == usualRole ? null : options.role());
+    options.environment().forEach((name, value) -> addVariable("environment.", name, value));
+    options.timeouts().forEach((action, timeout) -> add(action + "_timeout", timeout));
+    add("status_interval", options.statusInterval());
+    add("fall", options.fall() == 1 ? null : options.fall());
+    add("rise", options.rise() == 1 ? null : options.rise());
+    add("on_failure", options.ranksOnly() ? "rank" : null);
+    List<String> leftovers =
+        options.leftovers().stream()
+            .map(one -> one.kind() == Leftover.Kind.MOUNT ? "a mount" : one.key())
+            .sorted()
+            .toList();
+    add("leftover", leftovers.isEmpty() ? null : leftovers);
+    ServiceOptions.Replicated replication = options.replication();
+    if (replication != null) {
+      add("replicated", true);
+      add("sync_replicas", replication.syncReplicas());
+      add("without_standbys", replication.blockWithoutStandbys());
+      add("max_failover_lag", replication.maxFailoverLag());
+      BackupSchedule backups = replication.backups();
+      add("backup_interval", backups == null ? null : backups.interval());
+      add("backup_time", backups == null ? null : backups.timeOfDay());
+    }
+    options.settings().forEach((name, value) -> addVariable("settings.", name, value));
+    StandbyOf standbyOf = options.standbyOf();
+    add("standby_of", standbyOf == null ? null : standbyOf.group());
+    add("max_lag", standbyOf == null ? null : standbyOf.maxLag());
+  }
+
+  private void addVariable(String section, String name, String value) {
+    if (COMMAND_NAME.matcher(name).matches()) {
+      add(section + name, command(List.of(value.strip().split("\\s+", -1))));
+    } else {
+      boolean local =
+          value.startsWith("/")
+              || NODE_SPECIFIC.contains(name)
+              || LOCAL_NAME.matcher(name).matches();
+      addUnless(local, section + name, value);
+    }
+  }
+
+  private static String command(List<String> words) {
+    return words.stream()
+        .map(word -> FOLDERS.matcher(word).replaceFirst(""))
+        .collect(Collectors.joining("\0"));
+  }
+
+  private void addUnless(boolean mayDiffer, String key, @Nullable Object value) {
+    if (mayDiffer) {
+      hashes.put(key, ServiceDigest.NOT_COMPARED);
+    } else {
+      add(key, value);
+    }
+  }
+
+  private void add(String key, @Nullable Object value) {
+    if (value != null) {
+      hashes.put(key, ServiceDigest.hash(value.toString()));
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package dev.koi.services.definition;
+
+import dev.koi.config.info.Entries;
+import dev.koi.config.info.Entry;
+import dev.koi.config.info.InfoText;
+import dev.koi.config.info.Parsed;
+import dev.koi.config.info.Position;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.wire.api.Bundle;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/**
+ * A cluster definition with its files inline, in its one canonical form: sections of settings,
+ * {@code group NAME} with keys and {@code service NAME}, and {@code node NAME}.
+ */
+public final class Definition {
+
+  /** Of its text. Every node holds it in memory, and the store holds several revisions. */
+  public static final int MAX_BYTES = Bundle.MAX_TEXT_BYTES;
+
+  public static final Definition EMPTY = new Definition(List.of());
+
+  private final List<Entry> entries;
+
+  private Definition(List<Entry> entries) {
+    this.entries = entries;
+  }
+
+  /** Of entries that have this form, in any order. */
+  public static Definition of(List<Entry> entries) {
+    List<Entry> kept = new ArrayList<>(DefinitionTree.override(List.of(), entries));
+    kept.removeIf(
+        entry ->
+            entry.children().isEmpty()
+                && (!entry.key().equals(DefinitionTree.GROUP)
+                    || Entries.text(entry).equals(GroupName.DEFAULT.text())));
+    return new Definition(DefinitionTree.sorted(kept));
+  }
+
+  /**
+   * Reads what {@link #text} wrote.
+   *
+   * @throws IOException if it is damaged
+   */
+  static Definition ofText(String text) throws IOException {
+    Parsed parsed = InfoText.parse("", text);
+    if (!parsed.mistakes().isEmpty()) {
+      throw new IOException("the definition is damaged: " + parsed.mistakes().getFirst().text());
+    }
+    return new Definition(parsed.entries());
+  }
+
+  public List<Entry> entries() {
+    return entries;
+  }
+
+  public boolean isEmpty() {
+    return entries.isEmpty();
+  }
+
+  public String text() {
+    return Entries.write(entries);
+  }
+
+  /**
+   * The sections for a node's koi.conf: its own values applied, and the groups without services.
+   */
+  public List<Entry> settings(NodeName node) {
+    List<Entry> sections = new ArrayList<>();
+    for (Entry entry : entries) {
+      sections.add(
+          entry.key().equals(DefinitionTree.GROUP)
+              ? Entries.with(
+                  entry,
+                  entry.children().stream().filter(e -> !DefinitionTree.isService(e)).toList())
+              : entry);
+    }
+    return DefinitionTree.onNode(sections, node);
+  }
+
+  /** The services of all groups, as this node would have them. */
+  public List<ServiceDefinition> services(NodeName node) {
+    List<ServiceDefinition> services = new ArrayList<>();
+    forEachService((group, service) -> services.add(ServiceDefinition.of(group, service, node)));
+    return services;
+  }
+
+  /** Where each service begins in the user's file, by {@link ServiceDefinition#place}. */
+  public Map<String, Position> places() {
+    Map<String, Position> places = new LinkedHashMap<>();
+    forEachService((group, service) -> places.put(group + "/" + service.value(), service.at()));
+    return places;
+  }
+
+  /** The nodes that have values of their own, with the first place of each. */
+  public Map<String, Position> namedNodes() {
+    List<Entry> sections = new ArrayList<>(entries);
+    forEachService((_, service) -> sections.addAll(service.children()));
+    Map<String, Position> nodes = new TreeMap<>();
+    sections.stream()
+        .filter(DefinitionTree::isNodeValues)
+        .forEach(entry -> nodes.putIfAbsent(Entries.text(entry), entry.at()));
+    return nodes;
+  }
+
+  private void forEachService(BiConsumer<GroupName, Entry> action) {
+    for (Entry group : Entries.all(entries, DefinitionTree.GROUP)) {
+      GroupName name = new GroupName(Entries.text(group));
+      group.children().stream()
+          .filter(DefinitionTree::isService)
+          .forEach(service -> action.accept(name, service));
+    }
+  }
+}

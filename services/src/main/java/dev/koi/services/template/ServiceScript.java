@@ -1,0 +1,45 @@
+package dev.koi.services.template;
+
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.services.ServiceUser;
+import dev.koi.services.definition.Redaction;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a script of a service outside its runner, as the service's user, and waits for it. */
+public record ServiceScript(@Nullable Path guard, ServiceOptions options) {
+
+  /**
+   * koi carries these lines out, so a password that equals a part of a path must not alter them.
+   */
+  private static final String INSTRUCTION = "KOI_(RUN|START|ENABLE) .*";
+
+  /**
+   * Returns its output, without the service's secrets.
+   *
+   * @param paths rewrites the values of the service's own variables
+   * @throws TemplateException with its output, if it fails
+   */
+  public List<String> run(
+      Path folder, String script, Map<String, String> variables, UnaryOperator<String> paths)
+      throws TemplateException, IOException {
+    List<String> command = List.of(folder.resolve(script).toString());
+    Map<String, String> all = new HashMap<>(variables);
+    options.settingsVariable().forEach((name, value) -> all.put(name, paths.apply(value)));
+    options.environment().forEach((name, value) -> all.put(name, paths.apply(value)));
+    Redaction secrets = Redaction.of(options).and(Redaction.ofFilesIn(folder));
+    ProcessBuilder process = new ServiceUser(guard, options.user()).process(command, all);
+    try {
+      return TemplateCheck.run(process, folder, "Its script " + script).stream()
+          .map(line -> line.matches(INSTRUCTION) ? line : secrets.apply(line))
+          .toList();
+    } catch (TemplateException e) {
+      throw new TemplateException(secrets.apply(String.valueOf(e.getMessage())));
+    }
+  }
+}

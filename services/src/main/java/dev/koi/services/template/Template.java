@@ -1,0 +1,77 @@
+package dev.koi.services.template;
+
+import dev.koi.services.TemplateStamp;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A template's manifest, {@code template.conf}. docs/internals/templates.md describes the format.
+ *
+ * @param settings keys that are copied into service.conf
+ * @param otherParameters the section of service.conf for undeclared parameters; null: refuse them
+ * @param check a script that inspects the machine before the service is added
+ * @param hasData whether it is a replicated database; its check then names the {@link DataFolder}
+ * @param shared the parameters and files that its nodes can only change all at once
+ * @param onePerNode whether a node can have only one such service, in all its groups
+ * @param next advice to print after the service is added
+ */
+public record Template(
+    String name,
+    String summary,
+    int priority,
+    Map<String, String> settings,
+    List<Parameter> parameters,
+    @Nullable String otherParameters,
+    List<Program> programs,
+    List<String> secrets,
+    List<File> files,
+    @Nullable File check,
+    boolean hasData,
+    List<String> shared,
+    boolean onePerNode,
+    @Nullable String next) {
+
+  /** The names of the files and links that it writes. */
+  public List<String> fileNames() {
+    return files.stream()
+        .flatMap(file -> Stream.concat(Stream.of(file.name()), file.actions().stream()))
+        .toList();
+  }
+
+  /** Refuses a new service if it excludes another of the node, which has that template. */
+  public void refuseBeside(String otherPlace, String otherTemplate) throws TemplateException {
+    if (onePerNode && name.equals(otherTemplate)) {
+      throw new TemplateException(
+          ("A node can have only one service from the template %s, and this one has %s. Extend"
+                  + " that service, or give the two groups different runners.")
+              .formatted(name, otherPlace));
+    }
+  }
+
+  /** The stamp of a service that it has just written. */
+  TemplateStamp stamp() {
+    Map<String, String> hashes = new TreeMap<>();
+    for (File file : files) {
+      hashes.put(file.name(), TemplateStamp.hash(file.text().getBytes(StandardCharsets.UTF_8)));
+    }
+    return new TemplateStamp(name, hashes);
+  }
+
+  /**
+   * A program that the scripts call by name.
+   *
+   * @param debianPackage what provides it
+   */
+  public record Program(String name, @Nullable String debianPackage) {}
+
+  /**
+   * A file that is copied unchanged.
+   *
+   * @param actions the names of the symbolic links to it
+   */
+  public record File(String name, String text, boolean executable, List<String> actions) {}
+}

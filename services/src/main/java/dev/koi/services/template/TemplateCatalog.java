@@ -1,0 +1,226 @@
+package dev.koi.services.template;
+
+import dev.koi.config.Closest;
+import dev.koi.config.info.Entry;
+import dev.koi.config.info.InfoText;
+import dev.koi.config.info.Parsed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the templates that ship with koi. A faulty manifest is a bug, hence unchecked exceptions.
+ */
+public final class TemplateCatalog {
+
+  private static final String ROOT = "/dev/koi/services/templates/";
+
+  private static final Set<String> KEYS =
+      Set.of(
+          "summary",
+          "priority",
+          "from",
+          "service",
+          "parameter",
+          "other_parameters",
+          "program",
+          "secret",
+          "script",
+          "file",
+          "check",
+          "has_data",
+          "shared",
+          "provides",
+          "caution",
+          "one_per_node",
+          "next");
+
+  private static final Set<String> PARAMETER_KEYS =
+      Set.of(
+          "kind",
+          "help",
+          "default",
+          "optional",
+          "positional",
+          "repeatable",
+          "variable",
+          "setting",
+          "min",
+          "max",
+          "choices",
+          "search",
+          "package",
+          "create");
+
+  private TemplateCatalog() {}
+
+  /** Every template. */
+  public static List<Template> all() {
+    return names().stream().map(TemplateCatalog::read).toList();
+  }
+
+  /** The template of this name. */
+  public static Template named(String name) throws TemplateException {
+    List<String> names = names();
+    if (names.contains(name)) {
+      return read(name);
+    }
+    String hint =
+        Closest.to(name, names.stream()).map(meant -> " Did you mean " + meant + "?").orElse("");
+    throw new TemplateException(
+        "There is no template '%s'.%s The templates are: %s."
+            .formatted(name, hint, String.join(", ", names)));
+  }
+
+  private static List<String> names() {
+    return words(resource(List.of("index")));
+  }
+
+  /** What the template of this name provides; nothing if this release has no such template. */
+  static ProvidedDevices devices(String name) {
+    if (name.isEmpty() || !names().contains(name)) {
+      return ProvidedDevices.NONE;
+    }
+    List<Entry> top = manifest(name);
+    return new ProvidedDevices(
+        each(top, "provides").stream().map(TemplateCatalog::text).toList(),
+        each(top, "parameter").stream().map(TemplateCatalog::parameter).toList());
+  }
+
+  /** Those of the template of this name; none if this release has no such template. */
+  public static List<Caution> cautions(String name) {
+    return name.isEmpty() || !names().contains(name)
+        ? List.of()
+        : each(manifest(name), "caution").stream().map(TemplateCatalog::caution).toList();
+  }
+
+  private static Caution caution(Entry entry) {
+    List<Entry> keys = known(entry.children(), Set.of("when", "values", "text"));
+    return new Caution(
+        text(entry),
+        Caution.When.valueOf(required(keys, "when").toUpperCase(Locale.ROOT)),
+        words(value(keys, "values")),
+        required(keys, "text"));
+  }
+
+  private static List<Entry> manifest(String name) {
+    String path = name + "/template.conf";
+    Parsed parsed = InfoText.parse(path, resource(List.of(path)));
+    if (!parsed.mistakes().isEmpty()) {
+      throw new IllegalStateException(parsed.mistakes().toString());
+    }
+    return known(parsed.entries(), KEYS);
+  }
+
+  private static Template read(String name) {
+    List<Entry> top = manifest(name);
+    String from = Objects.requireNonNullElse(value(top, "from"), name);
+    List<String> folders = List.of(name + "/", from + "/", "");
+    Map<String, String> settings = new LinkedHashMap<>();
+    for (Entry section : each(top, "service")) {
+      section.children().forEach(entry -> settings.put(entry.key(), text(entry)));
+    }
+    List<Template.File> files = new ArrayList<>();
+    each(top, "script").forEach(entry -> files.add(file(entry, folders, true)));
+    each(top, "file").forEach(entry -> files.add(file(entry, folders, false)));
+    return new Template(
+        name,
+        required(top, "summary"),
+        Integer.parseInt(required(top, "priority")),
+        settings,
+        each(top, "parameter").stream().map(TemplateCatalog::parameter).toList(),
+        value(top, "other_parameters"),
+        each(top, "program").stream()
+            .map(entry -> new Template.Program(text(entry), value(entry.children(), "package")))
+            .toList(),
+        each(top, "secret").stream().map(TemplateCatalog::text).toList(),
+        List.copyOf(files),
+        each(top, "check").stream().map(entry -> file(entry, folders, true)).findAny().orElse(null),
+        "true".equals(value(top, "has_data")),
+        words(value(top, "shared")),
+        "true".equals(value(top, "one_per_node")),
+        value(top, "next"));
+  }
+
+  private static Template.File file(Entry entry, List<String> folders, boolean executable) {
+    String name = text(entry);
+    String text = resource(folders.stream().map(folder -> folder + name).toList());
+    return new Template.File(name, text, executable, words(value(entry.children(), "actions")));
+  }
+
+  private static Parameter parameter(Entry entry) {
+    List<Entry> keys = known(entry.children(), PARAMETER_KEYS);
+    String create = value(keys, "create");
+    return new Parameter(
+        text(entry),
+        Parameter.Kind.valueOf(required(keys, "kind").toUpperCase(Locale.ROOT)),
+        required(keys, "help"),
+        value(keys, "default"),
+        "true".equals(value(keys, "optional")),
+        "true".equals(value(keys, "positional")),
+        "true".equals(value(keys, "repeatable")),
+        value(keys, "variable"),
+        value(keys, "setting"),
+        Long.parseLong(Objects.requireNonNullElse(value(keys, "min"), "0")),
+        Long.parseLong(Objects.requireNonNullElse(value(keys, "max"), "999999999")),
+        words(value(keys, "choices")),
+        words(value(keys, "search")),
+        value(keys, "package"),
+        create == null
+            ? Parameter.Create.NOTHING
+            : create.equals("parent") ? Parameter.Create.PARENT : Parameter.Create.FOLDER);
+  }
+
+  private static List<Entry> known(List<Entry> entries, Set<String> keys) {
+    for (Entry entry : entries) {
+      if (!keys.contains(entry.key())) {
+        throw new IllegalStateException(entry.at() + ": unknown key " + entry.key());
+      }
+    }
+    return entries;
+  }
+
+  private static List<Entry> each(List<Entry> entries, String key) {
+    return entries.stream().filter(entry -> entry.key().equals(key)).toList();
+  }
+
+  private static @Nullable String value(List<Entry> entries, String key) {
+    List<Entry> found = each(entries, key);
+    return found.isEmpty() ? null : text(found.getFirst());
+  }
+
+  private static String required(List<Entry> entries, String key) {
+    return Objects.requireNonNull(value(entries, key), "a template's manifest lacks " + key);
+  }
+
+  private static String text(Entry entry) {
+    return Objects.requireNonNull(entry.value());
+  }
+
+  private static List<String> words(@Nullable String text) {
+    return text == null || text.isBlank() ? List.of() : List.of(text.strip().split("\\s+", -1));
+  }
+
+  /** The first of these that exists. */
+  static String resource(List<String> paths) {
+    for (String path : paths) {
+      try (InputStream in = TemplateCatalog.class.getResourceAsStream(ROOT + path)) {
+        if (in != null) {
+          return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    throw new IllegalStateException("this build lacks the resource " + ROOT + paths.getFirst());
+  }
+}

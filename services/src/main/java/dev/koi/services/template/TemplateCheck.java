@@ -1,0 +1,104 @@
+package dev.koi.services.template;
+
+import dev.koi.services.ServiceUser;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a template's {@code check} script as the service's user, in a temporary copy of its files.
+ */
+public final class TemplateCheck {
+
+  private static final int TIMEOUT_SECONDS = 60;
+
+  private TemplateCheck() {}
+
+  /**
+   * Returns the script's output, which is warnings.
+   *
+   * @throws TemplateException with its output, if it fails
+   */
+  static List<String> run(Template template, @Nullable String user, Map<String, String> environment)
+      throws TemplateException, IOException {
+    Template.File check = template.check();
+    if (check == null) {
+      return List.of();
+    }
+    Path folder = Files.createTempDirectory("koi-check-");
+    try {
+      DurableFiles.setMode(folder, DurableFiles.PUBLIC_EXECUTABLE);
+      for (Template.File file : template.files()) {
+        DurableFiles.create(folder.resolve(file.name()), file);
+      }
+      if (Files.notExists(folder.resolve(check.name()))) {
+        DurableFiles.create(folder.resolve(check.name()), check);
+      }
+      // The interpreter is named, because the temporary folder may be mounted noexec.
+      String interpreter = check.text().lines().findFirst().orElseThrow().substring("#!".length());
+      List<String> command = new ArrayList<>(List.of(interpreter.strip().split(" +", -1)));
+      command.add("./" + check.name());
+      return run(
+          ServiceUser.named(user).process(command, environment),
+          folder,
+          "The check of " + template.name());
+    } finally {
+      DurableFiles.deleteTree(folder);
+    }
+  }
+
+  /**
+   * Runs a command in a folder, and returns its output.
+   *
+   * @param what the subject of a message about it
+   * @throws TemplateException with its output, if it fails
+   */
+  public static List<String> run(ProcessBuilder command, Path folder, String what)
+      throws TemplateException, IOException {
+    Path output = Files.createTempFile("koi-check-", ".out");
+    try {
+      return run(command, folder, what, output);
+    } finally {
+      Files.delete(output);
+    }
+  }
+
+  private static List<String> run(ProcessBuilder command, Path folder, String what, Path output)
+      throws TemplateException, IOException {
+    ProcessBuilder builder =
+        command
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile());
+    int code = exitCode(builder.start(), what);
+    String text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8).strip();
+    if (code != 0) {
+      throw new TemplateException(text.isEmpty() ? what + " failed (exit " + code + ")." : text);
+    }
+    return text.lines().toList();
+  }
+
+  private static int exitCode(Process process, String what) throws TemplateException, IOException {
+    try {
+      process.getOutputStream().close();
+      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        throw new TemplateException(
+            "%s did not finish within %d s.".formatted(what, TIMEOUT_SECONDS));
+      }
+      return process.exitValue();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException(what + " was interrupted");
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+  }
+}

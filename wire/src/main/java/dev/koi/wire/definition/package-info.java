@@ -1,5 +1,0 @@
-/** The cluster definition: its syntax, secrets, stored form, differences and edits. */
-@NullMarked
-package dev.koi.wire.definition;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * What {@code koi doctor} measures on a machine, and how it judges the facts of all nodes. Start at
- * {@link dev.koi.wire.doctor.Diagnosis}.
- */
-@NullMarked
-package dev.koi.wire.doctor;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Join tokens, and the exchange in which a new node gets the cluster key. */
-@NullMarked
-package dev.koi.wire.join;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package dev.koi.wire.services;
-
-/**
- * Why a script cannot be run.
- *
- * @param cause for example "it is not executable"
- * @param remedy what the administrator can do about it
- */
-public record Defect(String cause, String remedy) {}

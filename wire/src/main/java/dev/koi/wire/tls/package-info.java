@@ -1,8 +1,0 @@
-/**
- * Certificates and keys in PEM. {@link dev.koi.wire.tls.CredentialFiles} checks all that a
- * configuration names, for {@code koi config check}, a reload and {@code koi status}.
- */
-@NullMarked
-package dev.koi.wire.tls;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.koi.wire.text;
-
-import org.jspecify.annotations.NullMarked;
