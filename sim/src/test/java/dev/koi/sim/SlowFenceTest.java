@@ -36,6 +36,15 @@ class SlowFenceTest {
   }
 
   @Test
+  void aLeaderWhoseDaemonHasCrashedIsFencedInTheFirstTurnOfItsPeer() {
+    PairCluster pair = PairCluster.fenced("");
+    SimNode master = pair.master();
+    master.killDaemon();
+    pair.pass(27);
+    assertThat(pair.agent.controllers.orders()).containsExactly("off " + master.name());
+  }
+
+  @Test
   void aDrainedStandbyNamesTheWayOutWhenItsMasterDies() {
     assertWayOut(Command.DRAIN, Command.UNDRAIN, "koi undrain ");
   }

@@ -154,10 +154,13 @@ final class Elections {
     }
   }
 
-  /** Stands for a leader that is gone: it follows one, and yet heard none. */
+  /**
+   * Stands for a leader that is gone: it follows one, and yet heard none. Not in a pair, where it could
+   * not win, and a candidate is the last to fence (SAFETY P5).
+   */
   private static boolean succeed(Turn turn) {
     MemberId lost = turn.role instanceof Role.Follower follower ? follower.leader() : null;
-    if (lost == null || turn.timers.heard() != null) {
+    if (lost == null || turn.timers.heard() != null || turn.members().pair().isSet()) {
       return false;
     }
     turn.say(new RaftReason.Succeeds(turn.ballot.term() + 1, lost));

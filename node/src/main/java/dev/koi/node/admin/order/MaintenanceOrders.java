@@ -4,11 +4,15 @@ import dev.koi.config.Durations;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.ClusterSpec;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.MemberId;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.Tiebreak;
+import dev.koi.core.raft.PairView;
 import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.node.status.ClusterView;
@@ -155,6 +159,9 @@ final class MaintenanceOrders implements OrderType {
             .anyMatch(r -> r.resting() != agreed.maintenance(r.group(), peer.id()))) {
           return null;
         }
+        if (on && peer.id().equals(node) && mustGiveUpVote(peer)) {
+          return null;
+        }
       } else if (!reports.isEmpty()
           || (group == null && (node == null || node.equals(peer.id())))) {
         silent.add(peer.card().name().text());
@@ -162,6 +169,20 @@ final class MaintenanceOrders implements OrderType {
     }
     String unheard = silent.isEmpty() ? "" : "; not heard: " + String.join(", ", silent);
     return Response.done(text + unheard + (on ? "" : remaining(agreed)));
+  }
+
+  /** SAFETY P3: until it has, unplugging it blocks all commits, since it is not fenced now. */
+  private boolean mustGiveUpVote(Peer peer) {
+    ClusterView.StoreMember own = cluster.storeMember();
+    if (own == null
+        || cluster.storeTiebreak() != Tiebreak.FENCE
+        || cluster.agreed().level() < FeatureLevel.DERIVED_VERDICT
+        || !cluster.agreed().spec().nodeMaintenance().containsKey(peer.id())) {
+      return false;
+    }
+    PairView view = PairView.of(own.id(), own.raft());
+    MemberId other = view.peer();
+    return view.mayDemotePeer() && other != null && other.name().equals(peer.card().name());
   }
 
   private String remaining(Agreed agreed) {
