@@ -70,6 +70,8 @@ record FenceAgentTraits(
               + " fence_scsi`, so it can succeed without fencing";
     } else if (name.startsWith("fence_heuristics_")) {
       refusal = name + " only tests a condition, and succeeds without fencing";
+    } else if (name.equals("fence_evacuate")) {
+      refusal = name + " only moves a host's instances, and succeeds without fencing";
     } else if (name.startsWith("fence_aws_vpc")) {
       refusal = name + CUTS_NETWORK;
     }

@@ -115,7 +115,7 @@ class FenceConfigurationTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"fence_mpath", "fence_heuristics_ping", "DIR/own"})
+  @CsvSource({"fence_mpath", "fence_heuristics_ping", "fence_evacuate", "DIR/own"})
   void anAgentThatCanSucceedWithoutFencingStartsAndCoversNoNode(String agent) throws IOException {
     Files.writeString(folder.resolve("own"), "echo '<action name=\"on\" automatic=\"1\"/>'\n");
     String program = agent.replace("DIR", folder.toString());
