@@ -69,9 +69,10 @@ refuse_taken_port() {
   fi
 }
 
-# warn_if_enabled UNIT: the distribution's unit would take the port at the next boot.
+# warn_if_enabled UNIT...: the distribution's unit, under one of these names, would take the port at boot.
 warn_if_enabled() {
-  if [ -d /run/systemd/system ] && [ "$(systemctl is-enabled "$1" 2>/dev/null)" = enabled ]; then
+  [ -d /run/systemd/system ] || return 0
+  while [ $# != 0 ] && [ "$(systemctl is-enabled "$1" 2>/dev/null)" != enabled ]; do shift; done
+  [ $# = 0 ] ||
     echo "The unit $1 is enabled and starts at boot. Unless it is another instance: systemctl disable $1"
-  fi
 }

@@ -40,7 +40,7 @@ retire_lock_records() {
 }
 
 statd_user() {
-  stat -c %u /var/lib/nfs/sm 2>/dev/null
+  stat -c %u /var/lib/nfs/sm 2>/dev/null || stat -c %u /var/lib/nfs/statd/sm 2>/dev/null # Debian, RHEL
 }
 
 # statd runs as the owner of its folder `sm`. The distribution's user has another number on each node.
