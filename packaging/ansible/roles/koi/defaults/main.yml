@@ -1,6 +1,7 @@
 # docs/automation.md describes these variables.
 koi_hosts: "{{ groups['koi'] | default([]) }}"
 koi_deb: ""
+koi_rpm: ""
 koi_node_options: []
 koi_init_options: []
 koi_join_options: []

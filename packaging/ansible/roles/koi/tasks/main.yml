@@ -3,7 +3,7 @@
 
 - name: Install koi
   ansible.builtin.import_tasks: install.yml
-  when: koi_deb | length > 0
+  when: koi_deb | length > 0 or koi_rpm | length > 0
 
 - name: Form the cluster
   ansible.builtin.import_tasks: cluster.yml

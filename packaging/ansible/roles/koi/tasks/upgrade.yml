@@ -21,9 +21,7 @@
       when: koi_daemon_before.stdout != '0' and koi_wait | string | length > 0
 
     - name: Upgrade the package
-      ansible.builtin.apt:
-        deb: /var/cache/koi.deb
-      register: koi_upgrade
+      ansible.builtin.import_tasks: package.yml
 
     - name: Find the new daemon
       ansible.builtin.command:
@@ -34,7 +32,7 @@
     - name: Check that the daemon was replaced
       ansible.builtin.assert:
         that: koi_daemon_after.stdout not in ['0', koi_daemon_before.stdout]
-        fail_msg: "The new koinode does not run. {{ koi_upgrade.stderr | default('') }}"
+        fail_msg: "The new koinode does not run. {{ koi_installation.stderr | default('Run `koi handover` there.') }}"
         quiet: true
       when: koi_daemon_before.stdout != '0'
 
