@@ -75,6 +75,8 @@ class Walkthrough:
 
     def run(self, host, command, sample):
         line = command.replace("TOKEN", self.tokens.pop(0)) if "TOKEN" in command else command
+        if any(self.machines[host].home.glob("koi_*.deb")):  # in place of a repository
+            line = line.replace("apt-get install -y koi ", "apt-get install -y ./koi_*.deb ")
         end = time.monotonic() + (120 if QUESTION.match(command) else 0)
         while True:
             done = self.machines[host].attempt(line)
