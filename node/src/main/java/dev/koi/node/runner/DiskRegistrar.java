@@ -96,7 +96,7 @@ final class DiskRegistrar {
   }
 
   private boolean hasClassFence(Agreed agreed, Collection<GroupWorker> workers) {
-    return workers.stream().anyMatch(GroupWorker::hasClassFence)
+    return workers.stream().anyMatch(worker -> worker.fencing().hasClassFence())
         || self.configuration().time().lease().kind() == GroupClass.FENCE
         || agreed.spec().groups().values().stream()
             .anyMatch(spec -> !spec.removed() && spec.timing().kind() == GroupClass.FENCE);
@@ -107,8 +107,8 @@ final class DiskRegistrar {
     GroupName inUse = null;
     boolean mayBeFenced = agreed.fenceTargets().contains(self.id());
     for (GroupWorker worker : workers) {
-      inUse = inUse == null && worker.mayUseDisk() ? worker.group() : inUse;
-      mayBeFenced |= worker.mayBeFenced();
+      inUse = inUse == null && worker.fencing().mayUseDisk() ? worker.group() : inUse;
+      mayBeFenced |= worker.fencing().mayBeFenced();
     }
     boolean maintained =
         agreed.maintenance() || agreed.spec().nodeMaintenance().containsKey(self.id());
@@ -133,7 +133,8 @@ final class DiskRegistrar {
       }
       if (holder.timing().kind() == GroupClass.FENCE
           || Groups.timing(agreed, name, holder.timing()).kind() == GroupClass.FENCE
-          || workers.stream().anyMatch(w -> w.group().equals(name) && w.hasClassFence())) {
+          || workers.stream()
+              .anyMatch(w -> w.group().equals(name) && w.fencing().hasClassFence())) {
         return holder;
       }
     }

@@ -69,7 +69,7 @@ final class GroupReports {
     aged = now;
     for (GroupWorker worker : ageing.values()) {
       GroupReport report = reports.get(worker.group());
-      Duration age = worker.sinceFailure(now);
+      Duration age = worker.reporter().sinceFailure(now);
       if (report != null && !Objects.equals(age, report.sinceFailure())) {
         store(worker.group(), report.since(age));
       }

@@ -208,7 +208,7 @@ public final class GroupSupervisor {
       passing = HandoverObstacle.busy("this node registers with the shared disk");
     }
     for (GroupWorker worker : workers.values()) {
-      HandoverObstacle obstacle = worker.handoverObstacle(now);
+      HandoverObstacle obstacle = worker.handover().obstacle(now);
       if (obstacle != null && !obstacle.passing()) {
         return obstacle;
       }
@@ -219,13 +219,14 @@ public final class GroupSupervisor {
 
   /** Whether a status or a monitoring call runs. */
   public boolean isChecking() {
-    return registrar.isRunning() || workers.values().stream().anyMatch(GroupWorker::isChecking);
+    return registrar.isRunning()
+        || workers.values().stream().anyMatch(worker -> worker.handover().isChecking());
   }
 
-  /** See {@link GroupWorker#snapshot}. */
+  /** See {@link GroupHandover#snapshot}. */
   public List<GroupSnapshot> snapshot(Function<Long, @Nullable Session> take) {
     return workers.values().stream()
-        .flatMap(worker -> Stream.ofNullable(worker.snapshot(take)))
+        .flatMap(worker -> Stream.ofNullable(worker.handover().snapshot(take)))
         .toList();
   }
 
@@ -276,7 +277,7 @@ public final class GroupSupervisor {
             before,
             remains,
             now);
-    worker.settingsDigest(assignments.settingsDigest(worker.group()));
+    worker.reporter().settingsDigest(assignments.settingsDigest(worker.group()));
     workers.put(worker.group(), worker);
     bySerial.put(worker.serial(), worker);
     dirty.add(worker);
@@ -305,7 +306,8 @@ public final class GroupSupervisor {
   /** koi.conf was reloaded. */
   public void reconfigured(Moment now) {
     reassign(assignments.spec());
-    workers.forEach((group, worker) -> worker.settingsDigest(assignments.settingsDigest(group)));
+    workers.forEach(
+        (group, worker) -> worker.reporter().settingsDigest(assignments.settingsDigest(group)));
     if (agreed != null) {
       distribute(agreed, now);
     }
@@ -718,13 +720,14 @@ public final class GroupSupervisor {
   private void noteStandby(GroupName group, StandbyState state) {
     if (!state.equals(standbyState(group))) {
       standbys.put(group, state);
-      workers.values().stream().filter(worker -> worker.isTiedTo(group)).forEach(dirty::add);
+      workers.values().stream().filter(worker -> worker.ties().concern(group)).forEach(dirty::add);
     }
   }
 
   private void refreshReport(GroupWorker worker, Moment now) {
-    GroupReport report = isSupported(worker.group()) ? worker.report(now) : null;
-    GroupDigests digests = hasGroups() ? worker.digests() : worker.digests().ofServicesOnly();
+    GroupReport report = isSupported(worker.group()) ? worker.reporter().report(now) : null;
+    GroupDigests digests =
+        hasGroups() ? worker.reporter().digests() : worker.reporter().digests().ofServicesOnly();
     reports.update(worker, report == null ? null : report.with(digests));
   }
 
@@ -767,7 +770,7 @@ public final class GroupSupervisor {
     boolean guarded = ports.guards() != null;
     return worker == null
         ? new LeaseView(group.text(), null, group + " does not run on this node", guarded)
-        : worker.leaseView(guarded, ports.clock().now());
+        : worker.reporter().leaseView(guarded, ports.clock().now());
   }
 
   /** The epochs that are held and of which a renewal was answered. */

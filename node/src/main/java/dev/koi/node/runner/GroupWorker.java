@@ -7,17 +7,11 @@ import dev.koi.core.agreed.Traces;
 import dev.koi.core.agreed.Wish;
 import dev.koi.core.guard.Remains;
 import dev.koi.core.handover.GroupSnapshot;
-import dev.koi.core.handover.HandoverObstacle;
-import dev.koi.core.handover.Session;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.RunnerLease;
-import dev.koi.core.lease.Timing;
-import dev.koi.core.message.GroupDigests;
-import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Lease;
 import dev.koi.core.message.Message.Revoked;
-import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
@@ -28,7 +22,6 @@ import dev.koi.core.reason.RunnerReason;
 import dev.koi.core.replica.ReplicaRunner;
 import dev.koi.core.replica.StandbyState;
 import dev.koi.core.replication.DataRecord;
-import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.runner.EarlyProbe;
 import dev.koi.core.runner.Ending;
@@ -37,6 +30,7 @@ import dev.koi.core.runner.GroupAddress;
 import dev.koi.core.runner.GroupRunner;
 import dev.koi.core.runner.RunnerHandover;
 import dev.koi.core.runner.RunnerInput;
+import dev.koi.core.runner.RunnerSettings;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.RunnerStep;
 import dev.koi.core.runner.ServiceSpec;
@@ -59,13 +53,11 @@ import dev.koi.node.port.Ports;
 import dev.koi.node.port.Scripts;
 import dev.koi.node.state.Before;
 import dev.koi.node.state.Memory;
-import dev.koi.wire.api.LeaseView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -74,9 +66,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one group on this node. It connects the group's {@link LeaseHolder} and {@link GroupRunner}
- * with its folder, its scripts, its guard cell and its entries in the state file.
+ * with its folder, its scripts, its guard cell and its entries in the state file. Standby ties,
+ * disk fencing, roll-out steps, handover and reports have their own classes.
  */
-final class GroupWorker {
+final class GroupWorker implements WorkerState {
 
   /**
    * Lease, services and guards react to each other; what is left after this waits for the next
@@ -98,17 +91,19 @@ final class GroupWorker {
   private final ReplicaWorker replication;
   private final Inheritance earlier;
   private final Shelf shelf;
-  private final SelfReport selfReport;
+  private final ReplicaTies ties;
+  private final DiskFencing fencing;
+  private final RolloutSteps rollout;
+  private final GroupHandover handover;
+  private final GroupReporter reporter;
 
   private GroupAssignment assignment;
   private GroupRunner runner;
   private LeaseHolder holder;
   private RunnerState services = RunnerState.begin();
 
-  /** Null until a leader was heard. */
   private @Nullable Orders orders;
 
-  /** Whether they are those of a leader that is heard now. */
   private boolean current;
 
   /** The service that {@link #services} was last told to leave alone. */
@@ -116,7 +111,6 @@ final class GroupWorker {
 
   private DataRecord durableData;
   private boolean maintained;
-  private GroupDigests digests = GroupDigests.NONE;
 
   /** Why this node no longer runs the group as assigned; null while it does. */
   private @Nullable String withdrawal;
@@ -126,20 +120,10 @@ final class GroupWorker {
   /** Whether the state file says that this run works on the group. */
   private boolean recorded;
 
-  /** What the folder held at the last look. */
   private List<ServiceSpec> inFolder = List.of();
 
   private List<ServiceSpec> copiesOfRemoved = List.of();
   private final OutputSecrets secrets;
-
-  /** The step of a roll-out; null if none is under way. */
-  private @Nullable ServiceUpdate update;
-
-  private long stepLaunches;
-
-  private final ReplicaTies ties;
-
-  private final Supplier<DiskAccess> registration;
 
   /** See {@link #isSettled}. */
   private boolean settled;
@@ -206,12 +190,17 @@ final class GroupWorker {
     this.watchers = new ServiceWatchers(scripts);
     this.replication =
         new ReplicaWorker(self, group, post, memory, diary, launching, members, ports.clock());
-    this.ties = new ReplicaTies(group, standbys);
-    this.registration = registration;
+    this.ties = new ReplicaTies(group, standbys, diary);
     this.durableData = memory.durableData(group);
     this.earlier = new Inheritance(before, now);
     this.shelf = new Shelf(diary);
-    this.selfReport = new SelfReport(self, group, ports.clock(), diary);
+    this.fencing = new DiskFencing(self, this, registration, guards, earlier, diary);
+    this.rollout = new RolloutSteps(self, group, this, folders, launching.scripts(), replication);
+    this.handover = new GroupHandover(self, group, serial, this, guards, replication);
+    SelfReport report = new SelfReport(self, group, ports.clock(), diary);
+    this.reporter =
+        new GroupReporter(
+            self, group, this, report, guards, earlier, replication, ties, fencing, rollout);
     this.maintained = memory.isMaintained(group);
     Tenure tenure = Tenure.begin(group, self.incarnation(), memory.durable(group));
     LeaseHolder.Inherited inherited =
@@ -220,16 +209,92 @@ final class GroupWorker {
     memory.mark(group, tenure.marks());
   }
 
-  GroupName group() {
-    return group;
-  }
-
   long serial() {
     return serial;
   }
 
   ReplicaRunner replica() {
     return replication.runner();
+  }
+
+  ReplicaTies ties() {
+    return ties;
+  }
+
+  DiskFencing fencing() {
+    return fencing;
+  }
+
+  RolloutSteps rollout() {
+    return rollout;
+  }
+
+  GroupHandover handover() {
+    return handover;
+  }
+
+  GroupReporter reporter() {
+    return reporter;
+  }
+
+  @Override
+  public GroupName group() {
+    return group;
+  }
+
+  @Override
+  public GroupAssignment assignment() {
+    return assignment;
+  }
+
+  @Override
+  public RunnerSettings settings() {
+    return runner.settings();
+  }
+
+  @Override
+  public LeaseHolder holder() {
+    return holder;
+  }
+
+  @Override
+  public RunnerState services() {
+    return services;
+  }
+
+  @Override
+  public List<ServiceSpec> inFolder() {
+    return inFolder;
+  }
+
+  @Override
+  public @Nullable Orders orders() {
+    return orders;
+  }
+
+  @Override
+  public boolean hearsLeader() {
+    return current;
+  }
+
+  @Override
+  public boolean isMaintained() {
+    return maintained;
+  }
+
+  @Override
+  public boolean isWithdrawn() {
+    return withdrawal != null;
+  }
+
+  @Override
+  public boolean isStopping() {
+    return stopping != null;
+  }
+
+  @Override
+  public boolean isReleased() {
+    return holder.isFree() && (orders == null || !orders.state().isHeldBy(self.id()));
   }
 
   // Life cycle.
@@ -250,8 +315,20 @@ final class GroupWorker {
     }
   }
 
-  GroupAssignment assignment() {
-    return assignment;
+  /** Continues what a predecessor handed over, before any other input. */
+  void resume(GroupSnapshot snapshot, List<ServiceSpec> found, Moment now) {
+    RunnerHandover.Resumed resumed = RunnerHandover.resume(snapshot, found);
+    services = resumed.state();
+    resumed.adopted().forEach(launching.scripts()::adopt);
+    recorded = !snapshot.services().isEmpty();
+    guards.resume(snapshot);
+    GroupSnapshot.HeldLease lease = snapshot.lease();
+    if (lease != null) {
+      holder = LeaseHolder.begin(holder.tenure().withLease(lease.resume(now)), null, now);
+    }
+    if (snapshot.replica() != null) {
+      replica().resume(snapshot.replica(), lease == null ? Epoch.NONE : lease.epoch());
+    }
   }
 
   /**
@@ -271,15 +348,6 @@ final class GroupWorker {
       watch();
     }
     return true;
-  }
-
-  /** Takes the digest of the group's settings in koi.conf. */
-  void settingsDigest(long digest) {
-    digests = new GroupDigests(digest, digests.scripts(), digests.services());
-  }
-
-  GroupDigests digests() {
-    return digests;
   }
 
   /** Demotes, releases and stops the group. Returns whether that is new. */
@@ -345,14 +413,18 @@ final class GroupWorker {
         guards.terms().compare(granted.timing());
       }
       if (before != null && next.wish().recoveries() > before.wish().recoveries()) {
-        guards.recover();
-        feed(new RunnerInput.Recover(), now);
+        recover(now);
       }
       if (isSuccessor(next) && !isSuccessor(before)) {
         launching.probes().start(EarlyProbe.of(services, runner.settings()), watcherPlace());
       }
     }
     return true;
+  }
+
+  private void recover(Moment now) {
+    guards.recover();
+    feed(new RunnerInput.Recover(), now);
   }
 
   /** Not with a gateway, where probes decide which node may be master (SAFETY P10). */
@@ -411,28 +483,26 @@ final class GroupWorker {
   void look(Event.Look look, Moment now) {
     if (look instanceof Event.Found found) {
       copiesOfRemoved = found.copiesOfRemoved();
-      selfReport.folderProblems(found.problems());
+      reporter.found(found);
       secrets.found(found);
-      digests =
-          new GroupDigests(
-              digests.settings(),
-              GroupDigests.ofScripts(found.services()),
-              ServiceDigest.withinBudget(found.digests()));
     }
     List<ServiceSpec> found = shelf.look(look);
-    boolean resumes = update != null && update.scanned();
+    boolean resumes = rollout.scanned();
     if (found != null || (resumes && services.found())) {
       found(found == null ? inFolder : found, now);
     }
-    if (update != null && resumes) {
-      takeUpNewFiles(update, now);
+    if (resumes) {
+      if (rollout.clearsFailures() && services.failed()) {
+        recover(now);
+      }
+      rollout.reload(service -> feed(new RunnerInput.WatcherEnded(service), now), now);
     }
   }
 
   private void found(List<ServiceSpec> read, Moment now) {
     inFolder = read;
     ties.found(read);
-    List<ServiceSpec> folder = update == null ? read : update.visible(read);
+    List<ServiceSpec> folder = rollout.visible(read);
     Folders.Source source = assignment.source();
     List<ServiceSpec> all = earlier.withMissing(folder, source == null ? "" : source.folder());
     feed(new RunnerInput.Found(all, copiesOfRemoved), now);
@@ -450,7 +520,7 @@ final class GroupWorker {
       return;
     }
     Ending.Report shown = secrets.hidden(end.report());
-    ServiceName reloaded = update == null ? null : update.scripts().ended(end.launch(), shown);
+    ServiceName reloaded = rollout.ended(end.launch(), shown);
     ServiceName watched = reloaded == null ? watchers.ended(end.launch()) : reloaded;
     if (watched != null) {
       feed(new RunnerInput.WatcherEnded(watched), now);
@@ -471,9 +541,7 @@ final class GroupWorker {
     }
     String text = secrets.hidden(printed);
     replica().progressed(launch, text, now);
-    if (update != null) {
-      update.scripts().progressed(launch, text, now);
-    }
+    rollout.progressed(launch, text, now);
     feed(new RunnerInput.Progressed(launch, text), now);
   }
 
@@ -490,6 +558,18 @@ final class GroupWorker {
 
   void left(Event.Left answer) {
     guards.left(answer, services);
+  }
+
+  void beginUpdate(GroupChange change, Map<String, String> variables, Moment now) {
+    rollout.begin(change, variables);
+    if (services.found()) {
+      found(inFolder, now);
+    }
+  }
+
+  void resumeUpdate(boolean written) {
+    rollout.filesReplaced(written);
+    watch();
   }
 
   // Evaluation.
@@ -527,8 +607,8 @@ final class GroupWorker {
     if (isAbsent()) {
       guards.vacate();
     }
-    advanceUpdate(now);
-    settled = !changed && update == null && needsNoPolling(at, now);
+    rollout.advance(now);
+    settled = !changed && !rollout.isUnderWay() && needsNoPolling(at, now);
   }
 
   private HolderConditions advance(boolean current, HolderConditions before, Moment now) {
@@ -544,7 +624,9 @@ final class GroupWorker {
     RunnerLease lease = holder.lease();
     if (lease != null
         && !maintained
-        && (replica().mustResign(lease.epoch()) || mustLeaveStandby() || mustLeaveDisk())) {
+        && (replica().mustResign(lease.epoch())
+            || (givingUp() == null && ties.mustLeave())
+            || fencing.mustLeave())) {
       keep(holder.resign());
     }
     keep(holder.tick(at, now));
@@ -564,78 +646,6 @@ final class GroupWorker {
     return at;
   }
 
-  private boolean mustLeaveStandby() {
-    String why = givingUp() == null ? ties.objection(true) : null;
-    if (why != null) {
-      diary.info("Giving up " + group + " on this node: " + why);
-    }
-    return why != null;
-  }
-
-  private boolean mustLeaveDisk() {
-    boolean must = givingUp() == null && diskAccess().mustGiveUp();
-    if (must) {
-      diary.info("Giving up " + group + " on this node: it must register with the disk again");
-    }
-    return must;
-  }
-
-  private DiskAccess diskAccess() {
-    return hasClassFence() ? registration.get() : DiskAccess.UNRESTRICTED;
-  }
-
-  /** By its lease, its grant, the cluster's settings or this node's. */
-  boolean hasClassFence() {
-    RunnerLease lease = holder.lease();
-    Holder granted = orders == null ? null : orders.state().holder();
-    Timing asked = assignment.guarded().lease();
-    return (lease != null && lease.timing().kind() == GroupClass.FENCE)
-        || (granted != null && granted.timing().kind() == GroupClass.FENCE)
-        || (orders != null && orders.kind() == GroupClass.FENCE)
-        || (asked != null && asked.kind() == GroupClass.FENCE);
-  }
-
-  /**
-   * Whether a registration could let old data of the group reach the disk (SAFETY R9). The class of
-   * what an earlier run left is not known.
-   */
-  boolean mayUseDisk() {
-    if (!self.isRunner()) {
-      return false;
-    }
-    if (services.cleaning() || services.inheritsPromotion() || holder.inherited() != null) {
-      return true;
-    }
-    boolean idle =
-        !holdsOrTakes()
-            && !maintained
-            && services.releasable()
-            && !services.strays()
-            && guards.isFree()
-            && !earlier.isSuspect();
-    return !idle && hasClassFence();
-  }
-
-  /** Whether the leader may take this node for a holder that has fallen silent. */
-  boolean mayBeFenced() {
-    if (!hasClassFence()) {
-      return false;
-    }
-    if (holder.lease() != null) {
-      return givingUp() == GiveUp.LAPSED || givingUp() == GiveUp.REVOKED;
-    }
-    GroupState state = orders == null ? null : orders.state();
-    if (state == null || !state.isHeldBy(self.id())) {
-      return false;
-    }
-    return !current || !state.isHeldBy(state.epoch(), self.incarnation());
-  }
-
-  /** Whether one of its services may only run beside a standby of that group. */
-  boolean isTiedTo(GroupName other) {
-    return ties.concern(other);
-  }
-
   /**
    * Whether this node can keep the grant's timing, and promotes nothing outside its scope (E9,
    * E10).
@@ -651,7 +661,7 @@ final class GroupWorker {
     return covered
         && assignment.conflict() == null
         && replication.isAble()
-        && (holder.lease() != null || (ties.exclusion(false) == null && diskAccess().mayTake()))
+        && (holder.lease() != null || (ties.exclusion(false) == null && fencing.access().mayTake()))
         && guards.terms().accept(granted.timing(), now);
   }
 
@@ -681,7 +691,7 @@ final class GroupWorker {
     boolean resting = services.goal() instanceof Goal.Rest;
     boolean steady =
         lease == null
-            ? holder.isFree() && (orders == null || !orders.state().isHeldBy(self.id()))
+            ? isReleased()
             : lease.isDisarmed()
                 || (services.isMaster()
                     && services.goal() instanceof Goal.Master goal
@@ -697,8 +707,7 @@ final class GroupWorker {
     Moment next = earliest(services.nextWake(now), holder.deadline(now));
     next = earliest(next, earlier.awaitsWord(orders != null, now) ? earlier.patience() : null);
     next = earliest(next, replica().nextWake());
-    Moment expiry = selfReport.validUntil();
-    next = earliest(next, expiry != null && now.isBefore(expiry) ? expiry : null);
+    next = earliest(next, reporter.nextChange(now));
     return earliest(next, guards.nextWake());
   }
 
@@ -706,7 +715,8 @@ final class GroupWorker {
     return a == null || (b != null && b.isBefore(a)) ? b : a;
   }
 
-  private HolderConditions conditions(Moment now) {
+  @Override
+  public HolderConditions conditions(Moment now) {
     boolean seenLeader = orders != null;
     Disk disk =
         memory.isPrompt(now) ? Disk.PROMPT : memory.failure() == null ? Disk.SLOW : Disk.FAILED;
@@ -729,7 +739,7 @@ final class GroupWorker {
     if (!self.configuration().node().runner()) {
       return "node.runner is false";
     }
-    if (update != null && update.stopsGroup()) {
+    if (rollout.stopsGroup()) {
       return "a roll-out changes its services";
     }
     return withdrawal == null && isDormant() ? group + " has no services on this node" : withdrawal;
@@ -737,7 +747,7 @@ final class GroupWorker {
 
   private boolean isDormant() {
     return assignment.optional()
-        && (update == null || !update.isIncomplete())
+        && !rollout.isIncomplete()
         && (services.found() ? services.services().isEmpty() : shelf.failure() == null);
   }
 
@@ -751,11 +761,7 @@ final class GroupWorker {
    */
   private void replicate(Moment now) {
     while (replication.look(services)) {
-      boolean stays =
-          current
-              && stopping == null
-              && withdrawal == null
-              && (update == null || !update.handsBack());
+      boolean stays = current && stopping == null && withdrawal == null && !rollout.handsBack();
       Goal goal = holder.goal(conditions(now), now);
       RunnerInput input =
           replication.step(
@@ -775,7 +781,7 @@ final class GroupWorker {
     services = step.state();
     watchers.update(services, this::watcherPlace, now);
     for (RunnerReason reason : step.reasons()) {
-      if (update == null || !update.causes(reason)) {
+      if (!rollout.causes(reason)) {
         diary.note(reason, group);
       }
     }
@@ -786,7 +792,8 @@ final class GroupWorker {
   }
 
   /** Watchers run in the base tree, as status does. */
-  private Scripts.@Nullable Place watcherPlace() {
+  @Override
+  public Scripts.@Nullable Place watcherPlace() {
     RunnerLease lease = holder.lease();
     Epoch epoch = lease == null ? holder.tenure().marks().dead().next() : lease.epoch();
     return hasGuards
@@ -838,99 +845,7 @@ final class GroupWorker {
     }
   }
 
-  // Roll-outs.
-
-  boolean hasServices() {
-    return !inFolder.isEmpty();
-  }
-
-  boolean holdsOrTakes() {
-    return holder.lease() != null || holder.tenure().offer() != null;
-  }
-
-  @Nullable ServiceUpdate update() {
-    return self.isRunner() && assignment.source() != null ? update : null;
-  }
-
-  void beginUpdate(GroupChange change, Map<String, String> variables, Moment now) {
-    update = new ServiceUpdate(change, variables, launching.scripts());
-    if (services.found()) {
-      found(inFolder, now);
-    }
-  }
-
-  private void advanceUpdate(Moment now) {
-    if (update == null) {
-      return;
-    }
-    // In maintenance no script runs, and one that is not found yet may still be cleaned up.
-    if (update.phase() == ServiceUpdate.Phase.STOPPING && !maintained && !services.cleaning()) {
-      update.checkStopped(services, services.idle() && replica().isIdle());
-      for (ServiceSpec service :
-          update.phase() == ServiceUpdate.Phase.SCRIPTS ? inFolder : List.<ServiceSpec>of()) {
-        String script = update.scriptOf(service);
-        if (script != null && update.failure() == null) {
-          launchForStep(update, service, script, now);
-        }
-      }
-    }
-    update.checkResumed(services, now);
-    if (update.phase() == ServiceUpdate.Phase.SCRIPTS) {
-      update.checkScripts();
-      if (update.phase() == ServiceUpdate.Phase.WRITING) {
-        folders.unwatch(group);
-      }
-    }
-  }
-
-  private void launchForStep(ServiceUpdate step, ServiceSpec service, String script, Moment now) {
-    RunnerLease lease = holder.lease();
-    NodeName master = orders == null ? null : orders.master();
-    Map<String, String> variables = new TreeMap<>(step.variables());
-    variables.put("KOI_GROUP", group.text());
-    variables.put("KOI_STATE", services.nodeState().word());
-    variables.put("KOI_IS_PROMOTED", services.isMaster() ? "1" : "0");
-    variables.put("KOI_EPOCH", (lease == null ? Epoch.NONE : lease.epoch()).toString());
-    variables.put("KOI_MASTER", master == null ? "" : master.text());
-    var context =
-        new StepScripts.Context(runner.settings(), variables, watcherPlace(), ++stepLaunches);
-    step.scripts().launch(service, script, context, now);
-  }
-
-  void resumeUpdate(boolean written) {
-    if (update != null) {
-      update.filesReplaced(written);
-    }
-    watch();
-  }
-
-  private void takeUpNewFiles(ServiceUpdate step, Moment now) {
-    if (step.clearsFailures() && services.failed()) {
-      guards.recover();
-      feed(new RunnerInput.Recover(), now);
-    }
-    for (ServiceSpec service : inFolder) {
-      if (step.reloads(service, services)) {
-        launchForStep(step, service, "reload", now);
-      } else if (step.changedInPlace().contains(service.name())) {
-        feed(new RunnerInput.WatcherEnded(service.name()), now);
-      }
-    }
-  }
-
-  void endUpdate() {
-    update = null;
-  }
-
   // Renewals.
-
-  @Nullable RunnerLease lease() {
-    return holder.lease();
-  }
-
-  @Nullable GiveUp givingUp() {
-    return holder.tenure().givingUp();
-  }
 
   /**
    * Null: not at all, or not before the guards hold the epoch again after maintenance (SAFETY M3).
@@ -960,181 +875,11 @@ final class GroupWorker {
     send(holder.renew(nonce, leader, electors, now), now);
   }
 
-  // Handover (SAFETY G7).
-
-  /** Why the group cannot be handed over now; null if it can. */
-  @Nullable HandoverObstacle handoverObstacle(Moment now) {
-    RunnerLease lease = holder.lease();
-    if (maintained || (lease != null && lease.isDisarmed())) {
-      return HandoverObstacle.lasting(group + " is in maintenance", "end the maintenance first");
-    }
-    if (!self.isRunner() || isAbsent()) {
-      return null;
-    }
-    if (lease != null && self.configuration().cluster().gateway() != null) {
-      return HandoverObstacle.needsRestart(
-          "with cluster.tiebreak gateway, a new daemon could not confirm the lease of "
-              + group
-              + " in time");
-    }
-    HandoverObstacle obstacle = replica().handoverObstacle();
-    if (obstacle == null) {
-      obstacle = RunnerHandover.obstacle(group, services, lease == null ? null : lease.epoch());
-    }
-    Tenure tenure = holder.tenure();
-    boolean keeps =
-        lease == null
-            ? holder.isFree() && (orders == null || !orders.state().isHeldBy(self.id()))
-            : tenure.standing(now) == Tenure.Standing.MASTER && holder.inherited() == null;
-    boolean steady =
-        keeps
-            && withdrawal == null
-            && tenure.marks().equals(tenure.durable())
-            && guards.canHandOver(lease);
-    return obstacle != null || steady
-        ? obstacle
-        : HandoverObstacle.busy(group + " is changing its master");
-  }
-
-  /** Whether a status or a monitoring call runs. */
-  boolean isChecking() {
-    return RunnerHandover.isChecking(services) || !replica().isIdle();
-  }
-
-  /**
-   * Without a {@link #handoverObstacle}: what a successor continues with; null if nothing of it is
-   * here.
-   *
-   * @param take removes and returns the session of a launch
-   */
-  @Nullable GroupSnapshot snapshot(Function<Long, @Nullable Session> take) {
-    Folders.Source source = assignment.source();
-    RunnerLease lease = holder.lease();
-    if (source == null || !self.isRunner() || isAbsent()) {
-      return null;
-    }
-    GroupSnapshot.HeldLease held =
-        lease == null
-            ? null
-            : new GroupSnapshot.HeldLease(
-                lease.epoch(),
-                lease.timing(),
-                Objects.requireNonNull(lease.answered()),
-                lease.arming());
-    return new GroupSnapshot(
-        group,
-        new GroupSnapshot.Folder(source.type(), source.folder(), source.workingDir()),
-        held,
-        RunnerHandover.snapshot(services, id -> take.apply(WorkerScripts.global(serial, id))),
-        guards.leftovers(),
-        replica().snapshot());
-  }
-
-  /** Continues what a predecessor handed over, before any other input. */
-  void resume(GroupSnapshot snapshot, List<ServiceSpec> found, Moment now) {
-    RunnerHandover.Resumed resumed = RunnerHandover.resume(snapshot, found);
-    services = resumed.state();
-    resumed.adopted().forEach(launching.scripts()::adopt);
-    recorded = !snapshot.services().isEmpty();
-    guards.resume(snapshot);
-    GroupSnapshot.HeldLease lease = snapshot.lease();
-    if (lease != null) {
-      holder = LeaseHolder.begin(holder.tenure().withLease(lease.resume(now)), null, now);
-    }
-    if (snapshot.replica() != null) {
-      replica().resume(snapshot.replica(), lease == null ? Epoch.NONE : lease.epoch());
-    }
-  }
-
   // What others ask.
 
-  /**
-   * Names an epoch only before it is given up, and its tree is searched only afterwards. So a
-   * process that joined the tree before this answer is found (SAFETY G2, R5).
-   */
-  LeaseView leaseView(boolean guarded, Moment now) {
-    RunnerLease lease = holder.lease();
-    Tenure.Standing standing = holder.tenure().standing(now);
-    String reason;
-    if (maintained || standing == Tenure.Standing.AT_REST) {
-      reason = " is in maintenance";
-    } else if (lease == null || standing == Tenure.Standing.NONE) {
-      NodeName master =
-          orders == null || orders.state().isHeldBy(self.id()) ? null : orders.master();
-      reason =
-          " is not promoted on this node"
-              + (master == null ? "" : "; it was last granted to " + master);
-    } else if (standing != Tenure.Standing.MASTER) {
-      reason = " is being demoted on this node";
-    } else if (!lease.epoch().equals(services.reached())) {
-      reason = " is not fully promoted on this node";
-    } else {
-      long margin = holder.tenure().millisLeft(now);
-      return new LeaseView(
-          group.text(), lease.epoch().number(), null, guarded, LeaseView.MASTER, margin);
-    }
-    StandbyState read = replica().standbyState(now);
-    return new LeaseView(
-        group.text(),
-        null,
-        group + reason,
-        guarded,
-        roleUnlessMaster(standing, now),
-        null,
-        read.kind() == StandbyState.Kind.FOLLOWING ? read.lag() : null);
-  }
-
-  /** A master in maintenance keeps its lease, so load balancers must keep sending to it. */
-  private @Nullable String roleUnlessMaster(Tenure.Standing standing, Moment now) {
-    RunnerLease lease = holder.lease();
-    if (lease != null) {
-      boolean valid = standing == Tenure.Standing.MASTER || standing == Tenure.Standing.AT_REST;
-      return valid && lease.epoch().equals(services.reached()) ? LeaseView.MASTER : null;
-    }
-    GroupReport report = report(now);
-    if (report == null || !report.ready() || report.stray()) {
-      return null;
-    }
-    ReplicaReport replica = report.replica();
-    boolean current =
-        replica == null || (orders != null && replica.follows(orders.state().epoch()));
-    return current ? LeaseView.STANDBY : null;
-  }
-
-  /** What the electors are told; null while the group is not reported. */
-  @Nullable GroupReport report(Moment now) {
-    if (self.isRunner() && (services.cleaning() || isAbsent())) {
-      return null; // the clean-up after an unclean run waits for the folder
-    }
-    HolderConditions at = conditions(now);
-    selfReport.conflict(assignment.conflict() == null ? null : assignment.conflict().problem());
-    selfReport.replication(replica().report(now), replication.problems());
-    boolean holds = holder.lease() != null;
-    String exclusion = ties.exclusion(holds);
-    selfReport.ties(exclusion == null ? diskAccess().exclusion() : exclusion, ties.problems());
-    selfReport.level(orders == null ? 0 : orders.level());
-    selfReport.disk(diskAccess().problem());
-    boolean complete = update == null || !update.isIncomplete() || holder.lease() != null;
-    boolean willing =
-        stopping == null
-            && assignment.conflict() == null
-            && replication.isAble()
-            && complete
-            && (holds || diskAccess().mayTake())
-            && ties.objection(holds) == null;
-    boolean able = willing && at.disk() == Disk.PROMPT && at.guards().able();
-    boolean doubtful =
-        holder.unconfirmedInherited(at) != null || !guards.isCleared() || earlier.isSuspect();
-    return selfReport.of(services, runner.settings(), holder.tenure(), able, doubtful, now);
-  }
-
-  private boolean isAbsent() {
+  @Override
+  public boolean isAbsent() {
     return (withdrawal != null || isDormant()) && isVacated();
-  }
-
-  /** Time since a service failed; null if none did. */
-  @Nullable Duration sinceFailure(Moment now) {
-    return services.sinceFailure(now);
   }
 
   /** Why the folder cannot be read; null if it can, or is not needed. */

@@ -6,6 +6,7 @@ import dev.koi.core.replica.StandbyState;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.StandbyOf;
+import dev.koi.node.events.Diary;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -15,12 +16,14 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaTies {
   private final GroupName group;
   private final Function<GroupName, StandbyState> standbys;
+  private final Diary diary;
   private List<StandbyOf> rules = List.of();
   private boolean promotable = true;
 
-  ReplicaTies(GroupName group, Function<GroupName, StandbyState> standbys) {
+  ReplicaTies(GroupName group, Function<GroupName, StandbyState> standbys, Diary diary) {
     this.group = group;
     this.standbys = standbys;
+    this.diary = diary;
   }
 
   void found(List<ServiceSpec> services) {
@@ -34,6 +37,16 @@ final class ReplicaTies {
             .allMatch(ServiceOptions.Replicated::promotable);
   }
 
+  /** Whether the group, which runs here, must be given up now; logs why. */
+  boolean mustLeave() {
+    String why = objection(true);
+    if (why != null) {
+      diary.info("Giving up " + group + " on this node: " + why);
+    }
+    return why != null;
+  }
+
+  /** Whether one of its services may only run beside a standby of that group. */
   boolean concern(GroupName other) {
     return !other.equals(group) && rules.stream().anyMatch(rule -> rule.group().equals(other));
   }

@@ -38,7 +38,7 @@ public final class ServiceUpdates {
    */
   public boolean hasServices(GroupName group) {
     GroupWorker worker = supervisor.worker(group);
-    return worker != null && worker.hasServices();
+    return worker != null && !worker.inFolder().isEmpty();
   }
 
   /** Stops what the change needs to have stopped. */
@@ -54,7 +54,7 @@ public final class ServiceUpdates {
 
   public Progress progress(GroupName group) {
     GroupWorker worker = supervisor.worker(group);
-    ServiceUpdate update = worker == null ? null : worker.update();
+    ServiceUpdate update = worker == null ? null : worker.rollout().awaited();
     return update == null
         ? new Progress(true, true, null, null, false)
         : new Progress(
@@ -70,7 +70,7 @@ public final class ServiceUpdates {
     supervisor.deliver(
         supervisor.worker(group),
         worker -> {
-          ServiceUpdate update = worker.update();
+          ServiceUpdate update = worker.rollout().awaited();
           if (update != null) {
             update.abandon();
           }
@@ -84,6 +84,6 @@ public final class ServiceUpdates {
 
   /** Forgets a step that is done. */
   public void end(GroupName group) {
-    supervisor.deliver(supervisor.worker(group), GroupWorker::endUpdate);
+    supervisor.deliver(supervisor.worker(group), worker -> worker.rollout().end());
   }
 }
