@@ -1,6 +1,6 @@
 package dev.koi.config;
 
-import dev.koi.config.file.AtomicFile;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.info.Position;
 import java.io.File;
 import java.io.IOException;
@@ -22,7 +22,7 @@ public final class GatewayMark {
     Path file = stateDir.resolve(NAME);
     if (!Files.exists(file)) {
       String text = "This node has run with tiebreak gateway, so cluster.quorum defaults to 2.\n";
-      AtomicFile.write(file, text, AtomicFile.PUBLIC);
+      DurableFiles.write(file, text, DurableFiles.PUBLIC);
     }
   }
 

@@ -1,6 +1,9 @@
 package dev.koi.config;
 
+import dev.koi.config.file.DurableFiles;
+import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,5 +42,10 @@ public record KeyChange(
     Refused(String message) {
       super(message);
     }
+  }
+
+  /** Writes the change, unless the file has changed since it was read. */
+  public void write() throws IOException {
+    DurableFiles.edit(Path.of(file), expected, text, charset, secret);
   }
 }

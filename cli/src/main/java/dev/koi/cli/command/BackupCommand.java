@@ -5,7 +5,7 @@ import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.World;
-import dev.koi.config.file.AtomicFile;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
@@ -75,7 +75,7 @@ final class BackupCommand implements Callable<Integer>, Documented {
       }
       byte[] bytes = fetch();
       String content = describe(Backup.decode(bytes));
-      AtomicFile.write(file, bytes, AtomicFile.PRIVATE);
+      DurableFiles.write(file, bytes, DurableFiles.PRIVATE);
       return reply.done("wrote " + file + " (" + bytes.length + " bytes): " + content);
     } catch (Backup.Unusable e) {
       return reply.failed(

@@ -7,7 +7,6 @@ import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.World;
 import dev.koi.cli.render.ConfigText;
 import dev.koi.cli.render.Look;
-import dev.koi.cli.setup.Swap;
 import dev.koi.config.KeyBook;
 import dev.koi.config.KeyChange;
 import dev.koi.config.KeyRow;
@@ -167,7 +166,7 @@ final class ConfigKeys {
         if (change.text().equals(change.expected())) {
           return reply.done(place + " is so already");
         }
-        Swap.write(change);
+        change.write();
         change.problems().forEach(world.err()::println);
         String before = change.secret() ? "; others may not read the file" : was(change.before());
         return reply.done(place + " is set" + before + "\nnext: koi reconfigure, if a node runs with it");

@@ -1,7 +1,6 @@
 package dev.koi.cli.command;
 
 import dev.koi.cli.definition.World;
-import dev.koi.cli.setup.Swap;
 import dev.koi.config.KeyBook;
 import dev.koi.config.KeyChange;
 import dev.koi.config.info.Entry;
@@ -101,7 +100,7 @@ public final class OldConfig {
   private int set(String name, String value) {
     try {
       KeyChange change = KeyBook.read(List.of(file)).set(name, value);
-      Swap.write(change);
+      change.write();
       world.out().print(change.text());
       return ExitCode.DONE;
     } catch (KeyChange.Refused e) {

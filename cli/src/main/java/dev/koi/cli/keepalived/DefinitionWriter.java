@@ -4,7 +4,7 @@ import dev.koi.cli.keepalived.Translation.Content;
 import dev.koi.cli.keepalived.Translation.Group;
 import dev.koi.cli.keepalived.Translation.Purpose;
 import dev.koi.cli.keepalived.Translation.Service;
-import dev.koi.config.file.AtomicFile;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.info.Mistake;
 import dev.koi.services.definition.DefinitionParser;
 import java.io.IOException;
@@ -53,7 +53,7 @@ public final class DefinitionWriter {
       for (Map.Entry<String, String> file : files(translation).entrySet()) {
         Path path = draft.resolve(file.getKey());
         Files.createDirectories(path.resolveSibling(""));
-        AtomicFile.write(path, file.getValue(), AtomicFile.PRIVATE);
+        DurableFiles.write(path, file.getValue(), DurableFiles.PRIVATE);
       }
       List<Mistake> mistakes = DefinitionParser.read(draft.resolve(CLUSTER)).mistakes();
       if (!mistakes.isEmpty()) {
@@ -63,7 +63,7 @@ public final class DefinitionWriter {
     } finally {
       remove(draft);
     }
-    AtomicFile.flushFolder(parent);
+    DurableFiles.sync(parent);
   }
 
   private static Map<String, String> files(Translation translation) throws IOException {

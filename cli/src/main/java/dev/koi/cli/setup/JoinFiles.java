@@ -5,7 +5,7 @@ import dev.koi.config.InitOptions;
 import dev.koi.config.KeyBook;
 import dev.koi.config.KeyChange;
 import dev.koi.config.PeersFile;
-import dev.koi.config.file.AtomicFile;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.join.JoinAnswer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +48,7 @@ public final class JoinFiles {
     }
     if (!resumed) {
       Files.createDirectories(Objects.requireNonNull(key.getParent()));
-      AtomicFile.write(attempt, UUID.randomUUID() + "\n", AtomicFile.PRIVATE);
+      DurableFiles.write(attempt, UUID.randomUUID() + "\n", DurableFiles.PRIVATE);
     }
     return Files.readString(attempt).strip();
   }
@@ -72,14 +72,14 @@ public final class JoinFiles {
       throws IOException {
     if (grant.keyFile() != null) {
       keepCopy(key, told);
-      AtomicFile.write(key, grant.keyFile(), AtomicFile.PRIVATE);
+      DurableFiles.write(key, grant.keyFile(), DurableFiles.PRIVATE);
       told.accept("wrote " + key + " (0600)");
     }
     keepCopy(configuration, told);
     new NewCluster(told, true).write(configuration, options);
     if (options.elector()) {
       PeersFile peers = new PeersFile(grant.electors(), List.of());
-      AtomicFile.write(PeersFile.of(configuration), peers.text(), AtomicFile.PUBLIC);
+      DurableFiles.write(PeersFile.of(configuration), peers.text(), DurableFiles.PUBLIC);
     }
     Files.delete(attempt);
   }
@@ -88,7 +88,7 @@ public final class JoinFiles {
   public void passLeadOn() throws IOException {
     String lowest = String.valueOf(Configuration.Node.LOWEST_PRIORITY);
     try {
-      Swap.write(KeyBook.read(List.of(configuration)).set("node.priority", lowest));
+      KeyBook.read(List.of(configuration)).set("node.priority", lowest).write();
     } catch (KeyChange.Refused e) {
       throw new IOException(
           "cannot set node.priority in " + configuration + ": " + e.getMessage(), e);
@@ -101,7 +101,7 @@ public final class JoinFiles {
       for (int i = 2; Files.exists(copy); i++) {
         copy = Path.of(file + ".old" + i);
       }
-      AtomicFile.write(copy, Files.readAllBytes(file), AtomicFile.PRIVATE);
+      DurableFiles.write(copy, Files.readAllBytes(file), DurableFiles.PRIVATE);
       told.accept("kept the earlier " + file.getFileName() + " as " + copy);
     }
   }

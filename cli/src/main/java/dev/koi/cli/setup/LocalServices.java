@@ -1,7 +1,7 @@
 package dev.koi.cli.setup;
 
 import dev.koi.config.GroupConfig;
-import dev.koi.config.file.AtomicFile;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.info.Mistake;
 import dev.koi.core.gateway.GatewayServices;
 import dev.koi.core.name.GroupName;
@@ -16,7 +16,6 @@ import dev.koi.services.ServiceDigester;
 import dev.koi.services.definition.RenderedService;
 import dev.koi.services.definition.ServiceDefinition;
 import dev.koi.services.definition.ServiceRenderer;
-import dev.koi.services.template.DurableFiles;
 import dev.koi.services.template.GroupFolders;
 import dev.koi.services.template.GroupStorage;
 import dev.koi.services.template.NewService;
@@ -221,7 +220,7 @@ public final class LocalServices {
     String name = service.definition().name().text();
     if (!lines.contains(name)) {
       lines.add(name);
-      AtomicFile.write(file, String.join("\n", lines) + "\n", AtomicFile.PUBLIC);
+      DurableFiles.write(file, String.join("\n", lines) + "\n", DurableFiles.PUBLIC);
     }
   }
 
@@ -234,7 +233,7 @@ public final class LocalServices {
             .map(file -> file.getKey() + "\n")
             .collect(Collectors.joining());
     if (!secrets.isEmpty()) {
-      DurableFiles.create(folder.resolve(SecretFiles.LIST), secrets, DurableFiles.PUBLIC_FILE);
+      DurableFiles.create(folder.resolve(SecretFiles.LIST), secrets, DurableFiles.PUBLIC);
     }
     DurableFiles.setMode(folder, DurableFiles.PUBLIC_EXECUTABLE);
   }

@@ -1,11 +1,11 @@
 package dev.koi.cli.setup;
 
 import dev.koi.config.Configuration;
-import dev.koi.config.KeyChange;
 import dev.koi.config.Loaded;
 import dev.koi.config.Loader;
 import dev.koi.config.Problem;
 import dev.koi.config.Severity;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.info.Entries;
 import dev.koi.config.info.Entry;
 import dev.koi.config.info.InfoText;
@@ -90,9 +90,7 @@ public record LocalSettings(Path file, List<Entry> missing, Configuration config
       String after = before + "\n; Added by koi apply --local.\n" + Entries.write(missing);
       boolean secret =
           missing.stream().anyMatch(section -> List.of("notify", "fence").contains(section.key()));
-      Swap.write(
-          new KeyChange(
-              file.toString(), after, before, StandardCharsets.UTF_8, 1, null, secret, List.of()));
+      DurableFiles.edit(file, before, after, StandardCharsets.UTF_8, secret);
     }
   }
 }

@@ -7,13 +7,13 @@ import dev.koi.config.Loaded;
 import dev.koi.config.Loader;
 import dev.koi.config.PeersFile;
 import dev.koi.config.Problem;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.keys.Key;
 import dev.koi.config.keys.KeyFile;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.LocalDate;
@@ -95,7 +95,8 @@ public final class NewCluster {
     Files.createFile(
         aside, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)));
     Files.writeString(aside, text);
-    Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.sync(aside);
+    DurableFiles.rename(aside, file);
   }
 
   private static void makeFolderOf(Path file) throws IOException {

@@ -3,7 +3,7 @@ package dev.koi.cli.setup;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import dev.koi.config.file.AtomicFile;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.keys.ApiTokenFile;
 import dev.koi.wire.api.ApiToken;
 import dev.koi.wire.api.TokenJson;
@@ -41,7 +41,8 @@ public final class TokenFile {
       String text =
           tokens.stream().map(token -> TokenJson.write(token) + "\n").collect(Collectors.joining());
       UserPrincipal daemon = Files.getOwner(Files.exists(file) ? file : folder);
-      AtomicFile.writeFor(daemon, file, text.getBytes(StandardCharsets.UTF_8), AtomicFile.PRIVATE);
+      DurableFiles.writeFor(
+          daemon, file, text.getBytes(StandardCharsets.UTF_8), DurableFiles.PRIVATE);
       return true;
     }
   }

@@ -3,10 +3,9 @@ package dev.koi.cli.setup;
 import dev.koi.config.Configuration;
 import dev.koi.config.Loader;
 import dev.koi.config.WitnessLayout;
-import dev.koi.config.file.AtomicFile;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.join.JoinToken;
 import dev.koi.config.keys.ClusterKey;
-import dev.koi.services.template.DurableFiles;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
@@ -108,10 +107,10 @@ public record WitnessFiles(WitnessLayout layout) {
     DurableFiles.deleteTree(aside);
     Files.createDirectory(
         aside, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    AtomicFile.write(
-        aside.resolve(layout.disabled(cluster).getFileName()), ADDING + "\n", AtomicFile.PRIVATE);
+    DurableFiles.write(
+        aside.resolve(layout.disabled(cluster).getFileName()), ADDING + "\n", DurableFiles.PRIVATE);
     Files.move(aside, layout.folder(cluster));
-    AtomicFile.flushFolder(layout.root());
+    DurableFiles.sync(layout.root());
   }
 
   /** Completes the koi.conf that a join has written, and lets the witness start the elector. */
@@ -121,14 +120,14 @@ public record WitnessFiles(WitnessLayout layout) {
         Files.readString(file)
             .replace("Written by koi init.", "Written by koi witness add.")
             .replaceFirst("(?m)^  runner .*\n", "$0" + WitnessLayout.NODE_LINES);
-    AtomicFile.write(file, text, AtomicFile.PRIVATE);
+    DurableFiles.write(file, text, DurableFiles.PRIVATE);
     Files.delete(layout.disabled(cluster));
-    AtomicFile.flushFolder(layout.folder(cluster));
+    DurableFiles.sync(layout.folder(cluster));
   }
 
   /** Makes the witness stop the elector. */
   public void disable(String cluster, String why) throws IOException {
-    AtomicFile.write(layout.disabled(cluster), why + "\n", AtomicFile.PRIVATE);
+    DurableFiles.write(layout.disabled(cluster), why + "\n", DurableFiles.PRIVATE);
   }
 
   /** Renames it first, so that the witness never starts an elector on a part of the files. */
@@ -136,7 +135,7 @@ public record WitnessFiles(WitnessLayout layout) {
     Path aside = layout.root().resolve(".removed");
     DurableFiles.deleteTree(aside);
     Files.move(layout.folder(cluster), aside);
-    AtomicFile.flushFolder(layout.root());
+    DurableFiles.sync(layout.root());
     DurableFiles.deleteTree(aside);
   }
 }

@@ -1,6 +1,7 @@
 package dev.koi.config.keys;
 
 import dev.koi.config.file.BoundedFile;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.text.Encodings;
 import dev.koi.config.text.LookAlikes;
 import dev.koi.wire.seal.KeyRing;
@@ -221,5 +222,7 @@ public record KeyFile(
     } catch (FileAlreadyExistsException _) {
       throw new BadKeyFile(file + ": exists already, and a lost key cannot be had back");
     }
+    DurableFiles.sync(file);
+    DurableFiles.sync(file.toAbsolutePath().resolveSibling(""));
   }
 }

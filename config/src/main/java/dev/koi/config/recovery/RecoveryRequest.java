@@ -1,6 +1,6 @@
 package dev.koi.config.recovery;
 
-import dev.koi.config.file.AtomicFile;
+import dev.koi.config.file.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -70,14 +70,14 @@ public record RecoveryRequest(Kind kind, Instant created, boolean overwrite) {
     withdraw(stateFolder);
     UserPrincipal owner = Files.getOwner(stateFolder);
     if (backup != null) {
-      AtomicFile.writeFor(owner, backupFile(stateFolder), backup, AtomicFile.PRIVATE);
+      DurableFiles.writeFor(owner, backupFile(stateFolder), backup, DurableFiles.PRIVATE);
     }
     String line = kind.word() + " " + created + (overwrite ? " " + OVERWRITE : "");
-    AtomicFile.writeFor(
+    DurableFiles.writeFor(
         owner,
         file(stateFolder),
         (line + "\n").getBytes(StandardCharsets.UTF_8),
-        AtomicFile.PUBLIC);
+        DurableFiles.PUBLIC);
   }
 
   /** Null if there is none. */
@@ -103,7 +103,7 @@ public record RecoveryRequest(Kind kind, Instant created, boolean overwrite) {
   public static void withdraw(Path stateFolder) throws IOException {
     boolean was = Files.deleteIfExists(file(stateFolder));
     if (Files.deleteIfExists(backupFile(stateFolder)) || was) {
-      AtomicFile.flushFolder(stateFolder);
+      DurableFiles.sync(stateFolder);
     }
   }
 }

@@ -1,12 +1,11 @@
 package dev.koi.node.install;
 
-import dev.koi.config.file.AtomicFile;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.info.Entries;
 import dev.koi.config.info.Entry;
 import dev.koi.config.info.InfoText;
 import dev.koi.config.info.Parsed;
 import dev.koi.services.FolderScan;
-import dev.koi.services.template.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -74,7 +73,7 @@ public final class FileTransaction {
 
   /** From here on the steps happen, if necessary at the next start. */
   void commit() throws IOException {
-    AtomicFile.write(journal, Entries.write(steps), AtomicFile.PRIVATE);
+    DurableFiles.write(journal, Entries.write(steps), DurableFiles.PRIVATE);
   }
 
   /** Carries out a committed transaction, if there is one. */
@@ -100,7 +99,7 @@ public final class FileTransaction {
       } else if (steps.get(done).key().equals(CHECKPOINT)) {
         sync(changed);
         String rest = Entries.write(steps.subList(done + 1, steps.size()));
-        AtomicFile.write(journal, rest, AtomicFile.PRIVATE);
+        DurableFiles.write(journal, rest, DurableFiles.PRIVATE);
       } else {
         carryOut(steps.get(done), changed);
       }

@@ -1,6 +1,6 @@
 package dev.koi.node.install;
 
-import dev.koi.config.file.AtomicFile;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
@@ -177,7 +177,7 @@ final class HandBack {
     List<String> open =
         starts.stream().map(command -> "run: " + HandBackReport.typed(command)).toList();
     report.left.addAll(open);
-    AtomicFile.write(kept.report(), report.text("Done:"), AtomicFile.PRIVATE);
+    DurableFiles.write(kept.report(), report.text("Done:"), DurableFiles.PRIVATE);
     report.left.removeAll(open);
   }
 
@@ -358,13 +358,15 @@ final class HandBack {
     }
     if (applies) {
       Path variables = Path.of(place + ".env");
-      AtomicFile.write(
-          variables, moved(StandaloneUnit.environment(options.environment())), AtomicFile.PRIVATE);
-      AtomicFile.write(
+      DurableFiles.write(
+          variables,
+          moved(StandaloneUnit.environment(options.environment())),
+          DurableFiles.PRIVATE);
+      DurableFiles.write(
           file,
           StandaloneUnit.text(
               start.command(), options.user(), start.stopSignal(), place, variables),
-          AtomicFile.PUBLIC);
+          DurableFiles.PUBLIC);
     }
     report.steps.add("write " + file);
     return unit;

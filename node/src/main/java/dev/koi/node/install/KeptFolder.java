@@ -1,9 +1,9 @@
 package dev.koi.node.install;
 
+import dev.koi.config.file.DurableFiles;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.services.FolderScan;
-import dev.koi.services.template.DurableFiles;
 import dev.koi.services.template.TemplateException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

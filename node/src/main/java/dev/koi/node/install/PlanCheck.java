@@ -1,6 +1,7 @@
 package dev.koi.node.install;
 
 import dev.koi.config.Configuration;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.info.Mistake;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
@@ -15,7 +16,6 @@ import dev.koi.services.ServiceConf;
 import dev.koi.services.ServiceConflicts;
 import dev.koi.services.definition.RenderedService;
 import dev.koi.services.definition.ServiceDefinition;
-import dev.koi.services.template.DurableFiles;
 import dev.koi.services.template.GroupStorage;
 import dev.koi.services.template.NewService;
 import dev.koi.services.template.ServicePlanner;

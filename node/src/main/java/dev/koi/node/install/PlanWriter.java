@@ -1,6 +1,7 @@
 package dev.koi.node.install;
 
 import dev.koi.config.DefinedSettings;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.services.FolderScan;
@@ -8,7 +9,6 @@ import dev.koi.services.ServiceFile;
 import dev.koi.services.ServiceMarker;
 import dev.koi.services.TemplateStamp;
 import dev.koi.services.definition.RenderedService;
-import dev.koi.services.template.DurableFiles;
 import dev.koi.services.template.ServiceRefresh;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,7 +101,7 @@ final class PlanWriter {
 
   private void replace(Path staging, Path file, String text) throws IOException {
     Path staged = staging.resolve(file.getFileName());
-    DurableFiles.create(staged, text, DurableFiles.PRIVATE_FILE);
+    DurableFiles.create(staged, text, DurableFiles.PRIVATE);
     transaction.move(staged, file);
   }
 
@@ -141,7 +141,7 @@ final class PlanWriter {
         wanted.templated().makeDataFolders();
       }
     }
-    DurableFiles.create(marker, marker(service, wanted).text(), DurableFiles.PRIVATE_FILE);
+    DurableFiles.create(marker, marker(service, wanted).text(), DurableFiles.PRIVATE);
     DurableFiles.sync(staged);
     if (files != null) {
       replaceFiles(files, staged, wanted.folder());

@@ -1,6 +1,6 @@
 package dev.koi.node.journal;
 
-import dev.koi.node.real.DurableFolder;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.wire.journal.MalformedNote;
 import dev.koi.wire.journal.Note;
 import dev.koi.wire.journal.NoteCodec;
@@ -94,7 +94,7 @@ final class JournalFile implements AutoCloseable {
   /** What a folder lists is safe when this returns. */
   static void sync(Path folder) throws IOException {
     try {
-      DurableFolder.sync(folder);
+      DurableFiles.sync(folder);
     } catch (IOException e) {
       throw new FailedFlush(folder, e);
     }

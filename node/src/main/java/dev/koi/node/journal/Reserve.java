@@ -1,6 +1,6 @@
 package dev.koi.node.journal;
 
-import dev.koi.node.real.DurableFolder;
+import dev.koi.config.file.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -58,7 +58,7 @@ final class Reserve {
     if ((says && disk.getFreeSpace() < bytes) || !fits(bytes, Files::delete)) {
       return false;
     }
-    DurableFolder.sync(folder); // until then its blocks may not be free, and the next record finds none
+    DurableFiles.sync(folder); // until then its blocks may not be free, and the next record finds none
     return true;
   }
 

@@ -1,6 +1,6 @@
 package dev.koi.node.real;
 
-import dev.koi.config.file.AtomicFile;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.recovery.RecoveryRequest;
 import dev.koi.config.recovery.StoreFolder;
 import dev.koi.node.port.Ledger.EtcdStart;
@@ -67,17 +67,17 @@ final class EtcdFiles {
   }
 
   void writeSeed(Backup seed, boolean overwrite) throws IOException {
-    AtomicFile.write(folder.etcdSeed(), seed.encode(), AtomicFile.PRIVATE);
+    DurableFiles.write(folder.etcdSeed(), seed.encode(), DurableFiles.PRIVATE);
     if (overwrite) {
-      AtomicFile.write(folder.etcdOverwrite(), "", AtomicFile.PRIVATE);
+      DurableFiles.write(folder.etcdOverwrite(), "", DurableFiles.PRIVATE);
     }
   }
 
   /** Records the store first, so that a seed which a crash leaves behind is seen to be done. */
   void joined(UUID store) throws IOException {
-    AtomicFile.write(folder.etcdId(), store + "\n", AtomicFile.PRIVATE);
+    DurableFiles.write(folder.etcdId(), store + "\n", DurableFiles.PRIVATE);
     Files.deleteIfExists(folder.etcdOverwrite());
     Files.deleteIfExists(folder.etcdSeed());
-    AtomicFile.flushFolder(folder.path());
+    DurableFiles.sync(folder.path());
   }
 }

@@ -1,5 +1,6 @@
 package dev.koi.node.real;
 
+import dev.koi.config.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -80,7 +81,7 @@ public final class FolderLock implements AutoCloseable {
       }
     }
     if (parent != null) {
-      DurableFolder.sync(parent);
+      DurableFiles.sync(parent);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.koi.node.real;
 
+import dev.koi.config.file.DurableFiles;
 import dev.koi.node.port.HistoryFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ final class RealHistoryFile implements HistoryFile {
     Supplier<byte[]> content = waiting.getAndSet(null);
     if (content != null) {
       try {
-        DurableFolder.replace(path, content.get());
+        DurableFiles.writeOwn(path, content.get());
         failure = null;
       } catch (IOException e) {
         failure = "cannot write " + path + ": " + e;

@@ -1,5 +1,6 @@
 package dev.koi.node.real;
 
+import dev.koi.config.file.DurableFiles;
 import dev.koi.core.founding.Draft;
 import dev.koi.core.raft.Bytes;
 import dev.koi.core.raft.RaftOutput.Persist;
@@ -73,7 +74,7 @@ public final class RealLedger implements Ledger, AutoCloseable {
     if (!Files.isDirectory(folder)) {
       Files.createDirectory(
           folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      DurableFolder.sync(stateFolder);
+      DurableFiles.sync(stateFolder);
     }
     origin = StoreRecovery.origin(folder);
     etcd = new EtcdFiles(folder).read(StoreRecovery.isRecovered(folder), Instant.now());
@@ -146,7 +147,7 @@ public final class RealLedger implements Ledger, AutoCloseable {
     first(
         () -> {
           try {
-            DurableFolder.replace(file, DraftCodec.encode(next));
+            DurableFiles.writeOwn(file, DraftCodec.encode(next));
           } catch (IOException e) {
             throw FullDisk.told(file, e);
           }

@@ -1,11 +1,11 @@
 package dev.koi.node.real;
 
+import dev.koi.config.file.DurableFiles;
 import dev.koi.core.message.Action;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.node.log.Words;
 import dev.koi.services.FolderScan;
-import dev.koi.services.template.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

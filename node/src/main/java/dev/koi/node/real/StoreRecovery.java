@@ -2,7 +2,7 @@ package dev.koi.node.real;
 
 import dev.koi.config.Configuration;
 import dev.koi.config.Configuration.Endpoint;
-import dev.koi.config.file.AtomicFile;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.recovery.RecoveryRequest;
 import dev.koi.config.recovery.StoreFolder;
 import dev.koi.core.agreed.HighWater;
@@ -262,7 +262,7 @@ public final class StoreRecovery {
   private static void finishBuilding(Path stateFolder) throws IOException {
     Files.move(
         stateFolder.resolve(BUILDING), stateFolder.resolve(READY), StandardCopyOption.ATOMIC_MOVE);
-    DurableFolder.sync(stateFolder);
+    DurableFiles.sync(stateFolder);
   }
 
   private UUID formerStore() throws IOException {
@@ -280,7 +280,7 @@ public final class StoreRecovery {
 
   private static void writeOrigin(Path folder, HighWater old, UUID left) throws IOException {
     String text = old.epoch().number() + " " + old.electorWait().toNanos() + " " + left + "\n";
-    AtomicFile.write(folder.resolve(ORIGIN), text, AtomicFile.PRIVATE);
+    DurableFiles.write(folder.resolve(ORIGIN), text, DurableFiles.PRIVATE);
   }
 
   /** Whether a recovery made this store folder. */
@@ -322,7 +322,7 @@ public final class StoreRecovery {
       Files.move(store, aside, StandardCopyOption.ATOMIC_MOVE);
     }
     Files.move(stateFolder.resolve(READY), store, StandardCopyOption.ATOMIC_MOVE);
-    DurableFolder.sync(stateFolder);
+    DurableFiles.sync(stateFolder);
     return aside;
   }
 

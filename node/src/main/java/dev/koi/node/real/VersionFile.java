@@ -1,5 +1,6 @@
 package dev.koi.node.real;
 
+import dev.koi.config.file.DurableFiles;
 import dev.koi.node.port.DamagedFile;
 import dev.koi.wire.journal.Scan;
 import dev.koi.wire.journal.Segment;
@@ -109,7 +110,7 @@ final class VersionFile implements AutoCloseable {
     byte[] record = record(version);
     int end = head.length + record.length;
     ByteBuffer file = ByteBuffer.allocate(end + ROOM_PAGES * PAGE_BYTES).put(head).put(record);
-    DurableFolder.replace(path, file.array());
+    DurableFiles.writeOwn(path, file.array());
     channel = FileChannel.open(path, StandardOpenOption.WRITE);
     key = key();
     place = end;

@@ -6,7 +6,7 @@ import dev.koi.config.OnReload;
 import dev.koi.config.PeersFile;
 import dev.koi.config.Problem;
 import dev.koi.config.Review;
-import dev.koi.config.file.AtomicFile;
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.keys.KeyFile;
 import dev.koi.config.recovery.RecoveryRequest;
 import dev.koi.node.install.DiskCopy;
@@ -115,7 +115,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
         return file + " has changed since koinode read it; run `koi reconfigure` there";
       }
       byte[] text = next.text().getBytes(StandardCharsets.UTF_8);
-      AtomicFile.writeFor(Files.getOwner(file), file.toRealPath(), text, AtomicFile.PRIVATE);
+      DurableFiles.writeFor(Files.getOwner(file), file.toRealPath(), text, DurableFiles.PRIVATE);
       return null;
     } catch (IOException e) {
       return "cannot replace " + file + ": " + Words.of(e);
@@ -165,7 +165,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
           String failure = null;
           try {
             if (!Files.exists(file) || !Files.readString(file).equals(peers.text())) {
-              AtomicFile.write(file, peers.text(), AtomicFile.PUBLIC);
+              DurableFiles.write(file, peers.text(), DurableFiles.PUBLIC);
             }
             savedPeers = peers;
           } catch (IOException e) {

@@ -1,11 +1,12 @@
 package dev.koi.services.definition;
 
+import dev.koi.config.file.DurableFiles;
 import dev.koi.core.message.Action;
 import dev.koi.core.service.ReplicaAction;
 import dev.koi.services.ServiceConf;
 import dev.koi.services.ServiceFile;
 import dev.koi.services.TemplateStamp;
-import dev.koi.services.template.DurableFiles;
+import dev.koi.services.template.FileOwner;
 import dev.koi.services.template.GroupStorage;
 import dev.koi.services.template.NewService;
 import dev.koi.services.template.TemplateException;
@@ -105,12 +106,12 @@ public record RenderedService(
       return;
     }
     boolean script = file.type() == ServiceFile.Type.SCRIPT;
-    String open = script ? DurableFiles.PUBLIC_EXECUTABLE : DurableFiles.PUBLIC_FILE;
-    String closed = script ? "rwx------" : DurableFiles.PRIVATE_FILE;
+    String open = script ? DurableFiles.PUBLIC_EXECUTABLE : DurableFiles.PUBLIC;
+    String closed = script ? "rwx------" : DurableFiles.PRIVATE;
     DurableFiles.create(path, file.content().view(), file.secret() ? closed : open);
     // The daemon reads service.conf, so the service's user must not be able to change it.
     if (file.secret() && !name.equals(ServiceConf.FILE_NAME)) {
-      DurableFiles.giveTo(conf.options().user(), path);
+      FileOwner.giveTo(conf.options().user(), path);
     }
   }
 

@@ -1,10 +1,10 @@
 package dev.koi.services.template;
 
+import dev.koi.config.file.DurableFiles;
 import dev.koi.services.FolderScan;
 import dev.koi.services.TemplateStamp;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -50,7 +50,7 @@ public record NewService(
     Deque<Path> made = new ArrayDeque<>();
     Path staging = null;
     try {
-      makeFolders(parent, made);
+      DurableFiles.makeFolders(parent, made);
       staging = Files.createTempDirectory(parent, FolderScan.STAGING_PREFIX);
       fill(staging);
       makeDataFolders(made);
@@ -85,7 +85,7 @@ public record NewService(
   /** Writes its files into an empty folder. */
   public void fill(Path staging) throws IOException {
     for (Template.File file : template.files()) {
-      DurableFiles.create(staging.resolve(file.name()), file);
+      file.createIn(staging);
       for (String action : file.actions()) {
         Files.createSymbolicLink(staging.resolve(action), Path.of(file.name()));
       }
@@ -95,34 +95,21 @@ public record NewService(
     DurableFiles.create(
         staging.resolve("service.conf"),
         serviceConf,
-        closed ? DurableFiles.PRIVATE_FILE : DurableFiles.PUBLIC_FILE);
+        closed ? DurableFiles.PRIVATE : DurableFiles.PUBLIC);
     DurableFiles.create(
-        staging.resolve(TemplateStamp.FILE_NAME),
-        template.stamp().text(),
-        DurableFiles.PUBLIC_FILE);
+        staging.resolve(TemplateStamp.FILE_NAME), template.stamp().text(), DurableFiles.PUBLIC);
     if (!secrets.isEmpty()) {
       Path secretsFolder = Files.createDirectory(staging.resolve("secrets"));
       for (Map.Entry<String, String> secret : secrets.entrySet()) {
         Path file = secretsFolder.resolve(secret.getKey());
-        DurableFiles.create(file, secret.getValue() + "\n", DurableFiles.PRIVATE_FILE);
-        DurableFiles.giveTo(user, file);
+        DurableFiles.create(file, secret.getValue() + "\n", DurableFiles.PRIVATE);
+        FileOwner.giveTo(user, file);
       }
       DurableFiles.setMode(secretsFolder, DurableFiles.PUBLIC_EXECUTABLE);
       DurableFiles.sync(secretsFolder);
     }
     DurableFiles.setMode(staging, DurableFiles.PUBLIC_EXECUTABLE);
     DurableFiles.sync(staging);
-  }
-
-  static void makeFolders(Path path, Deque<Path> made) throws IOException {
-    if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-      return;
-    }
-    Path parent = path.resolveSibling("");
-    makeFolders(parent, made);
-    made.push(Files.createDirectory(path));
-    DurableFiles.setMode(path, DurableFiles.PUBLIC_EXECUTABLE);
-    DurableFiles.sync(parent);
   }
 
   /** Without the secrets. */

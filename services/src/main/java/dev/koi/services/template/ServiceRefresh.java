@@ -1,5 +1,6 @@
 package dev.koi.services.template;
 
+import dev.koi.config.file.DurableFiles;
 import dev.koi.services.FolderScan;
 import dev.koi.services.TemplateStamp;
 import java.io.IOException;
@@ -69,15 +70,13 @@ public final class ServiceRefresh {
   /** Everything is on the disk before anything is replaced, so a full disk changes nothing. */
   private static void stage(Template template, Path staging) throws IOException {
     for (Template.File file : template.files()) {
-      DurableFiles.create(staging.resolve(file.name()), file);
+      file.createIn(staging);
       for (String action : file.actions()) {
         Files.createSymbolicLink(staging.resolve(action), Path.of(file.name()));
       }
     }
     DurableFiles.create(
-        staging.resolve(TemplateStamp.FILE_NAME),
-        template.stamp().text(),
-        DurableFiles.PUBLIC_FILE);
+        staging.resolve(TemplateStamp.FILE_NAME), template.stamp().text(), DurableFiles.PUBLIC);
   }
 
   /** The stamp comes last, so that the next refresh completes one that was interrupted. */

@@ -1,7 +1,10 @@
 package dev.koi.services.template;
 
+import dev.koi.config.file.DurableFiles;
 import dev.koi.services.TemplateStamp;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -73,5 +76,13 @@ public record Template(
    *
    * @param actions the names of the symbolic links to it
    */
-  public record File(String name, String text, boolean executable, List<String> actions) {}
+  public record File(String name, String text, boolean executable, List<String> actions) {
+
+    void createIn(Path folder) throws IOException {
+      DurableFiles.create(
+          folder.resolve(name),
+          text,
+          executable ? DurableFiles.PUBLIC_EXECUTABLE : DurableFiles.PUBLIC);
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package dev.koi.services.template;
 
+import dev.koi.config.file.DurableFiles;
 import dev.koi.services.ServiceUser;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -36,10 +37,10 @@ public final class TemplateCheck {
     try {
       DurableFiles.setMode(folder, DurableFiles.PUBLIC_EXECUTABLE);
       for (Template.File file : template.files()) {
-        DurableFiles.create(folder.resolve(file.name()), file);
+        file.createIn(folder);
       }
       if (Files.notExists(folder.resolve(check.name()))) {
-        DurableFiles.create(folder.resolve(check.name()), check);
+        check.createIn(folder);
       }
       // The interpreter is named, because the temporary folder may be mounted noexec.
       String interpreter = check.text().lines().findFirst().orElseThrow().substring("#!".length());

@@ -1,5 +1,6 @@
 package dev.koi.services.template;
 
+import dev.koi.config.file.DurableFiles;
 import dev.koi.config.file.PathOwners;
 import dev.koi.services.ServiceUser;
 import java.io.IOException;
@@ -42,9 +43,9 @@ final class UserFolder {
     }
     PathOwners owners = PathOwners.of(folder);
     if (owners.foreign() == null) {
-      NewService.makeFolders(folder, made);
+      DurableFiles.makeFolders(folder, made);
       DurableFiles.setMode(folder, DurableFiles.PRIVATE_FOLDER);
-      DurableFiles.giveTo(user, folder);
+      FileOwner.giveTo(user, folder);
       return;
     }
     // Java cannot make a folder inside one that it holds open, as a shell can in its working
