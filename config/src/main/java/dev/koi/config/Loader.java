@@ -29,6 +29,10 @@ public final class Loader {
   private static final List<Path> SEARCHED =
       List.of(Path.of("./koi.conf"), Path.of("/etc/koi/koi.conf"));
 
+  /** What a command says when {@link #defaultFiles} finds none. */
+  public static final String NO_FILE =
+      "no koi.conf here or in /etc/koi: name one with -f, or write one with 'koi init'";
+
   private Loader() {}
 
   /** The file to load when none was named: {@code ./koi.conf}, else {@code /etc/koi/koi.conf}. */

@@ -5,6 +5,7 @@ import dev.koi.cli.definition.Invocation;
 import dev.koi.cli.definition.World;
 import dev.koi.cli.parse.FastParser;
 import dev.koi.cli.parse.PicocliModel;
+import dev.koi.cli.request.Asking;
 import java.util.List;
 
 /** The topics of all commands, and the two parsers that read them. */

@@ -5,6 +5,7 @@ import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.World;
+import dev.koi.cli.render.Problems;
 import dev.koi.cli.setup.Machine;
 import dev.koi.cli.setup.Privileges;
 import dev.koi.config.Bounds;

@@ -5,8 +5,11 @@ import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.World;
+import dev.koi.cli.kv.Keys;
 import dev.koi.cli.render.ConfigText;
 import dev.koi.cli.render.Look;
+import dev.koi.cli.render.Problems;
+import dev.koi.cli.request.Reply;
 import dev.koi.config.KeyBook;
 import dev.koi.config.KeyChange;
 import dev.koi.config.KeyRow;
@@ -49,7 +52,7 @@ final class ConfigKeys {
       Reply reply = new Reply("koi config list", options, world);
       List<Path> files = files(options);
       if (files.isEmpty()) {
-        return reply.failed(NO_FILE);
+        return reply.failed(Loader.NO_FILE);
       }
       KeyBook book = KeyBook.read(files);
       if (!book.mistakes().isEmpty()) {
@@ -97,7 +100,7 @@ final class ConfigKeys {
       Reply reply = new Reply("koi config get", options, world);
       List<Path> files = files(options);
       if (files.isEmpty()) {
-        return reply.failed(NO_FILE);
+        return reply.failed(Loader.NO_FILE);
       }
       KeyBook book = KeyBook.read(files);
       if (!book.mistakes().isEmpty()) {
@@ -181,9 +184,6 @@ final class ConfigKeys {
       return before == null ? "" : ", it was " + (before.isEmpty() ? "empty" : before);
     }
   }
-
-  static final String NO_FILE =
-      "no koi.conf here or in /etc/koi: name one with -f, or write one with 'koi init'";
 
   static List<Path> files(Options options) {
     return options.files.isEmpty() ? Loader.defaultFiles() : options.files;

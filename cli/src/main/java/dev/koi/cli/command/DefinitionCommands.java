@@ -1,5 +1,9 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.change.DefinitionChange;
+import dev.koi.cli.change.DefinitionClient;
+import dev.koi.cli.change.LocalDefinitions;
+import dev.koi.cli.change.RolloutFlags;
 import dev.koi.cli.definition.Argument;
 import dev.koi.cli.definition.CommandCatalog;
 import dev.koi.cli.definition.CommandDefinition;
@@ -11,7 +15,9 @@ import dev.koi.cli.definition.Renderer;
 import dev.koi.cli.definition.SharedOptions;
 import dev.koi.cli.definition.World;
 import dev.koi.cli.render.DefinitionText;
+import dev.koi.cli.render.Problems;
 import dev.koi.cli.render.Words;
+import dev.koi.cli.request.Refused;
 import dev.koi.config.text.Encodings;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;

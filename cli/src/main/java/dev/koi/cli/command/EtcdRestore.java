@@ -1,5 +1,6 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.request.Steps;
 import dev.koi.config.EtcdConfig;
 import dev.koi.config.recovery.StoreFolder;
 import dev.koi.wire.api.Command;

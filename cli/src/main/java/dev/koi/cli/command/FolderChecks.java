@@ -1,5 +1,6 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.render.Problems;
 import dev.koi.config.Configuration;
 import dev.koi.config.GroupConfig;
 import dev.koi.config.KeyBook;

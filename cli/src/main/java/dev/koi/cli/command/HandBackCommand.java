@@ -1,5 +1,9 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.change.ChangeReport;
+import dev.koi.cli.change.DefinitionChange;
+import dev.koi.cli.change.DefinitionClient;
+import dev.koi.cli.change.RolloutFlags;
 import dev.koi.cli.definition.Documented;
 import dev.koi.cli.definition.OptionDefinition;
 import dev.koi.cli.definition.Options;
@@ -7,6 +11,8 @@ import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.SharedOptions;
 import dev.koi.cli.definition.World;
+import dev.koi.cli.request.Consent;
+import dev.koi.cli.request.Refused;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.Operation;

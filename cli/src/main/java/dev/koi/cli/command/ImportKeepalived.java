@@ -12,6 +12,8 @@ import dev.koi.cli.keepalived.NodeFile;
 import dev.koi.cli.keepalived.ReportText;
 import dev.koi.cli.keepalived.Translation;
 import dev.koi.cli.keepalived.Translator;
+import dev.koi.cli.render.Problems;
+import dev.koi.cli.request.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

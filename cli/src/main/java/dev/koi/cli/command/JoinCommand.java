@@ -8,6 +8,8 @@ import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.SharedOptions;
 import dev.koi.cli.definition.World;
+import dev.koi.cli.render.Problems;
+import dev.koi.cli.request.Reply;
 import dev.koi.cli.setup.ConfigPlace;
 import dev.koi.cli.setup.JoinFiles;
 import dev.koi.cli.setup.NewCluster;

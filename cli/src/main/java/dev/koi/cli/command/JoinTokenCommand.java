@@ -5,6 +5,8 @@ import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.World;
+import dev.koi.cli.render.Problems;
+import dev.koi.cli.request.Reply;
 import dev.koi.cli.setup.OwnAddress;
 import dev.koi.config.Configuration;
 import dev.koi.config.Configuration.Endpoint;

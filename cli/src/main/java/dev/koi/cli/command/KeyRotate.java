@@ -1,10 +1,14 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.change.DefinitionClient;
 import dev.koi.cli.definition.Documented;
 import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.World;
+import dev.koi.cli.request.Refused;
+import dev.koi.cli.request.Reply;
+import dev.koi.cli.request.Steps;
 import dev.koi.cli.setup.NewCluster;
 import dev.koi.config.keys.BadKeyFile;
 import dev.koi.config.keys.Key;

@@ -9,6 +9,8 @@ import dev.koi.cli.definition.Invocation;
 import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.SharedOptions;
+import dev.koi.cli.kv.Keys;
+import dev.koi.cli.request.Asking;
 import dev.koi.core.store.Comparison;
 import dev.koi.wire.api.Command;
 import java.util.List;

@@ -1,7 +1,10 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.change.RolloutFlags;
 import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.World;
+import dev.koi.cli.render.Problems;
+import dev.koi.cli.request.Reply;
 import dev.koi.cli.setup.LocalServices;
 import dev.koi.cli.setup.LocalSettings;
 import dev.koi.config.info.Mistake;

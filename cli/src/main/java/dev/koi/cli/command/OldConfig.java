@@ -1,6 +1,7 @@
 package dev.koi.cli.command;
 
 import dev.koi.cli.definition.World;
+import dev.koi.cli.render.Problems;
 import dev.koi.config.KeyBook;
 import dev.koi.config.KeyChange;
 import dev.koi.config.info.Entry;

@@ -1,5 +1,7 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.change.DefinitionChange;
+import dev.koi.cli.change.RolloutFlags;
 import dev.koi.cli.definition.Argument;
 import dev.koi.cli.definition.CommandCatalog;
 import dev.koi.cli.definition.CommandDefinition;

@@ -1,5 +1,7 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.change.DefinitionChange;
+import dev.koi.cli.change.RolloutFlags;
 import dev.koi.cli.definition.CommandParent;
 import dev.koi.cli.definition.Documented;
 import dev.koi.cli.definition.OptionDefinition;
@@ -8,8 +10,10 @@ import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.World;
 import dev.koi.cli.render.Look;
+import dev.koi.cli.render.Problems;
 import dev.koi.cli.render.ServicesText;
 import dev.koi.cli.render.Words;
+import dev.koi.cli.request.Reply;
 import dev.koi.config.Configuration;
 import dev.koi.config.HostName;
 import dev.koi.config.Loaded;
@@ -52,7 +56,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands that write and list the service folders of this node. They need no daemon. */
+/**
+ * The commands that write and list the service folders of this node, or with {@code --cluster} of
+ * all nodes.
+ */
 final class ServiceCommands {
 
   private ServiceCommands() {}
@@ -81,7 +88,7 @@ final class ServiceCommands {
   static GroupFolders groupFolders(Options options) throws IOException {
     List<Path> files = ConfigKeys.files(options);
     if (files.isEmpty()) {
-      throw new IOException(ConfigKeys.NO_FILE);
+      throw new IOException(Loader.NO_FILE);
     }
     Loaded loaded = Loader.load(files);
     Configuration configuration = loaded.configuration();

@@ -1,5 +1,7 @@
 package dev.koi.cli.command;
 
+import dev.koi.cli.change.DefinitionChange;
+import dev.koi.cli.change.RolloutFlags;
 import dev.koi.cli.definition.Documented;
 import dev.koi.cli.definition.OptionDefinition;
 import dev.koi.cli.definition.Options;
@@ -7,6 +9,7 @@ import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.SharedOptions;
 import dev.koi.cli.definition.World;
+import dev.koi.cli.request.Reply;
 import dev.koi.services.ServiceConf;
 import dev.koi.services.definition.Definition;
 import dev.koi.services.definition.DefinitionEdits;

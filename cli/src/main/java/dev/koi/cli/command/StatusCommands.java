@@ -16,6 +16,8 @@ import dev.koi.cli.render.LocalText;
 import dev.koi.cli.render.Part;
 import dev.koi.cli.render.StatusText;
 import dev.koi.cli.render.TreeText;
+import dev.koi.cli.request.Events;
+import dev.koi.cli.request.Watch;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExitCode;

@@ -10,6 +10,7 @@ import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.Renderer;
 import dev.koi.cli.definition.SharedOptions;
 import dev.koi.cli.render.UpgradeText;
+import dev.koi.cli.request.RequestSender;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;

@@ -5,6 +5,7 @@ import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.Page;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.World;
+import dev.koi.cli.request.Reply;
 import dev.koi.wire.api.Program;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;

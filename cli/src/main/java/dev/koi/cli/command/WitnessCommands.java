@@ -8,6 +8,8 @@ import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.World;
 import dev.koi.cli.render.WitnessRow;
 import dev.koi.cli.render.WitnessText;
+import dev.koi.cli.request.Reply;
+import dev.koi.cli.request.WitnessClient;
 import dev.koi.cli.setup.WitnessFiles;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.JsonObjects;

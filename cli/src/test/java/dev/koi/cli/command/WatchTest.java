@@ -7,6 +7,7 @@ import dev.koi.cli.definition.Invocation;
 import dev.koi.cli.definition.World;
 import dev.koi.cli.parse.FastParser;
 import dev.koi.cli.render.TerminalSize;
+import dev.koi.cli.request.Watch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,0 +1,147 @@
+package dev.koi.cli.change;
+
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.World;
+import dev.koi.cli.render.DefinitionText;
+import dev.koi.cli.render.Look;
+import dev.koi.cli.render.Words;
+import dev.koi.cli.request.Refused;
+import dev.koi.core.rollout.RolloutStep;
+import dev.koi.wire.api.ChangeAnswer;
+import dev.koi.wire.api.ChangeView;
+import dev.koi.wire.api.DefinitionJson;
+import dev.koi.wire.api.DefinitionView;
+import dev.koi.wire.api.ExitCode;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Prints a change of the definition as it goes on, or with {@code -o json} all of it at the end.
+ */
+public final class ChangeReport {
+  private final String command;
+  private final World world;
+  private final boolean json;
+  private final Look look;
+  private final List<String> warnings = new ArrayList<>();
+  private final Set<DefinitionView.Step> told = new HashSet<>();
+  private List<String> difference = List.of();
+  private List<DefinitionView.Step> steps = List.of();
+  private List<String> interruptions = List.of();
+  private long revision;
+  private boolean toldChecking;
+
+  public ChangeReport(String command, Options options, World world) {
+    this.command = command;
+    this.world = world;
+    this.json = options.format == Options.Format.JSON;
+    boolean colour = Objects.requireNonNullElse(options.colour, world.likesColour());
+    this.look =
+        new Look(Instant.now(), world.width(), colour, options.format == Options.Format.WIDE);
+  }
+
+  public void revision(long number) {
+    revision = number;
+  }
+
+  void difference(List<String> lines) {
+    difference = lines;
+    print(DefinitionText.difference(lines, look));
+  }
+
+  public void checking(List<String> nodes) {
+    if (!toldChecking && !nodes.isEmpty()) {
+      toldChecking = true;
+      say("Waiting for the check on " + String.join(", ", nodes) + ".");
+    }
+  }
+
+  void warn(String warning) {
+    if (!warnings.contains(warning)) {
+      warnings.add(warning);
+      if (!json) {
+        world.err().println("warning: " + Words.oneLine(warning));
+      }
+    }
+  }
+
+  public void plan(ChangeAnswer answer) {
+    if (!answer.steps().equals(steps) || !answer.interruptions().equals(interruptions)) {
+      steps = answer.steps();
+      interruptions = answer.interruptions();
+      print(DefinitionText.plan(steps, interruptions, look));
+    }
+  }
+
+  /** Prints the steps that have begun or ended since the last call. */
+  public void progress(List<DefinitionView.Step> now) {
+    steps = now.isEmpty() ? steps : now;
+    for (DefinitionView.Step step : now) {
+      if (!step.state().equals(RolloutStep.State.WAITING.word()) && told.add(step)) {
+        print(DefinitionText.progress(step, look));
+      }
+    }
+  }
+
+  /** The steps that follow go the other way, and may look like earlier ones. */
+  void takingBack(String why) {
+    told.clear();
+    say("Stopped: " + why + "\nRestoring the former revision.");
+  }
+
+  InterruptNotice onInterrupt(String text) {
+    return new InterruptNotice(world, text);
+  }
+
+  public void say(String text) {
+    print(Words.lines(text) + "\n");
+  }
+
+  private void print(String text) {
+    if (!json) {
+      world.out().print(text);
+      world.out().flush();
+    }
+  }
+
+  /** Prints the outcome, and returns the exit code. */
+  public int end(int code, String state, boolean changed, String message, List<String> errors) {
+    if (json) {
+      List<String> all = new ArrayList<>(errors);
+      all.add(message);
+      ChangeView view =
+          new ChangeView(
+              ChangeView.VERSION,
+              code,
+              changed,
+              revision,
+              state,
+              String.join("\n", all),
+              difference,
+              steps,
+              interruptions,
+              errors,
+              warnings);
+      world.out().println(DefinitionJson.write(ChangeView.class, view));
+    } else if (code == ExitCode.DONE) {
+      say(message);
+    } else {
+      errors.forEach(error -> world.err().println(Words.lines(error)));
+      world.err().println("koi " + command + ": " + Words.lines(message));
+    }
+    return code;
+  }
+
+  public int refused(Refused why) {
+    return end(why.refusal().code(), "refused", false, why.text(), List.of());
+  }
+
+  /** Ends with mistakes in what the user has asked for. */
+  public int refused(List<String> errors) {
+    return end(ExitCode.FAILED, "refused", false, "nothing is changed", errors);
+  }
+}

@@ -1,0 +1,405 @@
+package dev.koi.cli.change;
+
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.World;
+import dev.koi.cli.render.Words;
+import dev.koi.cli.request.Consent;
+import dev.koi.cli.request.Refused;
+import dev.koi.config.info.Entry;
+import dev.koi.config.info.Mistake;
+import dev.koi.config.info.Position;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.ReplicaOperations;
+import dev.koi.core.rollout.Revision;
+import dev.koi.core.rollout.Rollout;
+import dev.koi.core.rollout.RolloutOptions;
+import dev.koi.services.definition.Definition;
+import dev.koi.services.definition.DefinitionCipher;
+import dev.koi.services.definition.DefinitionDiff;
+import dev.koi.services.definition.DefinitionEdits;
+import dev.koi.services.definition.DefinitionParser;
+import dev.koi.wire.api.Bundle;
+import dev.koi.wire.api.ChangeAnswer;
+import dev.koi.wire.api.ChangeRequest;
+import dev.koi.wire.api.ExitCode;
+import dev.koi.wire.api.Response;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** One change of the cluster: compared, checked by the nodes, agreed to, and then followed. */
+public final class DefinitionChange {
+  /** The part of a command that may be refused. It returns the exit code. */
+  @FunctionalInterface
+  public interface Work {
+    int run(DefinitionChange change) throws Refused;
+  }
+
+  private final Options options;
+  private final World world;
+  private final DefinitionClient client;
+  private final ChangeReport report;
+  private final long id = ThreadLocalRandom.current().nextLong(1, 1L << 53); // exact in JavaScript
+
+  /**
+   * What a user on a terminal is asked although the change stops and weakens nothing; null if
+   * nothing.
+   */
+  private @Nullable String question;
+
+  private @Nullable String keepsLocal;
+
+  private DefinitionChange(String command, Options options, World world) {
+    this.options = options;
+    this.world = world;
+    this.client = new DefinitionClient(world, options);
+    this.report = new ChangeReport(command, options, world);
+  }
+
+  public static int run(String command, Options options, World world, Work work) {
+    DefinitionChange change = new DefinitionChange(command, options, world);
+    try {
+      return work.run(change);
+    } catch (Refused e) {
+      return change.report.refused(e);
+    } catch (IllegalArgumentException e) {
+      return change.report.refused(Refused.because(String.valueOf(e.getMessage())));
+    }
+  }
+
+  /** {@code koi apply}. */
+  public int apply(DefinitionParser.Result file) throws Refused {
+    if (!file.mistakes().isEmpty()) {
+      return report.refused(file.mistakes().stream().map(Mistake::toString).toList());
+    }
+    file.warnings().forEach(report::warn);
+    DefinitionLog log = log();
+    Definition wanted = new SecretReferences(client, log).resolve(file.definition());
+    List<Entry> unknown = DefinitionCipher.unresolved(wanted);
+    if (!unknown.isEmpty()) {
+      return report.refused(
+          unknown.stream().map(e -> e.valueAt() + ": " + unknownSecret(e)).toList());
+    }
+    Long exported = file.revision();
+    if (exported != null
+        && exported != log.current()
+        && !client
+            .seal(wanted, log.currentRevision())
+            .id()
+            .equals(log.currentRevision().bundle())) {
+      report.difference(difference(log, wanted).lines());
+      throw Refused.because(
+          ("the file was made from revision %d, and the cluster has revision %d. If the difference"
+               + " above is what you want, write `revision %2$d` in the file, or remove that line")
+              .formatted(exported, log.current()));
+    }
+    return propose(log, wanted, -1, "");
+  }
+
+  private static String unknownSecret(Entry entry) {
+    return entry.key() + " refers to a secret that this cluster does not have; write its value";
+  }
+
+  /** The {@code --cluster} forms. */
+  public int edit(UnaryOperator<Definition> edit) throws Refused {
+    DefinitionLog log = log();
+    Definition edited =
+        new SecretReferences(client, log).resolve(edit.apply(client.open(log.currentRevision())));
+    List<Entry> unknown = DefinitionCipher.unresolved(edited);
+    if (!unknown.isEmpty()) {
+      return report.refused(unknown.stream().map(DefinitionChange::unknownSecret).toList());
+    }
+    if (!edited.isEmpty()) {
+      List<Mistake> mistakes = DefinitionParser.parse("", edited.text()).mistakes();
+      if (!mistakes.isEmpty()) {
+        return report.refused(mistakes.stream().map(Mistake::text).toList());
+      }
+    }
+    return propose(log, edited, -1, "");
+  }
+
+  /** {@code koi config rollback}; without a number, to the previous revision. */
+  public int rollback(@Nullable Long number) throws Refused {
+    DefinitionLog log = log();
+    Rollout running = log.isRollingOut() ? log.rollout() : null;
+    if (running != null && (number == null || number == running.former())) {
+      if (number == null) {
+        confirm("stop " + running.words() + "?");
+      }
+      return stop(running);
+    }
+    Revision revision = number == null ? log.previous() : log.revision(number);
+    if (revision == null) {
+      throw Refused.because(
+          (number == null ? "there is no earlier revision" : "there is no revision " + number)
+              + "; `koi config history` lists those that are kept");
+    }
+    if (number == null) {
+      String what = "revision %d (%s)".formatted(log.current(), log.currentRevision().summary());
+      question = "undo " + what + ", and return to revision " + revision.number();
+      if (!isAsking() && !options.yes) {
+        report.warn(
+            "nothing is running, so this undoes " + what + "; `koi cancel` only stops what runs");
+      }
+    }
+    return propose(
+        log, client.open(revision), revision.origin(), "rollback to " + revision.number() + ": ");
+  }
+
+  /** {@code koi cancel}. It uses the request that a leader of any release knows. */
+  public int cancel() throws Refused {
+    Rollout latest = log().rollout();
+    if (latest == null || !latest.isUnderWay()) {
+      return report.end(
+          ExitCode.DONE,
+          "unchanged",
+          false,
+          "Nothing to cancel: no roll-out or operation is running.",
+          List.of());
+    }
+    Operation operation = latest.operation();
+    Operation.Restore restore = operation == null ? null : operation.restore();
+    if (restore != null && restore.stage() != Operation.Stage.PREPARE) {
+      confirm("stop " + latest.words() + ", although that can leave the group without a master?");
+    }
+    return stop(latest);
+  }
+
+  private boolean isAsking() {
+    return intent() == ChangeRequest.Intent.COMMIT && hasPerson();
+  }
+
+  private boolean hasPerson() {
+    return !options.yes && world.in().terminal().getAsBoolean();
+  }
+
+  private RolloutOptions rolloutOptions() {
+    return RolloutFlags.of(options).keepingLocal(keepsLocal).withPerson(hasPerson());
+  }
+
+  /** Asks only on a terminal. */
+  private void confirm(String text) throws Refused {
+    if (isAsking()) {
+      requireConsent(text);
+    }
+  }
+
+  private void requireConsent(String text) throws Refused {
+    Response refusal = Consent.refusal(Words.oneLine(text), options, world);
+    if (refusal != null) {
+      throw new Refused(refusal);
+    }
+  }
+
+  /** {@code koi restart}, {@code koi reload} and most of {@code koi replica}. */
+  public int operate(Operation operation) throws Refused {
+    Operation.Restore restore = operation.restore();
+    // An older leader would ignore the timeline, and restore another one.
+    if (restore != null
+        && restore.timeline() != null
+        && client.featureLevel() < FeatureLevel.RESTORE_TIMELINE) {
+      throw Refused.because(ReplicaOperations.TIMELINE_NEEDS_UPGRADE);
+    }
+    ChangeRequest request =
+        new ChangeRequest(
+            intent(), id, 0, -1, "", 0, 0, null, "", operation, rolloutOptions(), consent());
+    return send(request, Bundle.EMPTY, Definition.EMPTY);
+  }
+
+  /** Takes a service out of the definition, and leaves it running as a local one. */
+  public int release(String group, String service) throws Refused {
+    keepsLocal = group + "/" + service;
+    return edit(now -> new DefinitionEdits(now, group, service).remove());
+  }
+
+  public void warn(String warning) {
+    report.warn(warning);
+  }
+
+  private DefinitionLog log() throws Refused {
+    DefinitionLog log = client.log();
+    report.revision(log.current());
+    return log;
+  }
+
+  private int stop(Rollout running) throws Refused {
+    if (options.has(RolloutFlags.DRY_RUN)) {
+      return report.end(
+          ExitCode.DONE, "planned", true, "It would stop " + running.words() + ".", List.of());
+    }
+    ChangeRequest request =
+        new ChangeRequest(
+            ChangeRequest.Intent.CANCEL,
+            running.id(),
+            0,
+            -1,
+            "",
+            0,
+            0,
+            null,
+            "",
+            null,
+            RolloutOptions.DEFAULT,
+            "");
+    client.change(request, Bundle.EMPTY, _ -> {});
+    return new RolloutFollower(client, report, options).follow(running.id(), true);
+  }
+
+  private DefinitionDiff difference(DefinitionLog log, Definition wanted) throws Refused {
+    Definition current;
+    try {
+      current = client.hidden(log.currentRevision());
+    } catch (IOException e) {
+      report.warn(e.getMessage() + "; all of the new one is shown as added");
+      current = Definition.EMPTY;
+    }
+    return DefinitionDiff.between(current, client.cipher().hide(wanted));
+  }
+
+  private int propose(DefinitionLog log, Definition wanted, long origin, String prefix)
+      throws Refused {
+    Bundle bundle = client.seal(wanted, log.currentRevision());
+    Rollout running = log.isRollingOut() ? log.rollout() : null;
+    boolean same = bundle.id().equals(log.currentRevision().bundle());
+    if (same
+        && running != null
+        && running.operation() == null
+        && running.phase() == Rollout.Phase.RUNNING
+        && intent() == ChangeRequest.Intent.COMMIT) {
+      report.say("Revision " + log.current() + " is this definition, and is being rolled out.");
+      return new RolloutFollower(client, report, options).follow(running.id(), false);
+    }
+    DefinitionDiff difference = same ? new DefinitionDiff(List.of(), "") : difference(log, wanted);
+    report.difference(difference.lines());
+    String summary =
+        prefix
+            + (difference.summary().isEmpty() ? "the same definition again" : difference.summary());
+    ChangeRequest request =
+        new ChangeRequest(
+            intent(),
+            id,
+            log.current(),
+            origin,
+            bundle.id(),
+            bundle.pieces().size(),
+            0,
+            null,
+            summary,
+            null,
+            rolloutOptions(),
+            consent());
+    return send(request, bundle, wanted);
+  }
+
+  private ChangeRequest.Intent intent() {
+    return options.has(RolloutFlags.DRY_RUN)
+        ? ChangeRequest.Intent.PREVIEW
+        : ChangeRequest.Intent.COMMIT;
+  }
+
+  private String consent() {
+    return options.yes ? ChangeRequest.ANY : "";
+  }
+
+  private int send(ChangeRequest request, Bundle bundle, Definition wanted) throws Refused {
+    // The leader would begin at once if nothing stops.
+    ChangeAnswer answer = check(isAsking() ? request.asPreview() : request, bundle, wanted);
+    // What would stop may change while the user reads the question.
+    while (answer.state() == ChangeAnswer.State.PLANNED
+        && request.intent() == ChangeRequest.Intent.COMMIT) {
+      List<String> doubts = new ArrayList<>(answer.interruptions());
+      doubts.addAll(answer.cautions());
+      if (question != null || !doubts.isEmpty()) {
+        requireConsent(
+            Objects.requireNonNullElse(question, "go on")
+                + (doubts.isEmpty() ? "" : ", although " + String.join("; ", doubts))
+                + "?");
+      }
+      answer = check(request.withConsent(answer.digest()), bundle, wanted);
+    }
+    if (answer.state() == ChangeAnswer.State.REFUSED) {
+      return report.refused(answer.errors().stream().map(note -> text(note, wanted)).toList());
+    }
+    report.revision(answer.revision());
+    if (answer.state() == ChangeAnswer.State.UNCHANGED) {
+      return report.end(
+          ExitCode.DONE,
+          "unchanged",
+          false,
+          request.operation() == null
+              ? "Nothing to do: the nodes have revision " + answer.revision() + "."
+              : "Nothing to do.",
+          List.of());
+    }
+    if (answer.state() == ChangeAnswer.State.PLANNED) {
+      String what =
+          request.operation() == null ? "It would be revision " + answer.revision() + ". " : "";
+      return report.end(ExitCode.DONE, "planned", true, what + "Nothing is changed.", List.of());
+    }
+    Operation operation = request.operation();
+    if (operation != null && operation.restore() != null) {
+      report.say("Ctrl-C does not stop the restore; `koi cancel` does.");
+    }
+    return new RolloutFollower(client, report, options).follow(id, false);
+  }
+
+  private ChangeAnswer check(ChangeRequest request, Bundle bundle, Definition wanted)
+      throws Refused {
+    ChangeAnswer answer;
+    String interrupted =
+        request.intent() == ChangeRequest.Intent.PREVIEW
+            ? "Nothing is changed."
+            : "The change may begin without this command; `koi config history` shows it, and `koi"
+                + " cancel` stops it.";
+    try (var _ = report.onInterrupt(interrupted)) {
+      answer = client.change(request, bundle, report::checking);
+    } catch (Refused e) {
+      boolean unsure =
+          e.refusal().code() == ExitCode.NOBODY && request.intent() == ChangeRequest.Intent.COMMIT;
+      throw unsure
+          ? new Refused(
+              e.refusal(), e.text() + "\n`koi config history` shows whether the change was made.")
+          : e;
+    }
+    answer.warnings().forEach(note -> report.warn(text(note, wanted)));
+    if (!answer.nodes().isEmpty()) {
+      wanted.namedNodes().entrySet().stream()
+          .filter(node -> !answer.nodes().contains(node.getKey()))
+          .forEach(
+              node ->
+                  report.warn(
+                      place(node.getValue())
+                          + "the cluster has no node "
+                          + node.getKey()
+                          + ", so its values are not used"));
+    }
+    if (answer.state() != ChangeAnswer.State.REFUSED) {
+      report.plan(answer);
+    }
+    return answer;
+  }
+
+  private static String text(ChangeAnswer.Note note, Definition wanted) {
+    List<String> about = new ArrayList<>();
+    if (!note.place().isEmpty()) {
+      about.add("service " + note.place().replaceFirst("^default/", ""));
+    }
+    if (!note.nodes().isEmpty()) {
+      about.add("on " + String.join(", ", note.nodes()));
+    }
+    return place(wanted.places().get(note.place()))
+        + (about.isEmpty() ? "" : String.join(" ", about) + ": ")
+        + note.text();
+  }
+
+  /** Empty for what is in no file of the user's. */
+  private static String place(@Nullable Position at) {
+    return at == null || at.file().isEmpty() ? "" : at + ": ";
+  }
+}

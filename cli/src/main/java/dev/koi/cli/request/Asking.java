@@ -1,0 +1,139 @@
+package dev.koi.cli.request;
+
+import dev.koi.cli.definition.CommandDefinition;
+import dev.koi.cli.definition.Invocation;
+import dev.koi.cli.definition.Options;
+import dev.koi.cli.definition.Output;
+import dev.koi.cli.definition.World;
+import dev.koi.core.name.GroupName;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.api.StatusView;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a command by its definition: asks for confirmation, sends the request and prints the answer.
+ */
+public final class Asking {
+
+  private final World world;
+  private final Invocation line;
+  private final Options options;
+  private final RequestSender sender;
+
+  public Asking(World world, Invocation line) {
+    this.world = world;
+    this.line = line;
+    this.options = line.options();
+    this.sender = new RequestSender(world, options);
+  }
+
+  /** Returns the exit code. */
+  public int run() {
+    if (options.watch) {
+      return Watch.forEver(world, line);
+    }
+    if (options.wait != null) {
+      return StatusWait.run(world, line, options.wait);
+    }
+    var action = line.definition().action();
+    if (action != null) {
+      return action.applyAsInt(line, world);
+    }
+    Response refusal = confirm();
+    return print(refusal == null ? answerWithProgress() : refusal);
+  }
+
+  public RequestSender sender() {
+    return sender;
+  }
+
+  /**
+   * Sends the line's request. One that cannot be made is refused like one that the daemon rejects.
+   */
+  public Response answer() {
+    try {
+      return sender.answer(line.definition().request().apply(line));
+    } catch (IllegalArgumentException e) {
+      return Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Prints an answer and returns the exit code. */
+  public int print(Response response) {
+    return line.definition().renderer().print(response, new Output(line, world));
+  }
+
+  /** Returns null if the command may go on. */
+  private @Nullable Response confirm() {
+    if (options.acceptDataLoss) {
+      return confirmDataLoss();
+    }
+    CommandDefinition.Confirmation confirmation = line.definition().confirmation();
+    return confirmation != null
+            && (confirmation.ofScriptsToo() || world.in().terminal().getAsBoolean())
+        ? Consent.refusal(confirmation.question().apply(line), options, world)
+        : null;
+  }
+
+  /** Without a status the order is sent all the same, and its own answer says what is wrong. */
+  private @Nullable Response confirmDataLoss() {
+    StatusView status = quietStatus().status();
+    if (status == null) {
+      return null;
+    }
+    String group = Objects.requireNonNullElse(line.group(), GroupName.DEFAULT.text());
+    String named =
+        status.nodes().stream()
+            .filter(node -> node.id().equals(line.node()))
+            .map(StatusView.Node::name)
+            .findFirst()
+            .orElse(line.node());
+    DataLossWarning warning =
+        DataLossWarning.of(
+            status.groups().stream()
+                .filter(each -> each.name().equals(group))
+                .flatMap(each -> Stream.ofNullable(each.replication()))
+                .flatMap(each -> each.replicas().stream())
+                .toList(),
+            named);
+    if (warning == null) {
+      return null;
+    }
+    world.err().println((warning.avoidable() ? "warning: " : "note: ") + warning.text());
+    return warning.avoidable() && world.in().terminal().getAsBoolean()
+        ? Consent.refusal("give up the writes that the new master lacks?", options, world)
+        : null;
+  }
+
+  /** Progress is for people: it goes to standard error, and there is none with {@code -o json}. */
+  private Response answerWithProgress() {
+    Command command = line.command();
+    if (!command.changesTheCluster() || options.noWait || options.format == Options.Format.JSON) {
+      return answer();
+    }
+    boolean aboutOneNode = command == Command.RECOVER || command.meansThisNode();
+    try (OrderProgress progress =
+        new OrderProgress(
+            line.definition().name(), aboutOneNode ? line.node() : null, world.err())) {
+      progress.start(this::quietStatus);
+      return answer();
+    }
+  }
+
+  private Response quietStatus() {
+    PrintStream nowhere =
+        new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+    String group = line.group();
+    Request status =
+        group == null ? Request.of(Command.STATUS) : Request.ofGroup(Command.STATUS, group, null);
+    return new RequestSender(world.into(nowhere), options).answer(status.summarized());
+  }
+}

@@ -1,0 +1,59 @@
+package dev.koi.cli.request;
+
+import dev.koi.cli.definition.Invocation;
+import dev.koi.cli.definition.World;
+import dev.koi.wire.api.ExitCode;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Response;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** {@code koi status --wait}: asks until the exit code is 0, and prints only the last answer. */
+final class StatusWait {
+
+  private static final long INTERVAL_NANOS = 250_000_000;
+
+  private StatusWait() {}
+
+  static int run(World world, Invocation line, Duration time) {
+    long end = System.nanoTime() + time.toNanos();
+    Asking silent = new Asking(world.into(stream(OutputStream.nullOutputStream())), line);
+    while (true) {
+      ByteArrayOutputStream notes = new ByteArrayOutputStream();
+      Response answer =
+          new Asking(line.options().debug ? world : world.into(stream(notes)), line).answer();
+      if (silent.print(answer) == ExitCode.DONE || !mayChange(answer) || !pauseBefore(end)) {
+        world.err().print(notes.toString(StandardCharsets.UTF_8));
+        return new Asking(world, line).print(answer);
+      }
+    }
+  }
+
+  /** A node or a group that is unknown may be about to appear. */
+  private static boolean mayChange(Response answer) {
+    return answer.status() != null
+        || answer.refusal() == Refusal.UNKNOWN_NODE
+        || answer.refusal() == Refusal.UNKNOWN_GROUP
+        || Trying.mayHelp(answer);
+  }
+
+  /** Returns false if the time is over. */
+  private static boolean pauseBefore(long end) {
+    long left = end - System.nanoTime();
+    try {
+      TimeUnit.NANOSECONDS.sleep(Math.min(left, INTERVAL_NANOS));
+      return left > 0;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private static PrintStream stream(OutputStream out) {
+    return new PrintStream(out, true, StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,92 @@
+package dev.koi.cli.request;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.core.message.NodeState;
+import dev.koi.core.message.ServiceState;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.api.StatusView;
+import dev.koi.wire.api.StatusView.Problem;
+import dev.koi.wire.api.Verdict;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class OrderProgressTest {
+
+  private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+  private final OrderProgress progress =
+      new OrderProgress("recover", "b", new PrintStream(err, true, UTF_8));
+
+  @Test
+  void itNamesScriptAndNodeWhenTheyChangeAndRepeatsThemRarely() {
+    progress.show(status("stop"), Duration.ofSeconds(2));
+    progress.show(status("stop"), Duration.ofSeconds(3));
+    progress.show(status("start"), Duration.ofSeconds(4));
+    progress.show(status("start"), Duration.ofSeconds(19));
+    assertThat(err.toString(UTF_8).lines())
+        .containsExactly(
+            "koi recover (2 s): waiting for nginx/stop on b",
+            "koi recover (4 s): waiting for nginx/start on b",
+            "koi recover (19 s): waiting for nginx/start on b");
+  }
+
+  @Test
+  void itShowsTheProblemsOfItsNodeOnly() {
+    Problem own = new Problem("nginx/stop failed", "b", null, "fix it");
+    progress.show(
+        status(null, own, new Problem("not heard", "c", null, null)), Duration.ofSeconds(2));
+    assertThat(err.toString(UTF_8))
+        .isEqualTo("koi recover (2 s): b: nginx/stop failed (next: fix it)\n");
+  }
+
+  @Test
+  void itIsNotSilentWhenNothingRuns() {
+    progress.show(status(null), Duration.ofSeconds(2));
+    assertThat(err.toString(UTF_8)).contains("no script is running; b is Live");
+  }
+
+  @Test
+  void nothingFollowsTheAnswer() {
+    progress.close();
+    assertThat(progress.show(status("stop"), Duration.ofSeconds(2))).isFalse();
+    assertThat(err.size()).isZero();
+  }
+
+  private static Response status(String action, Problem... problems) {
+    var service =
+        new StatusView.Service("default", "nginx", ServiceState.STOPPING, action, false, null);
+    var node =
+        new StatusView.Node(
+            "b",
+            "0b",
+            true,
+            true,
+            NodeState.LIVE,
+            null,
+            0L,
+            1L,
+            "1",
+            List.of(service),
+            List.of(),
+            List.of());
+    var electors = new StatusView.Electors(1, 1);
+    return Response.status(
+        new StatusView(
+            1,
+            13,
+            "b",
+            Verdict.DEGRADED,
+            "b",
+            1,
+            electors,
+            false,
+            List.of(problems),
+            List.of(),
+            List.of(node),
+            1));
+  }
+}

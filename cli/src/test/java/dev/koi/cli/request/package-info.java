@@ -1,0 +1,4 @@
+@NullMarked
+package dev.koi.cli.request;
+
+import org.jspecify.annotations.NullMarked;
