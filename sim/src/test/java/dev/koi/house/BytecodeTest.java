@@ -6,23 +6,66 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** Arrows and purity. */
 @Tag("cold")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BytecodeTest {
 
   private static final String SAMPLE = "dev.koi.house.sample";
   private static final String SAMPLE_CORE = SAMPLE + ".core";
 
   private final House house = House.here();
+  private final JavaClasses all = compiled(House.MODULES);
 
   @Test
   void modulesKnowEachOtherOnlyAsDrawn() {
-    JavaClasses classes = compiled(House.MODULES);
     for (String module : House.MODULES) {
-      assertThat(broken(ArrowRules.arrows("dev.koi", module), classes)).isEmpty();
+      assertThat(broken(ArrowRules.arrows("dev.koi", module), all)).isEmpty();
+    }
+  }
+
+  @Test
+  void wireTouchesNothing() {
+    for (Facility facility : Facility.values()) {
+      assertThat(facility.users(all, "dev.koi.wire.")).as(facility.name()).isEmpty();
+    }
+  }
+
+  @Test
+  void configTouchesOnlyFiles() {
+    for (Facility facility : List.of(Facility.PROCESSES, Facility.NETWORK, Facility.CONSOLE)) {
+      assertThat(facility.users(all, "dev.koi.config.")).as(facility.name()).isEmpty();
+    }
+  }
+
+  @Test
+  void servicesPrintNothingAndUseTheNetworkOnlyToFindAnInterface() {
+    assertThat(Facility.CONSOLE.users(all, "dev.koi.services.")).isEmpty();
+    assertThat(Facility.NETWORK.users(all, "dev.koi.services."))
+        .allMatch(user -> user.startsWith("dev.koi.services.GatewayInterface#"));
+  }
+
+  /** The journal and the state file write in place, and the doctor measures a flush. */
+  @Test
+  void oneClassWritesFilesDurably() {
+    assertThat(Facility.FLUSHES.users(all, "dev.koi."))
+        .filteredOn(user -> !user.matches(".*[.](node.journal[.]|VersionFile#|MachineCheck#).*"))
+        .isNotEmpty()
+        .allMatch(user -> user.startsWith("dev.koi.config.file.DurableFiles#"));
+  }
+
+  @Test
+  void eachFacilityIsFound() {
+    JavaClasses classes = sample();
+    for (Facility facility : Facility.values()) {
+      assertThat(facility.users(classes, SAMPLE))
+          .contains(SAMPLE + ".wire.Busy#" + facility.name().toLowerCase(Locale.ROOT))
+          .noneMatch(user -> user.contains(".Pure"));
     }
   }
 
