@@ -7,8 +7,6 @@
  * dev.koi.core.heard}, {@link dev.koi.core.bully}, {@link dev.koi.core.raft}, {@link
  * dev.koi.core.elector}, {@link dev.koi.core.tenure}, {@link dev.koi.core.runner}. What people are told of it
  * afterwards: {@link dev.koi.core.event}.
- *
- * <p>{@link dev.koi.core.raft} and {@link dev.koi.core.store} are whole, and no daemon asks them yet.
  */
 @NullMarked
 package dev.koi.core;

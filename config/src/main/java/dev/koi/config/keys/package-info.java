@@ -1,5 +1,6 @@
 /**
- * The key file of a cluster: who has it may speak. Begin with {@link dev.koi.config.keys.KeyFile}.
+ * The key file of a cluster, its rotation, and the file of API tokens. Begin with {@link
+ * dev.koi.config.keys.KeyFile}.
  */
 @NullMarked
 package dev.koi.config.keys;

@@ -1,5 +1,6 @@
 /**
- * Requests from the socket and from other nodes: routing, forwarding, orders and their outcomes.
+ * Requests from the socket, from HTTP and from other nodes: routing, forwarding, orders and their
+ * outcomes.
  */
 @NullMarked
 package dev.koi.node.admin;

@@ -1,4 +1,7 @@
-/** Compares the cluster definition with this node's files, and writes them. It blocks. */
+/**
+ * Compares the cluster definition with this node's files and writes them, and hands services back
+ * to the system. It blocks, so it runs off the event loop.
+ */
 @NullMarked
 package dev.koi.node.install;
 

@@ -1,4 +1,7 @@
-/** The cluster definition: its syntax, secrets, stored form, differences and edits. */
+/**
+ * The cluster definition: its syntax, secrets, signature, differences and edits, and the service
+ * folders that it stands for. Start at {@link dev.koi.services.definition.DefinitionParser}.
+ */
 @NullMarked
 package dev.koi.services.definition;
 
