@@ -198,8 +198,12 @@ class AdviceTest {
   /** Java sources and the scripts of templates, without the help pages. */
   private static List<Path> sources() throws IOException {
     List<Path> sources = new ArrayList<>();
+    List<Path> folders = new ArrayList<>(List.of(ROOT.resolve("templates")));
     for (String module : List.of("core", "wire", "config", "services", "node", "etcd", "cli")) {
-      try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main"))) {
+      folders.add(ROOT.resolve(module).resolve("src/main"));
+    }
+    for (Path folder : folders) {
+      try (Stream<Path> files = Files.walk(folder)) {
         files
             .filter(Files::isRegularFile)
             .filter(f -> f.toString().endsWith(".java") || f.toString().contains("/templates/"))
