@@ -132,6 +132,7 @@ _Noreturn void become(const struct order *order, int output, const struct seat *
   static char guard[48]; /* for scripts that call `koi-guard remove`, whichever version is installed by now */
   snprintf(guard, sizeof guard, "KOI_GUARD=/proc/%d/exe", (int) getppid());
   step(putenv(guard), "set its environment", failure);
+  if (is_address_step(order)) step(setenv("KOI_VIP_RECORDS", run_dir, 1), "set its environment", failure);
   for (char **v = order->variables; *v != NULL; v++) step(putenv(*v), "set its environment", failure);
   step(-1, exec_script(order->arguments), failure);
   abort();

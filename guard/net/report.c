@@ -11,15 +11,18 @@ static char last[1024];
 const char *last_report(void) { return last; }
 
 bool report(const char *subject, const char *format, ...) {
+  char line[sizeof last];
+  int used = snprintf(line, sizeof line, "%.200s: ", subject);
   va_list values;
+  va_start(values, format);
+  vsnprintf(line + used, sizeof line - (size_t) used, format, values);
+  va_end(values);
+  if (strcmp(line, last) == 0) return false; /* a step that is tried again says it once */
+  strcpy(last, line);
   va_start(values, format);
   fprintf(stderr, "%s: ", subject);
   vfprintf(stderr, format, values);
   fputc('\n', stderr);
-  va_end(values);
-  int used = snprintf(last, sizeof last, "%.200s: ", subject);
-  va_start(values, format);
-  vsnprintf(last + used, sizeof last - (size_t) used, format, values);
   va_end(values);
   return false;
 }

@@ -14,6 +14,7 @@
 #include "netlink.h"
 #include "report.h"
 #include "vip_placement.h"
+#include "vip_record.h"
 
 enum { DONE = 0, FAILED = 1, USAGE = 2, MASTER = 90, STANDBY = 91, NOT_READY = 93 };
 enum { DERIVED_VERDICT_LEVEL = 4 };
@@ -24,6 +25,8 @@ enum {
   EARLY_REPEATS = 3, /* switches with ARP inspection disable a port at 15 packets a second */
   FIRST_REPEAT_MS = 125, /* of the announcement; the interval doubles */
   LAST_REPEAT_MS = 32 * 1000,
+  RECONFIGURATION_MS = 10 * 1000, /* enough for DHCP with a repeated request */
+  RETRY_MS = 50,
 };
 
 static bool remove_all_addresses(const struct vip_config *config) {
@@ -172,20 +175,50 @@ static bool announce(struct neighbour_sockets sockets, struct targets targets, c
   return all;
 }
 
+enum attempt { ADDED, NOT_ADDED, NOT_UNIQUE };
+
 /* Clients are told last, so that a failure before that has misdirected nobody. */
-static int promote(struct vip *vip) {
-  if (!read_node(vip, true) || !place_all(vip, true)) return FAILED;
+static enum attempt add_all(struct vip *vip, bool *changed) {
+  if (!place_all(vip, true)) return NOT_ADDED;
   struct targets targets = targets_of(vip, false);
   struct neighbour_sockets sockets;
-  bool changed = false;
   bool opened = open_neighbour_sockets(targets, &sockets)
       || report_errno(targets.items[0].name, "probe for duplicates");
-  bool done = opened && remove_misplaced(vip) && require_unused(vip, sockets) && add_addresses(vip, &changed)
-      && add_routes(vip, &changed) && announce(sockets, targets, "announce the address");
-  if (!done && changed) remove_all(vip->config);
+  bool unique = opened && remove_misplaced(vip) && require_unused(vip, sockets);
+  bool done = unique && add_addresses(vip, changed) && add_routes(vip, changed)
+      && announce(sockets, targets, "announce the address");
   close_neighbour_sockets(sockets);
   free(targets.items);
-  return done ? DONE : FAILED;
+  return done ? ADDED : unique ? NOT_ADDED : NOT_UNIQUE;
+}
+
+/*
+ * A master that is promoted again waits for a network manager, as long as its links are up. The node's own
+ * address must be back first: a virtual IP that came before it would be the source of the node's packets.
+ * `status` must not wait instead, because the daemon counts the address as up until it answers (SAFETY P9).
+ */
+static int promote(struct vip *vip) {
+  uint64_t deadline = read_clock(CLOCK_MONOTONIC) + RECONFIGURATION_MS * MILLI;
+  bool changed = false;
+  while (read_node(vip, true)) {
+    enum recorded_links links = check_recorded_links(vip);
+    bool may_wait = links != LINKS_LOST && read_clock(CLOCK_MONOTONIC) < deadline;
+    enum attempt attempt = NOT_ADDED;
+    if (may_wait && links == LINKS_UNCONFIGURED) {
+      report(vip->config->addresses[0].text, "waiting up to %d s for the node's own address to come back",
+          RECONFIGURATION_MS / 1000);
+    } else {
+      attempt = add_all(vip, &changed);
+    }
+    if (attempt == ADDED) {
+      if (!may_wait) record_links(vip);
+      return DONE;
+    }
+    if (attempt == NOT_UNIQUE || !may_wait) break;
+    nanosleep(&(struct timespec){.tv_nsec = RETRY_MS * MILLI}, NULL);
+  }
+  if (changed) remove_all(vip->config);
+  return FAILED;
 }
 
 /* The daemon goes by the line, because closing the sockets delays the exit by several milliseconds. */
@@ -207,7 +240,9 @@ static int probe_early(struct vip *vip) {
 
 /* What is valid is removed even if another argument is not. */
 static int run_removal(const struct vip_config *config, bool all_valid) {
-  return !remove_all(config) ? FAILED : all_valid ? DONE : USAGE;
+  bool gone = remove_all(config);
+  forget_links(config);
+  return !gone ? FAILED : all_valid ? DONE : USAGE;
 }
 
 static int check(struct vip *vip) { return read_node(vip, true) && place_all(vip, false) ? DONE : FAILED; }
@@ -258,12 +293,30 @@ static int not_ready(void) {
   return NOT_READY;
 }
 
+static bool remember_links(struct vip *vip) {
+  const struct vip_config *config = vip->config;
+  for (size_t i = 0; i < config->address_count; i++) {
+    const struct address *present = held_address(vip, &config->addresses[i]);
+    if (present == NULL) return report(config->addresses[i].text, "the address is not on this node");
+    vip->placements[i].link.index = present->link;
+  }
+  for (size_t i = 0; i < config->route_count; i++) {
+    const struct route *present = held_route(vip, &config->routes[i]);
+    if (present == NULL) return report(config->routes[i].text, "the route is not on this node");
+    vip->route_links[i].index = present->link;
+  }
+  return true;
+}
+
 /* `needs_all`: a master that lacks something says STANDBY, so that it is promoted again. */
 static int state_of(struct vip *vip, bool needs_all) {
   struct holdings held;
   if (!read_node(vip, true) || !find_holdings(vip, &held)) return FAILED;
   report_overridden_routes(vip);
+  bool recorded = check_recorded_links(vip) != LINKS_LOST;
+  if (held.all && !recorded && remember_links(vip)) record_links(vip); /* an earlier release promoted it */
   if (needs_all ? held.all : held.any) return MASTER;
+  if (recorded) return STANDBY;
   return place_all(vip, true) ? STANDBY : held.any ? FAILED : not_ready();
 }
 
@@ -323,21 +376,6 @@ static void keep_watching(struct vip *vip, int changes) {
     due = time + interval;
     if (!repeat_announcement(vip)) return;
   }
-}
-
-static bool remember_links(struct vip *vip) {
-  const struct vip_config *config = vip->config;
-  for (size_t i = 0; i < config->address_count; i++) {
-    const struct address *present = held_address(vip, &config->addresses[i]);
-    if (present == NULL) return report(config->addresses[i].text, "the address is not on this node");
-    vip->placements[i].link.index = present->link;
-  }
-  for (size_t i = 0; i < config->route_count; i++) {
-    const struct route *present = held_route(vip, &config->routes[i]);
-    if (present == NULL) return report(config->routes[i].text, "the route is not on this node");
-    vip->route_links[i].index = present->link;
-  }
-  return true;
 }
 
 static int watch(struct vip *vip) {

@@ -106,6 +106,11 @@ static const struct address *find_subnet(const struct vip *vip, const struct ip 
   return best;
 }
 
+bool is_in_own_subnet(const struct vip *vip, const struct ip *ip, int link) {
+  int rival;
+  return find_subnet(vip, ip, link, &rival) != NULL;
+}
+
 static bool place_address(struct vip *vip, const struct vip_address *address, struct placement *at) {
   const char *text = address->text;
   *at = (struct placement){0};

@@ -37,6 +37,9 @@ const struct address *held_address(const struct vip *vip, const struct vip_addre
 /* Koi's route, if it is exactly as wanted. */
 const struct route *held_route(struct vip *vip, const struct vip_route *route);
 
+/* Whether one of the node's own addresses on that link has a subnet that holds `ip`. */
+bool is_in_own_subnet(const struct vip *vip, const struct ip *ip, int link);
+
 /* Whether the link exists and is up. */
 bool require_link(struct vip *vip, const char *subject, int index, struct link *link);
 

@@ -154,6 +154,34 @@ def backup_root(version=12):
     return CACHE / name
 
 
+def network_manager_root() -> Path:
+    """The minimal root of Debian 13 with NetworkManager, which is not enabled, and a DHCP server."""
+    name = f"{SUITES[13]}-network-manager"
+    with building(name) as root:
+        if root:
+            run("cp", "-a", minimal_root(13), root)
+            no_starts = root / "usr/sbin/policy-rc.d"
+            no_starts.write_text("#!/bin/sh\nexit 101\n")
+            no_starts.chmod(0o755)
+            chroot(
+                root,
+                """apt-get install -y --no-install-recommends network-manager dnsmasq-base iproute2
+                systemctl disable NetworkManager""",
+            )
+            no_starts.unlink()
+    return CACHE / name
+
+
+def compiler_root() -> Path:
+    """The minimal root of Debian 13 with its C compiler."""
+    name = f"{SUITES[13]}-compiler"
+    with building(name) as root:
+        if root:
+            run("cp", "-a", minimal_root(13), root)
+            chroot(root, "apt-get install -y --no-install-recommends gcc libc6-dev")
+    return CACHE / name
+
+
 def bootable_root(version=12):
     """The minimal root with a kernel."""
     name = f"{SUITES[version]}-kernel"
