@@ -19,8 +19,8 @@ flags_koi="$common -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms64m -Xmx256m"
 # for the lease ends safely and a half-dead daemon does not. C1 only: with C2 a node
 # takes 25 MB more, and more CPU while it compiles; later neither was shown to be better.
 # 128 MB are what a full store may take for an instant (Weight.MOST); what is not used is given back
-# (HeapTrim).
-flags_koinode="$common -XX:+UseSerialGC -Xms16m -Xmx128m -Xss256k -XX:+UseCompactObjectHeaders \
+# (HeapTrim). With pages of 64 KiB, as some arm64 kernels have, the JVM refuses stacks below 448 KiB.
+flags_koinode="$common -XX:+UseSerialGC -Xms16m -Xmx128m -Xss512k -XX:+UseCompactObjectHeaders \
 -XX:TieredStopAtLevel=1 -XX:+ExitOnOutOfMemoryError -XX:MaxHeapFreeRatio=50 -XX:-ShrinkHeapInSteps"
 
 # `koinode --witness` adds these: 128 MB of address space for each of WitnessLayout.MAX_CLUSTERS, of which

@@ -115,7 +115,7 @@ has_old_options() {
 load_module() {
   local error version
   [[ -e /proc/drbd ]] || error=$(modprobe drbd 2>&1) ||
-    fail "The kernel module drbd cannot be loaded: $error. Debian's linux-image-amd64 has it, but not its" \
+    fail "The kernel module drbd cannot be loaded: $error. Debian's standard kernel has it, but not its" \
       "cloud kernel."
   read -r _ version _ </proc/drbd
   [[ $version == 8.4.* ]] || fail "koi needs DRBD 8.4, as in Debian's kernel, but the module is $version."

@@ -6,7 +6,7 @@ FREE_UNITS="systemctl disable --now nfs-server nfsdcld"
 missing_module() {
   [[ -e $NFSD/threads || $(</proc/filesystems) == *$'\t'nfsd* ]] && return 1
   modinfo nfsd >/dev/null 2>&1 && return 1
-  echo "The kernel has no module nfsd. Boot one that has, such as Debian's linux-image-amd64."
+  echo "The kernel has no module nfsd. Boot one that has, such as Debian's standard kernel."
 }
 
 other_owner() {

@@ -233,6 +233,8 @@ final class Cells {
   /** All of it. While others store, words from different moments. */
   byte[] copy() {
     VarHandle.acquireFence();
-    return memory.toArray(ValueLayout.JAVA_BYTE);
+    byte[] copy = memory.toArray(ValueLayout.JAVA_BYTE);
+    VarHandle.acquireFence(); // arm64 may otherwise do later reads before these plain ones
+    return copy;
   }
 }
