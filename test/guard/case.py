@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import shlex
 import shutil
 import signal
 import socket
@@ -34,7 +35,7 @@ class Daemon:
 
     def begin(self, name, binary, *arguments):
         """Returns its pid."""
-        line = " ".join(map(str, (binary, *arguments)))
+        line = shlex.join(map(str, (binary, *arguments)))
         self.process.stdin.write(f"{line} <{name}.in >{name}.out 2>>{name}.log & echo $!\n")
         self.process.stdin.flush()
         return int(self.process.stdout.readline())

@@ -27,7 +27,8 @@ class FailedMountTest(unittest.TestCase):
 
     def remove_after(self, *commands):
         """Prints the exit code, then how many mounts are left at the path."""
-        remove = f"LD_PRELOAD={self.library} {native.compiled(sanitized=False)} remove {self.mount}; echo $?"
+        guard = native.compiled(sanitized=False)
+        remove = f"LD_PRELOAD={self.library} '{guard}' remove {self.mount}; echo $?"
         text = "\n".join((*commands, remove, f"grep -c ' {self.mount} ' /proc/self/mountinfo"))
         done = subprocess.run(
             ["unshare", "-m", "sh", "-c", text], capture_output=True, text=True, check=False

@@ -26,9 +26,9 @@ class RemoveTest(unittest.TestCase):
 
     def inside(self, *lines):
         """The lines that a shell says in namespaces of its own, where `remove` is koi-guard's."""
-        text = "\n".join((f'remove() {{ {self.binary} remove "$1" 2>&1; echo "$1: $?"; }}', *lines))
-        done = subprocess.run(["unshare", "-n", "-m", "/bin/sh", "-c", text], text=True, timeout=60,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+        text = "\n".join((f'remove() {{ "$0" remove "$1" 2>&1; echo "$1: $?"; }}', *lines))
+        done = subprocess.run(["unshare", "-n", "-m", "/bin/sh", "-c", text, self.binary], text=True,
+                              timeout=60, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         return done.stdout.splitlines()
 
     def test_an_address_is_removed_from_wherever_it_is_and_no_other(self):
@@ -44,7 +44,7 @@ class RemoveTest(unittest.TestCase):
             self.skipTest("no strace")
         said = self.inside(
             "ip address add 10.9.9.9/32 dev lo",
-            f"flock /proc/self/ns/net strace -e flock {self.binary} remove 10.9.9.9 2>&1 | grep -c ^flock",
+            'flock /proc/self/ns/net strace -e flock "$0" remove 10.9.9.9 2>&1 | grep -c ^flock',
             ADDRESSES)
         self.assertIn(said, [[str(tries)] for tries in range(1, 12)])
 
@@ -55,7 +55,7 @@ class RemoveTest(unittest.TestCase):
     def test_whoever_may_not_remove_it_says_so(self):
         said = self.inside(
             "ip address add 10.9.9.9/32 dev lo",
-            f"setpriv --reuid 65534 --clear-groups {self.binary} remove 10.9.9.9 2>&1; echo $?", ADDRESSES)
+            'setpriv --reuid 65534 --clear-groups "$0" remove 10.9.9.9 2>&1; echo $?', ADDRESSES)
         self.assertEqual(["cannot remove 10.9.9.9: Operation not permitted", "1", "10.9.9.9"], said)
 
     def test_a_mount_is_gone_only_when_nobody_can_write_to_it_any_more(self):

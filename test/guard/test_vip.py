@@ -175,7 +175,7 @@ class OneNodeTest(VipCase):
             self.ip("a", "address del 10.8.0.6/24 dev lan")
 
     def test_removals_at_the_same_time_leave_them_too(self):
-        each = f"for i in $(seq 11 26); do {self.binary} vip {{}} 10.8.0.$i/24 lan & done; wait"
+        each = f"for i in $(seq 11 26); do '{self.binary}' vip {{}} 10.8.0.$i/24 lan & done; wait"
         self.on("a", "sh", "-c", "echo 0 | tee /proc/sys/net/ipv4/conf/*/promote_secondaries")
         self.assertEqual((0, ""), self.on("a", "sh", "-c", each.format("promote")))
         self.ip("a", "address add 10.8.0.6/24 dev lan")

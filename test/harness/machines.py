@@ -5,6 +5,7 @@ import contextlib
 import json
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import tempfile
@@ -162,9 +163,10 @@ class Site:
         (place / "bin").mkdir(parents=True)
         (place / "build/launch").mkdir(parents=True)
         launch = (ROOT / "build/launch/koinode").read_text(encoding="utf-8")
-        changed, count = re.subn(r"-Dkoi\.guard=\S+", lambda _: f"-Dkoi.guard={binary}", launch)
+        changed, count = re.subn(r"-Dkoi\.guard=\S+", lambda _: shlex.quote(f"-Dkoi.guard={binary}"), launch)
         assert count == 1
-        (place / "build/launch/koinode").write_text(f"root={ROOT}\n{changed}", encoding="utf-8")
+        root = shlex.quote(str(ROOT))
+        (place / "build/launch/koinode").write_text(f"root={root}\n{changed}", encoding="utf-8")
         self.koinode = shutil.copy(KOINODE, place / "bin")
 
     def running(self):

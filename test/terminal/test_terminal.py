@@ -121,7 +121,7 @@ class TerminalTest(unittest.TestCase):
     def bash(self, line):
         """What bash would offer for this line, typed up to its end."""
         words = line.split(" ")
-        script = (f"source {ROOT}/packaging/completion/koi.bash; "
+        script = (f"source '{ROOT}'/packaging/completion/koi.bash; "
                   f"COMP_WORDS=({' '.join(repr(w) for w in words)});"
                   f"COMP_CWORD={len(words) - 1}; _koi; printf '%s\\n' \"${{COMPREPLY[@]}}\"")
         done = subprocess.run(
@@ -144,7 +144,8 @@ class TerminalTest(unittest.TestCase):
 
     @slow  # the completion waits only 500 ms for the daemon's answer
     def test_bash_knows_the_nodes_of_the_cluster(self):
-        line = f"{KOI} -f {self.conf} promote "
+        (self.folder / "linked-koi").symlink_to(KOI)
+        line = f"./linked-koi -f {self.conf} promote "
         self.assertEqual(["alpha", "beta"], self.bash(line))
         self.assertEqual(["beta"], self.bash(line + "b"))
 
@@ -158,8 +159,8 @@ class TerminalTest(unittest.TestCase):
         self.addCleanup(os.close, master)
         self.addCleanup(os.waitpid, pid, 0)
         self.addCleanup(os.kill, pid, signal.SIGKILL)
-        os.write(master, f"fpath=({ROOT}/packaging/completion $fpath); autoload -Uz compinit; "
-                         f"compinit -D; PATH={ROOT}/bin:$PATH; echo rea'dy'\n".encode())
+        os.write(master, f"fpath=('{ROOT}'/packaging/completion $fpath); autoload -Uz compinit; "
+                         f"compinit -D; PATH='{ROOT}'/bin:$PATH; echo rea'dy'\n".encode())
         self.read_until(master, b"ready")
         os.write(master, b"koi config get node.po\t")
         self.read_until(master, b"node.port")

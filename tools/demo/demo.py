@@ -3,6 +3,7 @@
 import argparse
 import os
 import re
+import shlex
 import shutil
 import signal
 import socket
@@ -447,7 +448,7 @@ def dashboard(cluster: Cluster) -> str:
 def keep(story):
     folder, master = story.cluster.folder, story.client.last
     other = next(name for name in story.cluster.nodes if name != master)
-    shown = os.path.relpath(ROOT / "bin")
+    shown = shlex.quote(os.path.relpath(ROOT / "bin"))
     story.say(f"""
 It goes on running. The dashboard of each node:
 {dashboard(story.cluster)}

@@ -127,7 +127,7 @@ class EarlierGuardsTest {
     StringBuilder script = new StringBuilder();
     for (int guard = 0; guard < 2; guard++) {
       script.append(
-          "%s guard %s %d <%s >/dev/null 2>>%s/log &\n"
+          "'%s' guard '%s' %d <'%s' >/dev/null 2>>'%s/log' &\n"
               .formatted(GuardBinary.PATH, runDir, guard, orders, runDir));
     }
     daemon.getOutputStream().write((script + "wait\n").getBytes(StandardCharsets.UTF_8));
