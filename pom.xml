@@ -32,6 +32,20 @@
       -XX:+EnableDynamicAgentLoading -Djazzer.hooks=${tests.instrumented} -XX:+UseSerialGC</tests.jvm>
     <!-- Jazzer instruments all classes first, which takes longer than the tests if all that is tried is known. -->
     <tests.instrumented>false</tests.instrumented>
+    <!-- The quick tier: a JUnit tag expression, and fewer seeds. -->
+    <tests.tags>!slow &amp; !long</tests.tags>
+    <koi.quick>true</koi.quick>
+    <!-- bin/test runs the simulations beside all other tests, in a Maven of their own. -->
+    <maven.test.skip>false</maven.test.skip>
+    <tests.skipUnits>${maven.test.skip}</tests.skipUnits>
+    <tests.skipSimulations>${maven.test.skip}</tests.skipSimulations>
+    <tests.reports>${project.build.directory}/surefire-reports</tests.reports>
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <!-- What tools/Desugar.java makes of the compiler's output. These classes are tested and packed. -->
+    <shipped.classes>${project.build.directory}/shipped-classes</shipped.classes>
+    <desugar.classes>${maven.multiModuleProjectDirectory}/target/desugar</desugar.classes>
+    <!-- Empty if the toolchain supplies the programs. -->
+    <jdk.bin/>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -97,7 +111,12 @@
           <!-- Programs read their version from the manifest. -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
           <configuration>
-            <archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive>
+            <classesDirectory>${shipped.classes}</classesDirectory>
+            <archive>
+              <manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest>
+              <!-- A jar is then written only when one of its classes or resources has changed. -->
+              <addMavenDescriptor>false</addMavenDescriptor>
+            </archive>
           </configuration>
         </plugin>
         <plugin>
@@ -113,8 +132,14 @@
           <configuration>
             <!-- Most tests are over before the second JIT compiler pays. -->
             <argLine>${tests.jvm} -XX:TieredStopAtLevel=1</argLine>
-            <trimStackTrace>true</trimStackTrace>
-            <forkCount>2</forkCount>
+            <classesDirectory>${shipped.classes}</classesDirectory>
+            <includes><include>**/*Test.java</include></includes>
+            <groups>${tests.tags}</groups>
+            <skip>${tests.skipUnits}</skip>
+            <runOrder>alphabetical</runOrder>
+            <systemPropertyVariables><koi.quick>${koi.quick}</koi.quick></systemPropertyVariables>
+            <reportsDirectory>${tests.reports}</reportsDirectory>
+            <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
         <plugin>
@@ -151,11 +176,92 @@
           </compilerArgs>
         </configuration>
       </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <?m2e ignore?>
+            <id>compile-desugar</id>
+            <inherited>false</inherited>
+            <phase>compile</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${jdk.bin}javac</executable>
+              <arguments>
+                <argument>-J-XX:TieredStopAtLevel=1</argument><argument>-J-XX:+UseSerialGC</argument>
+                <argument>-d</argument><argument>${desugar.classes}</argument>
+                <argument>tools/Desugar.java</argument><argument>tools/LambdaClasses.java</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
   <profiles>
     <profile>
-      <!-- bin/build for bin/test: what each module's tests run with. -->
+      <!-- No toolchain is selected then, and the java on the PATH may be another. -->
+      <id>maven-on-25</id>
+      <activation><jdk>25</jdk></activation>
+      <properties><jdk.bin>${java.home}/bin/</jdk.bin></properties>
+    </profile>
+    <profile>
+      <id>module-with-sources</id>
+      <activation><file><exists>${basedir}/src/main/java</exists></file></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <?m2e ignore?>
+                <id>desugar</id>
+                <phase>process-classes</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${jdk.bin}java</executable>
+                  <classpathScope>compile</classpathScope>
+                  <arguments>
+                    <argument>-XX:TieredStopAtLevel=1</argument><argument>-XX:+UseSerialGC</argument>
+                    <!-- This plugin cannot add a folder to the module's class path. -->
+                    <argument>-Xbootclasspath/a:${desugar.classes}</argument>
+                    <argument>-classpath</argument><classpath/>
+                    <argument>Desugar</argument>
+                    <argument>--module</argument><argument>${project.artifactId}</argument>
+                    <argument>${project.build.outputDirectory}</argument><argument>${shipped.classes}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- For bin/test, after bin/build: nothing is written again, so that several runs can test side by side. -->
+      <id>built</id>
+      <properties>
+        <protobuf.skip>true</protobuf.skip>
+        <exec.skip>true</exec.skip>
+        <mdep.skip>true</mdep.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId>
+              <configuration><skip>true</skip></configuration>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+              <configuration><skipMain>true</skipMain><skip>true</skip></configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- For bin/lint: what each module's tests run with. -->
       <id>tests</id>
       <build>
         <plugins>
@@ -177,7 +283,7 @@
       </build>
     </profile>
     <profile>
-      <!-- JAZZER_FUZZ=1 mvn test -pl wire -am -Dtest=ScanFuzzTest: looks for new inputs, for a minute. -->
+      <!-- JAZZER_FUZZ=1 ./mvnw test -pl wire -am -Dtest=ScanFuzzTest: looks for new inputs, for a minute. -->
       <id>fuzz</id>
       <activation><property><name>env.JAZZER_FUZZ</name></property></activation>
       <properties><tests.instrumented>true</tests.instrumented></properties>

@@ -44,4 +44,13 @@
       <exclusions><exclusion><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></exclusion></exclusions>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <!-- SourceTest in sim reads this module's sources, and needs the list of its libraries. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+        <executions><execution><phase>process-classes</phase><goals><goal>build-classpath</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -20,20 +20,20 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Worlds run the same code for minutes: the second JIT compiler pays, in one JVM for all. -->
+            <!-- Each mutant is code that the JVM has never seen, and the rules of the house run once. -->
             <id>default-test</id>
-            <configuration>
-              <excludedGroups>cold</excludedGroups>
-              <forkCount>1</forkCount>
-              <argLine>${tests.jvm} -Djunit.jupiter.execution.parallel.enabled=true
-                -Djunit.jupiter.execution.parallel.mode.classes.default=concurrent</argLine>
-            </configuration>
+            <configuration><groups>(${tests.tags}) &amp; cold</groups></configuration>
           </execution>
           <execution>
-            <!-- Each mutant is code that the JVM has never seen, and the rules of the house run once. -->
-            <id>cold</id>
+            <!-- Simulated worlds run the same code for long enough that the second JIT compiler pays.
+                 With its default inlining it would take as much CPU time as the tests. -->
+            <id>simulations</id>
             <goals><goal>test</goal></goals>
-            <configuration><groups>cold</groups></configuration>
+            <configuration>
+              <groups>(${tests.tags}) &amp; !cold</groups>
+              <skip>${tests.skipSimulations}</skip>
+              <argLine>${tests.jvm} -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600</argLine>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -1,6 +1,6 @@
 """Runs the Python test modules, several at a time: most of them wait most of the time.
 
-Each module runs in a process of its own, whose output is printed in one piece when it ends. Then follow the
+Each module runs in a pytest of its own, whose output is printed in one piece when it ends. Then follow the
 times of all modules, a line for each skipped and each failed test, and "N passed, N failed, N skipped".
 Exit 1 if a test failed or none was found. harness/tiers.py says which tests are quick and which are slow.
 """
@@ -21,8 +21,10 @@ from pathlib import Path
 from harness import tiers
 
 ROOT = Path(__file__).resolve().parents[1]
-RUN_MODULE = ROOT / "test/run_module.py"
-IMPORT_PATH = [ROOT / name for name in ("test", "test/cluster", "test/package", ".", "clients/python")]
+PYTEST = [sys.executable, "-m", "pytest", "-c", ROOT / "test/pytest.ini", "-v", "--no-header",
+          "--durations=0", "--durations-min=1",
+          "--noconftest", "-p", "conftest"]  # by name, so that it also applies to modules outside test/
+NO_TESTS_COLLECTED = 5
 
 # Modules at once. Those of the slow tier have short leases, which lapse on a busy machine.
 QUICK_JOBS, SLOW_JOBS = 6, 2
@@ -34,7 +36,7 @@ QUICK_TIMEOUT, SLOW_TIMEOUT, CLEANUP_TIMEOUT = 900, 3600, 60
 class ModuleRun:
     """The process of one module, and its results once it has ended."""
 
-    def __init__(self, file, scratch, environment, timeout):
+    def __init__(self, file, scratch, environment, timeout, keywords):
         self.name = f"{file.parent.name}/{file.stem}"
         self.prefix = f"{file.parent.name}/"
         folder = Path(tempfile.mkdtemp(dir=scratch))
@@ -43,13 +45,12 @@ class ModuleRun:
         self.begin = time.monotonic()
         self.deadline, self.terminated = self.begin + timeout, False
         self.wall = self.cpu = 0.0
-        path = os.pathsep.join(map(str, (file.parent, *IMPORT_PATH)))
         with open(self.output, "wb") as output:
             # A session of its own: the kernel shares the processors out by sessions first.
             self.process = subprocess.Popen(
-                [sys.executable, RUN_MODULE, file, self.results], cwd=file.parent, stdin=subprocess.DEVNULL,
-                stdout=output, stderr=subprocess.STDOUT, start_new_session=True,
-                env={**os.environ, **environment, "PYTHONPATH": path})
+                [*PYTEST, f"--tier-results={self.results}", "-k", keywords, file], cwd=file.parent,
+                stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT, start_new_session=True,
+                env={**os.environ, **environment, "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"})
 
     def terminate(self):
         if not self.terminated:
@@ -74,11 +75,15 @@ class ModuleRun:
         """By test: "passed", "failed" or "skipped", and the reason."""
         ending = "timed out" if self.terminated else f"ended with exit code {self.process.returncode}"
         unfinished = {"selected": ("failed", f"not run: its module {ending}"), "started": ("failed", ending)}
-        found = {}
+        found, failed = {}, {}
         for line in self.results.read_text(encoding="utf-8").splitlines():
             test, outcome, reason = json.loads(line)
             found[self.prefix + test] = unfinished.get(outcome, (outcome, reason))
-        if self.process.returncode != 0 and all(outcome != "failed" for outcome, _ in found.values()):
+            if outcome == "failed":
+                failed[self.prefix + test] = (outcome, reason)
+        found |= failed  # also if a later step of the same test passed
+        ended_well = self.process.returncode in (0, NO_TESTS_COLLECTED)
+        if not ended_well and all(outcome != "failed" for outcome, _ in found.values()):
             found[self.name] = ("failed", ending)
         return found
 
@@ -141,6 +146,7 @@ def interrupted(number, _frame):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--slow", action="store_true", help="run the slow tier instead of the quick one")
+    parser.add_argument("-k", default="", metavar="EXPRESSION", help="only these tests, as with pytest -k")
     parser.add_argument("--jobs", type=int, help="how many modules run at once")
     parser.add_argument("--timeout", type=float, help="seconds after which a module is ended and fails")
     parser.add_argument("paths", nargs="+", type=Path, metavar="PATH", help="a folder of modules, or one")
@@ -165,8 +171,8 @@ def main():
     begin = time.monotonic()
     with tempfile.TemporaryDirectory(prefix="koi-results-") as scratch:
         runs = run_modules([file for file in files if file not in alone], jobs,
-                           lambda file: ModuleRun(file, scratch, shared, timeout))
-        runs += run_modules(alone, 1, lambda file: ModuleRun(file, scratch, tier, timeout))
+                           lambda file: ModuleRun(file, scratch, shared, timeout, options.k))
+        runs += run_modules(alone, 1, lambda file: ModuleRun(file, scratch, tier, timeout, options.k))
         return report(runs, time.monotonic() - begin)
 
 

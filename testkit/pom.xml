@@ -5,7 +5,7 @@
   <parent><groupId>dev.koi</groupId><artifactId>koi</artifactId><version>0.2.0</version></parent>
   <artifactId>testkit</artifactId>
   <name>koi testkit</name>
-  <description>Runs the JUnit tests of the other modules, with fixed seeds. Not shipped.</description>
+  <description>Settings and fixed seeds for the tests of the other modules. Not shipped.</description>
   <dependencies>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>compile</scope></dependency>

@@ -25,21 +25,25 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Rewrites jars in place: pattern switches and the equals and hashCode of records become plain
+ * Rewrites compiled classes: pattern switches and the equals and hashCode of records become plain
  * methods.
  *
  * <p>javac compiles them to invokedynamic, which JDK 25 cannot keep linked in an AOT cache. Each
  * would generate code when it first runs, and dozens first run during a failover. The results are
- * those of {@code SwitchBootstraps.typeSwitch} and {@code ObjectMethods}. The jars and their
+ * those of {@code SwitchBootstraps.typeSwitch} and {@code ObjectMethods}. The classes and their
  * dependencies must be on the class path, for the stack maps.
  */
 @SuppressWarnings("DefaultPackage") // run from its source file
@@ -62,36 +66,79 @@ public final class Desugar implements ClassTransform {
     isInterface = (model.flags().flagsMask() & ClassFile.ACC_INTERFACE) != 0;
   }
 
-  /** The arguments are the jars. {@code -Dstrip=true} also drops the names of local variables. */
-  public static void main(String[] jars) throws IOException {
-    for (String name : jars) {
-      Path jar = Path.of(name);
-      Path fresh = Path.of(name + ".new");
-      try (ZipFile in = new ZipFile(jar.toFile());
-          ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(fresh))) {
-        rewriteJar(in, out, jar.toFile().getName().startsWith("cli-"));
-      }
-      Files.move(fresh, jar, StandardCopyOption.ATOMIC_MOVE);
+  /**
+   * Maven passes {@code --module NAME CLASSES TARGET}, with two folders. Other arguments are jars,
+   * which are rewritten in place. {@code -Dstrip=true} also drops the names of local variables.
+   */
+  public static void main(String[] arguments) throws IOException {
+    if (arguments[0].equals("--module")) {
+      Map<String, byte[]> files = readFolder(Path.of(arguments[2]));
+      updateFolder(Path.of(arguments[3]), rewriteAll(files, arguments[1].equals("cli")));
+      return;
+    }
+    for (String jar : arguments) {
+      rewriteJar(Path.of(jar));
     }
   }
 
   /** Only the CLI gets {@link LambdaClasses}: the lambdas of the daemon are in its AOT cache. */
-  private static void rewriteJar(ZipFile in, ZipOutputStream out, boolean isCli)
-      throws IOException {
+  private static Map<String, byte[]> rewriteAll(Map<String, byte[]> files, boolean isCli) {
     boolean strip = Boolean.getBoolean("strip");
     LambdaClasses lambdas = new LambdaClasses();
-    List<? extends ZipEntry> entries = Collections.list(in.entries());
-    for (ZipEntry entry : entries) {
-      byte[] bytes = in.getInputStream(entry).readAllBytes();
-      if (entry.getName().endsWith(".class")) {
-        bytes = rewrite(isCli ? verified(lambdas.rewrite(bytes)) : bytes);
-        bytes = strip ? strip(bytes) : bytes;
+    Map<String, byte[]> result = new LinkedHashMap<>(files);
+    for (Map.Entry<String, byte[]> file : result.entrySet()) {
+      if (file.getKey().endsWith(".class")) {
+        byte[] bytes = rewrite(isCli ? verified(lambdas.rewrite(file.getValue())) : file.getValue());
+        file.setValue(strip ? strip(bytes) : bytes);
       }
-      write(out, entry.getName(), entry.getTimeLocal(), bytes);
     }
-    for (Map.Entry<String, byte[]> file : lambdas.classFiles().entrySet()) {
-      write(out, file.getKey(), entries.getFirst().getTimeLocal(), verified(file.getValue()));
+    lambdas.classFiles().forEach((name, bytes) -> result.put(name, verified(bytes)));
+    return result;
+  }
+
+  private static Map<String, byte[]> readFolder(Path folder) throws IOException {
+    Map<String, byte[]> files = new LinkedHashMap<>();
+    try (Stream<Path> paths = Files.walk(folder)) {
+      for (Path file : paths.filter(Files::isRegularFile).sorted().toList()) {
+        files.put(folder.relativize(file).toString(), Files.readAllBytes(file));
+      }
     }
+    return files;
+  }
+
+  /** A folder that is up to date keeps its times, or Maven would compile all dependent modules again. */
+  private static void updateFolder(Path folder, Map<String, byte[]> files) throws IOException {
+    Map<String, byte[]> old = readFolder(Files.createDirectories(folder));
+    if (old.size() == files.size()
+        && files.keySet().stream().allMatch(name -> Arrays.equals(old.get(name), files.get(name)))) {
+      return;
+    }
+    try (Stream<Path> paths = Files.walk(folder)) {
+      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(path);
+      }
+    }
+    for (Map.Entry<String, byte[]> file : files.entrySet()) {
+      Path path = folder.resolve(file.getKey());
+      Files.createDirectories(path.getParent());
+      Files.write(path, file.getValue());
+    }
+  }
+
+  private static void rewriteJar(Path jar) throws IOException {
+    Path fresh = Path.of(jar + ".new");
+    try (ZipFile in = new ZipFile(jar.toFile());
+        ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(fresh))) {
+      List<? extends ZipEntry> entries = Collections.list(in.entries());
+      Map<String, byte[]> files = new LinkedHashMap<>();
+      for (ZipEntry entry : entries) {
+        files.put(entry.getName(), in.getInputStream(entry).readAllBytes());
+      }
+      for (var file : rewriteAll(files, jar.toFile().getName().startsWith("cli-")).entrySet()) {
+        write(out, file.getKey(), entries.getFirst().getTimeLocal(), file.getValue());
+      }
+    }
+    Files.move(fresh, jar, StandardCopyOption.ATOMIC_MOVE);
   }
 
   private static void write(ZipOutputStream out, String name, LocalDateTime time, byte[] bytes)

@@ -16,13 +16,22 @@ jars_of() {
 # copy_jars MODULES FOLDER
 copy_jars() { jars_of "$1" | xargs -d '\n' cp -t "$2"; }
 
-# desugar FOLDER [STRIP]: rewrites our own jars there, so that a failover generates no code
-# and a command little (tools/Desugar.java).
+# The folders of all Maven modules that have sources, one a line.
+modules() {
+  for modules_pom in */pom.xml */*/pom.xml; do
+    [ ! -d "${modules_pom%/*}/src" ] || echo "${modules_pom%/*}"
+  done
+}
+
+# desugar FOLDER [STRIP]: runs tools/Desugar.java on our own jars there. Maven has rewritten their code
+# already, so what is left is to drop the names of local variables.
 desugar() {
-  "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dstrip="${2:-false}" \
-    -cp "$1/*" tools/Desugar.java \
-    "$1"/core-[0-9]*.jar "$1"/wire-[0-9]*.jar "$1"/config-[0-9]*.jar "$1"/services-[0-9]*.jar \
-    "$1"/node-[0-9]*.jar "$1"/cli-[0-9]*.jar
+  for desugar_module in $(modules); do
+    for desugar_jar in "$desugar_module"/target/*.jar; do
+      [ ! -f "$1/${desugar_jar##*/}" ] || printf '%s\n' "$1/${desugar_jar##*/}"
+    done
+  done | xargs -d '\n' "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
+    -Dstrip="${2:-false}" -cp "$1/*" tools/Desugar.java
 }
 
 # class_path MODULES FOLDER: the same jars where they were copied to.

@@ -25,3 +25,9 @@ use_jdk_25() {
   echo "install one (Temurin 25, or your distribution's openjdk-25-jdk-headless) or set JAVA_HOME" >&2
   return 1
 }
+
+# The wrapper fetches the Maven that koi is tested with; MVN=mvn uses an installed one instead.
+# It is one short-lived JVM: the second JIT compiler would take more than it gives.
+maven() {
+  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms512m $MAVEN_OPTS" "${MVN:-./mvnw}" -B -ntp "$@"
+}

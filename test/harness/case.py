@@ -4,7 +4,6 @@ import os
 import re
 import shutil
 import signal
-import sys
 import unittest
 
 from harness.machines import PASSWORD, Site, demo, now, only_late
@@ -103,11 +102,9 @@ class ClusterCase(unittest.TestCase):
                 ", ".join(addresses.values()), cls.nodes.get(name, "runner true"), cls.cluster, cls.rest))
             cls.site[name].service("1-witness")
 
-    def run(self, result=None):
-        before = len(result.failures) + len(result.errors)
-        super().run(result)
-        if len(result.failures) + len(result.errors) > before and hasattr(self, "site"):
-            print(f"\n{self.id()}: what its machines said:\n{self.site.complaints()}", file=sys.stderr)
+    def failure_logs(self):
+        """Shown with a failure, by conftest.py."""
+        return self.site.complaints() if hasattr(self, "site") else ""
 
     def tearDown(self):
         self.judge()

@@ -3,8 +3,8 @@
 A module is slow if it is named slow_*.py, or has the line `SLOW = True` or `ALONE = True`. All others are
 quick. Two decorators, for a class or a single test, make exceptions.
 
-`python3 -m unittest MODULE`, with the repository on PYTHONPATH, runs all tests of a module with the quick
-tier's leases and patience. For the short leases and the assertions on latency, run `test/run --slow FILE`.
+`pytest FILE` runs all tests of a module with the quick tier's leases and patience.
+For the short leases and the assertions on latency, run `test/run --slow FILE`.
 """
 
 import os
@@ -41,12 +41,10 @@ def may_have_tests(file: Path, slow_tier: bool) -> bool:
     return slow_tier or not is_slow_module(file) or "also_quick" in file.read_text(encoding="utf-8")
 
 
-def is_selected(test, in_slow_module: bool, slow_tier: bool) -> bool:
-    method = getattr(test, test.id().rpartition(".")[2], None)
+def is_selected(file: Path, case: type | None, method: object) -> bool:
+    def has(marker: str) -> bool:
+        return getattr(method, marker, False) or getattr(case, marker, False)
 
-    def has(marker):
-        return getattr(method, marker, False) or getattr(test, marker, False)
-
-    if slow_tier:
-        return in_slow_module or has("only_slow")
-    return not has("only_slow") and (not in_slow_module or has("also_quick"))
+    if SLOW_TIER:
+        return is_slow_module(file) or has("only_slow")
+    return not has("only_slow") and (not is_slow_module(file) or has("also_quick"))

@@ -28,6 +28,7 @@ class RunnerTest(unittest.TestCase):
         """The exit code, and the lines that follow the times."""
         command = [RUNNER, *options, self.folder]
         done = subprocess.run(command, text=True, stdout=subprocess.PIPE, check=False)
+        self.output = done.stdout
         return done.returncode, done.stdout.partition("\nall modules: ")[2].splitlines()[1:]
 
     def test_each_test_is_counted_once_whatever_ends_it(self):
@@ -38,7 +39,10 @@ class RunnerTest(unittest.TestCase):
                 @classmethod
                 def setUpClass(cls): raise OSError()
                 def test_1(self): pass
+            class Dirty(unittest.TestCase):
+                def test_1(self): self.addClassCleanup(os.rmdir, "missing")
             class Mixed(unittest.TestCase):
+                def failure_logs(self): return "the last lines of a daemon"
                 def test_passes(self): pass
                 def test_skips(self): self.skipTest("no zsh")
                 def test_subtests(self):
@@ -56,12 +60,14 @@ class RunnerTest(unittest.TestCase):
             "SKIPPED: f/test_a.Mixed.test_skips: no zsh",
             "SKIPPED: f/test_a.Skipped.test_1: not root",
             "FAILED: f/test_a.Broken.test_1",
+            "FAILED: f/test_a.Dirty.test_1",
             "FAILED: f/test_a.Mixed.test_subtests",
-            "FAILED: f/test_b: ended with exit code 1",
+            "FAILED: f/test_b: ended with exit code 2",
             "FAILED: f/test_c.T.test_exits: ended with exit code 0",
-            "1 passed, 4 failed, 2 skipped",
+            "1 passed, 5 failed, 2 skipped",
         ]
         self.assertEqual((1, expected), self.summary())
+        self.assertEqual(1, self.output.count("the last lines of a daemon"))
 
     def test_each_tier_runs_its_own_tests(self):
         tests = """
@@ -97,12 +103,14 @@ class RunnerTest(unittest.TestCase):
             """
             class T(unittest.TestCase):
                 def test_interrupted(self):
-                    self.addCleanup(os.mkdir, "cleaned")
+                    self.addCleanup(os.mkdir, "test")
+                    self.addClassCleanup(os.mkdir, "test/class")
+                    unittest.addModuleCleanup(os.mkdir, "test/class/module")
                     signal.raise_signal(signal.SIGTERM)
             """,
         )
         self.assertEqual(1, self.summary()[0])
-        self.assertTrue((self.folder / "cleaned").exists())
+        self.assertTrue((self.folder / "test/class/module").exists())
 
     def test_an_interrupted_test_lets_its_program_clean_up(self):
         script = "trap 'exit 7' TERM; echo ready; for i in $(seq 600); do sleep 0.1; done"

@@ -49,14 +49,13 @@ class RedisCase(TemplateCase):
     def data(cls, name):
         return cls.site[name].folder / DATA
 
-    def run(self, result=None):
-        before = len(result.failures) + len(result.errors)
-        super().run(result)
-        if len(result.failures) + len(result.errors) > before:
-            for name in self.names:
-                for file in (self.data(name) / "koi.state", self.data(name) / "server.log"):
-                    lines = file.read_text().splitlines()[-15:] if file.exists() else []
-                    print(f"--- {name}: {file.name}", *lines, sep="\n", file=sys.stderr)
+    def failure_logs(self):
+        lines = [super().failure_logs()]
+        for name in self.names:
+            for file in (self.data(name) / "koi.state", self.data(name) / "server.log"):
+                lines.append(f"--- {name}: {file.name}")
+                lines += file.read_text().splitlines()[-15:] if file.exists() else []
+        return "\n".join(lines)
 
     def client(self, host=VIP, admin=False, seconds=2.0):
         secrets = self.site["a"].folder / f"etc/services/50-{TEMPLATE}/secrets"

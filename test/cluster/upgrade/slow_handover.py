@@ -76,15 +76,15 @@ class HandoverCase(unittest.TestCase):
             with node.conf.open("a") as conf:
                 conf.write(f'group other {{ folder "{other}" }}\nnode {{ logfile "{node.log}" }}\n')
 
-    def run(self, result=None):
-        self.result = result
-        self.known = len(result.failures) + len(result.errors)
-        super().run(result)
+    last_lines = ()
 
     def tearDown(self):
-        if len(self.result.failures) + len(self.result.errors) > self.known:
-            for node in self.cluster.nodes.values():
-                print(f"--- {node.name}", *node.tail(40), sep="\n", file=sys.stderr)
+        """Reads the logs before the cleanups remove them."""
+        nodes = self.cluster.nodes.values()
+        self.last_lines = [line for node in nodes for line in (f"--- {node.name}", *node.tail(40))]
+
+    def failure_logs(self):
+        return "\n".join(self.last_lines)
 
     def start(self, *options):
         """Through a link, as an installation does. Returns the master of both groups."""

@@ -82,6 +82,9 @@ final class House {
 
   private static boolean isCode(Path path) {
     String name = path.getFileName().toString();
+    if (name.equals("mvnw")) {
+      return false; // Maven generates it
+    }
     return name.matches(".*\\.(java|c|h|pml|proto|py|sh)") || startsWithHashBang(path);
   }
 

@@ -1,4 +1,4 @@
-/** Runs the JUnit tests of one module for {@code bin/test}. Start at {@link UnitTests}. */
+/** Makes the tests of all modules repeatable. Start at {@link FixedSeedHook}. */
 @NullMarked
 package dev.koi.testkit;
 
