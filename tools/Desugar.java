@@ -88,7 +88,8 @@ public final class Desugar implements ClassTransform {
     Map<String, byte[]> result = new LinkedHashMap<>(files);
     for (Map.Entry<String, byte[]> file : result.entrySet()) {
       if (file.getKey().endsWith(".class")) {
-        byte[] bytes = rewrite(isCli ? verified(lambdas.rewrite(file.getValue())) : file.getValue());
+        byte[] bytes =
+            rewrite(isCli ? verified(lambdas.rewrite(file.getValue())) : file.getValue());
         file.setValue(strip ? strip(bytes) : bytes);
       }
     }
@@ -106,11 +107,15 @@ public final class Desugar implements ClassTransform {
     return files;
   }
 
-  /** A folder that is up to date keeps its times, or Maven would compile all dependent modules again. */
+  /**
+   * A folder that is up to date keeps its times, or Maven would compile all dependent modules
+   * again.
+   */
   private static void updateFolder(Path folder, Map<String, byte[]> files) throws IOException {
     Map<String, byte[]> old = readFolder(Files.createDirectories(folder));
     if (old.size() == files.size()
-        && files.keySet().stream().allMatch(name -> Arrays.equals(old.get(name), files.get(name)))) {
+        && files.keySet().stream()
+            .allMatch(name -> Arrays.equals(old.get(name), files.get(name)))) {
       return;
     }
     try (Stream<Path> paths = Files.walk(folder)) {
