@@ -160,8 +160,8 @@ class LastResortTest(FakeDevice):
 
     def test_without_sysrq_a_running_watchdog_is_left_to_reset(self):
         self.fail_to_demote("reboot")
+        self.eventually(lambda: "leaving the reset to the watchdog" in "".join(self.messages()), "it says so")
         self.assertFalse(self.rebooted.exists())
-        self.assertIn("leaving the reset to the watchdog", "".join(self.messages()))
 
     def test_in_a_container_sysrq_is_not_used(self):
         self.trigger.touch()
