@@ -33,7 +33,7 @@ def compiled(sanitized):
 def usual():
     """As it is delivered, where rebooting reboots: whoever begins it leaves that word out."""
     target = ROOT / "build/koi-guard-usual"
-    subprocess.run([compiler(), *OPTIONS[:-1], "-O2", "-o", target, *UNITS], check=True)
+    subprocess.run([compiler(), *OPTIONS[:-1], "-O0", "-o", target, *UNITS], check=True)
     return target
 
 

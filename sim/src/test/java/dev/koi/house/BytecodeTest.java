@@ -19,8 +19,7 @@ class BytecodeTest {
   private static final String SAMPLE = "dev.koi.house.sample";
   private static final String SAMPLE_CORE = SAMPLE + ".core";
 
-  private final House house = House.here();
-  private final JavaClasses all = compiled(House.MODULES);
+  private final JavaClasses all = CompiledClasses.ALL;
 
   @Test
   void modulesKnowEachOtherOnlyAsDrawn() {
@@ -71,7 +70,7 @@ class BytecodeTest {
 
   @Test
   void coreIsPure() {
-    JavaClasses classes = compiled(List.of("core"));
+    JavaClasses classes = CompiledClasses.of("core");
     assertThat(broken(PurityRules.usesOnlyWhatComputes("dev.koi.core"), classes)).isEmpty();
     assertThat(broken(PurityRules.asksNothing("dev.koi.core"), classes)).isEmpty();
     assertThat(broken(PurityRules.keepsItsOrder("dev.koi.core"), classes)).isEmpty();
@@ -116,14 +115,6 @@ class BytecodeTest {
         .anyMatch(line -> line.contains("hashes") && line.contains("HashMap.<init>"))
         .anyMatch(line -> line.contains("hashes") && line.contains("HashSet.<init>"))
         .noneMatch(line -> line.contains(".Pure"));
-  }
-
-  private JavaClasses compiled(List<String> modules) {
-    var importer = new ClassFileImporter();
-    for (String module : modules) {
-      assertThat(house.classes(module)).as("compiled classes of " + module).isDirectory();
-    }
-    return importer.importPaths(modules.stream().map(house::classes).toList());
   }
 
   private static JavaClasses sample() {

@@ -2,7 +2,6 @@ package dev.koi.house;
 
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +62,6 @@ class CliPackagesTest {
         .mayOnlyBeAccessedByLayers("main", "command", "change", "kv", "request", "parse")
         .whereLayer("render")
         .mayOnlyBeAccessedByLayers("command", "change", "kv", "support", "request", "definition")
-        .check(new ClassFileImporter().importPath(House.here().classes("cli")));
+        .check(CompiledClasses.of("cli"));
   }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,8 +51,7 @@ class DaemonLayersTest {
           "api", "guard", "http", "install", "journal", "log", "metrics", "notify", "real", "start",
           "systemd");
 
-  private static final JavaClasses NODE =
-      new ClassFileImporter().importPath(House.here().classes("node"));
+  private static final JavaClasses NODE = CompiledClasses.of("node");
 
   @Test
   void aPackageUsesOnlyLowerLayers() {
