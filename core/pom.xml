@@ -30,6 +30,8 @@
                 <param>dev.koi.core.lease.RivalLeadersTest</param>
               </excludedTestClasses>
               <threads>2</threads>
+              <!-- PIT would split the tag expression at its spaces. -->
+              <parseSurefireConfig>false</parseSurefireConfig>
               <!-- Most of these JVMs live for seconds. -->
               <jvmArgs><arg>-XX:TieredStopAtLevel=1</arg><arg>-XX:+UseSerialGC</arg></jvmArgs>
               <timestampedReports>false</timestampedReports>
