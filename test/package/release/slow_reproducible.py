@@ -4,6 +4,7 @@ import filecmp
 import os
 import re
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from harness.debian import ROOT, require, run
@@ -26,7 +27,8 @@ class ReproducibleTest(unittest.TestCase):
             self.skipTest("this is not a git checkout")
         work, key = module_folder(), new_keyring() / "secret"
         one, other = work / "one", work / "the other"
-        for clone, zone, umask in ((one, "UTC", 0o022), (other, "Asia/Tokyo", 0o077)):
+
+        def release_and_unpack(clone: Path, zone: str, umask: int) -> None:
             run("git", "clone", "--quiet", "--depth=1", ROOT.as_uri(), clone, umask=umask)
             command = [clone / "bin/release", "--key", key, "--url", URL, clone / "public"]
             run(*command, env=os.environ | {"TZ": zone}, umask=umask, cwd="/")
@@ -36,6 +38,9 @@ class ReproducibleTest(unittest.TestCase):
             run("tar", "-C", unpacked, "-xf", *dist.glob("koi-*-linux-*.tar.gz"))
             run("dpkg-deb", "--extract", *dist.glob("koi_*.deb"), unpacked / "deb")
             unpack_rpm(*dist.glob("koi-[0-9]*.rpm"), unpacked / "rpm")
+
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(release_and_unpack, (one, other), ("UTC", "Asia/Tokyo"), (0o022, 0o077)))
 
         def differing(folder: str) -> set[str]:
             return differences(one / folder, other / folder)

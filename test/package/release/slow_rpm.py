@@ -22,6 +22,7 @@ def lay_out_postgresql(machine: Container, programs: str, data: str, unit: str) 
 systemctl disable --now postgresql
 rm /usr/lib/systemd/system/postgresql*
 mkdir -p {programs} && mv -f /usr/lib/postgresql/17/bin/* {programs}
+mkdir -p {programs}/../lib && ln -s /usr/lib/postgresql/17/lib/*.so {programs}/../lib
 [ {programs} = /usr/bin ] || ln -sf {programs}/psql /usr/bin
 rm -rf /etc/postgresql /var/lib/postgresql /var/log/postgresql
 install -d -o postgres -g postgres -m 700 /var/lib/pgsql $(dirname {data}) {data}
