@@ -3,6 +3,7 @@
 import os
 import re
 import shutil
+import subprocess
 import tempfile
 from pathlib import Path
 
@@ -25,10 +26,8 @@ def build(root: Path) -> Path:
     source = Path(tempfile.mkdtemp(prefix="source-", dir=dist.parent))
     run("git", "-c", "tar.umask=022", "archive", "--output", source / "source.tar", commit, cwd=root)
     run("tar", "-xpf", "source.tar", cwd=source)
-    try:
-        run(source / "bin/package")
-    except ReleaseError as error:
-        raise ReleaseError(f"{error}\nThe build and its logs are in {source}") from error
+    if subprocess.run([source / "bin/package"], stdout=subprocess.DEVNULL).returncode != 0:
+        raise ReleaseError(f"bin/package failed; the build and its logs are in {source}")
     for old in dist.glob("koi[-_]*"):
         old.unlink()
     for package in (source / "build/dist").iterdir():
