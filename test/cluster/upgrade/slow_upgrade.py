@@ -151,7 +151,7 @@ class UpgradeSteps:
         self.assertEqual((self.level, []), (view["level"], view["blockers"]))
         before = self.group("default")
         self.obeyed(machine, "upgrade", "finalize")
-        self.assertEqual(3, self.koi_json(machine, "upgrade", "status")["level"])
+        self.assertEqual(4, self.koi_json(machine, "upgrade", "status")["level"])
         self.check()
         after = self.group("default")
         self.assertEqual((before["master"], before["epoch"]), (after["master"], after["epoch"]))
@@ -439,7 +439,7 @@ class Level2Runner(UpgradeSteps, ClusterCase):
         self.restart("b", self.old)
         self.move_all("b")
         self.assertNotRegex(self.site["b"].said(), "a change of the agreed state")
-        self.assertEqual(3, self.koi_json(self.site["b"], "status")["level"])
+        self.assertEqual(4, self.koi_json(self.site["b"], "status")["level"])
         self.judge()
 
 
