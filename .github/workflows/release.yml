@@ -1,5 +1,5 @@
 # Needs the secret RELEASE_KEY (an armored secret key without a passphrase) and the variable RELEASE_URL.
-# It publishes nothing: the artifact "release" is the folder for the static host, with this version only.
+# It publishes nothing: the artifact "release" is the folder for the static host, with its earlier versions.
 name: Release
 on:
   push:
@@ -49,6 +49,7 @@ jobs:
           apt-get install -y --no-install-recommends rpm gnupg apt-utils createrepo-c mkdocs mkdocs-material
       - run: |
           (umask 077 && printenv RELEASE_KEY >/tmp/key.asc)
+          python3 tools/release/download.py "$RELEASE_URL" build/public
           bin/release --key /tmp/key.asc --url "$RELEASE_URL" --no-build \
             --add build/packages-amd64 --add build/packages-arm64 build/public
         env:

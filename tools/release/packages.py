@@ -20,6 +20,7 @@ def build(root: Path) -> Path:
         raise ReleaseError(f"a release is made from a commit; commit or stash these:\n{changes.rstrip()}")
     commit, time = run("git", "log", "-1", "--no-show-signature", "--format=%h %ct", cwd=root).split()
     os.environ["SOURCE_DATE_EPOCH"] = time
+    os.environ["KOI_FOR_RELEASE"] = "1"
     say(f"building the packages of {commit}, which takes some minutes")
     dist = root / "build/dist"
     dist.mkdir(parents=True, exist_ok=True)
