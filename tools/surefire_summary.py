@@ -23,8 +23,8 @@ def skipped_tests(reports: Path) -> Iterator[str]:
     for report in sorted(reports.glob("TEST-*.xml")):
         for test in ElementTree.parse(report).iter("testcase"):
             for skip in test.iter("skipped"):
-                reason = (skip.get("message") or skip.text or "").strip().partition("\n")[0]
-                reason = reason.rpartition("Assumption failed: ")[2]
+                reason = (skip.get("message") or skip.text or "").split("AbortedException:")[-1]
+                reason = reason.strip().partition("\n")[0].rpartition("Assumption failed: ")[2]
                 yield f"{test.get('classname')}.{test.get('name')}: {reason}"
 
 

@@ -72,6 +72,7 @@ class StoppedStore(RestoredCase):
         self.assertFalse(found, "\n" + "\n".join(found))
 
 
+@slow
 class KilledStore(RestoredCase):
     def test_keys_are_kept_and_the_export_imports(self):
         self.open("store-killed")
