@@ -439,7 +439,10 @@ class Level2Runner(UpgradeSteps, ClusterCase):
         self.restart("b", self.old)
         self.move_all("b")
         self.assertNotRegex(self.site["b"].said(), "a change of the agreed state")
-        self.assertEqual(4, self.koi_json(self.site["b"], "status")["level"])
+        status = json.loads(self.site["b"].koi("status", "-o", "json").stdout)
+        self.assertEqual(4, status["level"])
+        texts = [problem["text"] for problem in status["problems"]]
+        self.assertEqual(["The quorum needs a: without it, every master stops"], texts)
         self.judge()
 
 
