@@ -337,14 +337,19 @@ final class GroupRollout {
         && runsNothing(pending);
   }
 
-  /** Once the master has the change, a node that has missed it is just another standby. */
+  /**
+   * Once the master has what needs all nodes, a node that has missed that is just another standby.
+   */
   private boolean needsAllNodes(List<RolloutTurn.Node> pending) {
     Holds.Manual hold = turn.holds.of(group);
     if (hold != null) {
       return hold.node() == null;
     }
     return pending.stream().anyMatch(node -> change(node).needsAllNodes())
-        && turn.nodes.stream().noneMatch(node -> state.isHeldBy(node.id()) && isDone(node));
+        && turn.nodes.stream()
+            .filter(node -> state.isHeldBy(node.id()))
+            .noneMatch(
+                node -> isDone(node) || (pending.contains(node) && !change(node).needsAllNodes()));
   }
 
   /** The first master of a replicated service is chosen among the nodes that have it by then. */
