@@ -267,6 +267,8 @@ final class Turn {
     if (action == Action.DEMOTE) {
       environment.put("KOI_REASON", DemoteReason.of(why, goal, urgentUntil != null).word());
       environment.put("KOI_DEADLINE_MS", Long.toString(timeout.toMillis()));
+    } else if (action == Action.STOP) {
+      environment.put("KOI_TIMEOUT_MS", Long.toString(timeout.toMillis()));
     }
     emit(
         new RunnerAction.Launch(

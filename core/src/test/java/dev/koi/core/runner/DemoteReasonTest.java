@@ -60,6 +60,24 @@ class DemoteReasonTest {
         .containsEntry("KOI_REASON", "emergency");
   }
 
+  @Test
+  void stopIsToldItsTimeOut() {
+    Stage plain = new Stage();
+    plain.goal = new Goal.Up();
+    plain.step(
+        new RunnerInput.Found(
+            List.of(
+                Stage.spec(
+                    "db", 10, Map.of(Action.START, "original", Action.STOP, "original"), false))));
+    plain.step(new RunnerInput.Ended(1, new Ending.Report(new Ending.Exited(0), List.of())));
+    plain.goal = new Goal.Down("koi stop");
+    RunnerAction.Launch stop =
+        (RunnerAction.Launch) plain.step(new RunnerInput.Tick()).actions().getLast();
+    assertThat(stop.environment())
+        .containsEntry(
+            "KOI_TIMEOUT_MS", "" + plain.runner.settings().timeout(Action.STOP).toMillis());
+  }
+
   private RunnerStep endPromote(int code) {
     return stage.step(
         new RunnerInput.Ended(1, new Ending.Report(new Ending.Exited(code), List.of())));
