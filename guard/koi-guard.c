@@ -8,6 +8,7 @@
  *   service   carries out an action of a service that has a type or a role (service/types.c)
  *   as        becomes a service's script, as the service's user (service/user.c)
  *   exec      becomes the command of `koi exec`, in the tree of a promoted epoch (service/leased.c)
+ *   resident  has a process that stays carry out a script's action (service/resident.c)
  *   remove    takes away what outlives the services' processes (net/remove.c)
  *   vip       adds, removes and watches virtual IPs and their routes (net/vip.c)
  *   link      checks interfaces and a gateway (net/link_check.c)
@@ -30,6 +31,7 @@
 #include "net/vip.h"
 #include "service/leased.h"
 #include "service/package.h"
+#include "service/resident.h"
 #include "service/types.h"
 #include "service/user.h"
 #include "systemd/delay.h"
@@ -63,6 +65,9 @@ int main(int count, char **arguments) {
   if (count > 3 && strcmp(use, "service") == 0) return adapt_service(count - 2, arguments + 2);
   if (count > 3 && strcmp(use, "as") == 0) exec_as(arguments[2], arguments + 3);
   if (count == 4 && strcmp(use, "delay-stop") == 0) return delay_stop(arguments[2], arguments[3]);
+  if (count == 5 && strcmp(use, "resident") == 0) {
+    return call_resident(arguments[2], arguments[3], arguments[4]);
+  }
   if (count > 5 && strcmp(use, "exec") == 0) {
     return exec_under_lease(arguments[2], arguments[3], arguments[4], arguments + 5);
   }
@@ -81,6 +86,7 @@ int main(int count, char **arguments) {
                   "       koi-guard package VERB SCRIPT ... (runs a control script for koinode)\n"
                   "       koi-guard service VERB ... (carries out an action of a service for koinode)\n"
                   "       koi-guard as USER COMMAND... (runs a script as a user for koinode)\n"
+                  "       koi-guard resident KEY PROGRAM ACTION (called by a service's script)\n"
                   "       koi-guard exec RUN_DIR GROUP EPOCH COMMAND... (started by koi exec)\n"
                   "       koi-guard vip promote|demote|stop|status|watch|check ADDRESS[/PREFIX] [INTERFACE]\n"
                   "       koi-guard vip VERB 'address ...'... ['route ...']...\n"
