@@ -19,6 +19,8 @@
     <module>node</module>
     <module>etcd</module>
     <module>cli</module>
+    <module>drivers/kit</module>
+    <module>drivers/postgresql</module>
     <module>sim</module>
   </modules>
 

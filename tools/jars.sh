@@ -7,7 +7,7 @@ pom_version() { sed -n 's|^  <version>\(.*\)</version>$|\1|p' pom.xml; }
 # jars_of MODULES: what these modules need at run time, one a line, each module's own jar first.
 jars_of() {
   for jars_module in $1; do
-    ls "$PWD/$jars_module/target/$jars_module-$(pom_version).jar"
+    ls "$PWD/$jars_module/target/$(echo "$jars_module" | tr / -)-$(pom_version).jar"
     tr ':' '\n' <"$jars_module/target/classpath"
     echo
   done | awk 'NF && !seen[$0]++'

@@ -14,6 +14,7 @@ from harness.machines import ROOT, demo
 from harness.pgclient import server_programs
 
 TEMPLATE = ROOT / "templates/postgresql"
+LIB = (ROOT / "build/drivers").resolve().parent
 PASSWORD = "5ecre7" * 10
 PATIENCE = 180
 PROGRAMS = server_programs()
@@ -36,6 +37,7 @@ class Replica:
             "KOI_DEMO_NODE": self.name,
             "KOI_NODE": self.name,
             "KOI_EPOCH": "1",
+            "KOI_LIB": str(self.root / "lib"),
             "KOI_SERVICE": "postgresql",
             "POSTGRES": str(PROGRAMS / "postgres"),
             "PGDATA": str(self.data),
@@ -123,6 +125,20 @@ class Replica:
         pids = children_of(self.postmaster())
         return next(pid for pid in pids if title.encode() in Path(f"/proc/{pid}/cmdline").read_bytes())
 
+    def driver(self) -> int:
+        pids = demo.marked(self.root, self.name)
+        return next(pid for pid in pids if b"--resident" in Path(f"/proc/{pid}/cmdline").read_bytes())
+
+    def wrapped(self, **scripts: str) -> Path:
+        """A value for POSTGRES with which these programs are replaced by shell commands."""
+        programs = self.folder / "bin"
+        programs.mkdir()
+        for program in PROGRAMS.iterdir():
+            script = scripts.get(program.name, f'exec "{program}" "$@"')
+            (programs / program.name).write_text(f'#!/bin/sh\nPATH="{PROGRAMS}:$PATH"\n{script}\n')
+            (programs / program.name).chmod(0o755)
+        return programs / "postgres"
+
     def set_aside(self):
         return list(self.folder.glob("data.old-*"))
 
@@ -145,6 +161,9 @@ class ScriptsCase(unittest.TestCase):
         shutil.copytree(TEMPLATE, folder / "service")
         for shared in ("certificates.sh", "common.sh"):
             shutil.copy(TEMPLATE.parent / shared, folder / "service")
+        shutil.copytree(LIB / "drivers", folder / "lib/drivers")  # the checkout may be private
+        shutil.copy(LIB / "koi-guard", folder / "lib")
+        self.addCleanup(demo.kill_marked, folder)
         (folder / "scratch").mkdir()
         shutil.chown(folder / "scratch", "postgres")
         (folder / "service/secrets").mkdir()

@@ -21,27 +21,38 @@ class Revert:
                 edit(machine, f"{folder}/{script}", pattern, replacement)
 
 
+# The driver cannot be edited, so its scripts get around the fixes.
+EARLY_REWIND = """. ./server.sh
+if is_running && ! is_ready; then
+  stop_server fast 600000
+  master="host=$KOI_MASTER_ADDRESS user=koi_replication dbname=postgres password=$(cat secrets/replication)"
+  "$BIN/psql" -d "$master" -c CHECKPOINT
+  "$BIN/pg_rewind" -D "$PGDATA" --source-server="$master" --no-ensure-shutdown
+  echo "$KOI_EPOCH" | tee "$STATE/cloned" >"$STATE/incomplete"
+fi
+"""
+
 REVERTS = {
     # pg_rewind runs on a server that was stopped in the middle of its crash recovery.
     "early-rewind": Revert(
         "postgresql",
         "long-recovery",
         "the data differs",
-        (("rewind.sh", r"^  stop_at_end_of_wal \|\| return 1$", "  stop_server fast 600000; read_control"),),
+        (("follow", r"^ask_driver follow$", EARLY_REWIND + r"\g<0>"),),
     ),
     # A former master does not archive the segments that it left behind.
     "unarchived-wal": Revert(
         "postgresql",
         "archive-backlog",
         "the WAL archive has a hole",
-        (("archive.sh", r"^spool_unarchived_wal\(\) \{$", r"\g<0> return 0"),),
+        (("follow", r"^ask_driver follow$", r': >"$STATE/unshared"; \g<0>'),),
     ),
     # Status does not mind a lowered synchronous_commit.
     "asynchronous-ok": Revert(
         "postgresql",
         "unsafe-setting",
         "acknowledged writes are lost",
-        (("health.sh", r"^check_durability\(\) \{$", r"\g<0> return 0"),),
+        (("status", r"^\. \./lib\.sh$", r"\g<0>; export ALLOW_ASYNC_COMMITS=true"),),
     ),
     # A crashed Redis master ranks above its replicas, whatever its files hold.
     "short-aof": Revert(

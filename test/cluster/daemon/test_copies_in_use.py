@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from postgresql_scripts import TEMPLATE
+from postgresql_scripts import LIB, TEMPLATE
 
 
 class CopiesInUseTest(unittest.TestCase):
@@ -28,7 +28,7 @@ class CopiesInUseTest(unittest.TestCase):
         data = str(self.folder / "data")
         environment = {"PATH": os.environ["PATH"], "POSTGRES": "/none/postgres", "PGDATA": data}
         environment |= {"REDIS_DATA": data, "REDIS_KEEP_ASIDE": "1", "KOI_ACTION": "prune"}
-        environment |= {"KOI_NODE": "a", "KOI_SERVICE": "db", "KOI_GROUP": "default"}
+        environment |= {"KOI_NODE": "a", "KOI_SERVICE": "db", "KOI_GROUP": "default", "KOI_LIB": str(LIB)}
         done = subprocess.run(
             command, cwd=self.folder, env=environment, text=True, capture_output=True, check=False
         )
@@ -44,8 +44,6 @@ class CopiesInUseTest(unittest.TestCase):
         self.install("postgresql", "data.old-202{}0101T000000Z", "koi_expires")
         (self.copies[0] / "postmaster.pid").write_text(f"{self.server.pid}\n")
         (self.copies[2] / "postmaster.pid").write_text(f"{os.getpid()}\n")  # the number was used again
-        limit = ". ./common.sh; . ./lib.sh; . ./datadir.sh; remove_former_directories 1"
-        self.expect(0, [0, 1, 3], "sh", "-c", limit)
         self.assertIn(f"/none/pg_ctl stop -D '{self.copies[0]}'", self.expect(1, [0, 1], "sh", "prune"))
         self.release()
         self.expect(0, [], "sh", "prune")

@@ -3,6 +3,7 @@
 import os
 import re
 import shutil
+import socket
 import time
 import unittest
 
@@ -206,8 +207,8 @@ class StanzaTest(ScriptsCase):
         a.await_problem(a, "has written timeline 4 .* on timeline 2")
         a.demote("move")
         a.promote(2, b)
-        b.follow(a)
-        self.assertEqual((5, []), (a.position("monitor")[0], b.set_aside()))
+        said = b.follow(a)
+        self.assertEqual((5, []), (a.position("monitor")[0], b.set_aside()), said)
         a.sql("INSERT INTO t VALUES (3)")
         self.archive(a)
         a.await_no_problem(a)
@@ -224,3 +225,50 @@ class StanzaTest(ScriptsCase):
             self.assertIn("cannot be read", self.a.run("./validate", code=1, **variables))
         for variables in ({"KOI_CHANGED": ""}, {"KOI_CHANGED": "pg_hba.conf"}, {"KOI_CATCH_UP": 1}):
             self.a.run("./validate", **variables)
+
+    def test_second_repository_gets_wal_and_never_stands_in_for_the_first(self):
+        a, second = self.a, self.repository / "second"
+        self.form()
+        self.archive(a)
+        a.run("mkdir", second)
+        with open(a.service / "pgbackrest.conf", "a") as conf:
+            conf.write(f"repo2-path={second}\nrepo2-bundle=y\nrepo2-retention-full=9\n")
+        self.assertIn("repo2 gets WAL", a.run("./validate"))
+        a.run("./reload")
+        self.archive(a)
+        a.run("./backup")
+        options = (f"--pg1-path={a.data}", f"--pg1-socket-path={a.folder}", f"--pg1-port={a.port}")
+        options += (f"--config={a.service}/pgbackrest.conf", "--stanza=main", "--start-fast")
+        a.run("pgbackrest", *options, "--repo=2", "backup")
+        (own,) = self.repository.glob("backup/main/2*")
+        for mode in (0o755, 0o000):
+            second.chmod(mode)
+            self.assertIn(own.name, a.run("./restore", KOI_RESTORE="check", KOI_RESTORE_TO="latest"))
+
+    def test_certificates_of_a_repository_host_may_be_files_of_the_service(self):
+        a, port = self.a, demo.free_ports(socket.SOCK_STREAM, 1)[0]
+        a.folder, a.data = self.repository, self.repository / "data"  # it passes no space on to a host
+        certificate, key = issue(a.service, "localhost", 99)
+        shutil.chown(key, "postgres")
+        key.chmod(0o600)
+        conf, host_conf = a.service / "pgbackrest.conf", a.root / "host.conf"
+        shared = conf.read_text()
+
+        def tls(prefix: str, folder: str) -> str:
+            files = {"ca": certificate, "cert": certificate, "key": key}
+            lines = (f"{prefix}-{kind}-file={folder}{file.name}\n" for kind, file in files.items())
+            return f"{prefix}-port={port}\n" + "".join(lines)
+
+        host = "tls-server-address=127.0.0.1\ntls-server-auth=localhost=*\n"
+        host_conf.write_text(shared + host + tls("tls-server", f"{a.service}/"))
+        server = a.spawn("pgbackrest", f"--config={host_conf}", "server")
+        self.addCleanup(lambda: (server.kill(), server.wait(), server.stdout.close()))
+        client = shared.replace("/lock", "/client") + "repo1-host=localhost\nrepo1-host-type=tls\n"
+        client += f"repo1-host-config={host_conf}\n"
+        conf.write_text(client + tls("repo1-host", ""))
+        self.form()
+        self.archive(a)
+        conf.write_text(client + tls("repo1-host", "/not/installed/85-postgresql/"))
+        a.run("./validate", KOI_CHANGED=certificate.name)
+        certificate.write_text("damaged")
+        self.assertIn("cannot be read", a.run("./validate", code=1, KOI_CHANGED=certificate.name))

@@ -45,6 +45,7 @@ public record ServiceUser(@Nullable Path guard, @Nullable String name) {
     words.addAll(command);
     ProcessBuilder builder = new ProcessBuilder(words);
     builder.environment().remove("KOI_SECRET");
+    DriverFolder.addTo(builder.environment());
     variables.forEach(
         (key, value) -> builder.environment().put(changes ? "KOI_ENV_" + key : key, value));
     return builder;

@@ -19,6 +19,8 @@ final class ArrowRules {
           "node", List.of("core", "wire", "config", "services"),
           "etcd", List.of("core", "wire", "config", "node"),
           "cli", List.of("core", "wire", "config", "services"),
+          "drivers.kit", List.of(),
+ "drivers.postgresql", List.of("drivers.kit"),
           "sim", List.of("core", "wire", "config", "services", "node"));
 
   private ArrowRules() {}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +25,7 @@ class BytecodeTest {
   @Test
   void modulesKnowEachOtherOnlyAsDrawn() {
     for (String module : House.MODULES) {
-      assertThat(broken(ArrowRules.arrows("dev.koi", module), all)).isEmpty();
+      assertThat(broken(ArrowRules.arrows("dev.koi", module.replace('/', '.')), all)).isEmpty();
     }
   }
 
@@ -33,6 +34,37 @@ class BytecodeTest {
     for (Facility facility : Facility.values()) {
       assertThat(facility.users(all, "dev.koi.wire.")).as(facility.name()).isEmpty();
     }
+  }
+
+  @Test
+  void driversDecideFromFactsAlone() {
+    for (String part : List.of("kit.contract", "kit.policy", "postgresql.facts", "postgresql.plan")) {
+      String name = "dev.koi.drivers." + part;
+      for (Facility facility : Facility.values()) {
+        assertThat(facility.users(all, name + ".")).as(facility.name()).isEmpty();
+      }
+      assertThat(broken(PurityRules.asksNothing(name), all)).isEmpty();
+    }
+  }
+
+  @Test
+  void thePackagesOfDriversUseOnlyEarlierOnes() {
+    List<String> order = List.of("contract", "policy", "facts", "plan", "io", "status", "action", "host");
+    for (int i = 1; i < order.size(); i++) {
+      String[] later =
+          order.stream().skip(i).map(name -> "dev.koi.drivers.*." + name).toArray(String[]::new);
+      ArchRule rule = ArchRuleDefinition.noClasses()
+          .that().resideInAPackage("dev.koi.drivers.*." + order.get(i - 1))
+          .should().dependOnClassesThat().resideInAnyPackage(later);
+      assertThat(broken(rule, all)).isEmpty();
+    }
+  }
+
+  /** A resident driver's own output goes nowhere. */
+  @Test
+  void driversPrintOnlyThroughTheirCall() {
+    assertThat(Facility.CONSOLE.users(all, "dev.koi.drivers."))
+        .allMatch(user -> user.matches(".*(DriverMain#run|#main)"));
   }
 
   @Test
@@ -54,6 +86,7 @@ class BytecodeTest {
   void oneClassWritesFilesDurably() {
     assertThat(Facility.FLUSHES.users(all, "dev.koi."))
         .filteredOn(user -> !user.matches(".*[.](node.journal[.]|VersionFile#|MachineCheck#).*"))
+        .filteredOn(user -> !user.equals("dev.koi.drivers.kit.io.Disk#sync")) // drivers use no other module
         .isNotEmpty()
         .allMatch(user -> user.startsWith("dev.koi.config.file.DurableFiles#"));
   }

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 final class House {
 
   static final List<String> MODULES =
-      List.of("core", "wire", "config", "services", "node", "etcd", "cli", "sim");
+      List.of("core", "wire", "config", "services", "node", "etcd", "cli", "sim",
+          "drivers/kit", "drivers/postgresql");
 
   private static final Set<String> OUTPUT =
       Set.of("target", "build", ".git", "__pycache__", "node_modules");

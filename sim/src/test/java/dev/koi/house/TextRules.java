@@ -38,7 +38,7 @@ final class TextRules {
 
   /** A module's packages begin with its name, so that the arrows between packages are the modules'. */
   static List<Finding> checkPlace(String path) {
-    String module = path.substring(0, path.indexOf('/'));
+    String module = path.substring(0, Math.max(0, path.indexOf("/src/")));
     boolean main = path.startsWith(module + "/src/main/java/");
     if (main && !path.startsWith(module + "/src/main/java/dev/koi/" + module + "/")) {
       return List.of(new Finding(path, 1, "belongs below package dev.koi." + module));

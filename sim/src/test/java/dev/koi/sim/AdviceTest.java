@@ -199,7 +199,9 @@ class AdviceTest {
   private static List<Path> sources() throws IOException {
     List<Path> sources = new ArrayList<>();
     List<Path> folders = new ArrayList<>(List.of(ROOT.resolve("templates")));
-    for (String module : List.of("core", "wire", "config", "services", "node", "etcd", "cli")) {
+    for (String module :
+        List.of(
+            "core", "wire", "config", "services", "node", "etcd", "cli", "drivers/postgresql")) {
       folders.add(ROOT.resolve(module).resolve("src/main"));
     }
     for (Path folder : folders) {

@@ -2,6 +2,7 @@ package dev.koi.node.guard;
 
 import dev.koi.node.real.UserLocale;
 import dev.koi.node.systemd.Systemd;
+import dev.koi.services.DriverFolder;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -98,6 +99,7 @@ public final class Companion {
     command.addAll(plan.arguments);
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(complaints.toFile());
     UserLocale.restore(builder.environment());
+    DriverFolder.addTo(builder.environment());
     builder.environment().remove(Systemd.SOCKET_VARIABLE);
     builder.environment().remove(PROGRAM_VARIABLE);
     builder.environment().putAll(plan.environment);

@@ -9,6 +9,7 @@ import dev.koi.node.systemd.Systemd;
 import dev.koi.services.Defect;
 import dev.koi.services.ScriptHeader;
 import dev.koi.services.definition.Redaction;
+import dev.koi.services.DriverFolder;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -111,6 +112,7 @@ public final class JvmScripts implements Scripts, AutoCloseable {
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true);
     UserLocale.restore(script.environment());
+    DriverFolder.addTo(script.environment());
     script.environment().remove(Systemd.SOCKET_VARIABLE);
     script.environment().putAll(launch.environment());
     return ProcessBuilder.startPipeline(List.of(script, new ProcessBuilder("setsid", "cat")));

@@ -1,0 +1,14 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.koi</groupId><artifactId>koi</artifactId><version>0.2.0</version><relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>drivers-kit</artifactId>
+  <name>koi driver kit</name>
+  <description>What all database drivers share: the script contract, policies, and running programs.</description>
+  <dependencies>
+    <dependency><groupId>dev.koi</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

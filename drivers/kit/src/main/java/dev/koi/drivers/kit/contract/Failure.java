@@ -1,0 +1,24 @@
+package dev.koi.drivers.kit.contract;
+
+/** Ends an action with exit code 1. The message is the last line that the administrator sees. */
+public final class Failure extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  public Failure(String message) {
+    super(message);
+  }
+
+  public Failure(String message, Throwable cause) {
+    super(message, cause);
+  }
+
+  /** For output that a driver does not understand. It is quoted, and never guessed at. */
+  public static Failure unparsable(String what, String text) {
+    String start = text.length() > 200 ? text.substring(0, 200) + "..." : text;
+    return new Failure("Cannot understand " + what + ": \"" + start.replace("\n", "\\n") + "\"");
+  }
+
+  public String text() {
+    return String.valueOf(getMessage());
+  }
+}

@@ -1,0 +1,28 @@
+package dev.koi.drivers.kit.contract;
+
+/** What a script prints. */
+@FunctionalInterface
+public interface Output {
+
+  void line(String text);
+
+  /** Sets the text beside the service in {@code koi status}. */
+  default void report(String text) {
+    line("KOI_REPORT " + text);
+  }
+
+  /** Restarts the script's time-out, if the text has changed. */
+  default void progress(String text) {
+    line("KOI_PROGRESS " + text);
+  }
+
+  /** Adds to each progress why the work is done, for {@code koi status} and {@code koi why}. */
+  default Output explainingProgress(String reason) {
+    return text -> line(text.startsWith("KOI_PROGRESS ") ? text + " (" + reason + ")" : text);
+  }
+
+  default void finding(Finding finding) {
+    line((finding.degrades() ? "KOI_PROBLEM " : "KOI_NOTICE ") + finding.text().replace('\n', ' '));
+    line("KOI_ADVICE " + finding.advice().replace('\n', ' '));
+  }
+}

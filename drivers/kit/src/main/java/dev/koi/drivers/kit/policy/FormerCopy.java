@@ -1,0 +1,29 @@
+package dev.koi.drivers.kit.policy;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Data that was set aside.
+ *
+ * @param name sorts by age
+ * @param expires the master had all its acknowledged writes
+ * @param unused it is a restored backup that never followed a master
+ */
+public record FormerCopy(String name, boolean expires, boolean unused) {
+
+  /**
+   * Those to delete so that only so many that expire are left. Unused ones go first, then the
+   * oldest.
+   */
+  public static List<FormerCopy> surplus(List<FormerCopy> copies, long keep) {
+    List<FormerCopy> expiring =
+        copies.stream()
+            .filter(FormerCopy::expires)
+            .sorted(
+                Comparator.comparing((FormerCopy copy) -> !copy.unused)
+                    .thenComparing(FormerCopy::name))
+            .toList();
+    return expiring.subList(0, (int) Math.max(0, expiring.size() - keep));
+  }
+}

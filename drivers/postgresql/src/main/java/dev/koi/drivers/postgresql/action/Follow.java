@@ -1,0 +1,237 @@
+package dev.koi.drivers.postgresql.action;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.kit.policy.StallWatch;
+import dev.koi.drivers.postgresql.facts.Lsn;
+import dev.koi.drivers.postgresql.facts.MasterFacts;
+import dev.koi.drivers.postgresql.io.Cloner;
+import dev.koi.drivers.postgresql.io.Configuration;
+import dev.koi.drivers.postgresql.io.DataDirectory;
+import dev.koi.drivers.postgresql.io.FormerDirectories;
+import dev.koi.drivers.postgresql.io.Instance;
+import dev.koi.drivers.postgresql.io.Marker;
+import dev.koi.drivers.postgresql.io.Master;
+import dev.koi.drivers.postgresql.io.RecoveryWatch;
+import dev.koi.drivers.postgresql.io.Rewinder;
+import dev.koi.drivers.postgresql.io.Server;
+import dev.koi.drivers.postgresql.io.ServerLog;
+import dev.koi.drivers.postgresql.io.Starter;
+import dev.koi.drivers.postgresql.io.WalArchive;
+import dev.koi.drivers.postgresql.io.WalSupply;
+import dev.koi.drivers.postgresql.plan.RejoinPlan;
+import dev.koi.drivers.postgresql.plan.RejoinPlanner;
+import dev.koi.drivers.postgresql.plan.Standbys;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Makes the server a streaming standby of the master: as it is, after a rewind, or from a new
+ * clone.
+ */
+public final class Follow {
+  private final Instance pg;
+  private final Server server;
+  private final DataDirectory data;
+  private final Master master;
+
+  public Follow(Instance pg) {
+    this.pg = pg;
+    server = new Server(pg);
+    data = new DataDirectory(pg);
+    Disk.makeFolder(pg.state());
+    master = Master.prepare(pg);
+  }
+
+  public void run() {
+    awaitEarlierCopy();
+    Survey survey = Survey.take(pg, master);
+    try (WalSupply supply = new WalSupply(pg, master, survey.master())) {
+      carryOut(
+          RejoinPlanner.plan(survey.local(), survey.master(), supply::isArchived), survey, supply);
+      pg.clear(
+          Marker.UNPROTECTED,
+          Marker.GAVE_WAY,
+          Marker.LOWER_LIMITS_DUE,
+          Marker.UNSHARED,
+          Marker.UNVERIFIED);
+      new WalArchive(pg).archiveSpoolInBackground();
+      awaitStreaming(survey.master(), supply);
+      supply.finish();
+    }
+    pg.clear(Marker.REDUNDANT, Marker.BACKUP_TRIED, Marker.FROM_BACKUP, Marker.UNSTREAMED);
+    long keep = pg.call().number("KEEP_ASIDE", 0);
+    if (keep > 0) {
+      new FormerDirectories(pg).limitTo(keep);
+    }
+    pg.conditions().clear("idle");
+    pg.out().report("standby, streaming");
+  }
+
+  /** An earlier call may have left a copy recovering. It is not replaced while that advances. */
+  private void awaitEarlierCopy() {
+    if (pg.has(Marker.INCOMPLETE) && server.isRunning() && server.isManaged()) {
+      RecoveryWatch recovery = new RecoveryWatch(pg);
+      while (server.isRecovering() && recovery.advances()) {
+        Time.sleep(100);
+      }
+      if (server.isReady()) {
+        data.markComplete();
+      }
+    }
+  }
+
+  private void carryOut(RejoinPlan plan, Survey survey, WalSupply supply) {
+    long timeline = survey.local().database() == null ? 0 : survey.database().position().timeline();
+    String reason = plan.explain(pg.call().node(), master.name(), pg.data().toString(), timeline);
+    if (plan.step() == RejoinPlan.Step.REFUSE) {
+      throw new Failure(reason);
+    }
+    pg.out().line(reason);
+    if (plan.keeps()) {
+      pg.clear(Marker.REDUNDANT);
+    } else if (plan.step() != RejoinPlan.Step.ATTACH) {
+      pg.set(Marker.REDUNDANT);
+    }
+    if (plan.fetches()) {
+      supply.addArchive();
+    }
+    Instance explaining = new Instance(pg.call(), pg.out().explainingProgress(reason));
+    switch (plan.step()) {
+      case ATTACH -> attach(timeline, supply);
+      case COMPLETE -> {
+        pg.out().report("completing a restored backup with the WAL of " + master.name());
+        data.markIncomplete();
+        supply.addUnstreamable(timeline);
+        restart(timeline, supply);
+      }
+      case START -> startClone(survey.master(), supply);
+      case REWIND -> rewind(explaining, survey, supply);
+      case CLONE -> replace(new Cloner(explaining, master), survey.master(), supply);
+      case REFUSE -> throw new AssertionError(plan);
+    }
+  }
+
+  private void attach(long timeline, WalSupply supply) {
+    supply.addUnstreamable(timeline);
+    if (supply.restoreCommand().isEmpty()
+        && server.isRunning()
+        && data.newestTimeline() <= timeline) {
+      new Configuration(pg).writeRole(Standbys.NONE, master.standbyConninfo());
+      server.reload();
+    } else {
+      restart(timeline, supply);
+    }
+  }
+
+  private void rewind(Instance explaining, Survey survey, WalSupply supply) {
+    MasterFacts facts = survey.master();
+    new Starter(pg).ensureStarted();
+    if (new Rewinder(explaining, master, facts)
+        .rewind(survey.database().position(), survey.database().fork(facts).orElseThrow())) {
+      restart(facts.history().timeline(), supply);
+    } else {
+      pg.out().line("Cannot rewind " + pg.data() + "; cloning instead");
+      replace(new Cloner(explaining, master), facts, supply);
+    }
+  }
+
+  private void replace(Cloner cloner, MasterFacts facts, WalSupply supply) {
+    cloner.requireRoom();
+    boolean fromBackup = cloner.fromBackup(facts);
+    if (!fromBackup) {
+      cloner.fromMaster();
+    }
+    pg.clear(Marker.REINIT);
+    pg.set(Marker.REDUNDANT);
+    if (fromBackup) {
+      long timeline = data.backupStart(data.control()).timeline();
+      supply.addArchive();
+      supply.addUnstreamable(timeline);
+      restart(timeline, supply);
+    } else {
+      Disk.append(pg.file(Marker.UNSTREAMED), Survey.cloneConditions(pg, facts) + "\n");
+      startClone(facts, supply);
+    }
+  }
+
+  private void startClone(MasterFacts facts, WalSupply supply) {
+    supply.receiveDuringReplay();
+    restart(facts.history().timeline(), supply);
+  }
+
+  private void restart(long timeline, WalSupply supply) {
+    if (server.isRunning()) {
+      server.stopFast(Duration.ofMinutes(1));
+    }
+    supply.open(timeline);
+    new Starter(pg).start(master.standbyConninfo(), supply.restoreCommand());
+  }
+
+  /**
+   * Returns once the server has all that the master had, and the master confirms that it sends the
+   * rest.
+   */
+  private void awaitStreaming(MasterFacts facts, WalSupply supply) {
+    ServerLog log = new ServerLog(pg);
+    long timeline = facts.history().timeline();
+    StallWatch stall = pg.stallWatch();
+    boolean restarted = false;
+    while (true) {
+      awaitConnections();
+      data.markComplete();
+      supply.handOverWhenReplayed();
+      List<String> answer =
+          Text.fields(
+              "the progress of replication",
+              log.require(
+                  server
+                      .sql()
+                      .within(60)
+                      .set("timeline", timeline)
+                      .set("lsn", facts.lsn())
+                      .set("logical_slots", pg.parameters().keepsLogicalSlots())
+                      .runScript("follow")),
+              3);
+      // The receiver says that it streams before the master has answered its request.
+      if (answer.getFirst().equals("streaming")
+          && !supply.isReceiving()
+          && master.streamsFrom(Lsn.parse(answer.get(1)))) {
+        return;
+      }
+      if (answer.getFirst().equals("paused") && !restarted) {
+        // The server pauses when the primary raises a limit such as max_connections above its own.
+        pg.out().line("Restarting PostgreSQL: its replay is paused");
+        restarted = true;
+        restart(timeline, supply);
+        stall = pg.stallWatch();
+      } else if (!stall.advances("received and replayed " + answer.get(1) + "-" + answer.get(2))) {
+        throw log.failure("Replication from " + master.name() + " makes no progress.");
+      }
+      Time.sleep(20);
+    }
+  }
+
+  /** Until the first connection, only the control file tells that a copy has become consistent. */
+  private void awaitConnections() {
+    ServerLog log = new ServerLog(pg);
+    RecoveryWatch recovery = new RecoveryWatch(pg);
+    while (server.isRecovering()) {
+      if (!recovery.advances()) {
+        if (!data.isUnfinishedBackup(data.control())) {
+          data.markComplete();
+        }
+        throw log.failure(
+            "PostgreSQL accepts no connections, and its recovery from "
+                + master.name()
+                + " makes no progress.");
+      }
+      Time.sleep(20);
+    }
+    if (!server.isReady()) {
+      throw log.failure("PostgreSQL stopped while it began to follow " + master.name() + ".");
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package dev.koi.drivers.postgresql.action;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Invocation;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.postgresql.facts.RepositoryFacts;
+import dev.koi.drivers.postgresql.facts.RepositoryNote;
+import dev.koi.drivers.postgresql.io.Backrest;
+import dev.koi.drivers.postgresql.io.Configuration;
+import dev.koi.drivers.postgresql.io.Instance;
+import dev.koi.drivers.postgresql.io.Marker;
+import dev.koi.drivers.postgresql.io.Repository;
+import dev.koi.drivers.postgresql.io.Server;
+import dev.koi.drivers.postgresql.io.Trial;
+import dev.koi.drivers.postgresql.plan.SettingsRules;
+import java.nio.file.Files;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Tests a change before any node gets it. A fault that was there before must not keep the
+ * administrator from changing the service.
+ */
+public record Validate(Instance pg) {
+
+  public void run() {
+    Invocation call = pg.call();
+    Server server = new Server(pg);
+    SettingsRules.unhealthy(call, name -> new Configuration(pg).probe(name).out())
+        .ifPresent(Validate::refuse);
+    long version = pg.programVersion();
+    SettingsRules.contradiction(pg.parameters(), version).ifPresent(Validate::refuse);
+    if (call.has("TLS_CA") && Command.find(call, "openssl").isPresent()) {
+      checkCertificate();
+    }
+    boolean hasRules = Files.exists(pg.serviceFile("pg_hba.conf"));
+    boolean adopts = server.isReady() && !server.isManaged();
+    if (adopts && !hasRules) {
+      checkLogin(server);
+    }
+    if (pg.parameters().hasStanza()) {
+      checkStanza(version);
+    } else if (Files.exists(new Backrest(pg).configFile())) {
+      refuse("pgbackrest.conf has no effect without the parameter stanza.");
+    }
+    if (hasRules
+        || Stream.of("KOI_SETTINGS", "TLS_CERT", "LOCALE", "ENCODING").anyMatch(call::has)) {
+      try (Trial trial = new Trial(pg)) {
+        trial.run();
+      }
+    }
+    // This comes last, so that a preview can make all other checks while Patroni runs.
+    if (adopts && !server.sql().within(10).runScript("patroni").out().isEmpty()) {
+      refuse(
+          "All else is valid, but Patroni still manages "
+              + pg.data()
+              + ". Pause it, then stop it on each node.");
+    }
+  }
+
+  private static void refuse(String reason) {
+    throw new Failure(reason);
+  }
+
+  private void checkLogin(Server server) {
+    Command.Result login = server.sql().within(10).run("SELECT 1");
+    if (!login.ok()) {
+      refuse(
+          "koi cannot log in to the server in %s: %s. Add the rule `local all %s peer`."
+              .formatted(pg.data(), Text.afterLast(login.errors(), "FATAL:  "), Processes.user()));
+    }
+  }
+
+  private void checkCertificate() {
+    Invocation call = pg.call();
+    String certificate = call.get("TLS_CERT");
+    String authority = call.get("TLS_CA");
+    String host = pg.parameters().replicationHost(call.node()).orElse(call.node());
+    // libpq trusts only this file, not the system's authorities.
+    Command verify =
+        new Command(call, "openssl", "verify", "-CAfile", authority, "-no-CApath", "-no-CAstore")
+            .add("-untrusted", certificate)
+            .add(host.matches(".*:.*|\\d+(\\.\\d+){3}") ? "-verify_ip" : "-verify_hostname", host);
+    if (call.catchesUp()) {
+      verify.add(
+          "-no_check_time"); // the other nodes have it already, and `status` names its expiry
+    }
+    Command.Result result = verify.add(certificate).run();
+    if (!result.ok()) {
+      Matcher error =
+          Pattern.compile("(?m)^error \\d.*: *(.*)").matcher(result.out() + "\n" + result.errors());
+      String text =
+          "tls_cert: standbys would not accept it for the name "
+              + host
+              + ": "
+              + (error.find() ? error.group(1) : Text.before(result.errors(), "\n"));
+      if (call.changes("TLS_CERT", "TLS_CA", "REPLICATION_HOSTS", certificate, authority)) {
+        refuse(text);
+      }
+      pg.out().line(text);
+    }
+  }
+
+  private void checkStanza(long version) {
+    Invocation call = pg.call();
+    Repository repository = new Repository(pg);
+    Backrest backrest = new Backrest(pg);
+    boolean changed =
+        call.changes("STANZA", "REHEARSAL", "pgbackrest.conf")
+            || backrest.config().files().values().stream().anyMatch(call::changes);
+    if (changed && !call.catchesUp()) {
+      repository.requireUsable();
+      if (pg.parameters().writesToStanza()) {
+        backrest.readOthers().forEach(this::checkOtherRepository);
+      }
+    } else if (repository.note().state() == RepositoryNote.State.FAILING) {
+      pg.out().line("The repository of pgBackRest fails: " + repository.note().cause());
+    }
+    if (call.changes("STANZA", "POSTGRES", "pgbackrest.conf")) {
+      repository.requireReleaseFor(version);
+    }
+    String stanza = pg.parameters().stanza();
+    if (pg.parameters().writesToStanza() && pg.read(Marker.KOI_REHEARSAL).equals(stanza)) {
+      refuse(
+          "This database comes from a rehearsal, and must not write to the stanza "
+              + stanza
+              + ". Give it another.");
+    }
+  }
+
+  private void checkOtherRepository(long key, RepositoryFacts facts) {
+    if (facts instanceof RepositoryFacts.Failing(String cause)) {
+      refuse("repo" + key + " of pgBackRest cannot be read, so archiving would fail: " + cause);
+    }
+    pg.out()
+        .line(
+            "repo%d gets WAL, which expires only with backups that you take: pgbackrest --repo=%d backup"
+                .formatted(key, key));
+  }
+}

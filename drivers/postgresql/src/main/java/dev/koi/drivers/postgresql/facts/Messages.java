@@ -1,0 +1,99 @@
+package dev.koi.drivers.postgresql.facts;
+
+import dev.koi.drivers.kit.contract.Text;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds the cause in what the server and psql have written. */
+public final class Messages {
+  private static final Pattern SEVERE = Pattern.compile("(?:FATAL|PANIC|ERROR):  (.*)");
+  private static final Pattern CRASH =
+      Pattern.compile("PANIC:  (.*)|(?:LOG:  |\")([^\"]* was terminated by signal [^\"]*)");
+  private static final Pattern COMPLAINT = Pattern.compile("(?:LOG|FATAL):  (.*)");
+
+  private Messages() {}
+
+  /** A warning, as at each login, is not the cause of a failure. */
+  public static String withoutWarnings(String errors) {
+    List<String> kept = new ArrayList<>();
+    boolean warning = false;
+    for (String line : Text.lines(errors)) {
+      if (!line.startsWith("DETAIL:") && !line.startsWith("HINT:")) {
+        warning = line.startsWith("WARNING:");
+      }
+      if (!warning) {
+        kept.add(line);
+      }
+    }
+    return String.join("\n", kept);
+  }
+
+  /** The last error of the server that started last; empty if there is none. */
+  public static String lastError(List<String> log) {
+    for (String line : sinceStart(log).reversed()) {
+      Matcher error = SEVERE.matcher(line);
+      if (error.find()
+          && !Text.containsAny(line, "the database system is", "due to administrator")) {
+        return error.group(1);
+      }
+    }
+    return "";
+  }
+
+  /** Why the server that started last has ended by itself. */
+  public static Optional<String> crash(List<String> log) {
+    return sinceStart(log).stream()
+        .map(CRASH::matcher)
+        .filter(Matcher::find)
+        .findFirst()
+        .map(found -> found.group(found.group(1) == null ? 2 : 1));
+  }
+
+  private static List<String> sinceStart(List<String> log) {
+    return log.reversed().stream()
+        .takeWhile(line -> !line.contains("starting PostgreSQL"))
+        .toList()
+        .reversed();
+  }
+
+  /** The first fault that {@code postgres -C} names, and its place. */
+  public static String configurationError(String errors) {
+    String cause = "";
+    for (Matcher found = COMPLAINT.matcher(errors); found.find(); ) {
+      if (cause.isEmpty()) {
+        cause = found.group(1);
+      } else if (found.group(1).contains("contains errors") && !cause.contains("in file")) {
+        return cause + "; " + found.group(1);
+      }
+    }
+    return cause.isEmpty() ? Text.afterLast(errors, "\n") : cause;
+  }
+
+  public static boolean isOutOfConnections(String errors) {
+    return Text.containsAny(
+        errors, "too many clients", "too many connections", "max_wal_senders", "connection slots");
+  }
+
+  public static boolean isLoginRefused(String errors) {
+    return Text.containsAny(
+        errors, "authentication failed", "no password supplied", "pg_hba.conf", "does not exist");
+  }
+
+  /** The cause in the first line of a failed connection. */
+  public static String connectionCause(String errors) {
+    String line = Text.before(errors, "\n");
+    return line.contains(" failed: ") ? Text.after(line, " failed: ") : line;
+  }
+
+  /** Whether this is the title of the server's process of this kind, such as {@code startup}. */
+  public static boolean isTitleOf(String kind, String title) {
+    // A client's session has its user and database there, and later its address or [local].
+    return title.startsWith("postgres:")
+        && (title + " ").contains(" " + kind + " ")
+        && !title.contains("[local]")
+        && !title.matches("(?s).*\\([0-9].*\\).*");
+  }
+}

@@ -1,0 +1,72 @@
+package dev.koi.drivers.postgresql.facts;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** What one repository of pgBackRest holds of a stanza. */
+public sealed interface RepositoryFacts {
+
+  /** The repository cannot be used. */
+  record Failing(String cause) implements RepositoryFacts {}
+
+  /** The repository has no such stanza. */
+  record Missing() implements RepositoryFacts {}
+
+  /**
+   * The stanza's current database.
+   *
+   * @param lastSegment the highest one in the archive; empty if there is none
+   * @param backups the oldest first
+   */
+  record Stanza(
+      String systemId, long version, String archiveId, String lastSegment, List<BackupSet> backups)
+      implements RepositoryFacts {}
+
+  /** Reads the output of {@code pgbackrest info} for the repository with this number. */
+  static RepositoryFacts parse(String info, long key) {
+    Json stanza = stanzaIn(info);
+    for (Json repository : stanza.at("repo").items()) {
+      if (repository.number("key") == key && repository.number("status", "code") == 99) {
+        return new Failing(Text.before(repository.at("status", "message").text(), "\n"));
+      }
+    }
+    List<Json> databases =
+        stanza.at("db").items().stream().filter(each -> each.number("repo-key") == key).toList();
+    if (databases.isEmpty()) {
+      return new Missing();
+    }
+    Json database = databases.getLast();
+    long id = database.number("id");
+    Predicate<Json> isCurrent =
+        each -> each.number("database", "id") == id && each.number("database", "repo-key") == key;
+    String version = database.at("version").text();
+    return new Stanza(
+        database.at("system-id").text(),
+        Text.number("the stanza's version", Text.before(version, ".")),
+        version + "-" + id,
+        stanza.at("archive").items().stream()
+            .filter(isCurrent)
+            .map(each -> each.at("max").text())
+            .findFirst()
+            .orElse(""),
+        stanza.at("backup").items().stream()
+            .filter(isCurrent)
+            .flatMap(each -> BackupSet.parse(each).stream())
+            .toList());
+  }
+
+  /** The numbers of the repositories in the output of {@code pgbackrest info}. */
+  static List<Long> keys(String info) {
+    return stanzaIn(info).at("repo").items().stream().map(each -> each.number("key")).toList();
+  }
+
+  private static Json stanzaIn(String info) {
+    List<Json> stanzas = Json.parse(info).items();
+    if (stanzas.size() != 1 || stanzas.getFirst().at("repo").items().isEmpty()) {
+      throw Failure.unparsable("the output of pgbackrest info", info);
+    }
+    return stanzas.getFirst();
+  }
+}

@@ -1,0 +1,233 @@
+package dev.koi.drivers.postgresql.io;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.postgresql.facts.Messages;
+import dev.koi.drivers.postgresql.plan.AccessRules;
+import dev.koi.drivers.postgresql.plan.SettingsText;
+import dev.koi.drivers.postgresql.plan.Standbys;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+
+/** Writes and reads the server's configuration files. */
+public record Configuration(Instance pg) {
+
+  public SettingsText text() {
+    return new SettingsText(pg.parameters(), new Backrest(pg).config());
+  }
+
+  public Path mainFile() {
+    return pg.state("postgresql.conf");
+  }
+
+  public Path roleFile() {
+    return pg.state("role.conf");
+  }
+
+  /**
+   * Debian's postgresql.conf includes this folder, so a server that is started by hand gets the
+   * settings too.
+   */
+  public Path dropIn() {
+    return pg.config("conf.d/zz-koi.conf");
+  }
+
+  private Path autoFile() {
+    return pg.data("postgresql.auto.conf");
+  }
+
+  /** Writes the main file under this name. */
+  public void writeMain(Path file) {
+    if (!Files.exists(roleFile())) {
+      Disk.write(roleFile(), "");
+    }
+    Disk.write(file, text().mainFile());
+  }
+
+  public void writeDropIn() {
+    if (pg.config("").equals(pg.data()) || !Files.isWritable(Disk.parent(dropIn()))) {
+      return;
+    }
+    Path fresh = Path.of(dropIn() + ".new"); // half a file would keep the server from starting
+    try {
+      Disk.write(fresh, text().dropIn());
+      Disk.attempt(
+          "write",
+          fresh,
+          () -> Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-r--r--")));
+      Disk.rename(fresh, dropIn());
+    } catch (Failure e) {
+      pg.out().line(e.text()); // koi's own server does not need it
+    }
+  }
+
+  public void writeRole(Standbys standbys) {
+    writeRole(standbys, "");
+  }
+
+  /** With an empty {@code conninfo}, the server follows no primary. */
+  public void writeRole(Standbys standbys, String conninfo) {
+    Path fresh = pg.state("role.conf.new");
+    pg.writeUsingReserve(
+        fresh,
+        text()
+            .roleFile(
+                standbys, conninfo, conninfo.isEmpty() ? "" : Standbys.name(pg.call().node())));
+    Disk.rename(fresh, roleFile());
+    Server server = new Server(pg);
+    if (server.isRunning() && !server.isManaged()) {
+      pin(standbys.setting());
+    } else {
+      removeOverrides();
+    }
+  }
+
+  /** The synchronous_standby_names that was written last. It has nothing that needs quoting. */
+  public Optional<String> writtenSync() {
+    List<String> lines = Text.lines(Disk.read(roleFile()));
+    return lines.size() < 3
+        ? Optional.empty()
+        : Optional.of(Text.before(Text.after(lines.get(2), "'"), "'"));
+  }
+
+  /** The values that koi takes to be in force. During {@code sync} there are two. */
+  public record ExpectedSync(String current, String former) {
+    public boolean allows(String actual) {
+      return actual.equals(current) || actual.equals(former);
+    }
+  }
+
+  public ExpectedSync expectedSync() {
+    String current = writtenSync().orElse(Standbys.NONE.setting());
+    String before = Disk.read(pg.file(Marker.SYNC_BEFORE));
+    return new ExpectedSync(current, before.endsWith("\n") ? before.strip() : current);
+  }
+
+  /** Whether the settings name a primary. */
+  public boolean isAttached() {
+    String line = Disk.firstLine(roleFile());
+    return !line.isEmpty() && !line.equals(SettingsText.line("primary_conninfo", ""));
+  }
+
+  /**
+   * ALTER SYSTEM and {@code pg_basebackup -R} write to postgresql.auto.conf, which overrides every
+   * other file.
+   */
+  public List<String> overrides() {
+    if (!Files.isReadable(autoFile())) {
+      return List.of(); // nor can the server read it, and that is no reason for a failover
+    }
+    return Text.lines(Disk.readRaw(autoFile())).stream()
+        .filter(SettingsText::isOverride)
+        .map(SettingsText::nameIn)
+        .toList();
+  }
+
+  public void removeOverrides() {
+    if (!overrides().isEmpty()) {
+      pg.out().line("Removing the replication settings from " + autoFile() + ": koi manages them");
+      Disk.rewriteRaw(autoFile(), withoutOverrides());
+    }
+  }
+
+  private String withoutOverrides() {
+    return Text.ofLines(
+        Text.lines(Disk.readRaw(autoFile())).stream()
+            .filter(line -> !SettingsText.isOverride(line))
+            .toList());
+  }
+
+  /** For a server that was started by hand, and may read none of koi's files. */
+  public void pin(String syncSetting) {
+    pg.set(Marker.PINNED);
+    Disk.append(autoFile(), "");
+    Disk.rewriteRaw(
+        autoFile(),
+        withoutOverrides() + SettingsText.line("synchronous_standby_names", syncSetting) + "\n");
+  }
+
+  /**
+   * Answers with the value that the server would start with, or with the first fault and its place.
+   */
+  public Command.Result probe(String name, Path file) {
+    Command.Result result =
+        new Command(
+                pg.call(), pg.postgres(), "-D", pg.data(), "-c", "config_file=" + file, "-C", name)
+            .run();
+    return new Command.Result(
+        result.code(),
+        result.ok() ? result.out() : "",
+        Messages.configurationError(result.errors()));
+  }
+
+  public Command.Result probe(String name) {
+    return probe(name, mainFile());
+  }
+
+  public String value(String name) {
+    return value(name, mainFile());
+  }
+
+  private String value(String name, Path file) {
+    Command.Result result = probe(name, file);
+    if (!result.ok()) {
+      throw new Failure("PostgreSQL rejects its configuration: " + result.errors());
+    }
+    return result.out();
+  }
+
+  public void requireValid(Path file) {
+    value("port", file);
+  }
+
+  public AccessRules accessRules() {
+    Path file = pg.serviceFile("pg_hba.conf");
+    return new AccessRules(
+        pg.call(),
+        Disk.raw(Processes.user()),
+        Files.isRegularFile(file) ? Disk.readRaw(file) : null);
+  }
+
+  public void writeAccessRules() {
+    Path file = Path.of(value("hba_file"));
+    if (!Files.exists(file)) {
+      Disk.write(file, "local all all peer\n");
+    }
+    String before = Disk.readRaw(file);
+    String after = accessRules().applyTo(before);
+    if (!after.equals(before)) {
+      if (!Files.isWritable(Disk.parent(Disk.real(file)))) {
+        throw new Failure(
+            "Cannot add the replication rules to " + Disk.real(file) + ": its folder is read-only");
+      }
+      Disk.rewriteRaw(file, after);
+    }
+  }
+
+  /** Debian starts a cluster at boot unless its start.conf says otherwise. */
+  public void disableAutostart() {
+    if (changeAutostart("auto", "manual")) {
+      pg.out()
+          .line("Changed " + pg.config("start.conf") + " to manual: koi starts this cluster now");
+    }
+  }
+
+  public void enableAutostart() {
+    changeAutostart("manual|disabled", "auto");
+  }
+
+  private boolean changeAutostart(String from, String to) {
+    String before = Disk.readRaw(pg.config("start.conf"));
+    String after = before.replaceAll("(?md)^[ \\t]*(" + from + ")\\b", to);
+    if (!after.equals(before)) {
+      Disk.rewriteRaw(pg.config("start.conf"), after);
+    }
+    return !after.equals(before);
+  }
+}

@@ -1,0 +1,129 @@
+package dev.koi.drivers.postgresql.io;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.kit.policy.FormerCopy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The data directories that were set aside, as {@code DATA.old-TIME}. */
+public record FormerDirectories(Instance pg) {
+
+  Path newName() {
+    while (true) {
+      String time = Instant.now().toString().substring(0, 19).replace("-", "").replace(":", "");
+      Path name = Path.of(pg.data() + ".old-" + time + "Z");
+      if (!Files.exists(name)) {
+        return name;
+      }
+      Time.sleep(200);
+    }
+  }
+
+  static String suffix(Path directory) {
+    return Text.afterLast(directory.toString(), ".");
+  }
+
+  private List<FormerCopy> all() {
+    return Disk.list(Disk.parent(pg.data())).stream()
+        .filter(path -> path.toString().startsWith(pg.data() + ".old-") && Files.isDirectory(path))
+        .map(
+            path ->
+                new FormerCopy(
+                    path.toString(),
+                    Files.exists(Marker.KOI_EXPIRES.in(path)),
+                    Files.exists(Marker.KOI_UNUSED.in(path))))
+        .toList();
+  }
+
+  /** One that somebody has renamed is theirs. */
+  private List<FormerCopy> named() {
+    return all().stream()
+        .filter(copy -> Text.after(copy.name(), pg.data() + ".old-").matches("\\d{8}T\\d{6}Z"))
+        .toList();
+  }
+
+  /** Lists those with user data for {@code koi replica list}. */
+  public void report() {
+    for (FormerCopy copy : all()) {
+      if (mayHoldUserData(Path.of(copy.name()))) {
+        pg.out().line((copy.expires() ? "KOI_SET_ASIDE " : "KOI_SOLE_COPY ") + copy.name());
+      }
+    }
+    Path restored = Staging.restored(pg).path();
+    if (Files.exists(Marker.KOI_RESTORED.in(restored))) {
+      pg.out().line("KOI_SET_ASIDE " + restored);
+    }
+  }
+
+  private static boolean mayHoldUserData(Path directory) {
+    try {
+      return DataDirectory.hasUserData(directory);
+    } catch (Failure _) {
+      return true; // an unreadable copy must not make the service fail
+    }
+  }
+
+  /** Only an order does this. It fails if one is in use. */
+  public void deleteAll() {
+    List<String> refusals = deleteUnused(named());
+    if (!refusals.isEmpty()) {
+      throw new Failure(String.join("\n", refusals));
+    }
+  }
+
+  /** Keeps so many of those that expire, and all others. */
+  public void limitTo(long keep) {
+    deleteUnused(FormerCopy.surplus(named(), keep)).forEach(pg.out()::line);
+  }
+
+  private List<String> deleteUnused(List<FormerCopy> copies) {
+    List<String> refusals = new ArrayList<>();
+    for (FormerCopy copy : copies) {
+      Path directory = Path.of(copy.name());
+      Optional<String> use = userOf(directory);
+      if (use.isPresent()) {
+        refusals.add(directory + " is not deleted, because " + use.get());
+      } else {
+        pg.out().line("Removing " + directory);
+        delete(directory);
+      }
+    }
+    return refusals;
+  }
+
+  private Optional<String> userOf(Path directory) {
+    if (Processes.worksIn(Server.lockFileIn(directory).pid(), directory)) {
+      return Optional.of(
+          "a server runs in it. Stop it: runuser -u %s -- %s stop -D %s"
+              .formatted(
+                  Processes.user(),
+                  pg.postgres().resolveSibling("pg_ctl"),
+                  Text.shellWord(directory)));
+    }
+    return Processes.userOf(directory);
+  }
+
+  /**
+   * Deletes a data directory, with the folders that koi has made for its WAL and its tablespaces.
+   */
+  static void delete(Path directory) {
+    List<String> own = List.of("koi-new", "koi-restored", suffix(directory));
+    Stream.concat(
+            Stream.of(directory.resolve("pg_wal")),
+            Disk.list(directory.resolve("pg_tblspc")).stream())
+        .flatMap(link -> Disk.linkTarget(link).stream())
+        .filter(
+            folder -> Disk.name(folder).startsWith("koi-wal-") || own.contains(Disk.name(folder)))
+        .forEach(Disk::deleteTree);
+    Disk.deleteTree(directory);
+  }
+}

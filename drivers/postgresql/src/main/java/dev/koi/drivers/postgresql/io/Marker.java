@@ -1,0 +1,118 @@
+package dev.koi.drivers.postgresql.io;
+
+import java.nio.file.Path;
+import java.util.Locale;
+
+/**
+ * The files that carry the driver's state from one action to the next. Earlier releases wrote them
+ * too, so names and meanings stay. An empty one needs no space.
+ */
+public enum Marker {
+  /** From {@code start} until {@code stop}. */
+  STARTED,
+  /** The postmaster that koi started last. It is emptied when koi stops that. */
+  PID,
+  /**
+   * From the start of a clone or a rewind until the server has reached a consistent state with the
+   * result.
+   */
+  INCOMPLETE,
+  /** The epoch of the master of which a complete clone is in place. */
+  CLONED,
+  /**
+   * A line for each clone since the node last streamed, with the epoch and the master's slot limit.
+   */
+  UNSTREAMED,
+  /** The next {@code follow} must clone. */
+  REINIT,
+  /** The data directory is about to be replaced, and has nothing that the master lacks. */
+  REDUNDANT,
+  /** The data directory is a restored backup that has not streamed yet. */
+  FROM_BACKUP,
+  /** The next clone must copy the master, because one from a backup has not led to streaming. */
+  BACKUP_TRIED,
+  /**
+   * The server takes WAL from restore_command only while this exists, never as a standby that
+   * counts.
+   */
+  FETCHING,
+  /** The offset up to which the last final position has trusted the WAL without reading it. */
+  UNVERIFIED,
+  /**
+   * Commits may have been acknowledged without a standby. It later holds the position of the
+   * repair.
+   */
+  UNPROTECTED,
+  /**
+   * From a promotion until a standby has the new timeline. Another node could choose the same
+   * number until then, so pgBackRest's archive gets nothing of it.
+   */
+  UNSHARED,
+  /** Commits have been told to wait for no standby. */
+  ASYNCHRONOUS,
+  /** During {@code sync}, the setting that was in force before. */
+  SYNC_BEFORE("sync.before"),
+  /** koi has written its synchronous standbys into postgresql.auto.conf. */
+  PINNED,
+  /** The administrator wants the next promotion to lower limits such as max_connections. */
+  LOWER_LIMITS,
+  /**
+   * The server was started with higher limits than are configured, and has followed no master
+   * since.
+   */
+  LOWER_LIMITS_DUE("lower_limits.due"),
+  /** The slots of the cluster's members at the last {@code sync}. */
+  MEMBERS,
+  /**
+   * Space that a start, a promotion or a change of the role frees, so that they work on a full
+   * disk.
+   */
+  RESERVE,
+  /** Its time is when this master last gave way because of its disk. */
+  GAVE_WAY,
+  /** What {@code status} asks only every 10 s. */
+  FACTS,
+  /** The libraries and locales that the databases need and this machine lacks. */
+  LACKS,
+  /** What {@code status} has last seen in the repository. */
+  REPOSITORY,
+  /** The highest timeline that it has seen there. */
+  ARCHIVED_TIMELINE,
+
+  /** This and the following ones are in the data directory. koi has promoted this database. */
+  KOI_PROMOTED,
+  /** It was a primary when koi found it. */
+  KOI_INDEPENDENT,
+  /** It was a standby, and was promoted by hand. The file has the position that it reports. */
+  KOI_DIVERGED,
+  /** This standby has room on its disk. The master's replication role can see that. */
+  KOI_ROOM,
+  /** The id of the restore that made it, and the timeline that this ended. */
+  KOI_RESTORED,
+  /** The stanza from which a rehearsal has restored it. */
+  KOI_REHEARSAL,
+  /** It is set aside, and the master had all its acknowledged commits. */
+  KOI_EXPIRES,
+  /** It is set aside, and is a backup that never followed a master. */
+  KOI_UNUSED,
+  /** koi leaves it on a primary too, so that nobody starts a second one by accident. */
+  STANDBY_SIGNAL("standby.signal");
+
+  private final String fileName;
+
+  Marker() {
+    fileName = name().toLowerCase(Locale.ROOT);
+  }
+
+  Marker(String fileName) {
+    this.fileName = fileName;
+  }
+
+  public Path in(Path folder) {
+    return folder.resolve(fileName);
+  }
+
+  boolean isInDataDirectory() {
+    return name().startsWith("KOI_") || this == STANDBY_SIGNAL;
+  }
+}

@@ -1,0 +1,184 @@
+package dev.koi.drivers.postgresql.io;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Invocation;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.policy.Checksums;
+import dev.koi.drivers.postgresql.facts.LocalData;
+import dev.koi.drivers.postgresql.facts.Lsn;
+import dev.koi.drivers.postgresql.facts.MasterFacts;
+import dev.koi.drivers.postgresql.facts.Messages;
+import dev.koi.drivers.postgresql.facts.Position;
+import dev.koi.drivers.postgresql.facts.Segments;
+import dev.koi.drivers.postgresql.facts.TimelineHistory;
+import dev.koi.drivers.postgresql.plan.Parameters;
+import dev.koi.drivers.postgresql.plan.SettingsText;
+import dev.koi.drivers.postgresql.plan.Standbys;
+import java.io.BufferedInputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/** The master's server, as the replication role sees it. */
+public record Master(Instance pg, String host, String conninfo) {
+
+  /** Writes the password file that the connection names. */
+  public static Master prepare(Instance pg) {
+    Invocation call = pg.call();
+    Optional<String> own = pg.parameters().replicationHost(call.require("KOI_MASTER"));
+    String host = own.orElseGet(() -> call.require("KOI_MASTER_ADDRESS"));
+    List<String> options = new ArrayList<>();
+    if (call.has("TLS_CA")) {
+      if (own.isEmpty()) {
+        options.add("hostaddr=" + SettingsText.quote(host));
+        host = call.master(); // the certificate is for the node's name
+      }
+      options.add(
+          "sslmode=verify-full sslrootcert="
+              + SettingsText.quote(call.get("TLS_CA"))
+              + " gssencmode=disable");
+    }
+    String password = pg.password().replace("\\", "\\\\").replace(":", "\\:");
+    pg.writeUsingReserve(
+        pg.state("pgpass"), "*:*:*:" + Parameters.REPLICATION_ROLE + ":" + password + "\n");
+    options.add("host=" + SettingsText.quote(host) + " port=" + pg.parameters().port());
+    options.add("user=" + Parameters.REPLICATION_ROLE + " connect_timeout=10");
+    options.add("passfile=" + SettingsText.quote(pg.state("pgpass")));
+    options.add("tcp_user_timeout=30000 keepalives_idle=10 keepalives_interval=5");
+    return new Master(pg, host, String.join(" ", options));
+  }
+
+  public String name() {
+    return pg.call().master();
+  }
+
+  String slot() {
+    return Standbys.name(pg.call().node());
+  }
+
+  /** For the WAL receiver. The worker that synchronizes logical slots needs a database. */
+  public String standbyConninfo() {
+    return conninfo + " dbname=postgres application_name=" + slot();
+  }
+
+  Psql sql() {
+    return new Psql(pg, conninfo).within(60).set("slot", slot());
+  }
+
+  /**
+   * Also leaves a usable slot there: a WAL sender from before a network fault may still hold it.
+   */
+  public MasterFacts ask() {
+    return MasterFacts.parse(require(sql().runScript("master")));
+  }
+
+  /** Whether it serves this node's slot, and has the WAL from this position on. */
+  public boolean streamsFrom(long lsn) {
+    return require(sql().set("lsn", Lsn.format(lsn)).runScript("master-streams")).equals("t");
+  }
+
+  String require(Command.Result result) {
+    if (!result.ok()) {
+      throw new Failure(explain(result.errors()));
+    }
+    return result.out();
+  }
+
+  private String explain(String errors) {
+    if (errors.contains("password authentication failed")) {
+      return name()
+          + " rejects the replication password. If the cluster key was rotated, add this service"
+          + " again with --secrets-from and a copy of the secrets folder of "
+          + name()
+          + ".";
+    }
+    if (errors.contains("pg_hba.conf")) {
+      String place = pg.isInDefinition() ? "" : " (PEER_NETWORKS in each node's service.conf)";
+      return "%s does not admit this node. Add its network to the parameter peers%s: %s"
+          .formatted(name(), place, errors);
+    }
+    if (errors.contains("connection to server") && errors.contains(" failed: ")) {
+      return "Cannot connect to the master %s at %s, port %s: %s"
+          .formatted(name(), host, pg.parameters().port(), Messages.connectionCause(errors));
+    }
+    return "Cannot query PostgreSQL on %s (%s): %s"
+        .formatted(name(), host, errors.isEmpty() ? "no answer" : Text.before(errors, "\n"));
+  }
+
+  /**
+   * Whether its WAL before this position equals this node's. With archiving, a shutdown begins a
+   * new segment, whose one record says too little.
+   */
+  public boolean hasSameWal(LocalData.Database own, Segments segments) {
+    Position end = own.position();
+    TimelineHistory history = own.history();
+    long start = segments.floor(end.lsn() - 1);
+    return history != null
+        && hasSameBytes(segments.name(end.timeline(), start), end.lsn() - start)
+        && (end.lsn() - start > 8192
+            || hasSameBytes(history.segmentAt(start - 1, segments), segments.size()));
+  }
+
+  private boolean hasSameBytes(String segment, long length) {
+    Path file = pg.wal(segment);
+    if (!Files.isRegularFile(file)) {
+      return false;
+    }
+    MessageDigest digest = Checksums.sha256();
+    Disk.attempt(
+        "read",
+        file,
+        () -> {
+          try (InputStream in = Files.newInputStream(file)) {
+            for (long left = length; left > 0; left -= 8192) {
+              digest.update(in.readNBytes((int) Math.min(left, 8192)));
+            }
+          }
+        });
+    return sql()
+        .set("number", segment.substring(8))
+        .set("length", length)
+        .set("digest", HexFormat.of().formatHex(digest.digest()))
+        .confirms(Psql.script("master-compare"));
+  }
+
+  /** Copies a segment into a folder. What the master had not flushed is left as zeros. */
+  void copySegment(String segment, MasterFacts facts, Path folder) {
+    Path encoded = folder.resolve("encoded");
+    Path fresh = folder.resolve("decoded");
+    long size = facts.segments().size();
+    long length = Math.min(size, facts.lsn() - facts.segments().start(segment));
+    require(
+        sql()
+            .within(600)
+            .set("name", segment)
+            .set("length", length)
+            .into(encoded)
+            .runScript("master-segment"));
+    Disk.attempt(
+        "write",
+        fresh,
+        () -> {
+          try (InputStream in =
+                  Base64.getMimeDecoder()
+                      .wrap(new BufferedInputStream(Files.newInputStream(encoded)));
+              OutputStream out = Files.newOutputStream(fresh)) {
+            byte[] zeros = new byte[8192];
+            for (long left = size - in.transferTo(out); left > 0; left -= zeros.length) {
+              out.write(zeros, 0, (int) Math.min(left, zeros.length));
+            }
+          }
+        });
+    Disk.delete(encoded);
+    Disk.rename(fresh, folder.resolve(segment));
+  }
+}

@@ -1,0 +1,134 @@
+package dev.koi.drivers.postgresql.io;
+
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Dialogue;
+import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.postgresql.facts.Lsn;
+import dev.koi.drivers.postgresql.facts.Position;
+import dev.koi.drivers.postgresql.facts.ServerFacts;
+import dev.koi.drivers.postgresql.facts.ServerPosition;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the questions of each second through one session that stays.
+ *
+ * <p>That session only confirms that all is as before. Whatever is unusual is asked again on a new
+ * connection, which sees the current settings, proves that logins work, and needs no free client
+ * connection.
+ */
+public final class Monitor {
+  private static final String END = "koi: end of the answer";
+  private static final int SECONDS = 5;
+  private static final int SPARE_CONNECTIONS = 5;
+
+  private @Nullable Dialogue session;
+
+  /** The postmaster whose last answer was a usual one; 0 if there is none. */
+  private long trusted;
+
+  private String loaded = "";
+  private @Nullable ServerPosition lastPosition;
+
+  /** The answer to status.sql. */
+  public synchronized Command.Result status(Instance pg) {
+    Command.Result kept = askKept(pg, "status");
+    if (kept.timedOut()) {
+      return kept;
+    }
+    if (kept.ok()) {
+      ServerFacts facts = ServerFacts.parse(kept.out());
+      if (isUsual(facts) && facts.loaded().equals(loaded)) {
+        return kept;
+      }
+    }
+    reset();
+    Server server = new Server(pg);
+    long postmaster = server.lockFile().pid();
+    Command.Result fresh = server.sql().observing().within(SECONDS).runScript("status");
+    if (fresh.ok()) {
+      ServerFacts facts = ServerFacts.parse(fresh.out());
+      loaded = facts.loaded();
+      trusted = isUsual(facts) ? postmaster : 0;
+    }
+    return fresh;
+  }
+
+  private static boolean isUsual(ServerFacts facts) {
+    return facts.connectionsLeft() > SPARE_CONNECTIONS
+        && facts.asyncCommits().isEmpty()
+        && !facts.readOnly().equals("server");
+  }
+
+  /** Empty if the server does not answer. */
+  public Optional<ServerPosition> position(Instance pg) {
+    Optional<ServerPosition> answer = keptPosition(pg).or(new Positions(pg)::ask);
+    synchronized (this) {
+      lastPosition = answer.orElse(null);
+    }
+    return answer;
+  }
+
+  /**
+   * Only a replication connection can ask for the timeline. Without a newer history file it has not
+   * changed.
+   */
+  private synchronized Optional<ServerPosition> keptPosition(Instance pg) {
+    ServerPosition last = lastPosition;
+    if (last == null || last.isDetached()) {
+      return Optional.empty();
+    }
+    List<String> words = Text.words(askKept(pg, "monitor").out());
+    long timeline = last.position().timeline();
+    if (words.size() != 2
+        || !words.getFirst().equals(last.role())
+        || new DataDirectory(pg).newestTimeline() != timeline) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new ServerPosition(last.role(), new Position(timeline, Lsn.parse(words.get(1))), 0));
+  }
+
+  private Command.Result askKept(Instance pg, String script) {
+    Server server = new Server(pg);
+    if (trusted != server.lockFile().pid() || !isResponsive(trusted)) {
+      return new Command.Result(1, "", "");
+    }
+    if (session == null) {
+      session = server.sql().observing().asClientOf("postgres").converse();
+    }
+    Command.Result result =
+        session.ask(Psql.script(script) + "\\echo '" + END + "'\n", END, SECONDS);
+    if (!result.ok()) {
+      reset();
+    }
+    return result;
+  }
+
+  /**
+   * A session outlasts a postmaster that hangs, and does not know of a reload that it has yet to
+   * pass on.
+   */
+  private static boolean isResponsive(long postmaster) {
+    for (int look = 0; look < 5; look++) {
+      if (Processes.isWaiting(postmaster)) {
+        return true;
+      }
+      Time.sleep(1);
+    }
+    return false;
+  }
+
+  /** Ends the session, so that the next question takes a new connection. */
+  public synchronized void reset() {
+    if (session != null) {
+      session.close();
+    }
+    session = null;
+    trusted = 0;
+    lastPosition = null;
+  }
+}

@@ -1,0 +1,117 @@
+package dev.koi.drivers.postgresql.io;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.policy.StallWatch;
+import dev.koi.drivers.postgresql.facts.ControlData;
+import dev.koi.drivers.postgresql.plan.RestorePlan;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Replays the archive in a restored backup. Its server takes no connection, starts no worker and
+ * archives nothing.
+ */
+public record Recovery(Instance pg, Path directory, RestorePlan plan) {
+  private static final String SETTINGS =
+      """
+      external_pid_file= ssl=off hot_standby=off shared_buffers=128MB max_worker_processes=0
+      max_logical_replication_workers=0 autovacuum=off wal_log_hints=on full_page_writes=on
+      restart_after_crash=off synchronous_standby_names= archive_mode=on archive_command= archive_library=
+      archive_cleanup_command= recovery_end_command= recovery_min_apply_delay=0
+      recovery_target_action=promote recovery_target_inclusive=on
+      """;
+  private static final Pattern RESTORED = Pattern.compile("restored log file \"([0-9A-F]{24})\"");
+  private static final Pattern COMMIT =
+      Pattern.compile("last completed transaction was at log time (.*)");
+  private static final Pattern FATAL = Pattern.compile("(?:FATAL|PANIC):  (.*)");
+
+  private Path log() {
+    return pg.state("restore.log");
+  }
+
+  public void run() {
+    ControlData control = new DataDirectory(pg).controlOf(directory);
+    Disk.delete(Marker.STANDBY_SIGNAL.in(directory));
+    Disk.write(directory.resolve("recovery.signal"), "");
+    Disk.write(log(), "");
+    StallWatch progress = pg.stallWatch(); // restore_timeout decides about a stall
+    try (SideServer server = new SideServer(pg, directory, log(), prepareSettings(control))) {
+      if (!server.awaitReady(
+              200,
+              () ->
+                  highest(RESTORED).ifPresent(segment -> progress.advances("replaying " + segment)))
+          || !server.stopCleanly()) {
+        throw failure();
+      }
+    }
+    String last =
+        highest(RESTORED)
+            .orElseThrow(
+                () -> new Failure("The recovery took no WAL from the archive. See " + log() + "."));
+    if (plan.endedAtGap(last, control.segments())) {
+      throw new Failure(
+          "The archive has a gap after the segment %s. Give a time before %s."
+              .formatted(last, highest(COMMIT).orElse("that")));
+    }
+  }
+
+  private List<String> prepareSettings(ControlData control) {
+    Configuration configuration = new Configuration(pg);
+    Path file = pg.state("restore.conf");
+    configuration.writeMain(file);
+    Disk.write(pg.state("restore.hba"), "local all all reject\n");
+    String prepared = "max_prepared_transactions";
+    Command.Result configured = configuration.probe(prepared, file);
+    List<String> settings = new ArrayList<>(Text.words(SETTINGS));
+    settings.add("config_file=" + file);
+    settings.add("hba_file=" + pg.state("restore.hba"));
+    settings.add("unix_socket_directories=@koi-restore-" + pg.call().require("KOI_RESTORE_ID"));
+    settings.add(
+        prepared
+            + "="
+            + Math.max(
+                control.limits().getOrDefault(prepared, 0L),
+                configured.ok() ? Text.number(prepared, configured.out()) : 0));
+    settings.add("restore_command=" + new Backrest(pg).config().fetchCommand(directory));
+    settings.add("recovery_target_timeline=" + plan.history().timeline());
+    Starter.RECOVERY_TARGETS.forEach(target -> settings.add(target + "="));
+    settings.addAll(plan.target().settings());
+    return settings;
+  }
+
+  private Stream<String> logged(Pattern pattern) {
+    return Disk.tail(log(), 1000).stream()
+        .map(pattern::matcher)
+        .filter(Matcher::find)
+        .map(found -> found.group(1));
+  }
+
+  private Optional<String> highest(Pattern pattern) {
+    return logged(pattern).max(Comparator.naturalOrder());
+  }
+
+  private Failure failure() {
+    if (logged(FATAL)
+        .anyMatch(
+            cause ->
+                cause.contains("recovery ended before configured recovery target was reached"))) {
+      return new Failure(
+          "The archive ends before %s, or has a gap.%s"
+              .formatted(
+                  plan.target().text(),
+                  highest(COMMIT).map(time -> " It reaches " + time + ".").orElse("")));
+    }
+    return new Failure(
+        "The recovery failed%s. See %s."
+            .formatted(logged(FATAL).findFirst().map(cause -> ": " + cause).orElse(""), log()));
+  }
+}

@@ -1,0 +1,138 @@
+package dev.koi.drivers.postgresql.io;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.postgresql.facts.Messages;
+import dev.koi.drivers.postgresql.facts.Postmaster;
+import dev.koi.drivers.postgresql.plan.SettingsText;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds, asks and stops the local server. pg_ctl is not used, because it polls every 100 ms. */
+public record Server(Instance pg) {
+
+  /** What postmaster.pid says, whether or not that process lives. */
+  public Postmaster lockFile() {
+    return lockFileIn(pg.data());
+  }
+
+  static Postmaster lockFileIn(Path directory) {
+    return Postmaster.parse(directory.toString(), Disk.read(directory.resolve("postmaster.pid")));
+  }
+
+  public Optional<Postmaster> running() {
+    return Optional.of(lockFile()).filter(postmaster -> isOwn(postmaster.pid()));
+  }
+
+  public boolean isRunning() {
+    return running().isPresent();
+  }
+
+  public boolean isReady() {
+    return running().filter(Postmaster::isReady).isPresent();
+  }
+
+  /** Whether it runs, and accepts no connections. */
+  public boolean isRecovering() {
+    return running().filter(postmaster -> !postmaster.isReady()).isPresent();
+  }
+
+  private boolean isOwn(long pid) {
+    return Processes.worksIn(pid, pg.data())
+        && List.of("postgres", "postmaster").contains(Processes.read(pid, "comm"));
+  }
+
+  String configOption() {
+    return "config_file=" + pg.parameters().state() + "/postgresql.conf";
+  }
+
+  /** Whether it was last started with koi's settings, and not by systemd or by hand. */
+  public boolean isManaged() {
+    return Disk.read(pg.data("postmaster.opts")).contains(configOption());
+  }
+
+  /**
+   * {@code pg_ctl restart} keeps the settings, but the server is then beyond the reach of koi's
+   * guards.
+   */
+  public boolean isStartedByKoi() {
+    return isManaged() && pg.read(Marker.PID).equals(Long.toString(lockFile().pid()));
+  }
+
+  /** All its processes, including backends that outlived their postmaster. */
+  public List<Long> processes() {
+    return Processes.all().stream().filter(this::isOwn).toList();
+  }
+
+  /** Its processes of these kinds, such as {@code startup}. */
+  public List<Long> find(String... kinds) {
+    long postmaster = lockFile().pid();
+    List<String> children =
+        Text.words(Processes.read(postmaster, "task/" + postmaster + "/children"));
+    List<Long> found = new ArrayList<>();
+    // Not every kernel lists children.
+    for (long pid :
+        children.isEmpty() ? Processes.all() : children.stream().map(Long::valueOf).toList()) {
+      String title = Processes.read(pid, "cmdline");
+      for (String kind : kinds) {
+        if (Messages.isTitleOf(kind, title) && isOwn(pid)) {
+          found.add(pid);
+        }
+      }
+    }
+    return found;
+  }
+
+  public Psql sql() {
+    Postmaster postmaster = lockFile();
+    String host = postmaster.socket().isEmpty() ? "localhost" : postmaster.socket();
+    return new Psql(
+        pg, "host=" + SettingsText.quote(host) + " port=" + SettingsText.quote(postmaster.port()));
+  }
+
+  /** Returns whether a postmaster got the signal. */
+  public boolean signal(String name) {
+    return running()
+        .filter(postmaster -> Processes.signal(pg.call(), postmaster.pid(), name))
+        .isPresent();
+  }
+
+  /** The postmaster handles the signal before it accepts another connection. */
+  public void reload() {
+    if (!signal("HUP")) {
+      throw new ServerLog(pg).failure("PostgreSQL has stopped.");
+    }
+  }
+
+  /** After a failure it would pause for a minute. */
+  public void wakeArchiver() {
+    find("archiver").forEach(pid -> Processes.signal(pg.call(), pid, "USR1"));
+  }
+
+  /** Shuts down cleanly if that ends in time. No process is left on return. */
+  public void stopFast(Duration limit) {
+    stop("fast", limit);
+  }
+
+  /** Stops without a checkpoint. No process is left on return. */
+  public void stopNow() {
+    stop("immediate", Duration.ofSeconds(5));
+  }
+
+  /**
+   * The guards must be able to stop a server without Java, so that is done in one place, by the
+   * shell.
+   */
+  private void stop(String mode, Duration limit) {
+    String script = ". ./lib.sh; . ./server.sh; stop_server " + mode + " " + limit.toMillis();
+    if (!new Command(pg.call(), "/bin/sh", "-c", script).relay(pg.out()::line)) {
+      throw new Failure("Cannot stop the server in " + pg.data() + ".");
+    }
+  }
+}

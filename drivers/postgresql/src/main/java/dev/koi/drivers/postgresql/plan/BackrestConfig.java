@@ -1,0 +1,79 @@
+package dev.koi.drivers.postgresql.plan;
+
+import dev.koi.drivers.kit.contract.Invocation;
+import dev.koi.drivers.kit.contract.Text;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * How pgBackRest finds the service's pgbackrest.conf, and the certificates beside it.
+ *
+ * @param file empty if the service has none
+ * @param files options that name a file of the service, with the path that is right in any working
+ *     directory
+ */
+public record BackrestConfig(String stanza, String file, Map<String, String> files) {
+  private static final Pattern CERTIFICATE =
+      Pattern.compile("repo\\d+-(host|storage)-(ca-file|ca-path|cert-file|key-file)");
+
+  /**
+   * Reads the service's pgbackrest.conf. {@code validate} runs in a copy of the folder, before the
+   * files are installed, so there a path into the installed folder means the copy.
+   *
+   * @param isInFolder tells whether the call's folder has a file
+   */
+  public static BackrestConfig parse(Invocation call, String text, Predicate<String> isInFolder) {
+    String stanza = call.get("STANZA");
+    Pattern installed = Pattern.compile("/.*/\\d+-" + Pattern.quote(call.service()) + "/(.+)");
+    Map<String, String> options = section(text, "global");
+    options.putAll(section(text, stanza));
+    Map<String, String> files = new TreeMap<>();
+    options.forEach(
+        (option, path) -> {
+          Matcher inside = installed.matcher(path);
+          String name =
+              call.action().equals("validate") && inside.matches() ? inside.group(1) : path;
+          if (CERTIFICATE.matcher(option).matches()
+              && !name.startsWith("/")
+              && isInFolder.test(name)) {
+            files.put(option, call.folder() + "/" + name);
+          }
+        });
+    return new BackrestConfig(stanza, call.folder() + "/pgbackrest.conf", files);
+  }
+
+  private static Map<String, String> section(String text, String name) {
+    Map<String, String> options = new TreeMap<>();
+    boolean inside = false;
+    for (String line : Text.lines(text)) {
+      if (line.strip().startsWith("[")) {
+        inside = line.strip().equals("[" + name + "]");
+      } else if (inside) {
+        options.put(Text.before(line, "=").strip(), Text.after(line, "=").strip());
+      }
+    }
+    return options;
+  }
+
+  /** The call that a server makes, whose data directory is this word of a shell command. */
+  public String command(String dataWord) {
+    List<String> words =
+        new ArrayList<>(List.of("pgbackrest", "--stanza=" + stanza, "--pg1-path=" + dataWord));
+    if (!file.isEmpty()) {
+      words.add("--config=" + SettingsText.commandWord(file));
+    }
+    files.forEach(
+        (option, path) -> words.add("--" + option + "=" + SettingsText.commandWord(path)));
+    return String.join(" ", words);
+  }
+
+  /** The restore_command for this data directory. */
+  public String fetchCommand(Object data) {
+    return command(SettingsText.commandWord(data)) + " --no-archive-async archive-get %f \"%p\"";
+  }
+}

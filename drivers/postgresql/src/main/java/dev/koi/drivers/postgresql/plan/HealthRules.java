@@ -1,0 +1,222 @@
+package dev.koi.drivers.postgresql.plan;
+
+import dev.koi.drivers.kit.contract.Finding;
+import dev.koi.drivers.kit.contract.Invocation;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.postgresql.facts.RepositoryNote;
+import dev.koi.drivers.postgresql.facts.ServerFacts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Turns what the server and the repository say into problems and notices. */
+public record HealthRules(Invocation call, ServerFacts server) {
+
+  /** What endangers or prevents commits, now or after a failover to this node. */
+  public List<Finding> commits(boolean inDefinition) {
+    String node = call.node();
+    List<Finding> findings = new ArrayList<>();
+    if (!server.fsync()) {
+      findings.add(
+          Finding.problem(
+              "fsync is off on " + node + ": a power cut can corrupt the database",
+              "set fsync = on and reload"));
+    }
+    if (!server.asyncCommits().isEmpty()) {
+      String lowered = server.asyncCommits() + (server.isPrimary() ? "" : " on " + node);
+      String allow =
+          inDefinition
+              ? "set the service's parameter allow_async_commits in the cluster definition"
+              : "add ALLOW_ASYNC_COMMITS true to the environment in service.conf";
+      findings.add(
+          new Finding(
+              !call.flag("ALLOW_ASYNC_COMMITS"),
+              "synchronous_commit is " + lowered + ": a failover can lose acknowledged commits",
+              "set it to on; if that is intended, " + allow));
+    }
+    if (server.connectionsLeft() <= 0) {
+      findings.add(
+          Finding.problem(
+              "PostgreSQL on " + node + " is out of connections",
+              "close idle sessions, or raise max_connections"));
+    }
+    if (server.readOnly().equals("server")) {
+      String refusal =
+          server.isPrimary() ? "refuses writes" : "on " + node + " would refuse writes as master";
+      findings.add(
+          Finding.problem(
+              "PostgreSQL " + refusal + ": default_transaction_read_only is on",
+              "set it to off and reload"));
+    } else if (!server.readOnly().isEmpty()) {
+      findings.add(
+          Finding.notice(
+              "The database "
+                  + server.readOnly()
+                  + " refuses writes: default_transaction_read_only is on",
+              "unless that is intended, reset it with ALTER DATABASE"));
+    }
+    return findings;
+  }
+
+  public String primaryReport() {
+    String report = "primary, " + server.standbys() + " streaming";
+    if (!server.fsync()) {
+      return report + ", UNSAFE: fsync is off";
+    }
+    if (!server.asyncCommits().isEmpty()) {
+      return report + ", UNSAFE: synchronous_commit is " + server.asyncCommits();
+    }
+    return server.syncSetting().isEmpty() ? report + ", commits wait for no standby" : report;
+  }
+
+  /**
+   * Whether more WAL waits for the archive than a standby keeps, so that a failover would leave a
+   * gap.
+   */
+  public boolean isArchiveBehind(long waitingFiles) {
+    return waitingFiles > Math.max(4, server.keptSegments());
+  }
+
+  /**
+   * The line that nodes compare. An older leader would take the file for a setting that the older
+   * nodes lack.
+   */
+  public String comparison(String rulesChecksum, String settings) {
+    boolean withRules = call.featureLevel() >= 4 && !rulesChecksum.isEmpty();
+    return "KOI_COMPARE " + (withRules ? "/pg_hba.conf=" + rulesChecksum + " " : "") + settings;
+  }
+
+  /** What a line of the file {@code facts} means for the administrator. */
+  public Optional<Finding> fact(String name, String value) {
+    String node = call.node();
+    String reload = "`koi reload " + call.service() + "`";
+    return Optional.ofNullable(
+        switch (name) {
+          case "collation" ->
+              Finding.notice(
+                  "Indexes may be wrong on "
+                      + node
+                      + ": its collation version is not that of the database "
+                      + value,
+                  "once all nodes have the same system, run REINDEX and"
+                      + " ALTER DATABASE NAME REFRESH COLLATION VERSION");
+          case "overridden" -> {
+            boolean archive =
+                call.has("STANZA")
+                    && Text.containsAny(
+                        value, "archive_command", "archive_library", "archive_mode");
+            yield new Finding(
+                archive,
+                "ALTER SYSTEM on " + node + " overrides the service's settings: " + value,
+                "run ALTER SYSTEM RESET for each there, then "
+                    + reload
+                    + (archive ? ", and take a backup" : ""));
+          }
+          case "unapplied" ->
+              call.has("KOI_SETTINGS") || call.has("STANZA")
+                  ? Finding.notice(
+                      "PostgreSQL on " + node + " has not read the service's settings",
+                      "run " + reload)
+                  : null;
+          case "managed" ->
+              Finding.notice(
+                  "These settings are ignored, because koi manages them: " + value, "remove them");
+          case "logical" -> unsafeSlots(value);
+          case "slots_lost" ->
+              Finding.level4Problem(
+                  call,
+                  "These replication slots on "
+                      + node
+                      + " have lost the WAL that they need: "
+                      + value,
+                  "drop each with pg_drop_replication_slot and set its consumer up again;"
+                      + " max_slot_wal_keep_size is the limit");
+          case "slots_unreserved" ->
+              Finding.level4Problem(
+                  call,
+                  "These replication slots on "
+                      + node
+                      + " lose their WAL at the next checkpoint: "
+                      + value,
+                  "let their consumers read on, or raise max_slot_wal_keep_size");
+          case "slots_wal" ->
+              Finding.notice(
+                  "These replication slots on " + node + " hold back much WAL: " + value,
+                  "let their consumers read on, or drop the slots that nothing needs");
+          case "slots_vacuum" ->
+              Finding.notice(
+                  "These replication slots on " + node + " hold back vacuum: " + value,
+                  "let their consumers read on, or drop the slots that nothing needs");
+          case "slots_standby" ->
+              Finding.notice(
+                  "The standbys of these slots on "
+                      + node
+                      + " will need the archive or a clone: "
+                      + value,
+                  "bring them back; max_slot_wal_keep_size limits the WAL that is kept for them");
+          case "lacks" ->
+              Finding.level4Problem(
+                  call,
+                  "A database would not work on " + node + ", which lacks " + value,
+                  "install the same extensions and locales as on the master, or drop what uses"
+                      + " them");
+          case "patroni" ->
+              Finding.problem(
+                  "Patroni runs on " + node + ", and may stop or promote its server",
+                  "stop and disable it there");
+          default -> null;
+        });
+  }
+
+  private Finding unsafeSlots(String names) {
+    if (!server.isPrimary()) {
+      return Finding.notice(
+          "A failover to "
+              + call.node()
+              + " would lose these logical slots, which it has not synchronized yet: "
+              + names,
+          "let their consumers read on");
+    }
+    return Finding.notice(
+        "A failover would lose these logical slots: " + names,
+        call.flag("LOGICAL_SLOTS")
+            ? "create them with the option failover"
+            : "with PostgreSQL 17 or newer, set logical_slots");
+  }
+
+  /**
+   * An empty database has nothing to archive, and must pass the roll-out that comes before a
+   * restore.
+   */
+  public Optional<Finding> repository(RepositoryNote note, boolean awaitsRestore) {
+    String stanza = call.get("STANZA");
+    String here = "The repository of pgBackRest on " + call.node();
+    return Optional.ofNullable(
+        switch (note.state()) {
+          case OK, NEW -> null;
+          case FAILING ->
+              Finding.problem(
+                  "The repository of pgBackRest fails on " + call.node() + ": " + note.cause(),
+                  "make it reachable");
+          case LOST ->
+              Finding.problem(
+                  here + " no longer has the stanza " + stanza,
+                  "mount it; if it was emptied on purpose, run `koi replica backup`");
+          case UNSHARED ->
+              Finding.problem(
+                  here + " lacks the stanza " + stanza + ", which the master sees",
+                  "give all nodes the same repository, such as one on NFS or S3");
+          case FOREIGN ->
+              new Finding(
+                  !awaitsRestore,
+                  "The stanza " + stanza + " holds the backups of another database",
+                  "choose another stanza, or bring that database back"
+                      + " with `koi replica restore --to latest`");
+          case OLDER ->
+              Finding.problem(
+                  "The stanza " + stanza + " holds the backups of an older version of PostgreSQL",
+                  "after pg_upgrade, run `koi replica backup`; else use another stanza, or that"
+                      + " version");
+        });
+  }
+}

@@ -1,0 +1,115 @@
+package dev.koi.drivers.postgresql.plan;
+
+import dev.koi.drivers.postgresql.facts.LocalData;
+import dev.koi.drivers.postgresql.facts.LocalData.Trait;
+import dev.koi.drivers.postgresql.facts.MasterFacts;
+import dev.koi.drivers.postgresql.facts.Position;
+import dev.koi.drivers.postgresql.facts.TimelineHistory;
+import dev.koi.drivers.postgresql.plan.RejoinPlan.Reason;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** Decides whether a node's data is kept, rewound or replaced when it follows a master. */
+public final class RejoinPlanner {
+  private RejoinPlanner() {}
+
+  /** The archive is asked for a segment only if that decides the case, since it may be slow. */
+  public static RejoinPlan plan(LocalData local, MasterFacts master, Predicate<String> isArchived) {
+    LocalData.Database database = local.database();
+    if (database == null) {
+      return new RejoinPlan(withoutUsableData(local), false);
+    }
+    long lsn = database.position().lsn();
+    BooleanSupplier walExists =
+        () ->
+            master.hasWal(lsn)
+                || isArchived.test(master.history().segmentAt(lsn, master.segments()));
+    Reason reason = byOrigin(local, database, master, walExists);
+    boolean replays = reason == Reason.IN_HISTORY || reason == Reason.BACKUP_FITS;
+    return new RejoinPlan(reason, replays && !master.hasWal(lsn));
+  }
+
+  private static Reason withoutUsableData(LocalData local) {
+    if (!local.is(Trait.INCOMPLETE)) {
+      return Reason.NO_DATA;
+    }
+    if (local.is(Trait.REINIT_ORDERED)) {
+      return Reason.ORDERED;
+    }
+    if (local.is(Trait.FRESH_CLONE)) {
+      return Reason.CLONE_IN_PLACE; // if it does not start, more copies only fill the disk
+    }
+    return local.is(Trait.REDUNDANT) ? Reason.UNFINISHED_AND_REDUNDANT : Reason.UNFINISHED;
+  }
+
+  private static Reason byOrigin(
+      LocalData local, LocalData.Database database, MasterFacts master, BooleanSupplier walExists) {
+    if (local.is(Trait.REINIT_ORDERED)) {
+      return Reason.ORDERED;
+    }
+    if (!database.systemId().equals(master.systemId()) || local.is(Trait.INDEPENDENT)) {
+      return local.is(Trait.USER_DATA) ? Reason.OTHER_DATABASE : Reason.UNUSED_DATABASE;
+    }
+    if (local.is(Trait.DIVERGED)) {
+      return Reason.PROMOTED_BY_HAND;
+    }
+    if (local.is(Trait.BACKUP)) {
+      // It need not have history files to compare. One from another history never becomes
+      // consistent,
+      // and is then replaced.
+      return master.history().contains(database.position()) && walExists.getAsBoolean()
+          ? Reason.BACKUP_FITS
+          : Reason.BACKUP_LACKS_WAL;
+    }
+    return byHistory(local, database, master, walExists);
+  }
+
+  private static Reason byHistory(
+      LocalData local, LocalData.Database database, MasterFacts master, BooleanSupplier walExists) {
+    TimelineHistory history = database.history();
+    Optional<Long> fork = database.fork(master);
+    if (history == null || fork.isEmpty()) {
+      return local.is(Trait.RESTORED_BY_HAND) ? Reason.RESTORED_BY_HAND : Reason.OTHER_HISTORY;
+    }
+    boolean ahead = database.position().lsn() > fork.get();
+    if (!ahead && walExists.getAsBoolean()) {
+      return Reason.IN_HISTORY;
+    }
+    if (master.history().restores().size() > history.restores().size()) {
+      return Reason.MASTER_RESTORED;
+    }
+    if (ahead && local.is(Trait.MAY_HOLD_ACKNOWLEDGED)) {
+      return Reason.AHEAD_AND_ACKNOWLEDGED;
+    }
+    if (ahead && master.hasWal(fork.get())) {
+      return Reason.AHEAD;
+    }
+    return local.is(Trait.CLONED_IN_VAIN) ? Reason.WAL_GONE_AGAIN : Reason.WAL_GONE;
+  }
+
+  /**
+   * The segments that the master has, but cannot stream to a standby on this timeline.
+   *
+   * <p>It streams the end of a timeline from the next timeline's file. If that one ended in the
+   * same segment, the file was renamed to {@code .partial}, or never reached this master.
+   */
+  public static Set<String> unstreamableSegments(long timeline, MasterFacts master) {
+    Set<String> names = new TreeSet<>();
+    List<Position> switches = master.history().switches();
+    for (int i = 0; i + 1 < switches.size(); i++) {
+      Position end = switches.get(i);
+      String streamed = master.segments().name(switches.get(i + 1).timeline(), end.lsn());
+      String whole = master.history().segmentAt(end.lsn(), master.segments());
+      if (end.timeline() >= timeline
+          && !master.files().contains(streamed)
+          && master.files().contains(whole)) {
+        names.add(whole);
+      }
+    }
+    return names;
+  }
+}

@@ -1,0 +1,107 @@
+package dev.koi.drivers.postgresql.plan;
+
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.postgresql.facts.Position;
+import dev.koi.drivers.postgresql.facts.Segments;
+import dev.koi.drivers.postgresql.facts.TimelineHistory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Decides which WAL files go to the archive, come from it, or must be read for a position. */
+public final class WalRules {
+  private static final int SHORT_BACKLOG_SEGMENTS = 4;
+
+  private WalRules() {}
+
+  /**
+   * What a former master has not archived. A power cut can lose a .ready file, so a complete
+   * segment counts without one.
+   */
+  public static List<String> unarchived(
+      List<String> files, Set<String> markers, Position end, Segments segments) {
+    return files.stream()
+        .filter(
+            file ->
+                markers.contains(file + ".ready")
+                    || (!markers.contains(file + ".done")
+                        && Segments.isSegment(file)
+                        && Segments.timelineOf(file) == end.timeline()
+                        && segments.end(file) <= end.lsn()))
+        .toList();
+  }
+
+  /**
+   * The received files that the last master may not have archived. The last segment of an earlier
+   * timeline is incomplete.
+   */
+  public static List<String> toOffer(
+      List<String> received, String lastArchived, TimelineHistory history, Segments segments) {
+    // The last segment of another cluster's timeline says nothing about this one's.
+    boolean ours =
+        Segments.isSegment(lastArchived)
+            && history.containsTimeline(Segments.timelineOf(lastArchived));
+    return received.stream()
+        .filter(file -> !ours || file.compareTo(lastArchived) > 0)
+        .filter(
+            file ->
+                Segments.isHistory(file)
+                    ? history.containsTimeline(Segments.timelineOf(file))
+                    : Segments.isSegment(file)
+                        && history.contains(
+                            new Position(Segments.timelineOf(file), segments.end(file))))
+        .toList();
+  }
+
+  /**
+   * A script that fails for each file outside this history. The archive may have a former master's
+   * segments from beyond the end of its timeline.
+   */
+  public static String fetchFilter(TimelineHistory history, Segments segments) {
+    List<String> lines = new ArrayList<>(List.of("case $1 in *.*) exit 1 ;;"));
+    for (Position end : history.switches()) {
+      lines.add(
+          Segments.hex(end.timeline())
+              + "*) [ \"$1\" \\< "
+              + segments.name(end.timeline(), end.lsn())
+              + " ] ;;");
+    }
+    lines.add("esac");
+    return Text.ofLines(lines);
+  }
+
+  /**
+   * Where the search for the end of a long backlog may begin, since the receiver has flushed all
+   * before it.
+   */
+  public static Optional<Position> shortcut(
+      Position replayed, long received, Set<String> files, Segments segments) {
+    long start = segments.floor(received) - segments.size();
+    if (start - replayed.lsn() < SHORT_BACKLOG_SEGMENTS * segments.size()) {
+      return Optional.empty();
+    }
+    for (long lsn = segments.floor(replayed.lsn()); lsn <= start; lsn += segments.size()) {
+      if (!files.contains(segments.name(replayed.timeline(), lsn))) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(new Position(replayed.timeline(), start));
+  }
+
+  /** Replaces %p, %f and %% as the server does. */
+  public static String expand(String command, String path) {
+    return Pattern.compile("%[pf%]")
+        .matcher(command)
+        .replaceAll(
+            found ->
+                Matcher.quoteReplacement(
+                    switch (found.group()) {
+                      case "%p" -> path;
+                      case "%f" -> Text.afterLast(path, "/");
+                      default -> "%";
+                    }));
+  }
+}

@@ -1,0 +1,191 @@
+package dev.koi.drivers.postgresql.status;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Finding;
+import dev.koi.drivers.kit.contract.Invocation;
+import dev.koi.drivers.kit.contract.Output;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.kit.policy.Checksums;
+import dev.koi.drivers.postgresql.io.Configuration;
+import dev.koi.drivers.postgresql.io.Instance;
+import dev.koi.drivers.postgresql.io.Marker;
+import dev.koi.drivers.postgresql.io.Monitor;
+import dev.koi.drivers.postgresql.io.Psql;
+import dev.koi.drivers.postgresql.io.Server;
+import dev.koi.drivers.postgresql.plan.AccessRules;
+import dev.koi.drivers.postgresql.plan.HealthRules;
+import dev.koi.drivers.postgresql.plan.Parameters;
+import dev.koi.drivers.postgresql.plan.SettingsRules;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What {@code status} says about pending restarts, settings, certificates, collations and slots.
+ * The server is asked every 10 s.
+ */
+record ConfigurationCheck(Instance pg, Monitor monitor) {
+  private static final String TASK = "configuration";
+  private static final Duration PERIOD = Duration.ofSeconds(10);
+
+  void run(HealthRules rules) {
+    if (pg.conditions().isDue(TASK, PERIOD)) {
+      examine();
+    }
+    report(rules);
+  }
+
+  /** It is looked at again in each call, until it is corrected. */
+  private void problem(String text, String advice) {
+    pg.conditions().clear(TASK);
+    pg.out().finding(Finding.problem(text, advice));
+  }
+
+  /** A server that runs ignores a file with an error, and then does not start again. */
+  private void examine() {
+    String wouldFail = "PostgreSQL on " + pg.call().node() + " would not start again: ";
+    Command.Result rulesFile = new Configuration(pg).probe("hba_file");
+    if (!rulesFile.ok()) {
+      monitor.reset(); // no login is tried here
+      problem(wouldFail + rulesFile.errors(), "correct the file");
+      return;
+    }
+    Command.Result answer = askFacts();
+    if (!answer.ok()) {
+      monitor.reset(); // the next call tells whether the server takes new connections
+      return;
+    }
+    // A full disk is reported elsewhere.
+    Disk.tryWrite(pg.file(Marker.FACTS), Text.ofLines(withOwnFacts(answer.out())));
+    if (answer.out().startsWith("hba ")) {
+      problem(wouldFail + valueOf("hba", answer.out()), "correct the file");
+    } else {
+      repairAccessRules(Path.of(rulesFile.out()));
+    }
+  }
+
+  private Command.Result askFacts() {
+    Parameters parameters = pg.parameters();
+    List<String> shared = new ArrayList<>(pg.call().settings().keySet());
+    if (parameters.hasStanza()) {
+      shared.addAll(List.of("archive_command", "archive_library", "archive_mode"));
+    }
+    return new Server(pg)
+        .sql()
+        .within(5)
+        .set("shared", String.join(",", shared))
+        .set("logical_slots", parameters.keepsLogicalSlots())
+        .set("local_setting", parameters.hasStanza() ? "archive_command" : "")
+        .run(Psql.script("facts") + Psql.script("patroni"));
+  }
+
+  private static String valueOf(String name, String facts) {
+    return Text.before(Text.after("\n" + facts, "\n" + name + " "), "\n");
+  }
+
+  private List<String> withOwnFacts(String answer) {
+    Configuration configuration = new Configuration(pg);
+    List<String> facts = new ArrayList<>();
+    Path rules = Path.of(valueOf("rules", answer));
+    facts.add(
+        "own_rules "
+            + Checksums.cksum(
+                AccessRules.own(Files.isReadable(rules) ? Disk.readRaw(rules) : "")
+                    .getBytes(ISO_8859_1)));
+    facts.addAll(Text.lines(answer));
+    if (new Server(pg).isManaged()
+        && !configuration.text().mainFile().equals(Disk.read(configuration.mainFile()))) {
+      facts.add("unapplied");
+    }
+    List<String> managed = SettingsRules.managed(pg.parameters());
+    if (!managed.isEmpty()) {
+      facts.add("managed " + String.join(" ", managed));
+    }
+    if (pg.call().has("TLS_CERT")) {
+      facts.addAll(certificates(valueOf("loaded", answer)));
+    }
+    return facts;
+  }
+
+  /** All templates judge certificates by the same script. */
+  private List<String> certificates(String loaded) {
+    Invocation call = pg.call();
+    return Text.lines(
+        new Command(call, "/bin/sh", "-c", ". ./certificates.sh; report_certificates \"$@\"", "sh")
+            .add(pg.state("certificates"), loaded, "`koi reload " + call.service() + "`")
+            .add(call.get("TLS_CERT"), call.get("TLS_CA"))
+            .run()
+            .orFail("Cannot read the certificates"));
+  }
+
+  private void report(HealthRules rules) {
+    Output out = pg.out();
+    String facts = Disk.read(pg.file(Marker.FACTS));
+    List<String> pending = new ArrayList<>();
+    for (String line : Text.lines(facts)) {
+      String name = Text.before(line, " ");
+      String value = Text.after(line, " ");
+      switch (name) {
+        case "pending" -> pending.add(value);
+        case "order" -> out.line("KOI_RESTART_ORDER " + value);
+        case "compare" ->
+            out.line(rules.comparison(Text.before(valueOf("own_rules", facts), " "), value));
+        case "KOI_PROBLEM", "KOI_NOTICE", "KOI_ADVICE" -> out.line(line);
+        default -> rules.fact(name, value).ifPresent(out::finding);
+      }
+    }
+    Path program = Processes.path(new Server(pg).lockFile().pid(), "exe");
+    if (!Disk.isSame(program, pg.postgres())
+        && Disk.linkTarget(program)
+            .filter(file -> file.toString().endsWith(" (deleted)"))
+            .isPresent()) {
+      pending.add("its program was replaced");
+    }
+    if (!pending.isEmpty()) {
+      out.line("KOI_RESTART_PENDING " + String.join("; ", pending));
+    }
+  }
+
+  void repairAccessRulesIfDue() {
+    if (pg.conditions().isDue(TASK, PERIOD)) {
+      repairAccessRules(Path.of(new Configuration(pg).value("hba_file")));
+    }
+  }
+
+  /**
+   * Open connections outlast a replaced pg_hba.conf, but after a failover no standby could connect.
+   */
+  private void repairAccessRules(Path file) {
+    Server server = new Server(pg);
+    String rules = Disk.readRaw(file);
+    if (!server.isManaged() || AccessRules.admitsStandbys(rules)) {
+      return;
+    }
+    // A program that is writing the file would lose the rest of its rules if koi replaced it now.
+    Time.sleep(500);
+    String subject = file + " on " + pg.call().node();
+    if (!rules.equals(Disk.readRaw(file))) {
+      pg.conditions().clear(TASK);
+    } else if (rules.isEmpty() && Files.exists(file)) {
+      problem(subject + " is empty", "write its rules again; koi then adds its own");
+    } else {
+      try {
+        new Configuration(pg).writeAccessRules();
+      } catch (Failure e) {
+        pg.out().line(e.text());
+        problem(subject + " lacks koi's lines, and cannot be written", "make its folder writable");
+        return;
+      }
+      pg.out().line("Added koi's lines to " + file + " again");
+      server.reload();
+    }
+  }
+}

@@ -1,0 +1,268 @@
+package dev.koi.drivers.postgresql.status;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Finding;
+import dev.koi.drivers.kit.contract.StatusAnswer;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Conditions;
+import dev.koi.drivers.kit.io.DiskGauge;
+import dev.koi.drivers.postgresql.facts.Messages;
+import dev.koi.drivers.postgresql.facts.Postmaster;
+import dev.koi.drivers.postgresql.facts.ServerFacts;
+import dev.koi.drivers.postgresql.io.Configuration;
+import dev.koi.drivers.postgresql.io.DataDirectory;
+import dev.koi.drivers.postgresql.io.FormerDirectories;
+import dev.koi.drivers.postgresql.io.Instance;
+import dev.koi.drivers.postgresql.io.Marker;
+import dev.koi.drivers.postgresql.io.Monitor;
+import dev.koi.drivers.postgresql.io.RecoveryWatch;
+import dev.koi.drivers.postgresql.io.Server;
+import dev.koi.drivers.postgresql.io.ServerLog;
+import dev.koi.drivers.postgresql.plan.HealthRules;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Asks the server for its role, and runs the checks. */
+public final class Status {
+  /** A shorter interruption of replication is left to the server, which reconnects. */
+  private static final Duration NOT_STREAMING_LIMIT = Duration.ofSeconds(5);
+
+  /**
+   * A server that refuses a connection is alive. One that says nothing for this long has failed.
+   */
+  private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
+
+  private final Instance pg;
+  private final Monitor monitor;
+  private final Server server;
+  private final DataDirectory data;
+  private final Configuration configuration;
+  private final Conditions conditions;
+  private final ServerLog log;
+  private final DiskCheck disk;
+  private final String subject;
+
+  public Status(Instance pg, Monitor monitor, DiskGauge gauge) {
+    this.pg = pg;
+    this.monitor = monitor;
+    server = new Server(pg);
+    data = new DataDirectory(pg);
+    configuration = new Configuration(pg);
+    conditions = pg.conditions();
+    log = new ServerLog(pg);
+    disk = new DiskCheck(pg, gauge);
+    subject = "PostgreSQL on " + pg.call().node();
+  }
+
+  /** Returns the exit code. */
+  public int run() {
+    if (!server.isReady()) {
+      monitor.reset(); // its session would hold up a smart shutdown
+    }
+    StatusAnswer answer = server.running().map(this::ofRunning).orElseGet(this::ofStopped);
+    beside(new FormerDirectories(pg)::report);
+    pg.out().report(answer.text());
+    return answer.code();
+  }
+
+  /** A check that fails says nothing about the server's role, and must not cause a failover. */
+  private void beside(Runnable check) {
+    try {
+      check.run();
+    } catch (Failure e) {
+      pg.out()
+          .finding(
+              Finding.level4Problem(
+                  pg.call(), "A check of " + subject + " fails: " + e.text(), "correct that"));
+    }
+  }
+
+  private void problem(String predicate, String advice) {
+    pg.out().finding(Finding.problem(subject + " " + predicate, advice));
+  }
+
+  /** Whether koi has promoted this node's server, or the one that ran before it. */
+  private boolean isMaster() {
+    return pg.call().isMaster()
+        && pg.has(Marker.KOI_PROMOTED)
+        && Files.exists(configuration.roleFile());
+  }
+
+  private StatusAnswer ofStopped() {
+    List<String> left = server.processes().stream().map(String::valueOf).toList();
+    if (!left.isEmpty()) {
+      throw new Failure(
+          "The postmaster has ended, but these processes remain: " + String.join(" ", left));
+    }
+    if (pg.has(Marker.STARTED) && !data.isUsable()) {
+      return pg.call().hasOtherMaster()
+          ? StatusAnswer.unfit("needs a clone")
+          : StatusAnswer.standby("no data yet");
+    }
+    Optional<String> crash = log.crash().map(cause -> "crashed: " + cause);
+    crash.ifPresent(text -> problem(text, "see " + log.file()));
+    return StatusAnswer.stopped(crash.orElse("stopped"));
+  }
+
+  private StatusAnswer ofRunning(Postmaster postmaster) {
+    boolean managed = server.isManaged();
+    if (!managed) {
+      if (!data.control().isInProduction()) {
+        return StatusAnswer.stopped("standby, not started by koi");
+      }
+      if (!isMaster() || !postmaster.isReady()) {
+        return StatusAnswer.master("primary, not started by koi");
+      }
+    }
+    if (postmaster.isStopping()) {
+      throw new Failure("PostgreSQL is shutting down");
+    }
+    if (!postmaster.isReady()) {
+      if (conditions.hasLasted(
+          "recovery", pg.parameters().stallLimit(), new RecoveryWatch(pg).point())) {
+        problem("accepts no connections, and its recovery makes no progress", "see " + log.file());
+      }
+      beside(disk::report);
+      return StatusAnswer.standby("recovering");
+    }
+    boolean syncOverridden = managed && repairSettings();
+    return ask(syncOverridden, true);
+  }
+
+  /** Returns whether ALTER SYSTEM had replaced the synchronous standbys. */
+  private boolean repairSettings() {
+    if (!Files.exists(configuration.dropIn())) {
+      configuration.writeDropIn(); // the server was started by an earlier release
+    }
+    List<String> overrides = configuration.overrides();
+    boolean syncOverridden = overrides.contains("synchronous_standby_names");
+    if (!overrides.isEmpty()) {
+      beside(
+          () -> {
+            // The override is the only evidence of the lapse, and the server may give no answer.
+            if (syncOverridden && isMaster()) {
+              pg.set(Marker.UNPROTECTED);
+            }
+            configuration.removeOverrides();
+          });
+      server.reload();
+      monitor.reset();
+    }
+    return syncOverridden;
+  }
+
+  private StatusAnswer ask(boolean syncOverridden, boolean mayRepeat) {
+    Configuration.ExpectedSync expected = configuration.expectedSync();
+    Command.Result result = monitor.status(pg);
+    if (!result.ok()) {
+      return ofUnanswered(result.errors());
+    }
+    conditions.clear("silent");
+    ServerFacts facts = ServerFacts.parse(result.out());
+    if (!facts.isPrimary()) {
+      return ofStandby(facts);
+    }
+    if (mayRepeat && !expected.allows(facts.syncSetting())) {
+      monitor.reset(); // `sync` may have begun between the reading of the files and the query
+      return ask(syncOverridden, false);
+    }
+    new CommitCheck(pg, facts, expected).run(syncOverridden);
+    return ofPrimary(facts);
+  }
+
+  private StatusAnswer ofUnanswered(String errors) {
+    if (!server.isReady()) {
+      throw new Failure("PostgreSQL has stopped: " + errors);
+    }
+    if (Messages.isLoginRefused(errors)) {
+      conditions.clear("silent");
+      beside(new ConfigurationCheck(pg, monitor)::repairAccessRulesIfDue);
+      return unasked(
+          "refusing koi's login",
+          "koi needs the database postgres and `local all postgres peer`: "
+              + Messages.connectionCause(errors));
+    }
+    if (Messages.isOutOfConnections(errors)) {
+      conditions.clear("silent");
+      return unasked("out of connections", "close idle sessions, or raise max_wal_senders");
+    }
+    String limit = SILENCE_LIMIT.toSeconds() + " s";
+    if (conditions.hasLasted("silent", SILENCE_LIMIT)) {
+      throw new Failure(
+          "PostgreSQL has not answered for " + limit + (errors.isEmpty() ? "" : ": " + errors));
+    }
+    return unasked("not answering", "see " + log.file() + "; koi restarts it after " + limit);
+  }
+
+  private StatusAnswer unasked(String state, String advice) {
+    problem("is " + state, advice);
+    beside(disk::report);
+    return data.control().isInProduction()
+        ? StatusAnswer.master("primary, " + state)
+        : StatusAnswer.standby("standby, " + state);
+  }
+
+  private StatusAnswer ofPrimary(ServerFacts facts) {
+    if (facts.standbys() > 0 || facts.syncSetting().isEmpty()) {
+      pg.clear(Marker.UNSHARED);
+    }
+    if (isMaster() && !server.isStartedByKoi()) {
+      if (!pg.has(Marker.STANDBY_SIGNAL)) {
+        beside(() -> pg.set(Marker.STANDBY_SIGNAL));
+      }
+      String wanted = pg.parameters().listen();
+      String listens =
+          facts.listen().equals(wanted)
+              ? ""
+              : ", and listens on '%s' instead of '%s'".formatted(facts.listen(), wanted);
+      problem(
+          "was started outside koi" + listens,
+          "run `koi stop %1$s`, then `koi start %1$s`".formatted(pg.call().node()));
+    }
+    HealthRules rules = check(facts);
+    return disk.givesWay()
+        ? StatusAnswer.unfit("primary, disk full: giving way to a standby with room")
+        : StatusAnswer.master(rules.primaryReport());
+  }
+
+  private StatusAnswer ofStandby(ServerFacts facts) {
+    check(facts);
+    if (facts.replaying().isEmpty()) {
+      conditions.clear("replay");
+    } else if (conditions.hasLasted("replay", pg.parameters().stallLimit(), facts.replaying())) {
+      problem(
+          "has WAL that it does not replay",
+          "end the queries that hold up its replay, or see " + log.file());
+    }
+    if (facts.state() == ServerFacts.State.STREAMING) {
+      conditions.clear("idle");
+      return StatusAnswer.standby("standby, streaming");
+    }
+    if (!pg.call().hasOtherMaster() && disk.hasJustGivenWay()) {
+      return StatusAnswer.unfit("standby, disk full");
+    }
+    String text =
+        facts.state() == ServerFacts.State.PAUSED
+            ? "standby, replay is paused"
+            : "standby, not streaming";
+    if (pg.call().master().isEmpty()) {
+      conditions.clear("idle");
+    } else if (conditions.hasLasted("idle", NOT_STREAMING_LIMIT)) {
+      return StatusAnswer.unfit(text);
+    }
+    return StatusAnswer.standby(text);
+  }
+
+  private HealthRules check(ServerFacts facts) {
+    HealthRules rules = new HealthRules(pg.call(), facts);
+    beside(disk::report);
+    beside(() -> disk.prepareForFailover(facts));
+    rules.commits(pg.isInDefinition()).forEach(pg.out()::finding);
+    beside(new ArchiveCheck(pg, rules)::run);
+    beside(() -> new ConfigurationCheck(pg, monitor).run(rules));
+    beside(() -> new MachineCheck(pg).run(rules));
+    return rules;
+  }
+}

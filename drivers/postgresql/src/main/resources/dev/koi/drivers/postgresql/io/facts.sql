@@ -1,0 +1,51 @@
+-- What `status` asks every 10 s. Each line of output is a name and a value.
+SELECT format('hba %s, line %s: %s', current_setting('hba_file'), line_number, error)
+  FROM pg_hba_file_rules WHERE error IS NOT NULL LIMIT 1;
+
+SELECT 'loaded ' || extract(epoch FROM pg_conf_load_time()) || E'\nrules ' || current_setting('hba_file');
+
+-- Reading the files marks, in this session, what only a restart would apply.
+SELECT count(*) FROM pg_file_settings \gset
+
+-- A standby is started with its primary's limits, on the command line, if its own are lower.
+WITH files AS (
+  SELECT DISTINCT ON (lower(name)) lower(name) AS name, setting, sourcefile
+    FROM pg_file_settings ORDER BY lower(name), seqno DESC),
+settings AS (
+  SELECT s.*, CASE WHEN name IN ('max_connections', 'max_worker_processes', 'max_wal_senders',
+                                 'max_prepared_transactions', 'max_locks_per_transaction')
+    THEN substring(coalesce(f.setting, s.boot_val) FROM '^\d{1,9}$')::int - s.setting::int END AS change
+    FROM pg_settings s LEFT JOIN files f USING (name))
+SELECT concat_ws(E'\n',
+  'pending ' || string_agg(name, ', ' ORDER BY name)
+    FILTER (WHERE change <> 0 OR pending_restart AND source NOT IN ('command line', 'override')),
+  CASE WHEN min(change) < 0 AND max(change) <= 0 AND NOT pg_is_in_recovery() THEN 'order master-first' END,
+  'compare ' || string_agg(name || '=' || left(encode(sha256(convert_to(reset_val, 'UTF8')), 'hex'), 6), ' ')
+    FILTER (WHERE change IS NOT NULL OR source = 'configuration file' AND reset_val IS DISTINCT FROM boot_val
+      AND name !~ '_file$|_dir(ectory|ectories)?$|^(primary|recovery)_|standby_(names|slots)$'
+      AND name NOT IN ('cluster_name', 'restore_command', :'local_setting')),
+  'overridden ' || (SELECT string_agg(name, ', ' ORDER BY name) FROM files
+    WHERE sourcefile LIKE '%/postgresql.auto.conf' AND name = ANY (string_to_array(lower(:'shared'), ','))))
+  FROM settings;
+
+SELECT 'logical ' || string_agg(slot_name, ', ' ORDER BY slot_name) FROM pg_replication_slots slot
+  WHERE slot_type = 'logical' AND wal_status IS DISTINCT FROM 'lost' AND CASE WHEN pg_is_in_recovery()
+    THEN temporary AND to_jsonb(slot) ->> 'synced' = 'true'
+    ELSE NOT temporary AND slot_name !~ '^pg_\d+_sync_'
+      AND NOT (:logical_slots AND to_jsonb(slot) ->> 'failover' = 'true') END;
+
+SELECT 'collation ' || string_agg(translate(quote_ident(datname), E'\r\n', '  '), ', ' ORDER BY datname)
+  FROM (SELECT datname FROM pg_database WHERE datallowconn AND datcollversion IS NOT NULL
+    AND datcollversion IS DISTINCT FROM pg_database_collation_actual_version(oid) ORDER BY 1 LIMIT 5) AS few;
+
+-- A slot holds back much WAL from half of its limit on, or without a limit from 4 GB.
+SELECT 'slots_' || finding || ' ' || string_agg(slot_name, ', ' ORDER BY slot_name) FROM (
+  SELECT slot_name, CASE
+    WHEN wal_status IN ('lost', 'unreserved') THEN
+      CASE WHEN slot_name LIKE 'koi\_%' AND slot_type = 'physical' THEN 'standby' ELSE wal_status END
+    WHEN CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END
+      - restart_lsn > coalesce(safe_wal_size, 4294967296) THEN 'wal'
+    WHEN greatest(age(xmin), age(catalog_xmin)) > current_setting('autovacuum_freeze_max_age')::int / 2
+      THEN 'vacuum' END AS finding
+    FROM pg_get_replication_slots()) AS slots
+  WHERE finding IS NOT NULL GROUP BY finding ORDER BY finding;

@@ -1,0 +1,75 @@
+package dev.koi.drivers.postgresql.io;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.drivers.kit.contract.Invocation;
+import dev.koi.drivers.kit.io.Disk;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FilesTest {
+  @TempDir Path folder;
+  private final List<String> said = new ArrayList<>();
+
+  private Instance instance() {
+    return new Instance(
+        new Invocation(
+            "test", folder, Map.of("PGDATA", folder + "/data", "POSTGRES", "/none/postgres")),
+        said::add);
+  }
+
+  private Path write(String name, String text) {
+    Path file = folder.resolve(name);
+    Disk.makeFolder(Disk.parent(file));
+    Disk.write(file, text);
+    return file;
+  }
+
+  @Test
+  void theLogIsTheCollectorsUnlessTheServerEndedBeforeThatBegan() {
+    Path output = write("data.koi/server.log", "");
+    Path collected = write("data/log/Mon.log", "LOG:  starting PostgreSQL\nPANIC:  no space\n");
+    write("data/current_logfiles", "stderr log/Mon.log\n");
+    write("data.koi/pid", "7\n");
+    assertThat(new ServerLog(instance()).crash()).contains("no space");
+    assertThat(collected.toFile().setLastModified(1000)).isTrue();
+    assertThat(new ServerLog(instance()).file()).isEqualTo(output);
+  }
+
+  @Test
+  void aLimitSparesACopyThatIsInUseOrRenamedOrTheOnlyOne() throws IOException {
+    Path open = write("data.old-20200101T000000Z/koi_expires", "");
+    Path surplus = write("data.old-20210101T000000Z/koi_expires", "");
+    List<Path> kept =
+        List.of(
+            open,
+            write("data.old-20220101T000000Z/koi_expires", ""),
+            write("data.old-20190101T000000Z/only", ""),
+            write("data.old-0mine/koi_expires", ""));
+    try (InputStream _ = Files.newInputStream(open)) {
+      new FormerDirectories(instance()).limitTo(1);
+    }
+    assertThat(kept).allMatch(Files::exists);
+    assertThat(surplus).doesNotExist();
+    assertThat(said.getLast()).endsWith("kill " + ProcessHandle.current().pid());
+  }
+
+  @Test
+  void aCopyTakesOnlyItsOwnTablespacesWithIt() {
+    Path links = Disk.parent(write("data.old-20200101T000000Z/pg_tblspc/0", ""));
+    Path live = write("space/PG_15", "");
+    Path own = write("space/old-20200101T000000Z/PG_15", "");
+    Disk.link(links.resolve("1"), Disk.parent(live));
+    Disk.link(links.resolve("2"), Disk.parent(own));
+    new FormerDirectories(instance()).deleteAll();
+    assertThat(live).exists();
+    assertThat(own).doesNotExist();
+  }
+}

@@ -1,0 +1,115 @@
+package dev.koi.drivers.postgresql.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.koi.drivers.postgresql.facts.BackupSet;
+import dev.koi.drivers.postgresql.facts.Position;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RestorePlannerTest {
+  private static final String RESTORED = "1 0/A x;# restored at 100 from timeline 1";
+  private static final List<String> HISTORIES =
+      List.of("", RESTORED, "1 0/14 x", RESTORED + ";2 0/1E x");
+  private static final List<BackupSet> BACKUPS =
+      List.of(
+          backup("first", 50, 1, 5),
+          backup("abandoned", 80, 1, 15),
+          backup("restored", 150, 2, 20));
+
+  private static BackupSet backup(String label, long time, long timeline, long lsn) {
+    return new BackupSet(label, label.equals("first"), time, new Position(timeline, lsn), 0, "");
+  }
+
+  private static ArchiveTimelines archive(long time, String position) {
+    return new ArchiveTimelines(
+        "main",
+        4,
+        List.of(new ArchiveTimelines.Arrival(time, Position.parse(position), "")),
+        timeline -> Optional.of(Examples.history(timeline, HISTORIES.get((int) timeline - 1))));
+  }
+
+  private static RestorePlan plan(long target, long timeline, ArchiveTimelines archive) {
+    return RestorePlanner.plan(
+        new RestorePlanner.Request(new RestoreTarget.At("then", target), timeline, 0, 999),
+        BACKUPS,
+        archive);
+  }
+
+  /** The chosen timeline was last written at 200. */
+  @ParameterizedTest
+  @CsvSource({
+    "a restore has ended the other, 2, 99, 1 15, 999, false",
+    "production went on, 2, 300, 1 15, 999, true",
+    "the rehearsal outlived production, 2, 150, 1 15, 999, true",
+    "a time after the rehearsal, 2, 300, 1 15, 120, true",
+    "a time before the rehearsal, 2, 300, 1 15, 90, false",
+    "late WAL of the own history, 2, 300, 1 10, 999, false",
+    "production passed an ended rehearsal, 3, 150, 2 15, 999, false",
+    "production passed a running rehearsal, 3, 300, 2 15, 999, true",
+    "a failover after a restore, 4, 150, 2 35, 999, false"
+  })
+  void rivalTimeline(
+      String story, long chosen, long time, String arrival, long target, boolean rival) {
+    ArchiveTimelines archive = archive(time, arrival);
+    assertThat(archive.rival(archive.history(chosen), 200, target).isPresent())
+        .as(story)
+        .isEqualTo(rival);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "999, 0, 4, restored",
+    "150, 0, 4, first",
+    "90, 0, 1, abandoned",
+    "80, 0, 1, first",
+    "999, 3, 3, abandoned"
+  })
+  void aTimeMeansTheTimelineThatWasThenInUse(
+      long target, long chosen, long timeline, String backup) {
+    RestorePlan plan = plan(target, chosen, archive(99, "1 15"));
+    assertThat(plan.history().timeline()).isEqualTo(timeline);
+    assertThat(plan.backup().label()).isEqualTo(backup);
+  }
+
+  @Test
+  void aRefusalNamesTheWayOn() {
+    ArchiveTimelines archive = archive(300, "1 15");
+    assertThatThrownBy(() -> plan(999, 0, archive))
+        .hasMessageContainingAll("--timeline 4 or --timeline 1", "`koi upgrade finalize`");
+    assertThatThrownBy(() -> plan(50, 0, archive))
+        .hasMessageEndingWith("time is 1970-01-01T00:00:51Z.");
+    assertThatThrownBy(() -> plan(999, 5, archive)).hasMessageEndingWith("Its highest is 4.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2:7, 2:7, false",
+    "2:7, 2:6, true",
+    "1:9, 1:4, false",
+    "1:9, 1:3, true",
+    "1:3, 1:3, false"
+  })
+  void recoveryMustReachTheEndOfTheArchive(String archived, String restored, boolean gap) {
+    RestorePlan plan =
+        new RestorePlan(
+            new RestoreTarget.Latest(),
+            BACKUPS.getFirst(),
+            Examples.history(2, "1 0/550 x"),
+            2,
+            2,
+            Examples.files(archived).getFirst());
+    assertThat(plan.endedAtGap(Examples.files(restored).getFirst(), Examples.SEGMENTS))
+        .isEqualTo(gap);
+  }
+
+  @Test
+  void aFullBackupIsDueHalfADayEarly() {
+    assertThat(RestorePlanner.isFullBackupDue(BACKUPS, 1, 43_249)).isFalse();
+    assertThat(RestorePlanner.isFullBackupDue(BACKUPS, 1, 43_250)).isTrue();
+  }
+}
