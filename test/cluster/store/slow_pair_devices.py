@@ -24,7 +24,7 @@ class PulledCable(PairCase):
         self.add_agents()
         master, standby = self.await_ok()
         self.site.network.unplug(master.name, "lan")
-        self.eventually(lambda: self.switch.requests, "an agent runs")
+        self.await_fence(master)
         self.assertEqual([master.name], self.switch.requests)
         self.await_master(standby)
 
