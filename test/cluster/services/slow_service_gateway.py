@@ -192,7 +192,9 @@ class LostInMaintenance(RunningPair):
         self.type_on(self.standby, block)
         self.await_served_by(self.standby)
 
-    def test_it_also_takes_over_by_way_of_tiebreak_none(self):
+
+class LostInMaintenanceWithoutTiebreak(RunningPair):
+    def test_the_other_node_takes_over_by_way_of_tiebreak_none(self):
         last = self.site[self.standby]
         self.obeyed(last, "maintenance", "on")
         self.power_off(self.master)
