@@ -3,10 +3,14 @@
 import contextlib
 import shutil
 import tempfile
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from commands import ReleaseError, run
+from commands import ReleaseError, run, say
+
+# OpenPGP's numbers for algorithms.
+RSA, MD5_SHA1_RIPEMD = "1", ("1", "2", "3")
 
 
 class SigningKey:
@@ -22,6 +26,21 @@ class SigningKey:
 
     def public(self) -> str:
         return self.gpg("--export-options", "export-minimal", "--export", self.fingerprint)
+
+    def check_usable(self, work: Path) -> None:
+        """Users keep their copy of the key, so a key that their machines refuse cannot be mended later."""
+        (public := work / "public").write_text(self.public())
+        for line in self.gpg("--with-colons", "--with-sig-list", "--show-keys", public).splitlines():
+            record = line.split(":")
+            if record[0] == "sig" and record[15] in MD5_SHA1_RIPEMD:
+                raise ReleaseError("it is certified with SHA-1 or another hash that RHEL 9 refuses")
+            is_signing_subkey = record[0] == "sub" and "s" in record[11] and record[1] not in ("e", "r")
+            if record[0] == "pub" or is_signing_subkey:
+                if record[3] != RSA or int(record[2]) < 2048:
+                    raise ReleaseError("RHEL 9 needs an RSA key of at least 2048 bits")
+                if record[6]:
+                    day = time.strftime("%Y-%m-%d", time.gmtime(int(record[6])))
+                    say(f"the key expires on {day}; every machine must then add the repository again")
 
     def sign(self, file: Path, output: Path, mode: str = "--detach-sign") -> None:
         self.gpg("--local-user", self.fingerprint, "--digest-algo", "SHA256", "--output", output, mode, file)
@@ -57,6 +76,7 @@ def open_key(name: str) -> Iterator[SigningKey]:
             else:
                 key = SigningKey(run("gpgconf", "--list-dirs", "homedir").strip(), name)
             key.sign(Path(__file__), Path(work, "trial"))  # an expired or locked key fails before the build
+            key.check_usable(Path(work))
         except ReleaseError as error:
             raise ReleaseError(f"--key: cannot sign with {name}: {error}") from error
         yield key
