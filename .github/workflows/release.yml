@@ -23,8 +23,15 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: ./.github/actions/tools
-      - run: apt-get update && apt-get install -y --no-install-recommends python3 rpm
+      # Not the action "tools": no third party's action shall run where the signed packages are built.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+      - run: |
+          git config --global --add safe.directory "$PWD"
+          apt-get update
+          apt-get install -y --no-install-recommends python3 rpm
       - run: bin/release --packages
       - uses: actions/upload-artifact@v4
         with:

@@ -19,15 +19,14 @@ def build(root: Path) -> Path:
     if changes := run("git", "status", "--short", "--untracked-files=no", cwd=root):
         raise ReleaseError(f"a release is made from a commit; commit or stash these:\n{changes.rstrip()}")
     commit, time = run("git", "log", "-1", "--no-show-signature", "--format=%h %ct", cwd=root).split()
-    os.environ["SOURCE_DATE_EPOCH"] = time
-    os.environ["KOI_FOR_RELEASE"] = "1"
+    environment = os.environ | {"SOURCE_DATE_EPOCH": time, "KOI_FOR_RELEASE": "1"}
     say(f"building the packages of {commit}, which takes some minutes")
     dist = root / "build/dist"
     dist.mkdir(parents=True, exist_ok=True)
     source = Path(tempfile.mkdtemp(prefix="source-", dir=dist.parent))
     run("git", "-c", "tar.umask=022", "archive", "--output", source / "source.tar", commit, cwd=root)
     run("tar", "-xpf", "source.tar", cwd=source)
-    if subprocess.run([source / "bin/package"], stdout=subprocess.DEVNULL).returncode != 0:
+    if subprocess.run([source / "bin/package"], env=environment, stdout=subprocess.DEVNULL).returncode != 0:
         raise ReleaseError(f"bin/package failed; the build and its logs are in {source}")
     for old in dist.glob("koi[-_]*"):
         old.unlink()
