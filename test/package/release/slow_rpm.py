@@ -63,7 +63,8 @@ class RpmMachinesTest(MachinesCase):
 
     def play(self, packages: Path) -> str:
         (rpm,) = packages.glob("koi-[0-9]*.rpm")
-        playbook = example("yaml").replace("koi_definition: definition", f"koi_rpm: {rpm}")
+        variables = f"koi_rpm: {rpm}\n      koi_firewalld: true"
+        playbook = example("yaml").replace("koi_definition: definition", variables)
         for name, text in (("site.yml", playbook), ("hosts", INVENTORY), ("ssh", SSH)):
             (self.folder / name).write_text(text)
         (self.folder / "ssh").chmod(0o755)
@@ -85,7 +86,10 @@ class RpmMachinesTest(MachinesCase):
     def test_ansible_installs_and_upgrades_with_dnf(self) -> None:
         require("ansible-playbook")
         machines = [self.new_rpm_machine(name) for name in "abc"]
+        for machine in machines[:2]:
+            machine.run("systemctl start firewalld && firewall-cmd --state")
         self.play(debian.deb().parent)
+        machines[0].run("firewall-cmd --permanent --query-service=koi")
         self.play(later := later_packages(self.folder / "later"))
         for machine in machines:
             self.assertIn("/next/", machine.run("readlink /proc/$(systemctl show -P MainPID koinode)/exe"))

@@ -2,6 +2,7 @@
 koi_hosts: "{{ groups['koi'] | default([]) }}"
 koi_deb: ""
 koi_rpm: ""
+koi_firewalld: false
 koi_node_options: []
 koi_init_options: []
 koi_join_options: []

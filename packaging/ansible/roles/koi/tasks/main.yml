@@ -5,6 +5,10 @@
   ansible.builtin.import_tasks: install.yml
   when: koi_deb | length > 0 or koi_rpm | length > 0
 
+- name: Let the nodes talk through firewalld
+  ansible.builtin.import_tasks: firewalld.yml
+  when: koi_firewalld | bool
+
 - name: Form the cluster
   ansible.builtin.import_tasks: cluster.yml
 
