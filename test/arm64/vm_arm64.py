@@ -3,6 +3,7 @@
 import os
 import shlex
 import shutil
+import subprocess
 import tempfile
 import unittest
 from pathlib import Path
@@ -48,7 +49,7 @@ class GuestTest(unittest.TestCase):
 class LargePagesTest(unittest.TestCase):
     """In QEMU's user mode, which tells a program that pages have 64 KiB."""
 
-    def test_the_daemon_starts_with_its_flags(self):
+    def test_the_daemon_and_the_driver_start_with_their_flags(self):
         require("qemu-aarch64", arm64.COMPILER, "apt-get", "depmod")
         root = arm64.system() / "root"
         qemu = ["qemu-aarch64", "-cpu", "neoverse-n1", "-p", "65536", "-L", str(root)]
@@ -62,3 +63,6 @@ class LargePagesTest(unittest.TestCase):
         (koi / "bin/java").chmod(0o755)
         next(koi.glob("build/lib/*/koi-guard")).unlink()  # the launcher would run it without QEMU
         self.assertRegex(run(koi / "bin/koinode", "--version", cwd=koi, timeout=1800), r"(?m)^koinode \d")
+        (driver,) = koi.glob("build/lib/*/drivers/postgresql")
+        said = subprocess.run([driver], capture_output=True, text=True, timeout=1800)
+        self.assertIn("A driver is started by the scripts of its template", said.stdout + said.stderr)

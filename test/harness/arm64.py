@@ -119,6 +119,9 @@ def copy_build(target: Path, java_home: Path) -> None:
     lib = re.findall(r"build/lib/\w+", (target / "build/launch/koinode").read_text())[0]
     shutil.copytree(ROOT / lib, target / lib, ignore=shutil.ignore_patterns("*.aot", "etcd"))
     shutil.copy(guard(), target / lib / "koi-guard")
+    driver = target / lib / "drivers/postgresql"
+    text = re.sub(r"-XX:AOTCache=\S+", "", driver.read_text())
+    driver.write_text(re.sub(r'"[^"]+/bin/java"', f'"{java_home}/bin/java"', text))
 
 
 def boot(files: Path, console: Path) -> None:

@@ -67,6 +67,7 @@ class GlibcTest(unittest.TestCase):
         self.assertRegex(self.run_in(root, "koi --version"), r"\Akoi \S+\n\Z")
         # The training runs clusters with guards, and moves their masters.
         self.assertIn("trained", self.run_in(root, "koinode --train").splitlines())
+        self.assertEqual("trained\n", self.run_in(root, "/usr/lib/koi/lib/*/drivers/postgresql --train"))
 
     def test_a_guard_that_is_built_with_a_newer_glibc(self):
         """Ubuntu's compiler defines _FORTIFY_SOURCE by itself."""

@@ -66,8 +66,8 @@ class ContentTest(unittest.TestCase):
             self.assertTrue((folder / name).is_file(), name)
         sbom = json.loads((folder / "usr/share/doc/koi/sbom.cdx.json").read_text())
         listed = {f"{c['name']}-{c['version']}.jar" for c in sbom["components"] if c["type"] == "library"}
-        jars = {jar.name for jar in folder.glob("usr/lib/koi/lib/*/*.jar")}
-        own = r"(core|wire|config|services|node|cli)-\d"
+        jars = {jar.name for jar in folder.glob("usr/lib/koi/lib/**/*.jar")}
+        own = r"(core|wire|config|services|node|cli|drivers-\w+)-\d"
         self.assertEqual(listed, {jar for jar in jars if not re.match(own, jar)})
 
     def test_koi_etcd_puts_the_module_where_koi_looks(self):
@@ -99,6 +99,11 @@ class TarballTest(unittest.TestCase):
 
     def test_the_cache_is_used_after_a_move_and_through_links(self):
         self.assert_silent({**debian.ENVIRONMENT, "JAVA_TOOL_OPTIONS": "-XX:AOTMode=on"})  # else fatal
+
+    def test_the_driver_uses_its_cache_after_a_move(self):
+        driver = self.cache.with_name("drivers") / "postgresql"
+        driver.write_text(driver.read_text().replace("-XX:AOTCache=", "-XX:AOTMode=on -XX:AOTCache="))
+        self.assertEqual("trained\n", run(driver, "--train", env=debian.ENVIRONMENT))
 
     def test_a_cache_that_does_not_fit_is_skipped_silently(self):
         for jar in self.cache.parent.glob("*.jar"):
