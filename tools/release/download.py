@@ -35,7 +35,7 @@ def download(url: str, folder: Path) -> None:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 3:
+    if len(sys.argv) != 3 or "://" not in sys.argv[1]:
         sys.exit(__doc__)
     try:
         download(sys.argv[1].rstrip("/"), Path(sys.argv[2]))
