@@ -161,6 +161,24 @@ class WipedStandbyTest(PostgresqlCase):
         self.assert_no_row_lost()
 
 
+class ReasonTest(PostgresqlCase):
+    def test_why_and_the_log_give_the_reason_of_a_clone(self):
+        site = self.site
+        master = self.begin(NORMAL)
+        standby = site.others(master)[0]
+        query = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"
+        checkpointer = int(site.psql(master, query))
+        os.kill(checkpointer, signal.SIGSTOP)  # a clone begins with a checkpoint
+        try:
+            site.data(standby.name).rename(site.data(standby.name).with_name("gone"))
+            reason = "preparing a clone (This node has no data yet)"
+            self.eventually(lambda: reason in " ".join(standby.koi("why").stdout.split()), reason, PATIENCE)
+        finally:
+            os.kill(checkpointer, signal.SIGCONT)
+        self.assertEqual(master, site.await_replicating())
+        self.assertIn("This node has no data yet", standby.log.read_text())
+
+
 class AdoptionTest(PostgresqlCase):
     def test_running_debian_cluster_becomes_the_first_master(self):
         site = self.site

@@ -33,6 +33,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Answers {@code koi why}. */
@@ -229,7 +230,8 @@ public final class WhyBuilder {
         String more =
             state.holder() != null && Candidates.mayServe(fitness) ? standby(name, spec, peer) : "";
         String checks = Candidates.mayServe(fitness) ? RankingProblems.against(peer, name) : "";
-        String reason = English.of(fitness, node, name.text()) + checks + more;
+        String reason =
+            English.of(fitness, node, name.text()) + checks + more + progress(peer, name);
         nodes.add(new WhyView.Node(node, Candidates.mayServe(fitness), reason));
       }
     }
@@ -241,6 +243,17 @@ public final class WhyBuilder {
     }
     nodes.sort(Comparator.comparing(WhyView.Node::node));
     return nodes;
+  }
+
+  /** What its scripts are busy with, such as a clone, in their own words. */
+  private static String progress(Peer peer, GroupName name) {
+    GroupReport report = peer.group(name);
+    return report == null
+        ? ""
+        : report.problems().stream()
+            .filter(problem -> problem.text().contains(" is in progress: "))
+            .map(problem -> "; " + problem.text())
+            .collect(Collectors.joining());
   }
 
   /** The nodes that are known by name even when they were stopped, and so are no peers any more. */
