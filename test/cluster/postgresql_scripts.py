@@ -18,6 +18,7 @@ LIB = (ROOT / "build/drivers").resolve().parent
 PASSWORD = "5ecre7" * 10
 PATIENCE = 180
 PROGRAMS = server_programs()
+MEGABYTE = "SELECT pg_logical_emit_message(true, 'test', repeat('x', 8000)) FROM generate_series(1, 128);"
 INSERT_POSITION = "SELECT pg_current_wal_insert_lsn() - '0/0'"
 
 
@@ -193,3 +194,28 @@ class ScriptsCase(unittest.TestCase):
 
     def write_unreplicated(self, replica, row):
         replica.sql(f"SET synchronous_commit = local; INSERT INTO t VALUES ({row})")
+
+
+def write_wal(primary: Replica, megabytes: int) -> None:
+    primary.sql(MEGABYTE * megabytes)
+
+
+class BusyCase(ScriptsCase):
+    """Segments have 1 MB, and the limits are to scale."""
+
+    def form_with(self, settings: str, *standbys: Replica) -> None:
+        self.a.run(PROGRAMS / "initdb", "--no-sync", "--wal-segsize=1")
+        with open(self.a.data / "postgresql.conf", "a") as file:
+            file.write(settings.replace(";", "\n") + "\n")
+        self.form(*standbys)
+
+    def diverge(self) -> None:
+        """Makes b the master, without the last row of a."""
+        self.b.position()
+        self.write_unreplicated(self.a, 99)
+        self.a.demote("lease-lost", 800)
+        self.b.promote(2, KOI_SET_MEMBERS=self.a.name)
+
+    def on_master(self, *statements: str) -> str:
+        """A shell command that runs them."""
+        return f"psql -qo /dev/null -h {self.a.address}" + "".join(f' -c "{each}"' for each in statements)

@@ -7,28 +7,7 @@ from contextlib import ExitStack
 
 from harness.machines import demo
 from harness.pgclient import Connection, DatabaseError
-from postgresql_scripts import PATIENCE, PROGRAMS, Replica, ScriptsCase
-
-MEGABYTE = "SELECT pg_logical_emit_message(true, 'test', repeat('x', 8000)) FROM generate_series(1, 128);"
-
-
-def write_wal(primary: Replica, megabytes: int) -> None:
-    primary.sql(MEGABYTE * megabytes)
-
-
-class BusyCase(ScriptsCase):
-    def form_with(self, settings: str, *standbys: Replica) -> None:
-        self.a.run(PROGRAMS / "initdb", "--no-sync", "--wal-segsize=1")
-        with open(self.a.data / "postgresql.conf", "a") as file:
-            file.write(settings.replace(";", "\n") + "\n")
-        self.form(*standbys)
-
-    def diverge(self) -> None:
-        """Makes b the master, without the last row of a."""
-        self.b.position()
-        self.write_unreplicated(self.a, 99)
-        self.a.demote("lease-lost", 800)
-        self.b.promote(2, KOI_SET_MEMBERS=self.a.name)
+from postgresql_scripts import MEGABYTE, PATIENCE, PROGRAMS, BusyCase, write_wal
 
 
 class FailoverTest(BusyCase):
@@ -124,10 +103,6 @@ class FailoverTest(BusyCase):
 
 class CloneTest(BusyCase):
     LIMITS = "max_slot_wal_keep_size = 8MB; wal_keep_size = 0"
-
-    def on_master(self, *statements: str) -> str:
-        """A shell command that runs them."""
-        return f"psql -qo /dev/null -h {self.a.address}" + "".join(f' -c "{each}"' for each in statements)
 
     def test_slot_moves_on_while_a_clone_replays(self) -> None:
         a, b = self.a, self.b

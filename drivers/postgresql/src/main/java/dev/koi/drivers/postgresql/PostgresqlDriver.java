@@ -8,6 +8,7 @@ import dev.koi.drivers.kit.host.DriverMain;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.DiskGauge;
 import dev.koi.drivers.postgresql.action.Backup;
+import dev.koi.drivers.postgresql.action.Check;
 import dev.koi.drivers.postgresql.action.Follow;
 import dev.koi.drivers.postgresql.action.HandBack;
 import dev.koi.drivers.postgresql.action.Promote;
@@ -48,6 +49,7 @@ public final class PostgresqlDriver implements Driver {
       case "promote" -> new Promote(pg).run();
       case "sync" -> new Sync(pg).run();
       case "reload" -> new Reload(pg).run();
+      case "check" -> new Check(pg).run();
       case "validate" -> new Validate(pg).run();
       case "backup" -> new Backup(pg).run();
       case "restore" -> new Restore(pg).run();

@@ -1,5 +1,7 @@
 package dev.koi.drivers.kit.contract;
 
+import java.util.function.Supplier;
+
 /** What a script prints. */
 @FunctionalInterface
 public interface Output {
@@ -17,8 +19,12 @@ public interface Output {
   }
 
   /** Adds to each progress why the work is done, for {@code koi status} and {@code koi why}. */
-  default Output explainingProgress(String reason) {
-    return text -> line(text.startsWith("KOI_PROGRESS ") ? text + " (" + reason + ")" : text);
+  default Output explainingProgress(Supplier<String> reason) {
+    return text ->
+        line(
+            text.startsWith("KOI_PROGRESS ") && !reason.get().isEmpty()
+                ? text + " (" + reason.get() + ")"
+                : text);
   }
 
   default void finding(Finding finding) {

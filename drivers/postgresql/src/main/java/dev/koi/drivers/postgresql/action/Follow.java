@@ -5,6 +5,7 @@ import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.kit.policy.StallWatch;
+import dev.koi.drivers.postgresql.facts.LocalData.Trait;
 import dev.koi.drivers.postgresql.facts.Lsn;
 import dev.koi.drivers.postgresql.facts.MasterFacts;
 import dev.koi.drivers.postgresql.io.Cloner;
@@ -26,6 +27,7 @@ import dev.koi.drivers.postgresql.plan.RejoinPlanner;
 import dev.koi.drivers.postgresql.plan.Standbys;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Makes the server a streaming standby of the master: as it is, after a rewind, or from a new
@@ -37,8 +39,11 @@ public final class Follow {
   private final DataDirectory data;
   private final Master master;
 
-  public Follow(Instance pg) {
-    this.pg = pg;
+  /** Why the data is treated as it is. Each progress names it, for {@code koi why}. */
+  private String reason = "";
+
+  public Follow(Instance instance) {
+    pg = new Instance(instance.call(), instance.out().explainingProgress(() -> reason));
     server = new Server(pg);
     data = new DataDirectory(pg);
     Disk.makeFolder(pg.state());
@@ -85,7 +90,7 @@ public final class Follow {
 
   private void carryOut(RejoinPlan plan, Survey survey, WalSupply supply) {
     long timeline = survey.local().database() == null ? 0 : survey.database().position().timeline();
-    String reason = plan.explain(pg.call().node(), master.name(), pg.data().toString(), timeline);
+    reason = plan.explain(pg.call().node(), master.name(), pg.data().toString(), timeline);
     if (plan.step() == RejoinPlan.Step.REFUSE) {
       throw new Failure(reason);
     }
@@ -95,10 +100,16 @@ public final class Follow {
     } else if (plan.step() != RejoinPlan.Step.ATTACH) {
       pg.set(Marker.REDUNDANT);
     }
+    boolean resumes =
+        plan.step() == RejoinPlan.Step.ATTACH && survey.local().is(Trait.RECEIVED_WAL);
+    if (resumes) {
+      supply.receive();
+    } else if (plan.step() != RejoinPlan.Step.START) {
+      WalSupply.discardReceived(pg);
+    }
     if (plan.fetches()) {
       supply.addArchive();
     }
-    Instance explaining = new Instance(pg.call(), pg.out().explainingProgress(reason));
     switch (plan.step()) {
       case ATTACH -> attach(timeline, supply);
       case COMPLETE -> {
@@ -108,8 +119,8 @@ public final class Follow {
         restart(timeline, supply);
       }
       case START -> startClone(survey.master(), supply);
-      case REWIND -> rewind(explaining, survey, supply);
-      case CLONE -> replace(new Cloner(explaining, master), survey.master(), supply);
+      case REWIND -> rewind(survey, supply);
+      case CLONE -> replace(survey.master(), supply);
       case REFUSE -> throw new AssertionError(plan);
     }
   }
@@ -126,19 +137,27 @@ public final class Follow {
     }
   }
 
-  private void rewind(Instance explaining, Survey survey, WalSupply supply) {
+  private void rewind(Survey survey, WalSupply supply) {
     MasterFacts facts = survey.master();
+    pg.out().progress("preparing a rewind");
     new Starter(pg).ensureStarted();
-    if (new Rewinder(explaining, master, facts)
-        .rewind(survey.database().position(), survey.database().fork(facts).orElseThrow())) {
+    Optional<String> obstacle =
+        new Rewinder(pg, master, facts)
+            .rewind(survey.database().position(), survey.database().fork(facts).orElseThrow());
+    if (obstacle.isEmpty()) {
+      supply.receiveAfterRewind(data.backupStart(data.control()).lsn());
       restart(facts.history().timeline(), supply);
     } else {
+      pg.out().line(obstacle.get());
       pg.out().line("Cannot rewind " + pg.data() + "; cloning instead");
-      replace(new Cloner(explaining, master), facts, supply);
+      reason = "A rewind failed: " + obstacle.get();
+      replace(facts, supply);
     }
   }
 
-  private void replace(Cloner cloner, MasterFacts facts, WalSupply supply) {
+  private void replace(MasterFacts facts, WalSupply supply) {
+    pg.out().progress("preparing a clone");
+    Cloner cloner = new Cloner(pg, master);
     cloner.requireRoom();
     boolean fromBackup = cloner.fromBackup(facts);
     if (!fromBackup) {
@@ -158,7 +177,7 @@ public final class Follow {
   }
 
   private void startClone(MasterFacts facts, WalSupply supply) {
-    supply.receiveDuringReplay();
+    supply.receiveAfterClone();
     restart(facts.history().timeline(), supply);
   }
 
@@ -179,10 +198,11 @@ public final class Follow {
     long timeline = facts.history().timeline();
     StallWatch stall = pg.stallWatch();
     boolean restarted = false;
+    long replayed = 0;
     while (true) {
       awaitConnections();
       data.markComplete();
-      supply.handOverWhenReplayed();
+      supply.handOverWhenReplayed(replayed);
       List<String> answer =
           Text.fields(
               "the progress of replication",
@@ -195,10 +215,10 @@ public final class Follow {
                       .set("logical_slots", pg.parameters().keepsLogicalSlots())
                       .runScript("follow")),
               3);
+      replayed = Lsn.parse(answer.get(2));
       // The receiver says that it streams before the master has answered its request.
-      if (answer.getFirst().equals("streaming")
-          && !supply.isReceiving()
-          && master.streamsFrom(Lsn.parse(answer.get(1)))) {
+      boolean served = !supply.isReceiving() && master.serveFrom(Lsn.parse(answer.get(1)));
+      if (served && answer.getFirst().equals("streaming")) {
         return;
       }
       if (answer.getFirst().equals("paused") && !restarted) {
@@ -208,7 +228,9 @@ public final class Follow {
         restart(timeline, supply);
         stall = pg.stallWatch();
       } else if (!stall.advances("received and replayed " + answer.get(1) + "-" + answer.get(2))) {
-        throw log.failure("Replication from " + master.name() + " makes no progress.");
+        throw log.failure(
+            "Replication from %s makes no progress; if that lasts, run `koi replica reinit %s`."
+                .formatted(master.name(), pg.call().node()));
       }
       Time.sleep(20);
     }

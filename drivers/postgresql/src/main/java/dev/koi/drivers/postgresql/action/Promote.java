@@ -22,6 +22,7 @@ import dev.koi.drivers.postgresql.io.Staging;
 import dev.koi.drivers.postgresql.io.Starter;
 import dev.koi.drivers.postgresql.io.WalArchive;
 import dev.koi.drivers.postgresql.io.WalScanner;
+import dev.koi.drivers.postgresql.io.WalSupply;
 import dev.koi.drivers.postgresql.plan.Parameters;
 import dev.koi.drivers.postgresql.plan.PromotionPlanner;
 import dev.koi.drivers.postgresql.plan.Standbys;
@@ -89,6 +90,7 @@ public final class Promote {
     }
     Starter starter = new Starter(pg);
     starter.ensureStarted();
+    WalSupply.discardReceived(pg);
     replayUnverifiedWal();
     // A server that has followed a master since its start keeps higher limits, so that a failover
     // stays fast.

@@ -16,6 +16,8 @@ import dev.koi.drivers.postgresql.io.Positions;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.Starter;
 import dev.koi.drivers.postgresql.io.WalArchive;
+import dev.koi.drivers.postgresql.io.WalSupply;
+import dev.koi.drivers.postgresql.plan.WalRules;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Objects;
@@ -45,6 +47,10 @@ record Survey(LocalData local, MasterFacts master) {
       add(traits, Trait.INDEPENDENT, data.isIndependent());
       add(traits, Trait.USER_DATA, DataDirectory.hasUserData(pg.data()));
       add(traits, Trait.DIVERGED, data.isDiverged());
+      add(
+          traits,
+          Trait.RECEIVED_WAL,
+          WalRules.continues(WalSupply.received(pg), database.position(), facts.segments()));
       add(traits, Trait.RESTORED_BY_HAND, data.newestHistory().origin().restoredByHand());
     }
     add(traits, Trait.INCOMPLETE, data.hasDatabase() && database == null);

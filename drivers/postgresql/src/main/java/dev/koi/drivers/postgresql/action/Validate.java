@@ -53,7 +53,7 @@ public record Validate(Instance pg) {
       }
     }
     // This comes last, so that a preview can make all other checks while Patroni runs.
-    if (adopts && !server.sql().within(10).runScript("patroni").out().isEmpty()) {
+    if (server.isManagedByPatroni()) {
       refuse(
           "All else is valid, but Patroni still manages "
               + pg.data()

@@ -20,6 +20,7 @@ public record ControlData(
     Position minRecovery,
     boolean inBackup,
     Segments segments,
+    String walLevel,
     Map<String, Long> limits) {
 
   public static ControlData parse(String directory, String text) {
@@ -62,6 +63,7 @@ public record ControlData(
             Lsn.parse(field.apply("Minimum recovery ending location"))),
         Lsn.parse(field.apply("Backup start location")) != 0,
         new Segments(Text.number(what, field.apply("Bytes per WAL segment"))),
+        field.apply("wal_level setting"),
         limits);
   }
 

@@ -30,6 +30,8 @@ public record LocalData(Set<Trait> traits, @Nullable Database database) {
     RESTORED_BY_HAND,
     /** Commits beyond the fork may have been acknowledged (safety rules D6 and D9). */
     MAY_HOLD_ACKNOWLEDGED,
+    /** The WAL that follows its own was received from this very master, and waits for replay. */
+    RECEIVED_WAL,
     /** Clones in a row have lost their WAL before they could stream. */
     CLONED_IN_VAIN
   }

@@ -8,6 +8,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * What the master answers to master.sql.
@@ -41,8 +43,13 @@ public record MasterFacts(
         new TreeSet<>(Text.words(lines.get(1))));
   }
 
-  /** Whether it has kept the WAL from this position on. */
+  /**
+   * Whether it has kept all WAL from this position on. A segment that waits for the archive
+   * outlasts later ones.
+   */
   public boolean hasWal(long from) {
-    return files.stream().anyMatch(file -> segments.start(file) <= from);
+    Set<Long> starts = files.stream().map(segments::start).collect(Collectors.toSet());
+    return LongStream.iterate(segments.floor(from), at -> at < lsn, at -> at + segments.size())
+        .allMatch(starts::contains);
   }
 }

@@ -12,6 +12,8 @@ public final class Messages {
   private static final Pattern SEVERE = Pattern.compile("(?:FATAL|PANIC|ERROR):  (.*)");
   private static final Pattern CRASH =
       Pattern.compile("PANIC:  (.*)|(?:LOG:  |\")([^\"]* was terminated by signal [^\"]*)");
+  private static final Pattern REPLAY_ENDED =
+      Pattern.compile("startup process .* exited with exit code");
   private static final Pattern COMPLAINT = Pattern.compile("(?:LOG|FATAL):  (.*)");
 
   private Messages() {}
@@ -49,7 +51,16 @@ public final class Messages {
         .map(CRASH::matcher)
         .filter(Matcher::find)
         .findFirst()
-        .map(found -> found.group(found.group(1) == null ? 2 : 1));
+        .map(found -> found.group(found.group(1) == null ? 2 : 1))
+        .or(() -> replayFailure(sinceStart(log)));
+  }
+
+  /** Replay ends with an ordinary error if this machine lacks the folder of a new tablespace. */
+  private static Optional<String> replayFailure(List<String> log) {
+    List<String> before =
+        log.stream().takeWhile(line -> !REPLAY_ENDED.matcher(line).find()).toList();
+    return Optional.of(lastError(before))
+        .filter(cause -> before.size() < log.size() && !cause.isEmpty());
   }
 
   private static List<String> sinceStart(List<String> log) {

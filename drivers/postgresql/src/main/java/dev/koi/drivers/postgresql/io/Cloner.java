@@ -10,6 +10,7 @@ import dev.koi.drivers.postgresql.facts.MasterFacts;
 import dev.koi.drivers.postgresql.facts.RepositoryFacts;
 import dev.koi.drivers.postgresql.plan.RestorePlanner;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -104,8 +105,7 @@ public final class Cloner {
     }
     pg.set(Marker.BACKUP_TRIED);
     staging.moveWal();
-    data.markIncomplete();
-    staging.install();
+    install();
     pg.set(Marker.FROM_BACKUP);
     return true;
   }
@@ -150,8 +150,14 @@ public final class Cloner {
       wal.ifPresent(Disk::deleteTree);
       throw new Failure("Cannot clone the database of " + master.name() + ": " + error.get());
     }
+    install();
+    pg.set(Marker.CLONED, pg.call().require("KOI_EPOCH"));
+  }
+
+  /** The shutdown can take long, and the present data counts until it has ended. */
+  private void install() {
+    new Server(pg).stopFast(Duration.ofMinutes(1));
     data.markIncomplete();
     staging.install();
-    pg.set(Marker.CLONED, pg.call().require("KOI_EPOCH"));
   }
 }

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What the files of the data directory say. */
 public record DataDirectory(Instance pg) {
@@ -95,6 +96,22 @@ public record DataDirectory(Instance pg) {
   private static boolean hasUserObject(Path folder) {
     return Disk.anyName(
         folder, name -> Text.isNumber(name) && Long.parseLong(name) >= FIRST_USER_OID);
+  }
+
+  /** Of the unlogged relations, only a table has an empty initialization fork. */
+  public boolean hasUnloggedRows() {
+    Stream<Path> tablespaces =
+        Disk.list(pg.data("pg_tblspc")).stream().flatMap(link -> Disk.list(link).stream());
+    return Stream.concat(Stream.of(pg.data("base")), tablespaces)
+        .flatMap(folder -> Disk.list(folder).stream())
+        .anyMatch(
+            database ->
+                Disk.anyName(
+                    database,
+                    name ->
+                        name.endsWith("_init")
+                            && !Disk.hasContent(database.resolve(name))
+                            && Disk.hasContent(database.resolve(Text.before(name, "_")))));
   }
 
   /** The highest timeline that has a history file. */

@@ -94,7 +94,7 @@ public record FormerDirectories(Instance pg) {
         refusals.add(directory + " is not deleted, because " + use.get());
       } else {
         pg.out().line("Removing " + directory);
-        delete(directory);
+        delete(directory, linkedBesides(directory));
       }
     }
     return refusals;
@@ -112,15 +112,32 @@ public record FormerDirectories(Instance pg) {
     return Processes.userOf(directory);
   }
 
+  /** A copy that was made with {@code cp -a} shares these folders with its original. */
+  private List<Path> linkedBesides(Path directory) {
+    return Stream.concat(Stream.of(pg.data()), all().stream().map(copy -> Path.of(copy.name())))
+        .filter(other -> !other.equals(directory) && Files.isReadable(other))
+        .flatMap(FormerDirectories::linkedFolders)
+        .toList();
+  }
+
+  private static Stream<Path> linkedFolders(Path directory) {
+    return Stream.concat(
+            Stream.of(directory.resolve("pg_wal")),
+            Disk.list(directory.resolve("pg_tblspc")).stream())
+        .flatMap(link -> Disk.linkTarget(link).stream());
+  }
+
   /**
    * Deletes a data directory, with the folders that koi has made for its WAL and its tablespaces.
    */
   static void delete(Path directory) {
+    delete(directory, List.of());
+  }
+
+  private static void delete(Path directory, List<Path> spared) {
     List<String> own = List.of("koi-new", "koi-restored", suffix(directory));
-    Stream.concat(
-            Stream.of(directory.resolve("pg_wal")),
-            Disk.list(directory.resolve("pg_tblspc")).stream())
-        .flatMap(link -> Disk.linkTarget(link).stream())
+    linkedFolders(directory)
+        .filter(folder -> spared.stream().noneMatch(other -> Disk.isSame(other, folder)))
         .filter(
             folder -> Disk.name(folder).startsWith("koi-wal-") || own.contains(Disk.name(folder)))
         .forEach(Disk::deleteTree);

@@ -126,7 +126,11 @@ public record Instance(Invocation call, Output out) {
   }
 
   public void set(Marker marker) {
+    boolean flushes = marker.protectsData() && !has(marker);
     Disk.write(file(marker), "");
+    if (flushes) {
+      Disk.sync(Disk.parent(file(marker)));
+    }
   }
 
   public void set(Marker marker, Object value) {

@@ -72,7 +72,7 @@ public enum Marker {
   GAVE_WAY,
   /** What {@code status} asks only every 10 s. */
   FACTS,
-  /** The libraries and locales that the databases need and this machine lacks. */
+  /** What the databases need and this machine lacks. It has the form of {@link #FACTS}. */
   LACKS,
   /** What {@code status} has last seen in the repository. */
   REPOSITORY,
@@ -110,6 +110,11 @@ public enum Marker {
 
   public Path in(Path folder) {
     return folder.resolve(fileName);
+  }
+
+  /** Whether its loss in a power cut could cost commits, or spoil the archive. */
+  boolean protectsData() {
+    return this == UNPROTECTED || this == UNSHARED;
   }
 
   boolean isInDataDirectory() {

@@ -78,12 +78,17 @@ public record Master(Instance pg, String host, String conninfo) {
    * Also leaves a usable slot there: a WAL sender from before a network fault may still hold it.
    */
   public MasterFacts ask() {
-    return MasterFacts.parse(require(sql().runScript("master")));
+    return MasterFacts.parse(
+        require(sql().set("evict", true).run(Psql.script("master-slot") + Psql.script("master"))));
   }
 
-  /** Whether it serves this node's slot, and has the WAL from this position on. */
-  public boolean streamsFrom(long lsn) {
-    return require(sql().set("lsn", Lsn.format(lsn)).runScript("master-streams")).equals("t");
+  /**
+   * Replaces this node's slot if the master has given it up meanwhile. Returns whether it serves
+   * that slot, and has the WAL from this position on.
+   */
+  public boolean serveFrom(long lsn) {
+    String script = Psql.script("master-slot") + Psql.script("master-streams");
+    return require(sql().set("evict", false).set("lsn", Lsn.format(lsn)).run(script)).equals("t");
   }
 
   String require(Command.Result result) {
@@ -144,11 +149,13 @@ public record Master(Instance pg, String host, String conninfo) {
             }
           }
         });
-    return sql()
-        .set("number", segment.substring(8))
-        .set("length", length)
-        .set("digest", HexFormat.of().formatHex(digest.digest()))
-        .confirms(Psql.script("master-compare"));
+    return require(
+            sql()
+                .set("number", segment.substring(8))
+                .set("length", length)
+                .set("digest", HexFormat.of().formatHex(digest.digest()))
+                .runScript("master-compare"))
+        .equals("t");
   }
 
   /** Copies a segment into a folder. What the master had not flushed is left as zeros. */

@@ -128,7 +128,7 @@ public final class Positions {
       if (server.isRunning() && server.isManaged()) {
         server.stopNow();
       }
-      Disk.deleteTree(pg.data(WalSupply.FOLDER));
+
       pg.clear(Marker.FETCHING);
     }
   }

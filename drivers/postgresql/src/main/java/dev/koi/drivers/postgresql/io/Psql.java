@@ -117,6 +117,11 @@ public final class Psql {
     return run(script(name));
   }
 
+  /** Whether the server has answered with an error, and not refused or lost the connection. */
+  public static boolean hasFailedInAStatement(Command.Result result) {
+    return result.code() == 3;
+  }
+
   /** False also if there is no answer. */
   public boolean confirms(String sql) {
     Command.Result result = run(sql);

@@ -1,17 +1,16 @@
 package dev.koi.drivers.postgresql.io;
 
 import dev.koi.drivers.kit.contract.Failure;
-import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.kit.policy.StallWatch;
-import dev.koi.drivers.postgresql.facts.ControlData;
 import dev.koi.drivers.postgresql.facts.Lsn;
 import dev.koi.drivers.postgresql.facts.MasterFacts;
 import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.Position;
 import dev.koi.drivers.postgresql.facts.Segments;
+import dev.koi.drivers.postgresql.plan.RejoinPlanner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,12 +46,13 @@ public final class Rewinder {
     commonWal = pg.state("common_wal");
   }
 
-  /** Returns false if only a clone helps, and fails if a later attempt may succeed. */
-  public boolean rewind(Position end, long fork) {
+  /** Returns the cause if only a clone helps, and fails if a later attempt may succeed. */
+  public Optional<String> rewind(Position end, long fork) {
     pg.out().report("rewinding to the history of " + master.name());
-    if (!canLogIn() || !stopAt(end)) {
-      return false;
-    }
+    return logIn().or(() -> stopAt(end)).or(() -> copyChanges(fork));
+  }
+
+  private Optional<String> copyChanges(long fork) {
     new Psql(pg, master.conninfo())
         .set("timeline", facts.history().timeline())
         .run(
@@ -78,8 +78,12 @@ public final class Rewinder {
             pg.archiveStatus().resolve(file + ".ready"),
             pg.archiveStatus().resolve(file + ".done"));
       }
-      // Without a label it found nothing to do, which is wrong: the histories differ.
-      return error.isEmpty() && Files.exists(pg.data("backup_label")) && restoreCommonWal(fork);
+      if (error.isPresent()) {
+        return Optional.of("pg_rewind: " + error.get());
+      }
+      return Files.exists(pg.data("backup_label"))
+          ? restoreCommonWal(fork)
+          : Optional.of("pg_rewind found nothing to do, although the histories differ");
     } finally {
       Disk.deleteTree(commonWal);
     }
@@ -89,14 +93,15 @@ public final class Rewinder {
    * pg_rewind needs an ordinary connection, and right after a failover the clients often take them
    * all.
    */
-  private boolean canLogIn() {
+  private Optional<String> logIn() {
     Command.Result login = master.sql().asClientOf("postgres").run("SELECT 1");
     if (!login.ok()
         && !pg.conditions().hasLasted("rewind_login", LOGIN_PATIENCE, pg.call().get("KOI_EPOCH"))) {
       throw noLogin(login.errors());
     }
-    Text.lines(login.errors()).forEach(pg.out()::line);
-    return login.ok();
+    return login.ok()
+        ? Optional.empty()
+        : Optional.of("pg_rewind cannot log in: " + Messages.connectionCause(login.errors()));
   }
 
   private Failure noLogin(String errors) {
@@ -113,24 +118,14 @@ public final class Rewinder {
    * a crash that position is too low until replay has ended. Its own recovery would run the server
    * as a primary.
    */
-  private boolean stopAt(Position end) {
+  private Optional<String> stopAt(Position end) {
     awaitReplay(end);
     // A shutdown records the position only if it finds no restart point to write.
     if (server.isReady() && !server.sql().run("CHECKPOINT").ok()) {
-      pg.out().line("PostgreSQL wrote no restart point");
-      return false;
+      return Optional.of("PostgreSQL wrote no restart point");
     }
     server.stopFast(Duration.ofMinutes(10));
-    ControlData control = data.control();
-    if (!control.confirms(end) || !control.isStoppedStandby()) {
-      pg.out().line("The control file does not confirm that all WAL was replayed");
-      return false;
-    }
-    if (pg.dataVersion() <= 15 && control.checkpoint().timeline() != end.timeline()) {
-      pg.out().line("pg_rewind 15 needs a checkpoint on this node's last timeline, which has none");
-      return false;
-    }
-    return true;
+    return RejoinPlanner.rewindObstacle(data.control(), end, pg.dataVersion());
   }
 
   /**
@@ -184,7 +179,7 @@ public final class Rewinder {
    * Replay begins at the redo point of the last common checkpoint, which may be long before the
    * fork.
    */
-  private boolean restoreCommonWal(long fork) {
+  private Optional<String> restoreCommonWal(long fork) {
     Segments segments = facts.segments();
     long redo = Position.ofBackupLabel(Disk.read(pg.data("backup_label")), 0).lsn();
     for (String name : Disk.names(commonWal)) {
@@ -199,14 +194,12 @@ public final class Rewinder {
         needed < segments.floor(fork);
         needed += segments.size()) {
       if (!present.contains(needed)) {
-        pg.out()
-            .line(
-                "Neither this node nor %s has the WAL from the last common checkpoint, %s"
-                    .formatted(master.name(), Lsn.format(redo)));
-        return false;
+        return Optional.of(
+            "Neither this node nor %s has the WAL from the last common checkpoint, %s"
+                .formatted(master.name(), Lsn.format(redo)));
       }
     }
     Disk.sync(pg.wal());
-    return true;
+    return Optional.empty();
   }
 }

@@ -65,6 +65,11 @@ public record Server(Instance pg) {
     return isManaged() && pg.read(Marker.PID).equals(Long.toString(lockFile().pid()));
   }
 
+  /** Whether a server that koi has not started has a session of Patroni's. */
+  public boolean isManagedByPatroni() {
+    return isReady() && !isManaged() && !sql().within(10).runScript("patroni").out().isEmpty();
+  }
+
   /** All its processes, including backends that outlived their postmaster. */
   public List<Long> processes() {
     return Processes.all().stream().filter(this::isOwn).toList();

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * that the driver fills. Both go through restore_command, so pg_wal never has a gap.
  */
 public final class WalSupply implements AutoCloseable {
-  static final String FOLDER = "pg_wal/koi_received";
-  private static final int SHORT_REPLAY_SEGMENTS = 4;
+  private static final String FOLDER = "pg_wal/koi_received";
+  private static final String EPOCH = FOLDER + "/epoch";
 
   private final Instance pg;
   private final Master master;
@@ -32,6 +32,19 @@ public final class WalSupply implements AutoCloseable {
     this.pg = pg;
     this.master = master;
     this.facts = facts;
+  }
+
+  /**
+   * The segments that an interrupted call has received from this very master. The slot has moved
+   * past them, so the master may no longer have them.
+   */
+  public static List<String> received(Instance pg) {
+    return Disk.firstLine(pg.data(EPOCH)).equals(pg.call().require("KOI_EPOCH"))
+        ? Disk.names(pg.data(FOLDER)).stream().filter(Segments::isSegment).toList()
+        : List.of();
+  }
+
+  public static void discardReceived(Instance pg) {
     Disk.deleteTree(pg.data(FOLDER));
   }
 
@@ -74,35 +87,60 @@ public final class WalSupply implements AutoCloseable {
     }
   }
 
+  /** A clone replays all WAL from the time of its copy before it connects. */
+  public void receiveAfterClone() {
+    long size = facts.segments().size();
+    if (WalRules.isLongReplay(
+        new DataDirectory(pg).segmentFiles().size() * size, facts.segments())) {
+      receive();
+    }
+  }
+
+  /** A rewound copy replays from the last common checkpoint, and has the master's WAL up to now. */
+  public void receiveAfterRewind(long redo) {
+    if (WalRules.isLongReplay(facts.lsn() - redo, facts.segments())) {
+      // pg_receivewal goes on with an unfinished file. The slot may be much further back.
+      String current = facts.segments().name(facts.history().timeline(), facts.lsn());
+      Disk.write(folder().resolve(current + ".partial"), "");
+      receive();
+    }
+  }
+
   /**
-   * A clone replays all WAL from the time of its copy before it connects. Its slot would stand
-   * still meanwhile, and a busy master would give it up. This receiver has no standby's name, so it
-   * acknowledges no commit.
+   * The slot would stand still during the replay, and a busy master would give it up. This receiver
+   * has no standby's name, so it acknowledges no commit.
    */
-  public void receiveDuringReplay() {
-    if (new DataDirectory(pg).segmentFiles().size() > SHORT_REPLAY_SEGMENTS
-        && Files.isExecutable(pg.postgres().resolveSibling("pg_receivewal"))) {
+  public void receive() {
+    if (Files.isExecutable(pg.postgres().resolveSibling("pg_receivewal"))) {
       pg.out().line("Receiving new WAL while the copy replays its own");
+      Path folder = folder();
+      Disk.write(pg.data(EPOCH), pg.call().require("KOI_EPOCH") + "\n");
       receiver =
-          pg.tool("pg_receivewal", "-d", master.conninfo(), "--slot", master.slot(), "-D", folder())
+          pg.tool("pg_receivewal", "-d", master.conninfo(), "--slot", master.slot(), "-D", folder)
               .add("--no-password", "--status-interval=1")
               .startInto(new ServerLog(pg).output());
     }
   }
 
   private Path folder() {
-    Path folder = pg.data(FOLDER);
-    if (!Files.exists(folder)) {
-      Disk.makeFolder(folder);
-      sources.addFirst("mv " + FOLDER + "/%f \"%p\" 2>/dev/null");
+    String source = "mv " + FOLDER + "/%f \"%p\" 2>/dev/null";
+    if (!sources.contains(source)) {
+      Disk.makeFolder(pg.data(FOLDER));
+      sources.addFirst(source);
     }
-    return folder;
+    return pg.data(FOLDER);
   }
 
   /** Leaves the slot to the server, once that is consistent and has nearly caught up. */
-  public void handOverWhenReplayed() {
-    if (receiver != null
-        && Disk.names(pg.data(FOLDER)).stream().filter(Segments::isSegment).count() <= 1) {
+  public void handOverWhenReplayed(long replayed) {
+    if (receiver == null) {
+      return;
+    }
+    // The server never asks for a segment that arrived after it had replayed its own copy.
+    received(pg).stream()
+        .filter(name -> facts.segments().end(name) <= replayed)
+        .forEach(name -> Disk.delete(folder().resolve(name)));
+    if (received(pg).size() <= 1) {
       close();
     }
   }
@@ -146,7 +184,7 @@ public final class WalSupply implements AutoCloseable {
   public void finish() {
     pg.clear(Marker.FETCHING);
     close();
-    Disk.deleteTree(pg.data(FOLDER));
+    discardReceived(pg);
   }
 
   @Override

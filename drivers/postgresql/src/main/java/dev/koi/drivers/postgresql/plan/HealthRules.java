@@ -8,6 +8,7 @@ import dev.koi.drivers.postgresql.facts.ServerFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Turns what the server and the repository say into problems and notices. */
 public record HealthRules(Invocation call, ServerFacts server) {
@@ -158,14 +159,49 @@ public record HealthRules(Invocation call, ServerFacts server) {
               Finding.level4Problem(
                   call,
                   "A database would not work on " + node + ", which lacks " + value,
-                  "install the same extensions and locales as on the master, or drop what uses"
+                  "give it the same packages, locales and folders as the master, or drop what uses"
                       + " them");
+          case "extensions" ->
+              Finding.notice(
+                  "These extensions are not installed on "
+                      + node
+                      + ", or in an older version: "
+                      + value,
+                  "install the same packages as on the master");
+          case "collations" ->
+              Finding.notice(
+                  "Indexes may be wrong on "
+                      + node
+                      + ", which has another version of these collations: "
+                      + value,
+                  "once all nodes have the same system, run REINDEX and ALTER COLLATION NAME"
+                      + " REFRESH VERSION");
+          case "versions" -> olderVersion(value);
+          case "failed" ->
+              Finding.notice(
+                  "koi cannot check all settings and slots on " + node + ": " + value,
+                  "correct that; the server's log has the query");
           case "patroni" ->
               Finding.problem(
                   "Patroni runs on " + node + ", and may stop or promote its server",
                   "stop and disable it there");
           default -> null;
         });
+  }
+
+  /** A later minor version reads the WAL of an earlier one, but the reverse is not promised. */
+  private @Nullable Finding olderVersion(String ownAndMasters) {
+    String what = "the versions of a standby and its master";
+    List<Long> versions =
+        Text.fields(what, ownAndMasters, 2).stream().map(each -> Text.number(what, each)).toList();
+    long own = versions.getFirst();
+    long masters = versions.getLast();
+    return own >= masters
+        ? null
+        : Finding.notice(
+            "%s runs PostgreSQL %d.%d, and its master %d.%d"
+                .formatted(call.node(), own / 10000, own % 10000, masters / 10000, masters % 10000),
+            "upgrade its packages, then run `koi restart " + call.service() + "`");
   }
 
   private Finding unsafeSlots(String names) {

@@ -1,5 +1,6 @@
 package dev.koi.drivers.postgresql.plan;
 
+import dev.koi.drivers.postgresql.facts.ControlData;
 import dev.koi.drivers.postgresql.facts.LocalData;
 import dev.koi.drivers.postgresql.facts.LocalData.Trait;
 import dev.koi.drivers.postgresql.facts.MasterFacts;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /** Decides whether a node's data is kept, rewound or replaced when it follows a master. */
@@ -24,13 +25,17 @@ public final class RejoinPlanner {
       return new RejoinPlan(withoutUsableData(local), false);
     }
     long lsn = database.position().lsn();
-    BooleanSupplier walExists =
-        () ->
-            master.hasWal(lsn)
-                || isArchived.test(master.history().segmentAt(lsn, master.segments()));
-    Reason reason = byOrigin(local, database, master, walExists);
-    boolean replays = reason == Reason.IN_HISTORY || reason == Reason.BACKUP_FITS;
-    return new RejoinPlan(reason, replays && !master.hasWal(lsn));
+    LongPredicate canReplay =
+        from ->
+            master.hasWal(from)
+                || isArchived.test(master.history().segmentAt(from, master.segments()));
+    Reason reason = byOrigin(local, database, master, canReplay);
+    long from = reason == Reason.AHEAD ? database.fork(master).orElseThrow() : lsn;
+    boolean replays =
+        (reason == Reason.IN_HISTORY && !local.is(Trait.RECEIVED_WAL))
+            || reason == Reason.BACKUP_FITS
+            || reason == Reason.AHEAD;
+    return new RejoinPlan(reason, replays && !master.hasWal(from));
   }
 
   private static Reason withoutUsableData(LocalData local) {
@@ -43,11 +48,14 @@ public final class RejoinPlanner {
     if (local.is(Trait.FRESH_CLONE)) {
       return Reason.CLONE_IN_PLACE; // if it does not start, more copies only fill the disk
     }
-    return local.is(Trait.REDUNDANT) ? Reason.UNFINISHED_AND_REDUNDANT : Reason.UNFINISHED;
+    // It was redundant beside an earlier master, whose commits this one may lack.
+    return local.is(Trait.REDUNDANT) && !local.is(Trait.MAY_HOLD_ACKNOWLEDGED)
+        ? Reason.UNFINISHED_AND_REDUNDANT
+        : Reason.UNFINISHED;
   }
 
   private static Reason byOrigin(
-      LocalData local, LocalData.Database database, MasterFacts master, BooleanSupplier walExists) {
+      LocalData local, LocalData.Database database, MasterFacts master, LongPredicate canReplay) {
     if (local.is(Trait.REINIT_ORDERED)) {
       return Reason.ORDERED;
     }
@@ -59,24 +67,24 @@ public final class RejoinPlanner {
     }
     if (local.is(Trait.BACKUP)) {
       // It need not have history files to compare. One from another history never becomes
-      // consistent,
-      // and is then replaced.
-      return master.history().contains(database.position()) && walExists.getAsBoolean()
+      // consistent, and is then replaced.
+      return master.history().contains(database.position())
+              && canReplay.test(database.position().lsn())
           ? Reason.BACKUP_FITS
           : Reason.BACKUP_LACKS_WAL;
     }
-    return byHistory(local, database, master, walExists);
+    return byHistory(local, database, master, canReplay);
   }
 
   private static Reason byHistory(
-      LocalData local, LocalData.Database database, MasterFacts master, BooleanSupplier walExists) {
+      LocalData local, LocalData.Database database, MasterFacts master, LongPredicate canReplay) {
     TimelineHistory history = database.history();
     Optional<Long> fork = database.fork(master);
     if (history == null || fork.isEmpty()) {
       return local.is(Trait.RESTORED_BY_HAND) ? Reason.RESTORED_BY_HAND : Reason.OTHER_HISTORY;
     }
     boolean ahead = database.position().lsn() > fork.get();
-    if (!ahead && walExists.getAsBoolean()) {
+    if (!ahead && (local.is(Trait.RECEIVED_WAL) || canReplay.test(database.position().lsn()))) {
       return Reason.IN_HISTORY;
     }
     if (master.history().restores().size() > history.restores().size()) {
@@ -85,10 +93,24 @@ public final class RejoinPlanner {
     if (ahead && local.is(Trait.MAY_HOLD_ACKNOWLEDGED)) {
       return Reason.AHEAD_AND_ACKNOWLEDGED;
     }
-    if (ahead && master.hasWal(fork.get())) {
+    if (ahead && canReplay.test(fork.get())) {
       return Reason.AHEAD;
     }
     return local.is(Trait.CLONED_IN_VAIN) ? Reason.WAL_GONE_AGAIN : Reason.WAL_GONE;
+  }
+
+  /**
+   * Why pg_rewind must not run on a stopped server whose WAL ends here; empty if it may. It
+   * restores only the pages that WAL up to the control file's position has changed.
+   */
+  public static Optional<String> rewindObstacle(ControlData control, Position end, long version) {
+    if (!control.confirms(end) || !control.isStoppedStandby()) {
+      return Optional.of("The control file does not confirm that all WAL was replayed");
+    }
+    return version <= 15 && control.checkpoint().timeline() != end.timeline()
+        ? Optional.of(
+            "pg_rewind 15 needs a checkpoint on this node's last timeline, which has none")
+        : Optional.empty();
   }
 
   /**

@@ -91,6 +91,17 @@ public final class WalRules {
     return Optional.of(new Position(replayed.timeline(), start));
   }
 
+  /** Whether replay takes so long that the master could give up a slot that stands still. */
+  public static boolean isLongReplay(long bytes, Segments segments) {
+    return bytes > SHORT_BACKLOG_SEGMENTS * segments.size();
+  }
+
+  /** Whether these segments go on where a node's own WAL ends. */
+  public static boolean continues(List<String> received, Position end, Segments segments) {
+    return received.contains(segments.name(end.timeline(), end.lsn()))
+        || received.contains(segments.name(end.timeline(), end.lsn() + segments.size() - 1));
+  }
+
   /** Replaces %p, %f and %% as the server does. */
   public static String expand(String command, String path) {
     return Pattern.compile("%[pf%]")

@@ -61,6 +61,10 @@ record ConfigurationCheck(Instance pg, Monitor monitor) {
     Command.Result answer = askFacts();
     if (!answer.ok()) {
       monitor.reset(); // the next call tells whether the server takes new connections
+      if (Psql.hasFailedInAStatement(answer)) {
+        String failure = "failed " + Text.before(Text.after(answer.errors(), "ERROR:  "), "\n");
+        Disk.tryWrite(pg.file(Marker.FACTS), answer.out() + "\n" + failure + "\n");
+      }
       return;
     }
     // A full disk is reported elsewhere.

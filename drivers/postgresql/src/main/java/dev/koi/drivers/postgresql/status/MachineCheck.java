@@ -6,15 +6,20 @@ import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.postgresql.facts.ServerFacts;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
+import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.plan.HealthRules;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds the libraries and locales that the databases need and a standby's machine lacks.
- * Replication works without them, so nothing else shows it before a failover.
+ * Finds what the databases need and a standby's machine lacks. Replication works without it, so
+ * nothing else shows it before a failover.
  */
 record MachineCheck(Instance pg) {
   private static final Duration PERIOD = Duration.ofMinutes(5);
@@ -24,33 +29,62 @@ record MachineCheck(Instance pg) {
     if (rules.server().state() != ServerFacts.State.STREAMING) {
       return;
     }
-    String lacking = pg.read(Marker.LACKS);
-    if (pg.conditions().isDue("machine", lacking.isEmpty() ? PERIOD : RETRY)) {
+    List<String> facts = Text.lines(Disk.read(pg.file(Marker.LACKS)));
+    boolean lacks = facts.stream().anyMatch(fact -> fact.startsWith("lacks "));
+    if (pg.conditions().isDue("machine", lacks ? RETRY : PERIOD)) {
       pg.inBackground(
-          "Looking for the databases' libraries", later -> new MachineCheck(later).look());
+          "Looking for what the databases need", later -> new MachineCheck(later).look());
     }
-    if (!lacking.isEmpty()) {
-      rules.fact("lacks", lacking).ifPresent(pg.out()::finding);
+    for (String fact : facts) {
+      rules.fact(Text.before(fact, " "), Text.after(fact, " ")).ifPresent(pg.out()::finding);
     }
   }
 
   private void look() {
-    Server server = new Server(pg);
-    Set<String> lacking = new TreeSet<>();
     String databases =
-        server
-            .sql()
-            .within(20)
+        sql()
             .run("SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate")
             .orFail("Cannot list the databases");
-    for (String database : Text.lines(databases)) {
-      // A database that koi may not log in to says nothing about the machine.
-      Command.Result result = server.sql().asClientOf(database).within(20).runScript("libraries");
-      Text.lines(result.out()).forEach(library -> lacking.add("the library " + library));
-      if (result.errors().contains("database locale is incompatible")) {
-        lacking.add("the locale of the database " + database);
-      }
+    List<String> found = new ArrayList<>(versions());
+    Text.lines(databases).forEach(database -> found.addAll(lookAt(database)));
+    Map<String, Set<String>> byName = new TreeMap<>();
+    for (String fact : found) {
+      byName
+          .computeIfAbsent(Text.before(fact, " "), _ -> new TreeSet<>())
+          .add(Text.after(fact, " "));
     }
-    Disk.publish(pg.file(Marker.LACKS), String.join(", ", lacking));
+    List<String> facts = new ArrayList<>();
+    byName.forEach((name, values) -> facts.add(name + " " + String.join(", ", values)));
+    Disk.publish(pg.file(Marker.LACKS), Text.ofLines(facts));
+  }
+
+  /** A database that koi may not log in to says nothing about the machine. */
+  private List<String> lookAt(String database) {
+    Command.Result result = sql().asClientOf(database).runScript("machine");
+    if (Psql.hasFailedInAStatement(result)) {
+      pg.out().line("Cannot find all that the database " + database + " needs: " + result.errors());
+    }
+    return result.errors().contains("database locale is incompatible")
+        ? List.of("lacks the locale of the database " + database)
+        : Text.lines(result.out());
+  }
+
+  /** A master that does not answer is reported by its own node. */
+  private List<String> versions() {
+    String version = "SHOW server_version_num";
+    String own =
+        sql().run(version + ";\nSHOW primary_conninfo").orFail("Cannot ask for the version");
+    String conninfo = Text.after(own, "\n");
+    if (conninfo.isEmpty()) {
+      return List.of();
+    }
+    Command.Result masters = new Psql(pg, conninfo).within(20).run(version);
+    return masters.ok()
+        ? List.of("versions " + Text.before(own, "\n") + " " + masters.out())
+        : List.of();
+  }
+
+  private Psql sql() {
+    return new Server(pg).sql().within(20);
   }
 }

@@ -71,11 +71,12 @@ public final class Status {
   private void beside(Runnable check) {
     try {
       check.run();
-    } catch (Failure e) {
+    } catch (RuntimeException e) {
+      String cause = e instanceof Failure known ? known.text() : e.toString();
       pg.out()
           .finding(
               Finding.level4Problem(
-                  pg.call(), "A check of " + subject + " fails: " + e.text(), "correct that"));
+                  pg.call(), "A check of " + subject + " fails: " + cause, "correct that"));
     }
   }
 

@@ -45,12 +45,13 @@ SELECT concat_ws(E'\n',
 \else
 \echo state primary
 -- A standby of koi's streams through the slot that has its name.
-SELECT 'standbys ' || count(*) || E'\nstranger ' || coalesce(min(coalesce(host(client_addr), 'this machine'))
-         FILTER (WHERE sync_priority > 0 AND (pid, application_name) NOT IN (
-           SELECT active_pid, slot_name::text FROM pg_get_replication_slots() WHERE active)), '')
-  FROM pg_stat_replication WHERE state = 'streaming';
-
--- The settings of databases and roles are stored as they were typed.
+  SELECT 'standbys ' || count(*) FILTER (WHERE has_slot AND application_name LIKE 'koi\_%') || E'\nstranger '
+      || coalesce(min(coalesce(host(client_addr), 'this machine'))
+        FILTER (WHERE sync_priority > 0 AND NOT has_slot), '')
+    FROM (SELECT *, (pid, application_name) IN (
+        SELECT active_pid, slot_name::text FROM pg_get_replication_slots() WHERE active) AS has_slot
+      FROM pg_stat_replication WHERE state = 'streaming') AS senders;
+  -- The settings of databases and roles are stored as they were typed.
 SELECT 'async_commits ' || coalesce(min(split_part(setting, '=', 2) || ' for ' || target)
          FILTER (WHERE setting ~* '^synchronous_commit=(?!(on|true|yes|1|remote_apply)$)'),
          nullif(nullif(current_setting('synchronous_commit'), 'on'), 'remote_apply'), '')

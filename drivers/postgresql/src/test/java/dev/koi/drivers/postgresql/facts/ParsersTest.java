@@ -96,4 +96,17 @@ class ParsersTest {
   void aClientIsNoServerProcess(String title, boolean is) {
     assertThat(Messages.isTitleOf("startup", title)).isEqualTo(is);
   }
+
+  @Test
+  void replayThatEndsWithAnErrorIsACrash() {
+    String error = "FATAL:  directory \"/ssd\" does not exist";
+    assertThat(
+            Messages.crash(
+                List.of(
+                    error,
+                    "LOG:  startup process (PID 7) exited with exit code 1",
+                    "FATAL:  later")))
+        .contains("directory \"/ssd\" does not exist");
+    assertThat(Messages.crash(List.of(error))).isEmpty();
+  }
 }

@@ -72,4 +72,18 @@ class FilesTest {
     assertThat(live).exists();
     assertThat(own).doesNotExist();
   }
+
+  @Test
+  void aCopyLeavesTheFoldersThatItSharesWithTheDataInUse() {
+    Path wal = write("wal/koi-wal-1/000000010000000000000001", "");
+    Path table = write("space/old-20200101T000000Z/PG_15", "");
+    for (String directory : List.of("data", "data.old-20200101T000000Z")) {
+      Path links = Disk.parent(write(directory + "/pg_tblspc/0", ""));
+      Disk.link(links.resolve("1"), Disk.parent(table));
+      Disk.link(links.resolveSibling("pg_wal"), Disk.parent(wal));
+    }
+    new FormerDirectories(instance()).deleteAll();
+    assertThat(List.of(wal, table)).allMatch(Files::exists);
+    assertThat(folder.resolve("data.old-20200101T000000Z")).doesNotExist();
+  }
 }

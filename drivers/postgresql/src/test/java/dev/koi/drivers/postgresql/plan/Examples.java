@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Short ways to write facts. A segment has 0x100 bytes here, and {@code ;} ends a line. */
 final class Examples {
@@ -42,5 +43,14 @@ final class Examples {
     Text.words(variables)
         .forEach(word -> environment.put(Text.before(word, "="), Text.after(word, "=")));
     return new Invocation(action, Path.of("/service"), environment);
+  }
+
+  /** All segments of this history from one position up to another. */
+  static Set<String> wal(TimelineHistory history, long from, long to) {
+    Set<String> names = new TreeSet<>();
+    for (long at = SEGMENTS.floor(from); at <= to; at += SEGMENTS.size()) {
+      names.add(history.segmentAt(at, SEGMENTS));
+    }
+    return names;
   }
 }

@@ -65,7 +65,7 @@ class GeneratedHistoriesTest {
           end().lsn(),
           Examples.SEGMENTS,
           "8GB",
-          Set.of(history.segmentAt(oldest, Examples.SEGMENTS)));
+          Examples.wal(history, oldest, end().lsn()));
     }
 
     LocalData asLocal(Set<Trait> traits) {

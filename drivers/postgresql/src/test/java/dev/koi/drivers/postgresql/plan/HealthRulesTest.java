@@ -39,7 +39,10 @@ class HealthRulesTest {
     "lacks, true",
     "slots_wal, false",
     "slots_vacuum, false",
-    "slots_standby, false"
+    "slots_standby, false",
+    "extensions, false",
+    "collations, false",
+    "failed, false"
   })
   void aNewFindingChangesNoVerdictDuringAnUpgrade(String fact, boolean degrades) {
     assertThat(rules("KOI_FEATURE_LEVEL=3", "").fact(fact, "x").map(Finding::degrades))
@@ -54,5 +57,14 @@ class HealthRulesTest {
         .isEqualTo("KOI_COMPARE a=1");
     assertThat(rules("KOI_FEATURE_LEVEL=4", "").comparison("7", "a=1"))
         .isEqualTo("KOI_COMPARE /pg_hba.conf=7 a=1");
+  }
+
+  @Test
+  void onlyAStandbyThatIsOlderThanItsMasterIsNamed() {
+    HealthRules rules = rules("", "");
+    assertThat(rules.fact("versions", "170009 170010").map(Finding::text))
+        .contains("a runs PostgreSQL 17.9, and its master 17.10");
+    assertThat(rules.fact("versions", "170010 170010")).isEmpty();
+    assertThat(rules.fact("versions", "170010 170009")).isEmpty();
   }
 }

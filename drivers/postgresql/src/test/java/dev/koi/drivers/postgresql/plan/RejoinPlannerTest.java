@@ -3,14 +3,17 @@ package dev.koi.drivers.postgresql.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.postgresql.facts.ControlData;
 import dev.koi.drivers.postgresql.facts.LocalData;
 import dev.koi.drivers.postgresql.facts.LocalData.Trait;
+import dev.koi.drivers.postgresql.facts.Lsn;
 import dev.koi.drivers.postgresql.facts.MasterFacts;
 import dev.koi.drivers.postgresql.facts.Position;
 import dev.koi.drivers.postgresql.facts.TimelineHistory;
 import dev.koi.drivers.postgresql.plan.RejoinPlan.Reason;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,7 +55,13 @@ class RejoinPlannerTest {
       recycled restored                     | MASTER_RESTORED          | CLONE keeps
       ahead restored                        | MASTER_RESTORED          | CLONE keeps
       ahead                                 | AHEAD                    | REWIND
-      ahead recycled archived               | WAL_GONE                 | CLONE
+      ahead recycled archived               | AHEAD                    | REWIND fetches
+      ahead recycled                        | WAL_GONE                 | CLONE
+      gap                                   | WAL_GONE                 | CLONE
+      gap archived                          | IN_HISTORY               | ATTACH fetches
+      recycled RECEIVED_WAL                 | IN_HISTORY               | ATTACH
+      ahead recycled archived MAY_HOLD_ACKNOWLEDGED   | AHEAD_AND_ACKNOWLEDGED | CLONE keeps
+      none INCOMPLETE REDUNDANT MAY_HOLD_ACKNOWLEDGED | UNFINISHED             | CLONE keeps
       ahead MAY_HOLD_ACKNOWLEDGED           | AHEAD_AND_ACKNOWLEDGED   | CLONE keeps
       ahead recycled MAY_HOLD_ACKNOWLEDGED  | AHEAD_AND_ACKNOWLEDGED   | CLONE keeps
       """;
@@ -71,7 +80,9 @@ class RejoinPlannerTest {
     MasterFacts master =
         Examples.master(
             Examples.history(3, OWN + ";;2 0/550 x" + restore),
-            facts.contains("recycled") ? "3:6" : "3:5");
+            (facts.contains("recycled") ? "" : "3:5")
+                + (facts.contains("gap") ? "" : " 3:6")
+                + " 3:7 3:8 3:9");
     return RejoinPlanner.plan(
         new LocalData(traits, facts.contains("none") ? null : database),
         master,
@@ -109,5 +120,51 @@ class RejoinPlannerTest {
         Examples.master(Examples.history(4, OWN + ";2 0/550 x;3 " + second + " x"), files);
     assertThat(RejoinPlanner.unstreamableSegments(timeline, master))
         .containsExactlyElementsOf(Examples.files(copied));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "shut down in recovery, 2, 2, 0/550, 15, ''",
+    "shut down in recovery, 2, 2, 0/540, 15, does not confirm",
+    "shut down in recovery, 1, 1, 0/550, 16, does not confirm",
+    "in archive recovery, 2, 2, 0/550, 16, does not confirm",
+    "shut down in recovery, 1, 2, 0/550, 15, needs a checkpoint",
+    "shut down in recovery, 1, 2, 0/550, 16, ''"
+  })
+  void aRewindNeedsAControlFileThatCoversAllWal(
+      String state,
+      long checkpointOn,
+      long replayedOn,
+      String replayed,
+      long version,
+      String cause) {
+    ControlData control =
+        new ControlData(
+            state,
+            "ours",
+            new Position(checkpointOn, 0x90),
+            0x90,
+            new Position(replayedOn, Lsn.parse(replayed)),
+            false,
+            Examples.SEGMENTS,
+            "replica",
+            Map.of());
+    assertThat(RejoinPlanner.rewindObstacle(control, new Position(2, 0x550), version).orElse(""))
+        .matches(found -> found.contains(cause) && found.isEmpty() == cause.isEmpty());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0/550, 2:5, true",
+    "0/550, 2:6 2:7, true",
+    "0/550, 2:4 2:7, false",
+    "0/500, 2:6, false",
+    "0/550, 3:6, false"
+  })
+  void receivedWalCountsOnlyWithoutAGap(String end, String received, boolean continues) {
+    assertThat(
+            WalRules.continues(
+                Examples.files(received), new Position(2, Lsn.parse(end)), Examples.SEGMENTS))
+        .isEqualTo(continues);
   }
 }
