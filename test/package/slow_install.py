@@ -299,7 +299,8 @@ class QuickStartTest(unittest.TestCase):
         self.assertIn("/var/lib/koi/", stored)
         node.run("dpkg --purge koi && test ! -e /usr/lib/koi")
         self.assertEqual((before, stored), (node.run(files), node.run(state)))
-        node.run("dpkg --install koi_*.deb && systemctl enable --now koinode")
+        (start,) = re.findall(r"Start it with `(.*)`", node.run("dpkg --install koi_*.deb"))
+        node.run(start)
         self.await_success(node, "koi local", status)
 
 

@@ -20,6 +20,8 @@ import java.util.function.Consumer;
  */
 public final class JoinFiles {
 
+  static final String KEEP_MEMBERSHIP = "A node that is set up already only needs koinode started.";
+
   private final Path configuration;
   private final Path key;
   private final Path attempt;
@@ -43,7 +45,8 @@ public final class JoinFiles {
     resumed = Files.exists(attempt);
     for (Path file : resumed ? List.of(configuration) : List.of(configuration, key)) {
       if (Files.exists(file) && !overwrite) {
-        throw new IOException(file + " exists already; --force replaces it and keeps a copy");
+        String refusal = file + " exists already; --force replaces it and keeps a copy";
+        throw new IOException(file.equals(configuration) ? refusal + ". " + KEEP_MEMBERSHIP : refusal);
       }
     }
     if (!resumed) {

@@ -60,7 +60,8 @@ public final class NewCluster {
    */
   public void write(Path file, InitOptions options) throws IOException {
     if (Files.exists(file) && !overwrite) {
-      throw new FileAlreadyExistsException(file.toString(), null, "exists already; --force overwrites it");
+      throw new FileAlreadyExistsException(
+          file.toString(), null, "exists already; --force overwrites it. " + JoinFiles.KEEP_MEMBERSHIP);
     }
     String text = InitFile.render(options);
     makeFolderOf(file);

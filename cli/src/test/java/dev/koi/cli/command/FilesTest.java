@@ -154,7 +154,7 @@ class FilesTest {
     Path file = Files.writeString(folder.resolve("koi.conf"), "; mine");
     Run run = Run.koi("init", "--password", "long enough password", "-f", file.toString());
     assertThat(run.code()).isEqualTo(1);
-    assertThat(run.err()).contains("exists already; --force overwrites it");
+    assertThat(run.err()).contains("exists already; --force overwrites it", "only needs koinode started");
     assertThat(file).hasContent("; mine");
     Run forced = Run.koi("init", "--force", "--password", "long enough password", "-f", file.toString());
     assertThat(forced.code()).as(forced.err()).isZero();

@@ -15,6 +15,7 @@ import dev.koi.node.log.Words;
 import dev.koi.node.port.Reread;
 import dev.koi.wire.seal.KeyRing;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +57,17 @@ final class Reader {
     return read(false);
   }
 
+  /** Leaves out the warnings, which would describe an empty configuration. */
+  private static Reread notSetUp(Loaded loaded) {
+    List<String> errors =
+        loaded.problems().stream()
+            .filter(problem -> problem.severity() == Severity.ERROR)
+            .map(Problem::toString)
+            .toList();
+    String next = "This node is not set up. Run `koi init` on the first node, or `koi join` on another.";
+    return new Reread.Mistakes(append(errors, next));
+  }
+
   private Reread read(boolean starting) {
     NodeName otherwise = options.name();
     String nameless = "";
@@ -65,6 +77,9 @@ final class Reader {
       nameless = e.getMessage() + ": write node.name, or use -n";
     }
     Loaded loaded = starting ? Loader.loadAtStart(files, otherwise) : Loader.load(files, otherwise);
+    if (starting && !files.isEmpty() && files.stream().allMatch(Files::notExists)) {
+      return notSetUp(loaded);
+    }
     List<String> lines = loaded.problems().stream().map(Problem::toString).toList();
     Configuration configuration = loaded.configuration();
     Stated stated = loaded.stated();
