@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from harness.debian import ROOT
 
 BLOCK = re.compile(r"^```(sh|console)\n(.*?)^```\n(?:\n```text\n(.*?)^```\n)?", re.MULTILINE | re.DOTALL)
-COMMAND = re.compile(r"^.*<<END\n(?:.*\n)*?END$|^[^#\n].*$", re.MULTILINE)
+COMMAND = re.compile(r"^.*<<END\n(?:.*\n)*?END$|^[^#\n](?:.*&&\n)*.*$", re.MULTILINE)
 # These change nothing, so a reader who was too quick repeats them.
 QUESTION = re.compile(r'koi (status|why|failovers|doctor)[^&]*$|curl |psql \S+ -Atc "SELECT')
 # Exit code 4 reports a state of the cluster, which the page may be about.
@@ -62,6 +62,8 @@ class Walkthrough:
 
     def follow(self, text):
         for step in map(parse_step, BLOCK.finditer(text)):
+            if "KOI_URL" in step.source:
+                continue  # a test that serves a repository has put its address there
             running = [name for name, machine in self.machines.items() if machine.init]
             for host in step.hosts or running[:1]:
                 for command in step.commands[:-1]:

@@ -84,7 +84,8 @@ class FolderTest(unittest.TestCase):
         run("sha256sum", "--check", "SHA256SUMS", WORK / "first/SHA256SUMS", cwd=self.public)
         sbom = json.loads((self.public / f"sbom/koi-{self.old}-linux-{MACHINE}.cdx.json").read_text())
         self.assertEqual(self.old, sbom["metadata"]["component"]["version"])
-        self.assertIn(f"{URL}/koi.sources", (self.public / "manual/install.html").read_text())
+        for page in "install", "quick-start", "start/postgresql":
+            self.assertIn(f"{URL}/koi.sources", (self.public / f"manual/{page}.html").read_text())
 
     def test_a_version_is_withdrawn_but_neither_replaced_nor_slipped_in(self) -> None:
         for file in list(self.public.rglob(f"*{self.old}.1[-_]*")):
@@ -164,8 +165,8 @@ class InstallTest(MachinesCase):
             offline = 'Acquire { Retries 0; http::Proxy::deb.debian.org "http://127.0.0.1:9"; };'
             machine.run(f"echo '{offline}' >/etc/apt/apt.conf.d/offline")
             self.serve(machine)
-            self.follow(machine, "## With apt", "## With dnf")
-        Walkthrough("quick-start.md", self.machines).until("## 5.")
+        self.follow(machine, "## With apt", "## With dnf")
+        Walkthrough("quick-start.md", self.machines, lambda page: page.replace("KOI_URL", URL)).until("## 5.")
         master = self.machines[
             json.loads(machine.attempt("koi status -o json").stdout)["groups"][0]["master"]
         ]
