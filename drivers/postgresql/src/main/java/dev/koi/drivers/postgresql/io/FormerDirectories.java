@@ -51,6 +51,17 @@ public record FormerDirectories(Instance pg) {
         .toList();
   }
 
+  /**
+   * A server that is started in a former directory must not write into a live tablespace. After an
+   * interrupted clone, the directory that links there is not the one that was set aside last.
+   */
+  void redirectTablespace(Path live, Path former) {
+    all().stream()
+        .flatMap(copy -> Disk.list(Path.of(copy.name(), "pg_tblspc")).stream())
+        .filter(link -> Disk.isSame(link, live))
+        .forEach(link -> Disk.link(link, former));
+  }
+
   /** Lists those with user data for {@code koi replica list}. */
   public void report() {
     for (FormerCopy copy : all()) {

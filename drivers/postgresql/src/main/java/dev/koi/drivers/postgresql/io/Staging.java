@@ -135,17 +135,16 @@ public record Staging(Instance pg, String name) {
   }
 
   /** Moves the copy up into its folder, and what was there into {@code old-TIME}. */
-  private static void installTablespace(Path link, Path copy, Path aside) {
+  private void installTablespace(Path link, Path copy, Path aside) {
     Path folder = Disk.parent(copy);
     Path old = folder.resolve(FormerDirectories.suffix(aside));
     for (String version :
         Disk.names(copy).stream().filter(each -> each.startsWith("PG_")).toList()) {
       if (Files.exists(folder.resolve(version))) {
         Disk.makeFolder(old);
+        new FormerDirectories(pg).redirectTablespace(folder, old);
         Disk.rename(folder.resolve(version), old.resolve(version));
-        Disk.list(aside.resolve("pg_tblspc")).stream()
-            .filter(former -> Disk.isSame(former, folder))
-            .forEach(former -> Disk.link(former, old));
+        pg.out().line("Moved the previous files of the tablespace " + folder + " to " + old + ".");
       }
       Disk.rename(copy.resolve(version), folder.resolve(version));
     }

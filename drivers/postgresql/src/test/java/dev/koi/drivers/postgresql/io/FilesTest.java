@@ -62,6 +62,23 @@ class FilesTest {
   }
 
   @Test
+  void aCopyFromAnInterruptedCloneDoesNotKeepTheLiveTablespace() throws IOException {
+    Path former = Disk.parent(write("data.old-20200101T000000Z/pg_tblspc/0", "")).resolve("1");
+    write("space/PG_15/table", "former");
+    Disk.link(former, folder.resolve("space"));
+    write("lib.sh", "");
+    write("server.sh", "stop_server() { :; }"); // no server runs
+    Staging clone = Staging.fresh(instance());
+    write("space/koi-new/PG_15/table", "cloned");
+    Disk.makeFolder(clone.path().resolve("pg_tblspc"));
+    Disk.makeFolder(instance().state());
+    Disk.link(clone.path().resolve("pg_tblspc/1"), folder.resolve("space/koi-new"));
+    clone.install();
+    assertThat(former.resolve("PG_15/table")).hasContent("former");
+    assertThat(folder.resolve("data/pg_tblspc/1/PG_15/table")).hasContent("cloned");
+  }
+
+  @Test
   void aCopyTakesOnlyItsOwnTablespacesWithIt() {
     Path links = Disk.parent(write("data.old-20200101T000000Z/pg_tblspc/0", ""));
     Path live = write("space/PG_15", "");
