@@ -65,9 +65,16 @@ public record Master(Instance pg, String host, String conninfo) {
     return Standbys.name(pg.call().node());
   }
 
-  /** For the WAL receiver. The worker that synchronizes logical slots needs a database. */
+  /**
+   * For the WAL receiver. The worker that synchronizes logical slots needs a database.
+   *
+   * <p>A checkpoint that gives up the slot waits for its sender to end. The sender first sends its
+   * last message, which wal_sender_timeout does not limit, so it gets a time-out for TCP.
+   */
   public String standbyConninfo() {
-    return conninfo + " dbname=postgres application_name=" + slot();
+    return conninfo
+        + " options='-c tcp_user_timeout=30000' dbname=postgres application_name="
+        + slot();
   }
 
   Psql sql() {
