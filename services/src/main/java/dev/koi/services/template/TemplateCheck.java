@@ -37,10 +37,10 @@ public final class TemplateCheck {
     try {
       DurableFiles.setMode(folder, DurableFiles.PUBLIC_EXECUTABLE);
       for (Template.File file : template.files()) {
-        file.createIn(folder);
+        copy(file, folder);
       }
       if (Files.notExists(folder.resolve(check.name()))) {
-        check.createIn(folder);
+        copy(check, folder);
       }
       // The interpreter is named, because the temporary folder may be mounted noexec.
       String interpreter = check.text().lines().findFirst().orElseThrow().substring("#!".length());
@@ -53,6 +53,13 @@ public final class TemplateCheck {
     } finally {
       DurableFiles.deleteTree(folder);
     }
+  }
+
+  /** The copy need not survive a power cut, and flushing it would delay each change. */
+  private static void copy(Template.File file, Path folder) throws IOException {
+    DurableFiles.setMode(
+        Files.writeString(folder.resolve(file.name()), file.text()),
+        file.executable() ? DurableFiles.PUBLIC_EXECUTABLE : DurableFiles.PUBLIC);
   }
 
   /**

@@ -42,7 +42,33 @@ public final class Trial implements AutoCloseable {
   }
 
   public void run() {
-    create();
+    SettingsText text = new Configuration(pg).text();
+    Disk.write(settingsFile, text.includeOwn() + "\n" + Text.ofLines(text.shared()));
+    Disk.writeRaw(folder.resolve("pg_hba.conf"), Text.ofLines(rules) + "local all all peer\n");
+    DataDirectory data = new DataDirectory(pg);
+    // min_wal_size must suit the size of a segment.
+    Segments segments = data.isUsable() ? data.control().segments() : Segments.DEFAULT;
+    boolean testsInitdb =
+        !data.isUsable() || pg.call().changes("LOCALE", "ENCODING", "CHECKSUMS", "POSTGRES");
+    if (testsInitdb || !startsWithoutCatalogs(segments)) {
+      initdb(segments);
+      start(folder.resolve("log"), List.of());
+    }
+  }
+
+  /** The lack of catalogs may be why it does not, so only a whole database can refuse a change. */
+  private boolean startsWithoutCatalogs(Segments segments) {
+    try {
+      BareDirectory.create(pg, directory, segments);
+      start(folder.resolve("bare.log"), List.of("autovacuum=off", "restart_after_crash=off"));
+      return true;
+    } catch (Failure _) {
+      Disk.deleteTree(directory);
+      return false;
+    }
+  }
+
+  private void start(Path log, List<String> overrides) {
     if (ask("wal_level").equals("minimal")) {
       throw new Failure("settings: replication needs wal_level replica or logical.");
     }
@@ -51,10 +77,11 @@ public final class Trial implements AutoCloseable {
         throw new Failure("settings: replication and koi's checks need " + name + " of 3 or more.");
       }
     }
-    Path log = folder.resolve("log");
-    try (SideServer server = new SideServer(pg, directory, log, settings())) {
+    List<String> settings = settings();
+    settings.addAll(overrides);
+    try (SideServer server = new SideServer(pg, directory, log, settings)) {
       // A library that was loaded only warns of a misspelt setting of its own.
-      if (!server.awaitReady(20, () -> {})
+      if (!server.awaitReady(5, () -> {})
           || Text.containsAny(
               Disk.read(log),
               "invalid configuration parameter name",
@@ -64,10 +91,7 @@ public final class Trial implements AutoCloseable {
     }
   }
 
-  private void create() {
-    DataDirectory data = new DataDirectory(pg);
-    // min_wal_size must suit the size of a segment.
-    Segments segments = data.isUsable() ? data.control().segments() : Segments.DEFAULT;
+  private void initdb(Segments segments) {
     Command.Result initdb =
         Staging.initdb(pg, directory)
             .add("--no-sync", "--wal-segsize=" + (segments.size() >> 20))
@@ -75,9 +99,6 @@ public final class Trial implements AutoCloseable {
     if (!initdb.ok()) {
       throw new Failure(initdb.errors().replaceFirst("^initdb: error: ", ""));
     }
-    SettingsText text = new Configuration(pg).text();
-    Disk.write(settingsFile, text.includeOwn() + "\n" + Text.ofLines(text.shared()));
-    Disk.writeRaw(folder.resolve("pg_hba.conf"), Text.ofLines(rules) + "local all all peer\n");
   }
 
   private List<String> settings() {
@@ -117,12 +138,10 @@ public final class Trial implements AutoCloseable {
   /** Says what the server has logged, without the places in the files of this test. */
   private Failure refusal(String log) {
     Matcher rule = RULE.matcher(log);
+    String faultyRule = "";
     if (rule.find() && Integer.parseInt(rule.group(1)) <= rules.size()) {
-      pg.out()
-          .line(
-              "pg_hba.conf: "
-                  + new String(
-                      rules.get(Integer.parseInt(rule.group(1)) - 1).getBytes(ISO_8859_1), UTF_8));
+      String raw = rules.get(Integer.parseInt(rule.group(1)) - 1);
+      faultyRule = "pg_hba.conf: " + new String(raw.getBytes(ISO_8859_1), UTF_8) + "\n";
     }
     String place = " in file \"" + Pattern.quote(settingsFile.toString()) + "\" line \\d+";
     String causes =
@@ -141,7 +160,8 @@ public final class Trial implements AutoCloseable {
             .map(found -> found.group(1))
             .collect(Collectors.joining("\n"));
     return new Failure(
-        "PostgreSQL rejects this: "
+        faultyRule
+            + "PostgreSQL rejects this: "
             + (causes.isEmpty() ? Messages.lastError(Text.lines(log)) : causes));
   }
 
