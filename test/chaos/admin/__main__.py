@@ -15,8 +15,18 @@ from pathlib import Path
 
 from harness import debian
 from harness.container import cgroup_mount
+from harness.pgbench import pgbench_program
 
-from . import definition_actions, faults, operations, postgresql_actions, redis_actions, replica_actions
+from . import (
+    busy_actions,
+    definition_actions,
+    faults,
+    operations,
+    postgresql_actions,
+    redis_actions,
+    replica_actions,
+)
+from .busy import BusyPostgreSQL, Shape
 from .checks import Violation
 from .database import Database
 from .deck import UPGRADE, Action, Deck
@@ -40,16 +50,24 @@ PARTICULAR = {
 }
 
 
-def actions_of(database: str) -> dict[str, Action]:
+def actions_of(database: str, busy: bool) -> dict[str, Action]:
     """The last release cannot run pgBackRest, so that run has no upgrade."""
-    actions = {action.name: action for action in COMMON + PARTICULAR[database]}
+    chosen = busy_actions.COMMON + busy_actions.ACTIONS if busy else COMMON + PARTICULAR[database]
+    actions = {action.name: action for action in chosen}
     if database == "pgbackrest":
         del actions[UPGRADE]
     return actions
 
 
+def positive(text: str) -> int:
+    if not text.isdecimal() or int(text) < 1:
+        raise argparse.ArgumentTypeError(f"{text} is not a whole number of 1 or more")
+    return int(text)
+
+
 def parse_options() -> argparse.Namespace:
     sections = {"actions": COMMON} | {f"with {name}": actions for name, actions in PARTICULAR.items()}
+    sections["with --busy, only these"] = busy_actions.COMMON + busy_actions.ACTIONS
     listing = [
         f"{title}:\n" + "".join(f"  {action.name:<26}{action.help}\n" for action in actions)
         for title, actions in sections.items()
@@ -75,17 +93,34 @@ def parse_options() -> argparse.Namespace:
         "--revert", choices=REVERTS, help="take this fix out, and run the action that needs it"
     )
     parser.add_argument("--keep", action="store_true", help="keep the logs of a run that passes, too")
+    busy = parser.add_argument_group("a busy PostgreSQL")
+    busy.add_argument("--busy", action="store_true", help="pgbench, a standby that lags, and low WAL limits")
+    busy.add_argument("--size", type=positive, metavar="MB", help="of the database (default: 2048)")
+    busy.add_argument("--connections", type=positive, metavar="N", help="of pgbench (default: 1000)")
+    busy.add_argument(
+        "--rate", type=positive, metavar="N", help="transactions a second (default: one for 10 connections)"
+    )
     options = parser.parse_args()
     if revert := REVERTS.get(options.revert):
         if options.database not in (None, revert.database):
             parser.error(f"--revert {options.revert} needs --database {revert.database}")
         options.database, options.only = revert.database, options.only or [revert.action]
+        if revert.busy and not options.busy:
+            options.busy = True
+            options.size, options.connections = options.size or 30, options.connections or 50
     options.database = options.database or "postgresql"
-    known = actions_of(options.database)
+    if options.busy and options.database != "postgresql":
+        parser.error("--busy needs --database postgresql")
+    if not options.busy and (options.size or options.connections or options.rate):
+        parser.error("--size, --connections and --rate need --busy")
+    connections = options.connections or 1000
+    options.shape = Shape(options.size or 2048, connections, options.rate or connections / 10)
+    known = actions_of(options.database, options.busy)
     options.actions = ",".join(options.only or known).split(",")
     for name in options.actions:
         if name not in known:
-            parser.error(f"--only: {options.database} has no action {name!r}; --help lists them")
+            kind = "--busy" if options.busy else options.database
+            parser.error(f"--only: {kind} has no action {name!r}; --help lists them")
     if options.minutes is None:
         options.minutes = 0 if options.only else 10
     if not 0 <= options.minutes < float("inf"):
@@ -95,7 +130,7 @@ def parse_options() -> argparse.Namespace:
     return options
 
 
-def obstacle(database: str) -> str | None:
+def obstacle(database: str, busy: bool) -> str | None:
     if os.geteuid() != 0:
         return "it needs root"
     if missing := [
@@ -106,6 +141,8 @@ def obstacle(database: str) -> str | None:
         return "cgroup v2 is not mounted"
     if database != "redis" and ctypes.util.find_library("pq") is None:
         return "missing: libpq5"
+    if busy and pgbench_program() is None:
+        return "missing: pgbench, of the package postgresql"
     return None
 
 
@@ -122,12 +159,20 @@ class Session:
         self.lines.append(f"{time.strftime('%H:%M:%S', time.gmtime())} {time.monotonic():.2f} {text}")
         print(time.strftime("%H:%M:%S", time.gmtime()), text, flush=True)
 
+    def log_detail(self, text: str) -> None:
+        self.log(f"    {text}")
+
     def execute(self, root: Path, first_package: Path, package: Path, cleanup: contextlib.ExitStack) -> int:
         options = self.options
         self.log(f"seed {options.seed}, {options.database}, Debian {options.debian}, {package.name}")
-        site = Site(root, cleanup)
+        site = Site(root, cleanup, data_on_disk=options.busy)
         package = Path(shutil.copy(package, site.folder))  # another build may replace it meanwhile
-        run = Run(site, DATABASES[options.database](site), package, lambda text: self.log(f"    {text}"))
+        database = (
+            BusyPostgreSQL(site, options.shape, cleanup, self.log_detail)
+            if options.busy
+            else DATABASES[options.database](site)
+        )
+        run = Run(site, database, package, self.log_detail)
         try:
             install(site, run.database, first_package)
             run.start(cleanup)
@@ -143,6 +188,7 @@ class Session:
             f"PASSED: seed {options.seed}: {sum(self.deck.occurred.values())} steps with all "
             f"{len(self.deck.occurred)} actions, {run.probes} probes, "
             f"{run.writer.acknowledged_since(0)} acknowledged writes"
+            + "".join(f", {figure}" for figure in database.summary())
         )
         return PASSED
 
@@ -161,7 +207,7 @@ class Session:
             self.log(self.step)
             run.random.seed(f"{options.seed} {number}")
             try:
-                actions_of(options.database)[name].perform(run)
+                actions_of(options.database, options.busy)[name].perform(run)
                 self.deck.record(name, applied=True)
             except NotApplied as reason:
                 run.log(f"not applied: {reason}")
@@ -196,7 +242,7 @@ def main() -> int:
         signal.signal(number, interrupt)
     os.umask(0o022)
     try:
-        if reason := obstacle(options.database):
+        if reason := obstacle(options.database, options.busy):
             raise AssertionError(reason)
         make_root = debian.backup_root if options.database == "pgbackrest" else debian.database_root
         root, package = make_root(options.debian), debian.deb()

@@ -78,6 +78,16 @@ def unequal_data(contents: Mapping[str, Contents]) -> str | None:
     return None
 
 
+def unbalanced_accounts(totals: Mapping[str, tuple[int, int, int]]) -> str | None:
+    """Each node gives the sum of all payments, that of all balances, and a digest of the balances."""
+    for node, (paid, balance, _) in totals.items():
+        if paid != balance:
+            return (
+                f"the data is wrong: on {node} the payments add up to {paid}, and the accounts to {balance}"
+            )
+    return f"the accounts differ: {dict(totals)}" if len(set(totals.values())) > 1 else None
+
+
 def defined_value(export: str, key: str) -> str | None:
     """The value of a key that the text of `koi export` has at most once."""
     found = re.search(rf'^ *{key} +"?(.*?)"?$', export, re.MULTILINE)

@@ -11,6 +11,16 @@ from .machines import Machine, Site
 WRITE_TIMEOUT_SECONDS = 5
 READ_TIMEOUT_SECONDS = 30
 
+# Outlasts the stalls of a busy machine, with a failover that takes 10 s instead of the profile's 24 s.
+LEASE = """time {
+  profile relaxed
+  heartbeat_interval 300ms
+  election_timeout 2s
+  lease_soft 5s
+  lease_hard 7s
+  guard_budget 2s
+}"""
+
 
 class Database(ABC):
     """Methods that talk to a server raise pgclient.DatabaseError."""
@@ -22,6 +32,8 @@ class Database(ABC):
     log_files: str  # a shell pattern
     listen_parameter: str  # of the template, for the addresses to listen on
     listen_values: tuple[str, str]  # its default, and another one that works
+    copy_seconds = 0  # what a copy of the data may add to a recovery
+    lease = LEASE  # for koi.conf
 
     def __init__(self, site: Site) -> None:
         self.site = site
@@ -58,4 +70,12 @@ class Database(ABC):
 
     def further_checks(self, master: Machine, thorough: bool) -> list[Callable[[], str | None]]:
         """Each is repeated until it finds nothing, or for too long."""
+        return []
+
+    def violation(self) -> str | None:
+        """What its own observers have found. It is asked whenever the run waits."""
+        return None
+
+    def summary(self) -> list[str]:
+        """For the last line of a run that has passed."""
         return []

@@ -13,16 +13,6 @@ SECOND_GROUP = "web"
 SECOND_VIP = "192.0.2.11"
 PACKAGE = "koi.deb"
 
-# Outlasts the stalls of a busy machine, with a failover that takes 10 s instead of the profile's 24 s.
-LEASE = """time {
-  profile relaxed
-  heartbeat_interval 300ms
-  election_timeout 2s
-  lease_soft 5s
-  lease_hard 7s
-  guard_budget 2s
-}"""
-
 
 def copy_package(machine: Machine, package: Path) -> None:
     shutil.copyfile(package, machine.path(f"/root/{PACKAGE}"))
@@ -52,7 +42,7 @@ def install_software(machine: Machine, database: Database, package: Path) -> Non
 
 
 def add_services_and_start(machine: Machine, database: Database) -> None:
-    edit(machine, CONFIG, r"^time \{[^}]*\}", f"{LEASE}\n\ngroup {SECOND_GROUP} {{\n}}")
+    edit(machine, CONFIG, r"^time \{[^}]*\}", f"{database.lease}\n\ngroup {SECOND_GROUP} {{\n}}")
     machine.run(f"koi service add {database.name} {database.parameters}")
     machine.run(f"koi service add vip {VIP}/24")
     machine.run(f"koi service add vip {SECOND_VIP}/24 --group {SECOND_GROUP}")

@@ -1,8 +1,9 @@
-"""Three Debian machines and a client on one LAN, in namespaces. All their files are in memory."""
+"""Three Debian machines and a client on one LAN, in namespaces. All but large data is in memory."""
 
 import contextlib
 import ctypes
 import os
+import shutil
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
@@ -24,13 +25,18 @@ class CommandFailed(Exception):
 
 
 class Machine:
-    def __init__(self, name: str, root: Path, folder: Path, network: Network) -> None:
+    def __init__(self, name: str, root: Path, folder: Path, network: Network, disk: Path | None) -> None:
         self.name, self.network = name, network
         self.address = f"192.0.2.{NAMES.index(name) + 1}"
         self.container = Container(name, root, folder, network.machine(name))
         self.data_disk = folder / "data"
         self.data_disk.mkdir()
-        run("mount", "-t", "tmpfs", "-o", f"size={DATA_DISK_SIZE},mode=755", "none", self.data_disk)
+        if disk is None:
+            run("mount", "-t", "tmpfs", "-o", f"size={DATA_DISK_SIZE},mode=755", "none", self.data_disk)
+        else:
+            (disk / name).mkdir()
+            run("mount", "--bind", disk / name, self.data_disk)
+        self.boots = 0
         self._connected = False
 
     def __str__(self) -> str:
@@ -62,6 +68,14 @@ class Machine:
         fields = (line.split(maxsplit=2) for line in lines)
         return [pid for pid, state, name in fields if name == program and not state.startswith("Z")]
 
+    def host_pids(self) -> list[int]:
+        """The ids on the host of all its processes."""
+        pids: list[int] = []
+        for folder, _, _ in os.walk(self.container.cgroup):
+            with contextlib.suppress(OSError):  # the cgroup was just removed
+                pids += map(int, Path(folder, "cgroup.procs").read_text().split())
+        return pids
+
     def signal(self, name: str, pids: list[str]) -> None:
         """A process may have ended since it was listed."""
         self.attempt(f"kill -{name} {' '.join(pids)}")
@@ -69,6 +83,7 @@ class Machine:
     def power_on(self) -> None:
         self.network.connect(self.name, LAN, f"{self.address}/24")
         self._connected = True
+        self.boots += 1
         self.container.boot()
 
     def disconnect(self) -> None:
@@ -100,7 +115,11 @@ class Machine:
 class Site:
     """The machines, which are off at first. `cleanup` removes everything."""
 
-    def __init__(self, root: Path, cleanup: contextlib.ExitStack) -> None:
+    def __init__(self, root: Path, cleanup: contextlib.ExitStack, data_on_disk: bool = False) -> None:
+        disk = None
+        if data_on_disk:
+            disk = Path(tempfile.mkdtemp(prefix="koi-admin-data-", dir=os.environ.get("TMPDIR", "/var/tmp")))
+            cleanup.callback(shutil.rmtree, disk)
         self.folder = Path(tempfile.mkdtemp(prefix="koi-admin-"))
         cleanup.callback(self.folder.rmdir)
         enter_private_mounts()
@@ -110,7 +129,7 @@ class Site:
         cleanup.callback(self.network.remove)
         self.network.connect("client", LAN, "192.0.2.100/24")
         self.client_namespace: str = self.network.machine("client")
-        self.machines = [Machine(name, root, self.folder / name, self.network) for name in NAMES]
+        self.machines = [Machine(name, root, self.folder / name, self.network, disk) for name in NAMES]
         for machine in self.machines:
             cleanup.callback(machine.container.cut_power)
 

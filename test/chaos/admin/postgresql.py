@@ -45,6 +45,7 @@ class PostgreSQL(Database):
     log_files = "/var/log/postgresql/*.log"
     listen_parameter = "listen"
     listen_values = ("*", "0.0.0.0")
+    settings = SETTINGS
 
     def __init__(self, site: Site) -> None:
         super().__init__(site)
@@ -80,7 +81,7 @@ class PostgreSQL(Database):
             f"chown postgres: {self.data_mount} && "
             f"pg_createcluster --start {self.version} main -- --wal-segsize={SEGMENT_MEGABYTES}"
         )
-        machine.path(f"{self.config}/conf.d/site.conf").write_text(SETTINGS)
+        machine.path(f"{self.config}/conf.d/site.conf").write_text(self.settings)
         command = machine.path("/usr/local/bin/archive-wal")
         command.write_text(ARCHIVE_COMMAND)
         command.chmod(0o755)
@@ -126,12 +127,12 @@ class PostgreSQL(Database):
         machine.run(f"rm -rf {self.data}.old-*")
 
     def further_checks(self, master: Machine, thorough: bool) -> list[Callable[[], str | None]]:
-        checks = [partial(self._corruption, machine, thorough) for machine in self.site.machines]
+        options = "--heapallindexed" if thorough else "--heapallindexed --schema=public"
+        checks = [partial(self.corruption, machine, options) for machine in self.site.machines]
         return [self._archive_check(master), *checks]
 
-    def _corruption(self, machine: Machine, thorough: bool) -> str | None:
-        scope = "" if thorough else "--schema=public"
-        passed, output = machine.attempt(f"{self.tool('pg_amcheck')} --heapallindexed {scope} app")
+    def corruption(self, machine: Machine, options: str) -> str | None:
+        passed, output = machine.attempt(f"{self.tool('pg_amcheck')} {options} app")
         return None if passed else f"pg_amcheck fails on {machine}: {output.strip()[:1000]}"
 
     def archived_files(self) -> set[str]:

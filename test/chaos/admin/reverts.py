@@ -12,6 +12,7 @@ class Revert:
     action: str  # that exposes the fault
     violation: str  # a regular expression for what the run must report
     edits: tuple[tuple[str, str, str], ...]  # a script, a regular expression and its replacement
+    busy: bool = False
 
     def apply(self, site: Site) -> None:
         """Raises LookupError if a script has changed so that an edit no longer applies."""
@@ -53,6 +54,14 @@ REVERTS = {
         "unsafe-setting",
         "acknowledged writes are lost",
         (("status", r"^\. \./lib\.sh$", r"\g<0>; export ALLOW_ASYNC_COMMITS=true"),),
+    ),
+    # A former master is cloned instead of rewound.
+    "needless-clone": Revert(
+        "postgresql",
+        "power-master",
+        "it could have been rewound",
+        (("follow", r"^ask_driver follow$", r"export KOI_KEEP_DATA=1; \g<0>"),),
+        busy=True,
     ),
     # A crashed Redis master ranks above its replicas, whatever its files hold.
     "short-aof": Revert(

@@ -89,7 +89,7 @@ class Run:
     def _check_verdicts(self) -> None:
         self._next_check = time.monotonic() + 5
         samples = {monitor.machine.name: monitor.samples[:] for monitor in self.monitors}
-        if violation := checks.false_ok(samples, self.writer.writes[:]):
+        if violation := checks.false_ok(samples, self.writer.writes[:]) or self.database.violation():
             raise Violation(violation)
 
     def writes_within(self, seconds: float, count: int = 1) -> bool:
@@ -102,7 +102,7 @@ class Run:
 
     def await_ok(self, follow_advice: bool = True) -> None:
         """Until every node says OK and names the same master."""
-        begin = time.monotonic()
+        begin, limit = time.monotonic(), RECOVERY_SECONDS + self.database.copy_seconds
         self._advice_seen.clear()
 
         def is_ok() -> bool:
@@ -116,8 +116,8 @@ class Run:
             return False
 
         while not self.wait(is_ok, REPORT_SECONDS):
-            if time.monotonic() - begin >= RECOVERY_SECONDS:
-                raise Violation(f"status is not OK after {RECOVERY_SECONDS} s: {self.status_text()}")
+            if time.monotonic() - begin >= limit:
+                raise Violation(f"status is not OK after {limit} s: {self.status_text()}")
             self.log(f"waiting: {self.status_text()}")
 
     def follow_advice(self, candidate: Machine | None = None) -> list[str]:
@@ -184,11 +184,7 @@ class Run:
             self.probe()
 
     def probe(self) -> None:
-        """Takes an OK at its word: the master dies, another must take writes, and none may be lost.
-
-        The master first loses the other nodes but not the client, so that a write which it acknowledges
-        alone is certain to be lost.
-        """
+        """Takes an OK at its word: the master dies, another must take writes, and none may be lost."""
         named = (master_of(m.latest) for m in self.monitors if m.latest and m.latest["verdict"] == "OK")
         if (name := next(filter(None, named), None)) is None:
             self.log(f"status has just left OK: {self.status_text()}")
@@ -197,13 +193,23 @@ class Run:
         self.log(f"probe: the master {master} dies")
         self.end_unprotected()
         self.probes += 1
+        with self.lost(master, "although status had said OK"):
+            self.eventually(self._check_writes)
+
+    @contextlib.contextmanager
+    def lost(self, master: Machine, circumstance: str) -> Iterator[None]:
+        """The master is off, and another node takes writes.
+
+        It first loses the other nodes but not the client, so that a write which it acknowledges alone is
+        certain to be lost.
+        """
         for other in self.site.others(master):
             self.site.network.part(master.name, other.name, LAN)
         self.writes_within(2, count=3)
         master.power_off()
         self.site.network.heal()
-        self.await_writes(f"after the loss of {master}, although status had said OK")
-        self.eventually(self._check_writes)
+        self.await_writes(f"after the loss of {master}, {circumstance}")
+        yield
         master.power_on()
 
     @contextlib.contextmanager

@@ -49,6 +49,16 @@ class AdminChaosTest(unittest.TestCase):
         output = self.finish(self.start("--debian", "12", "--only", "power-master,unsafe-setting,move"), 0)
         self.assertRegex(output, r"PASSED: seed 1: \d+ steps with all 3 actions, [1-9]\d* probes")
 
+    def test_a_short_busy_run_rewinds_and_clones_only_what_it_must(self):
+        actions = "out-of-connections,behind-within-limit,behind-beyond-limit"
+        output = self.finish(
+            self.start("--busy", "--size", "100", "--connections", "100", "--only", actions), 0
+        )
+        self.assertRegex(
+            output, r"PASSED: seed 1: .* all 3 actions, .* [1-9]\d* of pgbench, [1-9]\d* rewinds"
+        )
+        self.assertRegex(output, r"is cloned from .: the master no longer had the WAL")
+
     def test_a_short_run_with_redis_passes(self):
         output = self.finish(self.start("--database", "redis", "--only", "power-master,full-disk,move"), 0)
         self.assertRegex(output, r"PASSED: seed 1: \d+ steps with all 3 actions, [1-9]\d* probes")
