@@ -25,9 +25,12 @@ def application(name: str) -> str:
     return f"host={ADDRESSES[name]} user=postgres password=bench dbname=postgres"
 
 
-def patroni_configuration(name: str, folder: Path | str, programs: Path) -> dict[str, Any]:
+def patroni_configuration(
+    name: str, folder: Path | str, programs: Path, max_connections: int = 100
+) -> dict[str, Any]:
     address = ADDRESSES[name]
     users = {"superuser": "postgres", "replication": "replicator"}
+    postgresql = {"use_pg_rewind": True, "parameters": {"max_connections": max_connections}}
     return {
         "scope": "bench",
         "name": name,
@@ -35,7 +38,7 @@ def patroni_configuration(name: str, folder: Path | str, programs: Path) -> dict
         "etcd3": {"hosts": [f"{address}:2379"], "use_proxies": True},
         "watchdog": {"mode": "off"},
         "bootstrap": {
-            "dcs": {**TIMERS, "synchronous_mode": True, "postgresql": {"use_pg_rewind": True}},
+            "dcs": {**TIMERS, "synchronous_mode": True, "postgresql": postgresql},
             "initdb": [{"encoding": "UTF8"}, {"locale": "C.UTF-8"}],
         },
         "postgresql": {
@@ -72,8 +75,8 @@ def etcd_command(name: str) -> list[str]:
 class PatroniSite:
     """The client tries the servers in turn, so no proxy and no health check adds to Patroni's outage."""
 
-    def __init__(self, programs: Path) -> None:
-        self.programs = programs
+    def __init__(self, programs: Path, max_connections: int = 100) -> None:
+        self.programs, self.max_connections = programs, max_connections
         self.folder = Path(tempfile.mkdtemp(prefix="koi-patroni-", dir="/tmp"))
         shutil.chown(self.folder, "postgres")
         self.network = Network()
@@ -81,19 +84,36 @@ class PatroniSite:
         self.processes: dict[str, list[subprocess.Popen[bytes]]] = {}
         self.writer = Writer([application(name) for name in ADDRESSES], self.client)
 
-    def begin(self) -> None:
+    def install(self) -> None:
         self.network.connect("client", "lan", "10.9.0.99/24")
         for name, address in ADDRESSES.items():
             self.network.connect(name, "lan", f"{address}/24")
             (self.folder / name).mkdir()
             shutil.chown(self.folder / name, "postgres")
             (self.folder / name / "patroni.yml").write_text(
-                json.dumps(patroni_configuration(name, self.folder / name, self.programs))
+                json.dumps(
+                    patroni_configuration(name, self.folder / name, self.programs, self.max_connections)
+                )
             )
         self.power_on()
-        with Connection(application(self.await_replicating()), namespace=self.client) as connection:
-            connection.query(Writer.TABLE)
+        self.as_superuser(self.await_replicating(), Writer.TABLE)
+
+    def start_writer(self) -> None:
         self.writer.start()
+
+    def conninfo(self, name: str) -> str:
+        return application(name)
+
+    def as_superuser(self, name: str, *statements: str) -> None:
+        with Connection(application(name), PATIENCE, self.client) as connection:
+            for statement in statements:
+                connection.query(statement)
+
+    def prepare_changes(self) -> None:
+        """Its settings are in etcd from the start."""
+
+    def set(self, master: str, setting: str, value: str) -> None:
+        self.request(master, "/config", {"postgresql": {"parameters": {setting: value}}}, method="PATCH")
 
     def spawn(self, name: str, command: list[str]) -> subprocess.Popen[bytes]:
         user = pwd.getpwnam("postgres")
@@ -132,13 +152,18 @@ class PatroniSite:
         for process in self.processes.pop(name):
             process.wait()
 
-    def request(self, name: str, path: str, body: dict[str, str] | None = None, port: int = 8008) -> bytes:
+    def request(
+        self,
+        name: str,
+        path: str,
+        body: dict[str, Any] | None = None,
+        port: int = 8008,
+        method: str | None = None,
+    ) -> bytes:
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         data = None if body is None else json.dumps(body).encode()
-        with (
-            network_namespace(self.client),
-            opener.open(f"http://{ADDRESSES[name]}:{port}{path}", data, 60) as reply,
-        ):
+        request = urllib.request.Request(f"http://{ADDRESSES[name]}:{port}{path}", data, method=method)
+        with network_namespace(self.client), opener.open(request, timeout=60) as reply:
             return bytes(reply.read())
 
     def roles(self) -> dict[str, str] | None:

@@ -27,7 +27,8 @@ RESTART, PAUSES, IDLE = "rolling restart", "pauses over 150 ms in a rolling rest
 
 def measure(name: str, site: KoiSite | PatroniSite, rounds: int) -> dict[str, list[float]]:
     try:
-        site.begin()
+        site.install()
+        site.start_writer()
         taken = {}
         for kind, fault in ((MOVE, site.move), (LOST, site.power_off)):
             print(f"bench/postgresql: {name}, {kind}", file=sys.stderr)

@@ -4,30 +4,59 @@ import contextlib
 import itertools
 import os
 import random
+import re
 import time
 from collections.abc import Callable
 from pathlib import Path
 
-from bench.patroni_site import PatroniSite
+from bench.patroni_site import ADDRESSES, PatroniSite
 from harness.cluster import await_that
 from harness.network import run
 from harness.pgclient import Writer
-from harness.postgresql_site import PATIENCE, PostgresqlSite
+from harness.postgresql_site import APPLICATION, PATIENCE, VIP, PostgresqlSite
 
 
 class KoiSite:
     """The same operations as PatroniSite. The client writes through the virtual IP."""
 
-    def __init__(self, profile: str) -> None:
-        self.profile, self.site = profile, PostgresqlSite()
+    def __init__(self, profile: str, max_connections: int = 100) -> None:
+        self.profile, self.max_connections, self.site = profile, max_connections, PostgresqlSite()
         self.power_off, self.power_on = self.site.power_off, self.site.power_on
         self.await_replicating, self.lost_rows = self.site.await_replicating, self.site.lost_rows
         self.remove, self.network = self.site.remove, self.site.network
 
-    def begin(self) -> None:
+    def install(self) -> None:
+        for name in self.site.data_nodes:
+            folder = self.site[name].folder / "postgresql/etc" / self.site.version / "main/conf.d"
+            (folder / "bench.conf").write_text(f"max_connections = {self.max_connections}\n")
+            (folder / "bench.conf").chmod(0o644)
         self.site.install(f"time {{\n  profile {self.profile}\n}}\n")
         self.site.create_application(self.await_replicating())
+
+    def start_writer(self) -> None:
         self.writer: Writer = self.site.start_writer()
+
+    def conninfo(self, name: str) -> str:
+        return APPLICATION.replace(VIP, ADDRESSES[name])
+
+    def as_superuser(self, name: str, *statements: str) -> None:
+        self.site.psql(name, *statements)
+
+    def prepare_changes(self) -> None:
+        """Takes the services into the cluster's definition."""
+        master = self.await_replicating()
+        export = self.site.execute(master, "koi", "export", "--local")
+        self.definition: str = re.sub(r"(?m)^revision .*\n", "", export)
+        self.apply(master, self.definition)
+
+    def apply(self, name: str, definition: str) -> None:
+        file = self.site[name].folder / "cluster.conf"
+        file.write_text(definition)
+        self.site.execute(name, "koi", "apply", str(file), "--settle", "0")
+
+    def set(self, master: str, setting: str, value: str) -> None:
+        template = "template postgresql\n"
+        self.apply(master, self.definition.replace(template, f"{template}settings {{ {setting} {value} }}\n"))
 
     def move(self, master: str) -> None:
         self.site.execute(master, "koi", "promote", random.choice(self.site.others(master)).name)

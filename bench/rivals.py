@@ -8,15 +8,17 @@ parts:
   cold        cold start to a virtual IP (the same)
   gateway     the faults of vip on two nodes (koi with tiebreak gateway, keepalived)
   fence       the same with a fence agent (koi with tiebreak fence, Pacemaker)
-  postgresql  write outage in a planned move and after a lost node (koi, Patroni)
+  postgresql  CPU and memory at rest; write outage in a planned move and after a lost node, also with many
+              connections and a standby that lags; a setting that needs a reload (koi, Patroni)
   puts        put latency and puts a second (koi, etcd)
-  idle        CPU and memory at rest (all)
+  idle        CPU and memory at rest (all but Patroni)
   busy        false failovers beside busy processes (as vip); ten minutes, so only with --part busy
 
-The default run takes about 25 minutes. Exit 1 if a run failed; a missed target is no failure.
+The default run takes about 30 minutes. Exit 1 if a run failed; a missed target is no failure.
 
 examples:
   bench/rivals --save all.json
+  bench/rivals --part postgresql -n 5
   bench/rivals --part vip --product koi --product keepalived -n 10
   bench/rivals --load all.json --part busy --save all.json
   bench/rivals --load all.json --markdown --chart docs/rivals.svg
@@ -62,6 +64,7 @@ SHORT = Options(
     vip_rounds=1,
     cold_rounds=1,
     postgresql_rounds=1,
+    connections=50,
     put_rounds=1,
     put_seconds=2,
     warm_up_seconds=5,
@@ -92,7 +95,7 @@ def parse() -> argparse.Namespace:
     add("--product", action="append", type=str.lower, choices=products, help="only this; may be repeated")
     faults = [fault.name for fault in FAULTS]
     add("--fault", action="append", choices=faults, help="of vip, gateway, fence only this; may be repeated")
-    add("--short", action="store_true", help="one round and short windows: about 4 minutes")
+    add("--short", action="store_true", help="one round and short windows: about 6 minutes")
     add("-n", type=positive, help="rounds of each part (default: 5 of vip, 2 of postgresql, 3 of others)")
     add("--profile", help=f"koi's profile for the virtual IP (default: {Options.profile})")
     probe = "koi's probe_time in ms, if not its default; the rivals do not look for a duplicate address"
@@ -101,6 +104,7 @@ def parse() -> argparse.Namespace:
         ("--token", "token_millis", "Corosync's token timeout in ms"),
         ("--warm-up", "warm_up_seconds", "seconds before idle CPU is measured"),
         ("--idle", "idle_seconds", "seconds for which it is measured"),
+        ("--connections", "connections", "connections to each server of a busy PostgreSQL"),
         ("--busy", "busy_seconds", "seconds of part busy"),
         ("--busy-processes", "busy_processes", "busy loops in that part"),
     ):

@@ -102,7 +102,9 @@ SECTIONS = {
     ),
     "PostgreSQL": (
         Metric("lost node, write outage", "ms", ("postgresql lost",), True),
+        Metric("the same with many connections and a standby that lags", "ms", ("postgresql lost busy",)),
         Metric("planned move, write outage", "ms", ("postgresql move",), True),
+        Metric("a setting that needs a reload, until all servers have it", "ms", ("postgresql reload",)),
         Metric("idle CPU of a node with its database", "%", ("postgresql cpu",)),
         Metric("memory of a node with its database", "MB", ("postgresql memory",)),
     ),

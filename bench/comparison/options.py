@@ -19,6 +19,7 @@ class Options:
     vip_rounds: int = 5
     cold_rounds: int = 3
     postgresql_rounds: int = 2
+    connections: int = 1000  # to each server of a busy PostgreSQL
     put_rounds: int = 3
     put_seconds: float = 3
     warm_up_seconds: float = 60

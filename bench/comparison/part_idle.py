@@ -1,4 +1,4 @@
-"""The part idle: CPU and memory of all products at rest, in one window."""
+"""The part idle: CPU and memory at rest, in one window. The part postgresql does the same for its own."""
 
 import statistics
 import time
@@ -11,7 +11,6 @@ from bench.comparison.etcd import Etcd
 from bench.comparison.hosts import NAMES, processes_in
 from bench.comparison.koi import Koi
 from bench.comparison.options import Options, record_failure, say
-from bench.comparison.part_postgresql import started_sites
 from bench.comparison.part_vip import vip_products
 from bench.comparison.product import Product
 from bench.comparison.results import Part
@@ -47,11 +46,6 @@ def subject(role: str, product: Product, names: Sequence[str] = NAMES) -> Subjec
 
 def start_subjects(options: Options, part: Part, cleanup: ExitStack) -> list[Subject]:
     subjects = []
-    for name, site in started_sites(options, part, "postgresql cpu", cleanup):
-        site.writer.stop()
-        assert site.network is not None
-        namespaces = [site.network.machine(each) for each in NAMES]
-        subjects.append(Subject("postgresql", name, namespaces, site.await_replicating))
     if options.runs("koi", part):
         koi = cleanup.enter_context(Koi("normal", runners=[RUNNER]))
         koi.start_all()
@@ -85,23 +79,31 @@ def healthy(subjects: list[Subject], part: Part) -> list[Subject]:
     return found
 
 
-def measure(options: Options, part: Part) -> None:
-    part.method = (
+def method(options: Options) -> str:
+    return (
         f"All clusters rest for {options.warm_up_seconds:g} s and are then measured together for "
         f"{options.idle_seconds:g} s. Figures are the mean of the nodes, each with all its processes, also "
-        "koi's guards and any scripts. Memory is resident memory, with a shared file counted once a node."
+        "koi's guards, drivers and scripts. Memory is what is resident, with a shared file once a node."
     )
+
+
+def measure_subjects(started: list[Subject], options: Options, part: Part) -> None:
+    subjects = healthy(started, part)
+    if not subjects:
+        return
+    say("warming up")
+    time.sleep(options.warm_up_seconds)
+    before = {each: (each.cpu_seconds(), time.monotonic()) for each in subjects}
+    time.sleep(options.idle_seconds)
+    after = {each: (each.cpu_seconds(), time.monotonic()) for each in subjects}
+    megabytes = {each: each.megabytes() for each in subjects}
+    for each in healthy(subjects, part):
+        used, elapsed = (end - begin for begin, end in zip(before[each], after[each], strict=True))
+        part.series(f"{each.role} cpu", each.product).add(100 * used / elapsed)
+        part.series(f"{each.role} memory", each.product).add(megabytes[each])
+
+
+def measure(options: Options, part: Part) -> None:
+    part.method = method(options)
     with ExitStack() as cleanup:
-        subjects = healthy(start_subjects(options, part, cleanup), part)
-        if not subjects:
-            return
-        say("warming up")
-        time.sleep(options.warm_up_seconds)
-        before = {each: (each.cpu_seconds(), time.monotonic()) for each in subjects}
-        time.sleep(options.idle_seconds)
-        after = {each: (each.cpu_seconds(), time.monotonic()) for each in subjects}
-        megabytes = {each: each.megabytes() for each in subjects}
-        for each in healthy(subjects, part):
-            used, elapsed = (end - begin for begin, end in zip(before[each], after[each], strict=True))
-            part.series(f"{each.role} cpu", each.product).add(100 * used / elapsed)
-            part.series(f"{each.role} memory", each.product).add(megabytes[each])
+        measure_subjects(start_subjects(options, part, cleanup), options, part)

@@ -1,58 +1,58 @@
-"""The part postgresql: the write outage under koi and under Patroni, measured as in bench/postgresql."""
+"""The part postgresql: idle cost, write outages and a changed setting under koi and under Patroni."""
 
-from collections.abc import Iterator
+from collections.abc import Callable
 from contextlib import ExitStack
+from functools import partial
 
+from bench.comparison import part_idle
+from bench.comparison.hosts import NAMES
 from bench.comparison.options import Options, record_failure, say
 from bench.comparison.results import Part
 from bench.comparison.versions import reason_to_skip, version
 from bench.patroni_site import TIMERS, PatroniSite
+from bench.postgresql_load import RATE, ROWS, create_accounts, loaded_outage
 from bench.postgresql_outage import KoiSite, outage
+from bench.postgresql_reload import reload_time
 from harness.cluster import Failure
 from harness.pgclient import DatabaseError, server_programs
 
 Site = KoiSite | PatroniSite
 PROFILE = "normal"
 RESTING_PAUSE = 0.5  # between the rows of the client whose cluster is not being measured
+SPARE_CONNECTIONS = 50
+LOADED = "postgresql lost busy"
 
 
-def started_sites(
-    options: Options, part: Part, metric: str, cleanup: ExitStack
-) -> Iterator[tuple[str, Site]]:
-    """Each with a client that is writing. One that does not start is a failure of `metric`."""
+def start_site(name: str, max_connections: int, part: Part, metric: str, cleanup: ExitStack) -> Site | None:
+    """One that does not start is a failure of `metric`."""
     programs = server_programs()
-    if (reason := reason_to_skip("PostgreSQL")) is not None or programs is None:
-        part.skipped["PostgreSQL"] = str(reason)
-        return
+    assert programs is not None
     database = f"PostgreSQL {programs.parent.name} with a synchronous standby"
-    for name in ("koi", "Patroni"):
-        if not options.runs(name, part):
-            continue
-        site: Site
-        if name == "koi":
-            site = KoiSite(PROFILE)
-            settings = f"profile {PROFILE}, {database}, the client uses a virtual IP"
-        else:
-            site = PatroniSite(programs)
-            timers = ", ".join(f"{key} {value}" for key, value in TIMERS.items())
-            settings = (
-                f"{version('patroni')}, {timers}, etcd on each node with heartbeat-interval 30, {database}, "
-                "the client tries the nodes in turn"
-            )
-        part.configurations[f"{name} with PostgreSQL"] = settings
-        cleanup.callback(site.remove)
-        try:
-            site.begin()
-        except (Failure, DatabaseError) as failure:
-            record_failure(part, metric, name, failure)
-        else:
-            yield name, site
+    site: Site
+    if name == "koi":
+        site = KoiSite(PROFILE, max_connections)
+        settings = f"profile {PROFILE}, {database}, the client uses a virtual IP"
+    else:
+        site = PatroniSite(programs, max_connections)
+        timers = ", ".join(f"{key} {value}" for key, value in TIMERS.items())
+        settings = (
+            f"{version('patroni')}, {timers}, etcd on each node with heartbeat-interval 30, {database}, "
+            "the client tries the nodes in turn"
+        )
+    part.configurations[f"{name} with PostgreSQL"] = settings
+    cleanup.callback(site.remove)
+    try:
+        site.install()
+    except (Failure, DatabaseError) as failure:
+        record_failure(part, metric, name, failure)
+        return None
+    return site
 
 
-def run_fault(site: Site, metric: str) -> float:
+def with_writes(site: Site, measure_outage: Callable[[], float]) -> float:
     site.writer.pause = 0.005
     try:
-        millis = outage(site, site.move if metric == "postgresql move" else site.power_off)
+        millis = measure_outage()
     finally:
         site.writer.pause = RESTING_PAUSE
     site.await_replicating()
@@ -61,23 +61,83 @@ def run_fault(site: Site, metric: str) -> float:
     return millis
 
 
-def measure(options: Options, part: Part) -> None:
-    part.method = (
-        "A client commits a row every 5 ms; the outage is the longest time between two acknowledged rows. A "
-        "lost node is unplugged and all its processes are killed. A run that loses a row has failed."
-    )
+def move(site: Site) -> float:
+    return with_writes(site, partial(outage, site, site.move))
+
+
+def lose_node(site: Site) -> float:
+    return with_writes(site, partial(outage, site, site.power_off))
+
+
+def lose_busy_node(site: Site, connections: int, number: int) -> float:
+    return with_writes(site, partial(loaded_outage, site, connections, number % 2))
+
+
+def start_client(site: Site) -> None:
+    site.start_writer()
+    site.writer.pause = RESTING_PAUSE
+
+
+def each_site(sites: dict[str, Site], part: Part, metric: str, step: Callable[[Site], float | None]) -> None:
+    """Records the figure, if the step gives one. A site that fails is left out from then on."""
+    for name, site in list(sites.items()):
+        try:
+            millis = step(site)
+        except (Failure, DatabaseError, OSError) as failure:
+            record_failure(part, metric, name, failure)
+            del sites[name]
+            continue
+        if millis is not None:
+            part.series(metric, name).add(millis)
+            say(f"{name}, {metric}: {millis:.0f} ms")
+
+
+def idle_subject(name: str, site: Site) -> part_idle.Subject:
+    assert site.network is not None
+    namespaces = [site.network.machine(each) for each in NAMES]
+    return part_idle.Subject("postgresql", name, namespaces, site.await_replicating)
+
+
+def measure_quiet(names: list[str], options: Options, part: Part) -> None:
     with ExitStack() as cleanup:
-        sites = {}
-        for name, site in started_sites(options, part, "postgresql move", cleanup):
-            site.writer.pause = RESTING_PAUSE
-            sites[name] = site
-        for metric in ("postgresql move", "postgresql lost") * options.postgresql_rounds:
-            for name, site in list(sites.items()):
-                try:
-                    millis = run_fault(site, metric)
-                except (Failure, DatabaseError, OSError) as failure:
-                    record_failure(part, metric, name, failure)
-                    del sites[name]  # its state is unknown
-                else:
-                    part.series(metric, name).add(millis)
-                    say(f"{name}, {metric}: {millis:.0f} ms")
+        started = {name: start_site(name, 100, part, "postgresql move", cleanup) for name in names}
+        sites = {name: site for name, site in started.items() if site is not None}
+        part_idle.measure_subjects([idle_subject(*each) for each in sites.items()], options, part)
+        each_site(sites, part, "postgresql move", start_client)
+        for _ in range(options.postgresql_rounds):
+            each_site(sites, part, "postgresql move", move)
+            each_site(sites, part, "postgresql lost", lose_node)
+        each_site(sites, part, "postgresql reload", lambda site: site.prepare_changes())
+        for _ in range(options.postgresql_rounds):
+            each_site(sites, part, "postgresql reload", reload_time)
+
+
+def measure_loaded(name: str, options: Options, part: Part) -> None:
+    with ExitStack() as cleanup:
+        site = start_site(name, options.connections + SPARE_CONNECTIONS, part, LOADED, cleanup)
+        sites = {} if site is None else {name: site}
+        each_site(sites, part, LOADED, start_client)
+        each_site(sites, part, LOADED, create_accounts)
+        for number in range(options.postgresql_rounds):
+            each_site(
+                sites, part, LOADED, partial(lose_busy_node, connections=options.connections, number=number)
+            )
+
+
+def measure(options: Options, part: Part) -> None:
+    part.connections = options.connections
+    part.method = (
+        f"{part_idle.method(options)} Then a client commits a row every 5 ms; the outage is the longest time "
+        "between two acknowledged rows. A lost node is unplugged and all its processes are killed. A run "
+        "that loses a row has failed. The setting is work_mem, by `koi apply --settle 0` and by Patroni's "
+        f"REST API. In a busy cluster, each server has {options.connections:,} connections of pgbench with "
+        f"{RATE} transactions a second. One standby, in turns, has an update of {ROWS:,} rows to replay, and "
+        "replays for a tenth of the time."
+    )
+    if (reason := reason_to_skip("PostgreSQL")) is not None:
+        part.skipped["PostgreSQL"] = reason
+        return
+    names = [name for name in ("koi", "Patroni") if options.runs(name, part)]
+    measure_quiet(names, options, part)
+    for name in names:
+        measure_loaded(name, options, part)

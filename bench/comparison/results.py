@@ -32,6 +32,7 @@ class Part:
     machine: str = ""
     method: str = ""
     seconds: float = 0.0  # of observation, where a target depends on it
+    connections: int = 0  # likewise
     configurations: dict[str, str] = field(default_factory=dict)
     skipped: dict[str, str] = field(default_factory=dict)
     metrics: dict[str, dict[str, Series]] = field(default_factory=dict)

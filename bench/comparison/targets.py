@@ -7,6 +7,7 @@ from bench.comparison.metrics import FALSE_FAILOVERS, SILENT_OVERLAP
 from bench.comparison.results import Results, Series
 
 BUSY_SECONDS = 600
+CONNECTIONS = 1000
 NOT_MEASURED = "not measured"
 
 
@@ -67,6 +68,33 @@ COST = (
     Ratio("put with one client", "put latency", "etcd", "put latency", 1),
     Ratio("puts a second with 32 clients", "put rate", "etcd", "put rate", 2.5, at_least=True),
 )
+POSTGRESQL = (
+    Ratio("idle CPU of a node with its database", "postgresql cpu", "Patroni", "postgresql cpu", 1.3),
+    Ratio("memory of a node with its database", "postgresql memory", "Patroni", "postgresql memory", 1.2),
+    Ratio("write outage after a lost node", "postgresql lost", "Patroni", "postgresql lost", 0.11),
+    Ratio("write outage in a planned move", "postgresql move", "Patroni", "postgresql move", 0.4),
+)
+
+
+def busy_database(results: Results) -> Verdict:
+    label, target = "write outage of a busy database, beyond an idle one", "at most 1,000 ms"
+    koi = results.by_product("postgresql lost busy").get("koi", Series())
+    busy, idle = koi.median(), results.by_product("postgresql lost").get("koi", Series()).median()
+    if busy is None or idle is None:
+        return Verdict(label, target, "", judge(False, koi) if koi.failures else NOT_MEASURED)
+    holds = busy - idle <= 1000
+    is_small = holds and results.parts["postgresql"].connections < CONNECTIONS
+    return Verdict(
+        label, target, f"{busy - idle:,.0f} ms", "too few connections" if is_small else judge(holds, koi)
+    )
+
+
+def quick_reload(results: Results) -> Verdict:
+    label, target = "a setting that needs a reload", "at most 2,000 ms"
+    koi = results.by_product("postgresql reload").get("koi", Series())
+    if (millis := koi.median()) is None:
+        return Verdict(label, target, "", judge(False, koi) if koi.failures else NOT_MEASURED)
+    return Verdict(label, target, f"{millis:,.0f} ms", judge(millis <= 2000, koi))
 
 
 def no_gap(results: Results) -> Verdict:
@@ -105,5 +133,7 @@ def verdicts(results: Results) -> list[Verdict]:
         no_gap(results),
         no_overlap(results),
         no_false_failover(results),
-        *(ratio.verdict(results) for ratio in COST),
+        *(ratio.verdict(results) for ratio in COST + POSTGRESQL),
+        busy_database(results),
+        quick_reload(results),
     ]

@@ -61,11 +61,15 @@ class RivalsTest(unittest.TestCase):
 
     def test_postgresql(self):
         metrics = self.measure("--part postgresql")["postgresql"]["metrics"]
-        self.assertEqual({"koi", "Patroni"}, metrics["postgresql lost"].keys())
+        for row in ("cpu", "memory", "move", "lost", "lost busy", "reload"):
+            measured = {
+                name for name, series in metrics[f"postgresql {row}"].items() if min(series["values"]) > 0
+            }
+            self.assertEqual({"koi", "Patroni"}, measured, row)
 
     def test_puts_and_idle(self):
         parts = self.measure("--part puts --part idle --warm-up 1 --idle 2 --profile fast --token 500")
         self.assertEqual({"koi", "etcd"}, parts["puts"]["metrics"]["put rate"].keys())
         costs = [each["values"] for row in parts["idle"]["metrics"].values() for each in row.values()]
-        self.assertEqual(16, len(costs))
+        self.assertEqual(12, len(costs))
         self.assertTrue(all(value > 0 for (value,) in costs), costs)

@@ -99,6 +99,25 @@ class ReportTest(unittest.TestCase):
             results = results_of("false failovers", "busy", seconds, koi=Series([count]))
             self.assertEqual(expected, verdict(results, "false failovers under load")[1])
 
+    def test_a_busy_database_is_compared_with_an_idle_one_and_needs_all_connections(self):
+        label = "write outage of a busy database, beyond an idle one"
+        for busy, connections, expected in (
+            (3500, 1000, ("1,000 ms", "met")),
+            (3600, 1000, ("1,100 ms", "missed")),
+            (2600, 50, ("100 ms", "too few connections")),
+        ):
+            metrics = {
+                "postgresql lost": {"koi": Series([2500])},
+                "postgresql lost busy": {"koi": Series([busy])},
+            }
+            results = Results({"postgresql": Part(connections=connections, metrics=metrics)})
+            self.assertEqual(expected, verdict(results, label))
+
+    def test_a_reload_has_a_limit_of_its_own(self):
+        for millis, expected in ((2000, "met"), (2001, "missed")):
+            results = results_of("postgresql reload", koi=Series([millis]))
+            self.assertEqual(expected, verdict(results, "a setting that needs a reload")[1])
+
     def test_the_chart_shows_an_overlap_without_end(self):
         endless = Series()
         endless.add(math.inf)
