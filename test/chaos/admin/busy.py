@@ -20,8 +20,8 @@ from .postgresql import SCHEMA, PostgreSQL
 SPARE_CONNECTIONS = 50
 # The replay of one standby stands still, and then runs, for so many seconds. koi reports a stall after 20.
 REPLAY_HELD, REPLAY_FREE = 4, 1
-# The slowest clone that a run waits for, in megabytes a second.
-SLOWEST_COPY = 4
+# The least that a run waits for in a second: megabytes of a clone, and logins of pgbench.
+SLOWEST_COPY, SLOWEST_LOGINS = 4, 4
 SCAN_TIMEOUT_SECONDS = 600
 ACCOUNTS_PER_SCALE = 100_000
 WAL_MEGABYTE = "SELECT pg_logical_emit_message(true, 'chaos', repeat('x', 65536)) FROM generate_series(1, 16)"
@@ -68,7 +68,7 @@ class BusyPostgreSQL(PostgreSQL):
         super().__init__(site)
         self.shape, self.cleanup, self.log = shape, cleanup, log
         self.settings = shape.settings()
-        self.copy_seconds = shape.megabytes // SLOWEST_COPY
+        self.extra_seconds = shape.megabytes // SLOWEST_COPY + shape.connections // SLOWEST_LOGINS
         self.slow_replay = SlowReplay(self._lagging_replay, REPLAY_HELD, REPLAY_FREE)
         self.load = load.Load(
             f"host={VIP} user=app password=app",

@@ -32,7 +32,7 @@ class Database(ABC):
     log_files: str  # a shell pattern
     listen_parameter: str  # of the template, for the addresses to listen on
     listen_values: tuple[str, str]  # its default, and another one that works
-    copy_seconds = 0  # what a copy of the data may add to a recovery
+    extra_seconds = 0  # what the size of its data and its clients may add to a wait
     lease = LEASE  # for koi.conf
 
     def __init__(self, site: Site) -> None:

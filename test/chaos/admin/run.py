@@ -102,7 +102,7 @@ class Run:
 
     def await_ok(self, follow_advice: bool = True) -> None:
         """Until every node says OK and names the same master."""
-        begin, limit = time.monotonic(), RECOVERY_SECONDS + self.database.copy_seconds
+        begin, limit = time.monotonic(), RECOVERY_SECONDS + self.database.extra_seconds
         self._advice_seen.clear()
 
         def is_ok() -> bool:
@@ -254,7 +254,7 @@ class Run:
 
     def eventually(self, check: Callable[[], str | None]) -> None:
         """Repeats a check until it finds nothing. Its finding is a violation if that takes too long."""
-        end = time.monotonic() + CONVERGENCE_SECONDS
+        end = time.monotonic() + CONVERGENCE_SECONDS + self.database.extra_seconds
         while True:
             try:
                 finding = check()
