@@ -9,6 +9,7 @@ _koi_value() {
     --cluster-id) echo 'nothing' ;;
     --drain) echo 'nodes' ;;
     --electors) echo 'nothing' ;;
+    --encrypted) echo 'files' ;;
     --etcd) echo 'nothing' ;;
     --etcd-prefix) echo 'nothing' ;;
     --expires) echo 'nothing' ;;
@@ -27,6 +28,7 @@ _koi_value() {
     --name) echo 'nothing' ;;
     --node) echo 'nodes' ;;
     --output) echo 'words text wide json' ;;
+    --passphrase-file) echo 'files' ;;
     --password) echo 'nothing' ;;
     --port) echo 'nothing' ;;
     --priority) echo 'nothing' ;;
@@ -127,6 +129,8 @@ _koi_argument() {
     'koi config set:0') echo 'keys' ;;
     'koi config set:1') echo 'nothing' ;;
     'koi config rollback:0') echo 'nothing' ;;
+    'koi config decrypt:0') echo 'nothing' ;;
+    'koi config decrypt:1') echo 'files' ;;
     'koi key new:0') echo 'files' ;;
     'koi token revoke:0') echo 'nothing' ;;
   esac
@@ -171,8 +175,8 @@ _koi_options() {
     'koi replica backup') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi replica restore') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait --node -o --output -p --port --ready --reason --secret -t --timeline --timeout --to --yes' ;;
     'koi replica forget') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi apply') echo '-c --color -d --debug --dry-run -f --file --force -h --help -H --host --id --in-place --local -C --no-color --no-wait -o --output -p --port --ready --reason --secret --settle -t --timeout --yes' ;;
-    'koi export') echo '-c --color -d --debug -f --file --force -h --help -H --host --id --local -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
+    'koi apply') echo '-c --color -d --debug --dry-run -f --file --force -h --help -H --host --id --in-place --local -C --no-color --no-wait -o --output --passphrase-file -p --port --ready --reason --secret --settle -t --timeout --yes' ;;
+    'koi export') echo '-c --color -d --debug --encrypted -f --file --force -h --help -H --host --id --local -C --no-color -o --output --passphrase-file -p --port --secret -t --timeout --yes' ;;
     'koi restart') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id --in-place -C --no-color --no-wait --node -o --output -p --port --ready --reason --secret --settle -t --timeout --yes' ;;
     'koi reload') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id --in-place -C --no-color --no-wait --node -o --output -p --port --ready --reason --secret --settle -t --timeout --yes' ;;
     'koi cancel') echo '-c --color -d --debug --dry-run -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
@@ -245,6 +249,7 @@ _koi_options() {
     'koi config set') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi config history') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi config rollback') echo '-c --color -d --debug --dry-run -f --file --force -h --help -H --host --id --in-place -C --no-color --no-wait -o --output -p --port --ready --reason --secret --settle -t --timeout --yes' ;;
+    'koi config decrypt') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --passphrase-file' ;;
     'koi key') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi key new') echo '-c --color -d --debug -f --file -h --help --id -C --no-color -o --output' ;;
     'koi key rotate') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --without' ;;
@@ -269,7 +274,7 @@ _koi_words() {
     'koi witness:0') echo 'add list status remove' ;;
     'koi import:0') echo 'keepalived' ;;
     'koi service:0') echo 'templates add set remove hand-back list refresh' ;;
-    'koi config:0') echo 'check list get set history rollback' ;;
+    'koi config:0') echo 'check list get set history rollback decrypt' ;;
     'koi key:0') echo 'new rotate' ;;
     'koi token:0') echo 'create list revoke' ;;
   esac
@@ -288,7 +293,7 @@ _koi() {
       continue
     fi
     case "$place $word" in
-      'koi status' | 'koi tree' | 'koi local' | 'koi failures' | 'koi events' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi replica' | 'koi replica list' | 'koi replica reinit' | 'koi replica prune' | 'koi replica backup' | 'koi replica restore' | 'koi replica forget' | 'koi apply' | 'koi export' | 'koi restart' | 'koi reload' | 'koi cancel' | 'koi start' | 'koi stop' | 'koi recover' | 'koi drain' | 'koi undrain' | 'koi maintenance' | 'koi reconfigure' | 'koi confirm-dead' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi noop' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi exec' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi init' | 'koi join' | 'koi join-token' | 'koi witness' | 'koi witness add' | 'koi witness list' | 'koi witness status' | 'koi witness remove' | 'koi import' | 'koi import keepalived' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service set' | 'koi service remove' | 'koi service hand-back' | 'koi service list' | 'koi service refresh' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi config history' | 'koi config rollback' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi version')
+      'koi status' | 'koi tree' | 'koi local' | 'koi failures' | 'koi events' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi replica' | 'koi replica list' | 'koi replica reinit' | 'koi replica prune' | 'koi replica backup' | 'koi replica restore' | 'koi replica forget' | 'koi apply' | 'koi export' | 'koi restart' | 'koi reload' | 'koi cancel' | 'koi start' | 'koi stop' | 'koi recover' | 'koi drain' | 'koi undrain' | 'koi maintenance' | 'koi reconfigure' | 'koi confirm-dead' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi noop' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi exec' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi init' | 'koi join' | 'koi join-token' | 'koi witness' | 'koi witness add' | 'koi witness list' | 'koi witness status' | 'koi witness remove' | 'koi import' | 'koi import keepalived' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service set' | 'koi service remove' | 'koi service hand-back' | 'koi service list' | 'koi service refresh' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi config history' | 'koi config rollback' | 'koi config decrypt' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi version')
         place="$place $word"
         continue
         ;;

@@ -9,10 +9,21 @@ from slow_manual import PostgresqlCase
 ALONE = True
 START = "start/postgresql.md"
 BACKUPS = "postgresql/backups.md"
+LOST = "how-to/lost-all-nodes.md"
 
 
 def with_consent(text: str) -> str:
     return re.sub(r"(?m)^koi replica (restore|prune)\b", r"\g<0> --yes", text)
+
+
+def without_terminal(text: str) -> str:
+    passphrase = "--passphrase-file <(echo correct horse battery)"
+    return re.sub(r"(?m)^koi .* cluster\.export$", rf"\g<0> {passphrase}", with_consent(text))
+
+
+def copy(name: str, source: Container, target: Container) -> None:
+    """Also from a machine that is off."""
+    target.run(f"cat >{name} <<'END'\n{(source.home / name).read_text()}END")
 
 
 def as_superuser(machine: Container, statement: str) -> str:
@@ -45,17 +56,17 @@ class RestoresTest(PostgresqlCase):
         page.until("## 6.")
         self.await_first_backup()
         self.page(BACKUPS, edit=lambda text: text.partition("## 2.")[2]).finish()
-        files = {name: self.machines["a"].run(f"cat {name}") for name in ("cluster.conf", "pgbackrest.conf")}
-        self.recover_a_table(files["pgbackrest.conf"])
+        old = self.machines["a"]
+        page = self.page(LOST, edit=without_terminal).until("## 1.")
+        self.recover_a_table(old.run("cat pgbackrest.conf"))
 
         self.archive_all_writes()
         for name in "abcd":
             self.power_off(name)
         self.new_machines("abc")
         self.page(START).until("## 3.")
-        for name, text in files.items():
-            self.machines["a"].run(f"cat >{name} <<'END'\n{text}END")
-        self.page("how-to/lost-all-nodes.md", edit=with_consent).finish()
+        copy("cluster.export", old, self.machines["a"])
+        page.finish()
 
     def adopt_a_database(self) -> None:
         a, _, _ = self.new_machines("abc")

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** The command {@code koi}. */
 public final class Koi {
@@ -27,7 +28,7 @@ public final class Koi {
   public static void main(String[] arguments) {
     PrintStream out = stream(FileDescriptor.out, System.getProperty("stdout.encoding"));
     PrintStream err = stream(FileDescriptor.err, System.getProperty("stderr.encoding"));
-    Input in = new Input(System.in, () -> isTerminal(0));
+    Input in = new Input(System.in, () -> isTerminal(0), Koi::askHidden);
     World world = new World(out, err, System.getenv(), isTerminal(1), in);
     String undecodable = Arguments.problem(arguments);
     if (undecodable != null) {
@@ -66,6 +67,12 @@ public final class Koi {
   private static PrintStream stream(FileDescriptor descriptor, String encoding) {
     Charset charset = encoding == null ? StandardCharsets.UTF_8 : Charset.forName(encoding);
     return new PrintStream(new FileOutputStream(descriptor), false, charset);
+  }
+
+  private static Optional<String> askHidden(String prompt) {
+    return Optional.ofNullable(System.console())
+        .map(console -> console.readPassword("%s", prompt))
+        .map(String::new);
   }
 
   /** Where the link of a descriptor points; the JDK's console would load a terminal library. */

@@ -15,6 +15,7 @@ import dev.koi.core.rollout.ReplicaOperations;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
+import dev.koi.services.definition.ClientPasswords;
 import dev.koi.services.definition.Definition;
 import dev.koi.services.definition.DefinitionCipher;
 import dev.koi.services.definition.DefinitionDiff;
@@ -52,6 +53,9 @@ public final class DefinitionChange {
    * nothing.
    */
   private @Nullable String question;
+
+  /** Whether a script, too, must answer the {@link #question}, with {@code --yes}. */
+  private boolean asksScripts;
 
   private @Nullable String keepsLocal;
 
@@ -102,8 +106,38 @@ public final class DefinitionChange {
     return propose(log, wanted, -1, "");
   }
 
+  /**
+   * {@code koi apply} of an encrypted export. It is meant for a cluster without a definition, and
+   * may be long out of date for any other, so there it needs consent.
+   */
+  public int applyExport(DefinitionParser.Result file) throws Refused {
+    if (!file.mistakes().isEmpty()) {
+      return apply(file);
+    }
+    ClientPasswords passwords = new ClientPasswords(client.cipher());
+    Definition wanted = passwords.removeOwnFrom(file.definition());
+    DefinitionLog log = log();
+    Revision current = log.currentRevision();
+    if (!client.seal(wanted, current).id().equals(current.bundle())) {
+      if (current.pieces() > 0) {
+        question = "replace revision " + log.current() + " by the export";
+        asksScripts = true;
+      }
+      for (String password : passwords.statedIn(wanted)) {
+        report.warn(
+            password
+                + " is a secret of the definition, and a file without it would give clients"
+                + " another password: from now on, edit what `koi export` prints");
+      }
+    }
+    file.warnings().forEach(report::warn);
+    return propose(log, wanted, -1, "");
+  }
+
   private static String unknownSecret(Entry entry) {
-    return entry.key() + " refers to a secret that this cluster does not have; write its value";
+    return entry.key()
+        + " refers to a secret that this cluster does not have; write its value, or apply a file"
+        + " of `koi export --encrypted`";
   }
 
   /** The {@code --cluster} forms. */
@@ -309,7 +343,8 @@ public final class DefinitionChange {
 
   private int send(ChangeRequest request, Bundle bundle, Definition wanted) throws Refused {
     // The leader would begin at once if nothing stops.
-    ChangeAnswer answer = check(isAsking() ? request.asPreview() : request, bundle, wanted);
+    boolean asks = isAsking() || (asksScripts && !options.yes);
+    ChangeAnswer answer = check(asks ? request.asPreview() : request, bundle, wanted);
     // What would stop may change while the user reads the question.
     while (answer.state() == ChangeAnswer.State.PLANNED
         && request.intent() == ChangeRequest.Intent.COMMIT) {

@@ -49,6 +49,15 @@ public final class LocalDefinitions {
     first.warnings().forEach(warning -> warnings.add(node + ": " + warning));
   }
 
+  List<DefinitionMerge.Local> nodes() {
+    return List.copyOf(nodes);
+  }
+
+  /** Which nodes did not answer, and what the others cannot export. */
+  List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
   List<Definition> definitions() {
     return nodes.stream().map(DefinitionMerge.Local::definition).toList();
   }

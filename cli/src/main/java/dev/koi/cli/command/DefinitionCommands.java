@@ -2,13 +2,16 @@ package dev.koi.cli.command;
 
 import dev.koi.cli.change.DefinitionChange;
 import dev.koi.cli.change.DefinitionClient;
+import dev.koi.cli.change.ExportFiles;
 import dev.koi.cli.change.LocalDefinitions;
+import dev.koi.cli.change.Passphrase;
 import dev.koi.cli.change.RolloutFlags;
 import dev.koi.cli.definition.Argument;
 import dev.koi.cli.definition.CommandCatalog;
 import dev.koi.cli.definition.CommandDefinition;
 import dev.koi.cli.definition.Invocation;
 import dev.koi.cli.definition.OptionDefinition;
+import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.Output;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.Renderer;
@@ -26,6 +29,7 @@ import dev.koi.core.rollout.Operation;
 import dev.koi.services.definition.Definition;
 import dev.koi.services.definition.DefinitionMerge;
 import dev.koi.services.definition.DefinitionParser;
+import dev.koi.services.definition.EncryptedExport;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DefinitionView;
@@ -36,6 +40,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The commands about the cluster definition and its roll-outs. */
 final class DefinitionCommands {
@@ -45,6 +50,13 @@ final class DefinitionCommands {
           List.of(),
           "Make it from the files that the nodes have now. Applying it restarts and moves"
               + " nothing.");
+
+  private static final OptionDefinition ENCRYPTED =
+      OptionDefinition.of(
+          "--encrypted",
+          List.of("FILE"),
+          "Write it with its secrets to this file, under a passphrase, for 'koi apply' on a new"
+              + " cluster. Only an earlier export is replaced.");
 
   private static final OptionDefinition TO_FILES =
       OptionDefinition.of(
@@ -62,8 +74,10 @@ final class DefinitionCommands {
   static List<CommandCatalog.Entry> all() {
     return List.of(
         change("apply")
-            .arguments(Argument.text("FILE", "The whole definition, or - for standard input."))
-            .options(TO_FILES)
+            .arguments(
+                Argument.text(
+                    "FILE", "The whole definition, an encrypted export, or - for standard input."))
+            .options(TO_FILES, Passphrase.FILE)
             .action(DefinitionCommands::apply)
             .help(
                 Purpose.DEFINITION,
@@ -75,14 +89,16 @@ final class DefinitionCommands {
                 "koi apply cluster.conf --dry-run",
                 "koi apply cluster.conf"),
         CommandDefinition.of(Command.EXPORT)
-            .options(LOCAL)
+            .options(LOCAL, ENCRYPTED, Passphrase.FILE)
+            .validator(DefinitionCommands::exportProblem)
             .action(DefinitionCommands::export)
             .help(
                 Purpose.DEFINITION,
                 "Prints the cluster's definition. References stand for its secrets, and 'koi apply'"
-                    + " accepts them.",
+                    + " accepts them in the same cluster.",
                 "koi export",
-                "koi export --local"),
+                "koi export --local",
+                "koi export --encrypted cluster.export"),
         rolling(Operation.Verb.RESTART)
             .help(
                 Purpose.DEFINITION,
@@ -178,19 +194,33 @@ final class DefinitionCommands {
 
   private static int apply(Invocation line, World world) {
     if (!line.options().has(TO_FILES)) {
-      return run(line, world, change -> change.apply(read(line, world)));
+      return run(
+          line,
+          world,
+          change -> {
+            Source source = read(line, world);
+            return source.encrypted()
+                ? change.applyExport(source.parsed())
+                : change.apply(source.parsed());
+          });
     }
     try {
-      return new LocalApply(line.options(), world).run(read(line, world));
+      return new LocalApply(line.options(), world).run(read(line, world).parsed());
     } catch (Refused e) {
       return new Output(line, world).message(Response.refused(e.refusal(), e.text()));
     }
   }
 
-  private static DefinitionParser.Result read(Invocation line, World world) throws Refused {
-    String file = line.words().getFirst();
-    if (!file.equals("-")) {
-      return DefinitionParser.read(Path.of(file));
+  private record Source(DefinitionParser.Result parsed, boolean encrypted) {}
+
+  private static Source read(Invocation line, World world) throws Refused {
+    String name = line.words().getFirst();
+    Passphrase passphrase = Passphrase.of(line.options(), world);
+    if (!name.equals("-")) {
+      Path file = Path.of(name);
+      return ExportFiles.isEncrypted(file) || passphrase.file() != null
+          ? new Source(DefinitionParser.parse(name, ExportFiles.open(file, passphrase)), true)
+          : new Source(DefinitionParser.read(file), false);
     }
     try {
       byte[] bytes = world.in().stream().readNBytes(2 * Definition.MAX_BYTES + 1);
@@ -198,20 +228,40 @@ final class DefinitionCommands {
         throw Refused.because(
             "standard input is longer than the limit of " + Definition.MAX_BYTES + " bytes");
       }
-      String text = Encodings.decode(bytes, StandardCharsets.UTF_8);
+      boolean encrypted = EncryptedExport.isOne(bytes) || passphrase.file() != null;
+      String text =
+          encrypted
+              ? ExportFiles.open("standard input", bytes, passphrase)
+              : Encodings.decode(bytes, StandardCharsets.UTF_8);
       if (text == null) {
         throw Refused.because("standard input is not UTF-8");
       }
-      return DefinitionParser.parse("standard input", text);
+      return new Source(DefinitionParser.parse("standard input", text), encrypted);
     } catch (IOException e) {
       throw Refused.because(Problems.of(e));
     }
+  }
+
+  private static @Nullable String exportProblem(Invocation line) {
+    Options options = line.options();
+    if (!options.has(ENCRYPTED)) {
+      return options.has(Passphrase.FILE) ? "--passphrase-file needs --encrypted FILE" : null;
+    }
+    return options.values(ENCRYPTED).getLast().equals("-")
+        ? "--encrypted needs the name of a file"
+        : null;
   }
 
   private static int export(Invocation line, World world) {
     Output out = new Output(line, world);
     DefinitionClient client = new DefinitionClient(world, line.options());
     try {
+      if (line.options().has(ENCRYPTED)) {
+        Path file = Path.of(line.options().values(ENCRYPTED).getLast());
+        return out.message(
+            Response.done(
+                new ExportFiles(line.options(), world).write(file, line.options().has(LOCAL))));
+      }
       DefinitionView view =
           line.options().has(LOCAL) ? local(client, world) : client.view(Command.EXPORT);
       String text = out.isJson() ? ApiJson.write(view) + "\n" : DefinitionText.export(view);

@@ -41,6 +41,7 @@ final class LocalCommands {
         new Annotated("config set", ConfigKeys.Change::new),
         DefinitionCommands.history(),
         DefinitionCommands.rollback(),
+        new Annotated("config decrypt", DecryptCommand::new),
         CommandCatalog.parent(
             "key",
             Purpose.FILES,

@@ -7,14 +7,22 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * Standard input.
  *
  * @param terminal whether a person is there who can be asked
+ * @param hidden shows a prompt, and reads a line without echoing it; empty without a terminal or an answer
  */
-public record Input(InputStream stream, BooleanSupplier terminal) {
+public record Input(InputStream stream, BooleanSupplier terminal, Function<String, Optional<String>> hidden) {
+
+  /** Where no passphrase can be typed. */
+  public Input(InputStream stream, BooleanSupplier terminal) {
+    this(stream, terminal, _ -> Optional.empty());
+  }
 
   /** Nothing, and nobody. */
   public static Input none() {

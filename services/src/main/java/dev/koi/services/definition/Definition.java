@@ -110,7 +110,7 @@ public final class Definition {
     return nodes;
   }
 
-  private void forEachService(BiConsumer<GroupName, Entry> action) {
+  void forEachService(BiConsumer<GroupName, Entry> action) {
     for (Entry group : Entries.all(entries, DefinitionTree.GROUP)) {
       GroupName name = new GroupName(Entries.text(group));
       group.children().stream()

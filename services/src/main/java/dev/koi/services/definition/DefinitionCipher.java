@@ -8,6 +8,7 @@ import dev.koi.config.keys.Key;
 import dev.koi.config.keys.KeyFile;
 import dev.koi.config.keys.SigningKeys;
 import dev.koi.core.raft.Bytes;
+import dev.koi.services.template.ServiceSecrets;
 import dev.koi.wire.api.Bundle;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -48,6 +49,9 @@ public final class DefinitionCipher {
 
   private final byte[] root;
 
+  /** What the services' passwords are derived from. A rotation keeps it. */
+  private final byte[] serviceSecret;
+
   private final List<KnownKey> others;
 
   /** A key, and the bundles for which its signature counts. */
@@ -60,11 +64,12 @@ public final class DefinitionCipher {
 
   /** With one key. */
   public DefinitionCipher(byte[] key) {
-    this(key, List.of());
+    this(key, key, List.of());
   }
 
-  private DefinitionCipher(byte[] key, List<KnownKey> others) {
+  private DefinitionCipher(byte[] key, byte[] serviceSecret, List<KnownKey> others) {
     this.root = key.clone();
+    this.serviceSecret = serviceSecret.clone();
     this.others = others;
   }
 
@@ -90,7 +95,12 @@ public final class DefinitionCipher {
       signing = switched ? next : signing;
     }
     keys.former().forEach(old -> others.add(new KnownKey(old.key(), id -> keys.accepts(old, id))));
-    return new DefinitionCipher(signing.secret(), others);
+    return new DefinitionCipher(signing.secret(), file.serviceSecret().secret(), others);
+  }
+
+  /** The password that this cluster's nodes derive for a template's secret. */
+  String password(String group, String service, String name) {
+    return ServiceSecrets.derive(serviceSecret, group, service, name);
   }
 
   /** The definition with a reference in place of each secret. */

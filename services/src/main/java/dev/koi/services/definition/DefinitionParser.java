@@ -36,15 +36,15 @@ public final class DefinitionParser {
     /** What is allowed, but probably not meant. */
     public List<String> warnings() {
       return files(definition.entries())
-          .filter(Secrets::exposesKey)
-          .map(
-              file ->
-                  ("%1$s holds a private key, which every local user and every API token could"
-                       + " read. Write `secret %1$s { }`, or with `from FOLDER` give the file mode"
-                       + " 0600")
-                      .formatted(Entries.text(file)))
+          .flatMap(file -> Secrets.exposedKey(file).map(key -> exposure(file, key)).stream())
           .distinct()
           .toList();
+    }
+
+    private static String exposure(Entry file, String key) {
+      return ("%1$s holds %2$s, which every local user and every API token could read. Write"
+              + " `secret %1$s { }`, or with `from FOLDER` give the file mode 0600")
+          .formatted(Entries.text(file), key);
     }
   }
 

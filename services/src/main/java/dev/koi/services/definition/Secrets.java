@@ -5,6 +5,7 @@ import dev.koi.config.info.Entries;
 import dev.koi.config.info.Entry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
@@ -49,6 +50,12 @@ final class Secrets {
 
   private static final Pattern PRIVATE_KEY =
       Pattern.compile("(?m)^[ \\t]*-----BEGIN [A-Z0-9 ]*PRIVATE KEY");
+
+  /** In the configuration of pgBackRest. */
+  private static final Pattern REPOSITORY_KEY =
+      Pattern.compile(
+          "(?m)^[ \\t]*(repo\\d*-(?:s3-key-secret|s3-token|s3-sse-customer-key"
+              + "|azure-key|cipher-pass|sftp-private-key-passphrase))[ \\t]*=");
 
   private enum Context {
     SETTINGS,
@@ -178,12 +185,15 @@ final class Secrets {
     return DefinedSettings.isSecret(name) || SECRET_NAME.matcher(name).find();
   }
 
-  /** Whether this entry of a file holds a private key, and is no secret. */
-  static boolean exposesKey(Entry file) {
+  /** The key that this entry of a file holds although it is no secret, in words. */
+  static Optional<String> exposedKey(Entry file) {
     String text = Entries.find(file.children(), FileEntries.TEXT);
-    return !file.key().equals(DefinitionTree.SECRET)
-        && text != null
-        && PRIVATE_KEY.matcher(text).find();
+    if (file.key().equals(DefinitionTree.SECRET) || text == null) {
+      return Optional.empty();
+    }
+    return PRIVATE_KEY.matcher(text).find()
+        ? Optional.of("a private key")
+        : REPOSITORY_KEY.matcher(text).results().findFirst().map(line -> line.group(1));
   }
 
   static boolean isReference(Entry entry) {

@@ -15,7 +15,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /** A service's passwords. Every node derives the same ones, so nobody has to copy them. */
-final class ServiceSecrets {
+public final class ServiceSecrets {
 
   private static final String ALGORITHM = "HmacSHA256";
   private static final int MAX_FILE_BYTES = 512;
@@ -23,6 +23,10 @@ final class ServiceSecrets {
   private ServiceSecrets() {}
 
   /** Nodes of different releases must agree on the result, so this derivation never changes. */
+  public static String derive(byte[] root, String group, String service, String name) {
+    return hmac(root, String.join("/", group, service, name));
+  }
+
   static Map<String, String> derive(
       Configuration.Cluster cluster, String group, String service, List<String> names)
       throws IOException {
@@ -30,7 +34,7 @@ final class ServiceSecrets {
     if (!names.isEmpty()) {
       byte[] root = ClusterKey.serviceSecret(cluster);
       for (String name : names) {
-        secrets.put(name, hmac(root, String.join("/", group, service, name)));
+        secrets.put(name, derive(root, group, service, name));
       }
     }
     return secrets;
