@@ -58,7 +58,7 @@ class RestoresTest(PostgresqlCase):
         self.page(BACKUPS, edit=lambda text: text.partition("## 2.")[2]).finish()
         old = self.machines["a"]
         page = self.page(LOST, edit=without_terminal).until("## 1.")
-        self.recover_a_table(old.run("cat pgbackrest.conf"))
+        self.recover_a_table({name: old.run(f"cat {name}") for name in ("cluster.conf", "pgbackrest.conf")})
 
         self.archive_all_writes()
         for name in "abcd":
@@ -76,7 +76,7 @@ class RestoresTest(PostgresqlCase):
         self.page(START).until("## 3.")
         self.page("how-to/existing-database.md").finish()
 
-    def recover_a_table(self, repository: str) -> None:
+    def recover_a_table(self, files: dict[str, str]) -> None:
         self.make_a_the_master()
         before = self.next_second()
         self.sql("DROP TABLE notes; CREATE TABLE later AS SELECT 1")
@@ -94,9 +94,11 @@ class RestoresTest(PostgresqlCase):
 
         self.archive_all_writes()
         (d,) = self.new_machines("d")
-        d.run(f"cat >pgbackrest.conf <<'END'\n{repository}END")
+        for name, text in files.items():
+            d.run(f"cat >{name} <<'END'\n{text}END")
         self.page(page, edit=lambda text: edit(text).partition("## 2b.")[2]).until("## Go back")
         self.assertEqual("later\nnotes\n", self.sql(tables))
+        self.assertIn("still here", d.run("cat notes.sql"))
 
     def next_second(self) -> str:
         """A whole second that is after all earlier commits and backups, and before all later ones."""

@@ -103,6 +103,11 @@ final class SimCopy {
       public void export(long ticket) {
         submit(daemon, ticket, () -> new Failed("a simulated node has no files to export"));
       }
+
+      @Override
+      public void listBackups(long ticket, @Nullable String group) {
+        submit(daemon, ticket, () -> new Failed("a simulated node has no backups"));
+      }
     };
   }
 

@@ -238,6 +238,8 @@ class AdviceTest {
                     "replica prune",
                     "replica backup",
                     "replica restore")),
+            Map.entry("test/cluster/daemon/slow_backup_list.py", List.of("replica backups")),
+            Map.entry("test/cluster/postgresql/slow_postgresql_copies.py", List.of("replica copy")),
             Map.entry(
                 "test/cluster/upgrade/slow_handover.py", List.of("handover", "handover status")),
             Map.entry("test/cluster/daemon/test_exec.py", List.of("exec")),

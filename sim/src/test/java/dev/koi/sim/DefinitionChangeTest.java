@@ -193,7 +193,7 @@ class DefinitionChangeTest {
             null,
             null,
             null,
-            new Operation.Restore("latest", Epoch.NONE, Operation.Stage.PREPARE, null));
+            new Operation.Restore("latest", Epoch.NONE, Operation.Stage.PREPARE, null, null));
     this.<ChangeAnswer>answer(then -> send(ChangeRequest.Intent.COMMIT, restore, then));
     cluster.await("the group stops", () -> !master.scripts().isPromoted(GroupName.DEFAULT));
 

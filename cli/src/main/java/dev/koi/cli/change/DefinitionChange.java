@@ -240,6 +240,11 @@ public final class DefinitionChange {
         && client.featureLevel() < FeatureLevel.RESTORE_TIMELINE) {
       throw Refused.because(ReplicaOperations.TIMELINE_NEEDS_UPGRADE);
     }
+    if (restore != null
+        && restore.namesMoreThanATime()
+        && client.featureLevel() < FeatureLevel.RESTORE_TARGETS) {
+      throw Refused.because(ReplicaOperations.TARGET_NEEDS_UPGRADE);
+    }
     ChangeRequest request =
         new ChangeRequest(
             intent(), id, 0, -1, "", 0, 0, null, "", operation, rolloutOptions(), consent());

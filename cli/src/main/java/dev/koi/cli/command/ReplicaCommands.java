@@ -7,42 +7,31 @@ import dev.koi.cli.definition.CommandCatalog;
 import dev.koi.cli.definition.CommandDefinition;
 import dev.koi.cli.definition.Invocation;
 import dev.koi.cli.definition.OptionDefinition;
+import dev.koi.cli.definition.Output;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.Renderer;
 import dev.koi.cli.definition.SharedOptions;
 import dev.koi.cli.definition.World;
+import dev.koi.cli.render.BackupsText;
 import dev.koi.cli.render.ReplicasText;
-import dev.koi.core.name.Epoch;
+import dev.koi.cli.request.BackupSearch;
+import dev.koi.cli.request.Refused;
+import dev.koi.cli.request.RequestSender;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.rollout.Operation;
 import dev.koi.wire.api.ApiJson;
+import dev.koi.wire.api.BackupsView;
 import dev.koi.wire.api.Command;
+import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.Response;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The commands about the data of a group's replicated service. */
 final class ReplicaCommands {
-  private static final String WHICH_GROUP = "The group, if several have a replicated service.";
-
-  private static final OptionDefinition TO =
-      new OptionDefinition(
-          List.of("--to"),
-          List.of("TIME"),
-          "The last moment whose changes are kept, such as '2026-03-14 09:26:00+01'. Without an"
-              + " offset it is in this machine's zone. 'latest' is the end of the archive.",
-          (_, _) -> {});
-
-  private static final OptionDefinition TIMELINE =
-      new OptionDefinition(
-          List.of("--timeline"),
-          List.of("NUMBER"),
-          "The history to follow, if the archive has several that went on side by side. koi then"
-              + " refuses a restore without it, and names them.",
-          (_, _) -> {});
+  static final String WHICH_GROUP = "The group, if several have a replicated service.";
 
   private ReplicaCommands() {}
 
@@ -93,14 +82,23 @@ final class ReplicaCommands {
                 "Has the master take a backup of its data now. 'koi backup' saves koi's own store"
                     + " instead.",
                 "koi replica backup"),
+        CommandDefinition.of(Command.BACKUP_LIST)
+            .named("replica backups")
+            .group(WHICH_GROUP)
+            .options(SharedOptions.NODE.describedAs("Only as this node sees them."))
+            .action(ReplicaCommands::backups)
+            .help(
+                Purpose.MASTER,
+                "Lists the backups of a group's data. It also shows the period that can be"
+                    + " restored, and needs no master, only one node that can read them.",
+                "koi replica backups"),
         operation("restore")
+            .options(RestoreFlags.ALL.toArray(OptionDefinition[]::new))
             .options(
-                TO,
-                TIMELINE,
                 SharedOptions.NODE.describedAs(
                     "The node that restores, if the group has no master."))
             .options(RolloutFlags.ofOperation(true))
-            .validator(line -> line.options().has(TO) ? null : "--to TIME is missing")
+            .validator(line -> RestoreFlags.problem(line.options()))
             .action((line, world) -> run(line, world, Operation.Verb.RESTORE, line.node()))
             .help(
                 Purpose.MASTER,
@@ -108,7 +106,9 @@ final class ReplicaCommands {
                     + " copy from the backups while the service runs; then the group stops, and"
                     + " starts with that copy. The former data is set aside. It asks first.",
                 "koi replica restore --to '2026-03-14 09:26:00' --dry-run",
-                "koi replica restore --to '2026-03-14 09:26:00'"),
+                "koi replica restore --to '2026-03-14 09:26:00'",
+                "koi replica restore --to-point before_migration"),
+        new CommandCatalog.Annotated("replica copy", ReplicaCopy::new),
         CommandDefinition.order(Command.REPLICA_FORGET)
             .arguments(Argument.GROUP, Argument.NODE)
             .help(
@@ -139,25 +139,21 @@ final class ReplicaCommands {
                     null,
                     group == null ? null : new GroupName(group),
                     node == null ? null : new NodeName(node),
-                    verb == Operation.Verb.RESTORE ? restore(line) : null)));
+                    verb == Operation.Verb.RESTORE ? RestoreFlags.read(line.options()) : null)));
   }
 
-  /** The leader adds the epoch. */
-  private static Operation.Restore restore(Invocation line) {
-    String to =
-        RestoreTime.parse(
-            line.options().values(TO).getLast(), ZoneId.systemDefault(), Instant.now());
-    Long timeline =
-        line.options().has(TIMELINE) ? timeline(line.options().values(TIMELINE).getLast()) : null;
-    return new Operation.Restore(to, Epoch.NONE, Operation.Stage.PREPARE, timeline);
-  }
-
-  /** Leading zeros are refused, because the names of WAL files have the number in hexadecimal. */
-  static Long timeline(String text) {
-    if (!text.matches("[1-9][0-9]{0,8}")) {
-      throw new IllegalArgumentException(
-          "--timeline: expected a decimal number such as 17, found '" + text + "'");
+  private static int backups(Invocation line, World world) {
+    Output out = new Output(line, world);
+    RequestSender sender = new RequestSender(world, line.options());
+    try {
+      BackupsView view = new BackupSearch(sender::answer, line.group()).find(line.node());
+      out.print(
+          out.isJson()
+              ? ApiJson.write(view) + "\n"
+              : BackupsText.of(view, out.look(), ZoneId.systemDefault()));
+      return ExitCode.DONE;
+    } catch (Refused e) {
+      return out.message(Response.refused(e.refusal(), e.text()));
     }
-    return Long.valueOf(text);
   }
 }

@@ -224,7 +224,7 @@ public final class LocalServices {
     }
   }
 
-  private static void stage(RenderedService service, Path folder) throws IOException {
+  static void stage(RenderedService service, Path folder) throws IOException {
     service.stage(folder);
     String secrets =
         service.files().entrySet().stream()

@@ -79,9 +79,22 @@ final class CommandsPage {
   private static String filesOnly(CommandTree koi) {
     return commands(koi)
         .filter(command -> !asks(command))
-        .map(command -> "`" + String.join(" ", List.of(command.path().split(" ", -1)).subList(0, 2)) + "`")
+        .map(command -> "`" + (isTheException(command, koi) ? command.path() : topOf(command)) + "`")
         .distinct()
         .collect(Collectors.joining(", "));
+  }
+
+  private static String topOf(CommandTree command) {
+    return String.join(" ", List.of(command.path().split(" ", -1)).subList(0, 2));
+  }
+
+  /** Whether it has siblings, and they all ask a daemon. */
+  private static boolean isTheException(CommandTree command, CommandTree koi) {
+    List<CommandTree> siblings =
+        commands(koi)
+            .filter(other -> !other.path().equals(command.path()) && topOf(other).equals(topOf(command)))
+            .toList();
+    return !siblings.isEmpty() && siblings.stream().allMatch(CommandsPage::asks);
   }
 
   private static boolean asks(CommandTree command) {

@@ -30,7 +30,7 @@ class PagesTest {
       assertThat(page).containsOnlyOnce("| `" + option + "` |");
     }
     assertThat(page)
-        .contains("All but `koi exec`, `koi backup`, `koi restore`,");
+        .contains("All but `koi replica copy`, `koi exec`, `koi backup`, `koi restore`,");
   }
 
   @Test

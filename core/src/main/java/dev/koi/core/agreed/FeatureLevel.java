@@ -33,6 +33,9 @@ public final class FeatureLevel {
   /** A restore of a service's data may name a timeline. */
   public static final int RESTORE_TIMELINE = 4;
 
+  /** A restore may name a backup, a position or a restore point. */
+  public static final int RESTORE_TARGETS = 4;
+
   /** A roll-out is stored with the faults that the nodes had before it. */
   public static final int PRIOR_FAULTS = 4;
 

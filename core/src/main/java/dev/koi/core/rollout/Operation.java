@@ -47,11 +47,42 @@ public record Operation(
   /**
    * A restore, and how far it is.
    *
-   * @param to a time in UTC, or {@code latest}
+   * @param to a time in UTC, {@code latest}, {@code backup} for the end of that, or {@code
+   *     position} or {@code point} with a space and its value
    * @param epoch the group's when it began
    * @param timeline the history to follow; null if the service chooses it
+   * @param backup the one to start from; null if the service chooses it
    */
-  public record Restore(String to, Epoch epoch, Stage stage, @Nullable Long timeline) {}
+  public record Restore(
+      String to, Epoch epoch, Stage stage, @Nullable Long timeline, @Nullable String backup) {
+
+    /** What tells a script the target; {@code id} names this restore. */
+    public Map<String, String> variables(long id) {
+      Map<String, String> variables = new TreeMap<>();
+      variables.put("KOI_RESTORE_TO", to);
+      variables.put("KOI_RESTORE_ID", Long.toString(id));
+      if (timeline != null) {
+        variables.put("KOI_RESTORE_TIMELINE", timeline.toString());
+      }
+      if (backup != null) {
+        variables.put("KOI_RESTORE_BACKUP", backup);
+      }
+      return variables;
+    }
+
+    /** Whether it names a backup, a position or a point. */
+    public boolean namesMoreThanATime() {
+      return backup != null || isAtMark();
+    }
+
+    boolean isAtMark() {
+      return to.startsWith("position ") || to.startsWith("point ");
+    }
+
+    Restore in(Epoch began, Stage next) {
+      return new Restore(to, began, next, timeline, backup);
+    }
+  }
 
   /** The stages of a restore. Each is stored before it begins, so a new leader continues there. */
   public enum Stage {
@@ -95,11 +126,7 @@ public record Operation(
     variables.put("KOI_ORDERED", "1");
     if (restore != null) {
       variables.put("KOI_RESTORE", restore.stage().name().toLowerCase(Locale.ROOT));
-      variables.put("KOI_RESTORE_TO", restore.to());
-      variables.put("KOI_RESTORE_ID", Long.toString(id));
-      if (restore.timeline() != null) {
-        variables.put("KOI_RESTORE_TIMELINE", restore.timeline().toString());
-      }
+      variables.putAll(restore.variables(id));
     }
     return variables;
   }
@@ -116,7 +143,6 @@ public record Operation(
 
   Operation in(Stage next) {
     Restore was = Objects.requireNonNull(restore);
-    return new Operation(
-        verb, service, group, node, new Restore(was.to(), was.epoch(), next, was.timeline()));
+    return new Operation(verb, service, group, node, was.in(was.epoch(), next));
   }
 }

@@ -34,6 +34,10 @@ public final class ReplicaOperations {
           + " each node to upgrade, start or remove first. Or restore on a new cluster, which has"
           + " that level from `koi init` on";
 
+  public static final String TARGET_NEEDS_UPGRADE =
+      "--backup, --to-position and --to-point need feature level 4. Run `koi upgrade finalize`, or"
+          + " give a time with --to";
+
   /** The result. */
   public sealed interface Outcome {}
 
@@ -139,6 +143,9 @@ public final class ReplicaOperations {
     if (restore.timeline() != null && at.agreed().level() < FeatureLevel.RESTORE_TIMELINE) {
       return new Refused(TIMELINE_NEEDS_UPGRADE);
     }
+    if (restore.namesMoreThanATime() && at.agreed().level() < FeatureLevel.RESTORE_TARGETS) {
+      return new Refused(TARGET_NEEDS_UPGRADE);
+    }
     NodeName node = asked.node();
     if (master != null && node != null && !master.equals(node)) {
       return new Refused(
@@ -160,8 +167,7 @@ public final class ReplicaOperations {
                   null,
                   group,
                   replica.name(),
-                  new Operation.Restore(
-                      restore.to(), state.epoch(), Operation.Stage.PREPARE, restore.timeline())));
+                  restore.in(state.epoch(), Operation.Stage.PREPARE)));
         }
       }
     }

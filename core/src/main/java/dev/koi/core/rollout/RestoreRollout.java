@@ -181,7 +181,12 @@ final class RestoreRollout {
 
   static String goal(Operation operation) {
     Operation.Restore restore = Objects.requireNonNull(operation.restore());
-    return (restore.to().equals("latest") ? "the end of the archive" : restore.to())
+    if (restore.to().equals("backup")) {
+      return "the backup " + restore.backup();
+    }
+    return (restore.isAtMark() ? "the " : "")
+        + (restore.to().equals("latest") ? "the end of the archive" : restore.to())
+        + (restore.backup() == null ? "" : " (from the backup " + restore.backup() + ")")
         + (restore.timeline() == null ? "" : " (timeline " + restore.timeline() + ")");
   }
 }

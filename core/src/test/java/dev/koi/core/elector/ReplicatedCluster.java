@@ -197,7 +197,7 @@ final class ReplicatedCluster {
 
   private void beginRestore(String[] w) {
     var restore =
-        new Operation.Restore("record " + w[1], Epoch.NONE, Operation.Stage.PREPARE, null);
+        new Operation.Restore("record " + w[1], Epoch.NONE, Operation.Stage.PREPARE, null, null);
     var asked =
         new Operation(
             Operation.Verb.RESTORE, null, null, w.length > 2 ? new NodeName(w[2]) : null, restore);

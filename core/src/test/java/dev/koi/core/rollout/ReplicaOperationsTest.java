@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class ReplicaOperationsTest {
   private static String stopped(Operation.Stage stage, Epoch began) {
-    Operation.Restore restore = new Operation.Restore("latest", began, stage, null);
+    Operation.Restore restore = new Operation.Restore("latest", began, stage, null, null);
     return ReplicaOperations.resultOfStopping(
         new Operation(
             Operation.Verb.RESTORE, null, new GroupName("db"), new NodeName("a"), restore),
@@ -56,11 +56,12 @@ class ReplicaOperationsTest {
   }
 
   @Test
-  void theChosenTimelineReachesEveryStage() {
-    var restore = new Operation.Restore("latest", Epoch.NONE, Operation.Stage.PREPARE, 17L);
+  void theChosenTimelineAndBackupReachEveryStage() {
+    var restore = new Operation.Restore("latest", Epoch.NONE, Operation.Stage.PREPARE, 17L, "F");
     var operation = new Operation(Operation.Verb.RESTORE, null, null, null, restore);
     assertThat(operation.in(Operation.Stage.INSTALL).variables(1))
-        .containsEntry("KOI_RESTORE_TIMELINE", "17");
+        .containsEntry("KOI_RESTORE_TIMELINE", "17")
+        .containsEntry("KOI_RESTORE_BACKUP", "F");
   }
 
   @Test

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The node's copy of the cluster definition on its disk. One thread of normal priority does all
- * work.
+ * work on the files.
  */
 public final class DiskCopy implements DefinitionCopy, AutoCloseable {
 
@@ -44,8 +44,10 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
   private final Consumer<Event> inbox;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(new BackgroundThreads("koi-definition"));
+  private final ExecutorService listings =
+      Executors.newCachedThreadPool(new BackgroundThreads("koi-backup-list"));
 
-  // Only that thread uses these. A key takes long to derive from a password.
+  // Only the first thread uses these. A key takes long to derive from a password.
   private Configuration.@Nullable Cluster cipherOf;
   private @Nullable DefinitionCipher cipher;
 
@@ -119,14 +121,27 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
         });
   }
 
+  @Override
+  public void listBackups(long ticket, @Nullable String group) {
+    submit(listings, ticket, node -> BackupList.read(node, group));
+  }
+
   private void submit(long ticket, Work work) {
-    thread.execute(
+    submit(
+        thread,
+        ticket,
+        node -> {
+          FileTransaction.recover(node.copyFolder());
+          return work.on(node);
+        });
+  }
+
+  private void submit(ExecutorService executor, long ticket, Work work) {
+    executor.execute(
         () -> {
           Result result;
           try {
-            LocalNode node = new LocalNode(files, running.get(), environment(), guard());
-            FileTransaction.recover(node.copyFolder());
-            result = work.on(node);
+            result = work.on(new LocalNode(files, running.get(), environment(), guard()));
           } catch (IOException e) {
             result = new Failed(Words.of(e));
           } catch (UncheckedIOException e) {
@@ -166,5 +181,6 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
   @Override
   public void close() {
     thread.shutdownNow();
+    listings.shutdownNow();
   }
 }

@@ -5,6 +5,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.Target;
+import dev.koi.wire.api.BackupsView;
 import dev.koi.wire.api.Bundle;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,14 @@ public interface DefinitionCopy {
   /** Describes this node's own settings and services as a definition. */
   void export(long ticket);
 
+  /**
+   * Has the group's replicated service list its backups. That may hang, so it alone is done beside
+   * the other calls.
+   *
+   * @param group null: the only one whose service can
+   */
+  void listBackups(long ticket, @Nullable String group);
+
   /** What came of a call. */
   sealed interface Result {}
 
@@ -46,6 +55,9 @@ public interface DefinitionCopy {
 
   /** The node's definition, and what it leaves out. */
   record Exported(Bundle bundle, List<String> warnings) implements Result {}
+
+  /** The backups. */
+  record Listed(BackupsView view) implements Result {}
 
   /** The call could not be carried out. */
   record Failed(String why) implements Result {}

@@ -72,6 +72,7 @@ public final class DefinitionAgent implements RequestHandler {
   private final Deque<Pieces> bundles = new ArrayDeque<>();
   private final Deque<Check> checks = new ArrayDeque<>();
   private final NodeExport export;
+  private final BackupListings backups;
   private @Nullable NodeRequest latest;
   private @Nullable NodeRollout rollout;
 
@@ -93,15 +94,20 @@ public final class DefinitionAgent implements RequestHandler {
     this.entropy = ports.entropy();
     this.diary = diary;
     this.export = new NodeExport(cluster.self(), entropy);
+    this.backups = new BackupListings(entropy);
   }
 
   @Override
   public Set<Command> commands() {
-    return Set.of(Command.DEFINITION_NODE);
+    return Set.of(Command.DEFINITION_NODE, Command.BACKUP_LIST);
   }
 
   @Override
   public void handle(Request asked, Moment deadline, Moment now, Reply reply) {
+    if (asked.command() == Command.BACKUP_LIST) {
+      backups.asked(copy, asked.group(), reply);
+      return;
+    }
     NodeRequest request;
     try {
       request = DefinitionJson.read(NodeRequest.class, asked.argument());
@@ -217,6 +223,7 @@ public final class DefinitionAgent implements RequestHandler {
   /** A call of the {@link DefinitionCopy} has ended. */
   public void copied(Event.Copied event, Moment now) {
     export.copied(event);
+    backups.copied(event);
     for (Check check : checks) {
       if (check.ticket == event.ticket()) {
         check.result =
@@ -266,6 +273,7 @@ public final class DefinitionAgent implements RequestHandler {
     waiting.forEach(one -> one.reply().with(stopping));
     waiting.clear();
     export.close(stopping);
+    backups.close(stopping);
   }
 
   static void answer(Reply reply, NodeAnswer answer) {

@@ -22,6 +22,7 @@ class OpenApiTest {
           "key plan",
           "key update",
           "backup read",
+          "backup list",
           "handover",
           "handover status",
           "definition change",

@@ -3,11 +3,14 @@ package dev.koi.services.template;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.services.ServiceUser;
 import dev.koi.services.definition.Redaction;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +31,8 @@ public record ServiceScript(@Nullable Path guard, ServiceOptions options) {
   public List<String> run(
       Path folder, String script, Map<String, String> variables, UnaryOperator<String> paths)
       throws TemplateException, IOException {
-    List<String> command = List.of(folder.resolve(script).toString());
-    Map<String, String> all = new HashMap<>(variables);
-    options.settingsVariable().forEach((name, value) -> all.put(name, paths.apply(value)));
-    options.environment().forEach((name, value) -> all.put(name, paths.apply(value)));
-    Redaction secrets = Redaction.of(options).and(Redaction.ofFilesIn(folder));
-    ProcessBuilder process = new ServiceUser(guard, options.user()).process(command, all);
+    Redaction secrets = secrets(folder);
+    ProcessBuilder process = process(folder, script, variables, paths);
     try {
       return TemplateCheck.run(process, folder, "Its script " + script).stream()
           .map(line -> line.matches(INSTRUCTION) ? line : secrets.apply(line))
@@ -41,5 +40,41 @@ public record ServiceScript(@Nullable Path guard, ServiceOptions options) {
     } catch (TemplateException e) {
       throw new TemplateException(secrets.apply(String.valueOf(e.getMessage())));
     }
+  }
+
+  /**
+   * For a script that takes long: hands over each line as it comes, and sets no time limit. Returns
+   * whether it succeeded.
+   */
+  public boolean relay(
+      Path folder, String script, Map<String, String> variables, Consumer<String> lines)
+      throws IOException {
+    Redaction secrets = secrets(folder);
+    Process process =
+        process(folder, script, variables, UnaryOperator.identity())
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .start();
+    process.getOutputStream().close();
+    try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
+      for (String line = output.readLine(); line != null; line = output.readLine()) {
+        lines.accept(secrets.apply(line));
+      }
+    }
+    return process.onExit().join().exitValue() == 0;
+  }
+
+  private Redaction secrets(Path folder) throws IOException {
+    return Redaction.of(options).and(Redaction.ofFilesIn(folder));
+  }
+
+  private ProcessBuilder process(
+      Path folder, String script, Map<String, String> variables, UnaryOperator<String> paths)
+      throws IOException {
+    Map<String, String> all = new HashMap<>(variables);
+    options.settingsVariable().forEach((name, value) -> all.put(name, paths.apply(value)));
+    options.environment().forEach((name, value) -> all.put(name, paths.apply(value)));
+    return new ServiceUser(guard, options.user())
+        .process(List.of(folder.resolve(script).toString()), all);
   }
 }

@@ -136,6 +136,11 @@ public final class ApiJson {
     return toJson(STATUS, view);
   }
 
+  /** What {@code koi replica backups -o json} prints. */
+  public static String write(BackupsView view) {
+    return toJson(JSON.type(BackupsView.class), view);
+  }
+
   /** What {@code koi local -o json} prints. */
   public static String write(LocalView view) {
     return toJson(LOCAL, view);

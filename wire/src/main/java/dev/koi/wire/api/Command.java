@@ -125,6 +125,7 @@ public enum Command {
   CONFIG_HISTORY(
       "config history", LEADER, READ, 3, NOTHING, "the definition's revisions and its roll-out"),
   CANCEL("cancel", LEADER, ORDER, 4, NOTHING, "stop the running roll-out or operation"),
+  BACKUP_LIST("backup list", NODE, ORDER, 4, NOTHING, "the backups that one node can read"),
   DEFINITION_CHANGE(
       "definition change", LEADER, ORDER, 3, NOTHING, "check or begin a roll-out or restart"),
   DEFINITION_NODE("definition node", NODE, ORDER, 3, NOTHING, "one node's part of a roll-out");
@@ -225,7 +226,11 @@ public enum Command {
    * to those who have one.
    */
   public boolean isStep() {
-    return this == KEY_PLAN || this == KEY_UPDATE || this == BACKUP_READ || isAboutRollouts();
+    return this == KEY_PLAN
+        || this == KEY_UPDATE
+        || this == BACKUP_READ
+        || this == BACKUP_LIST
+        || isAboutRollouts();
   }
 
   /** Whether it is a step of a roll-out, which can be repeated without harm. */

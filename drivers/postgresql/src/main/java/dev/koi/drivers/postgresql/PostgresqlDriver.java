@@ -9,8 +9,10 @@ import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.DiskGauge;
 import dev.koi.drivers.postgresql.action.Backup;
 import dev.koi.drivers.postgresql.action.Check;
+import dev.koi.drivers.postgresql.action.Copy;
 import dev.koi.drivers.postgresql.action.Follow;
 import dev.koi.drivers.postgresql.action.HandBack;
+import dev.koi.drivers.postgresql.action.ListBackups;
 import dev.koi.drivers.postgresql.action.Promote;
 import dev.koi.drivers.postgresql.action.Reload;
 import dev.koi.drivers.postgresql.action.ReportPosition;
@@ -53,6 +55,8 @@ public final class PostgresqlDriver implements Driver {
       case "validate" -> new Validate(pg).run();
       case "backup" -> new Backup(pg).run();
       case "restore" -> new Restore(pg).run();
+      case "list-backups" -> new ListBackups(pg).run();
+      case "copy" -> new Copy(pg).run();
       case "hand-back" -> new HandBack(pg).run();
       case "reinit" -> {
         Disk.makeFolder(pg.state());

@@ -1,11 +1,15 @@
 package dev.koi.drivers.kit.io;
 
 import dev.koi.drivers.kit.contract.Failure;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Work that an action begins and does not wait for, because it may hang. */
 public final class Background {
@@ -30,6 +34,19 @@ public final class Background {
               RUNNING.remove(name);
             }
           });
+    }
+  }
+
+  /** Works on all items at once, and waits for the results. */
+  public static <A, B> List<B> map(List<A> items, Function<A, B> work) {
+    List<CompletableFuture<B>> results =
+        items.stream()
+            .map(item -> CompletableFuture.supplyAsync(() -> work.apply(item), THREADS))
+            .toList();
+    try {
+      return results.stream().map(CompletableFuture::join).toList();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
 

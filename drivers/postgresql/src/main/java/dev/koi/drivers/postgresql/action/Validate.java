@@ -5,7 +5,7 @@ import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Processes;
-import dev.koi.drivers.postgresql.facts.RepositoryFacts;
+import dev.koi.drivers.postgresql.facts.Repositories;
 import dev.koi.drivers.postgresql.facts.RepositoryNote;
 import dev.koi.drivers.postgresql.io.Backrest;
 import dev.koi.drivers.postgresql.io.Configuration;
@@ -14,6 +14,7 @@ import dev.koi.drivers.postgresql.io.Marker;
 import dev.koi.drivers.postgresql.io.Repository;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.Trial;
+import dev.koi.drivers.postgresql.plan.RepositoryRules;
 import dev.koi.drivers.postgresql.plan.SettingsRules;
 import java.nio.file.Files;
 import java.util.regex.Matcher;
@@ -112,10 +113,7 @@ public record Validate(Instance pg) {
         call.changes("STANZA", "REHEARSAL", "pgbackrest.conf")
             || backrest.config().files().values().stream().anyMatch(call::changes);
     if (changed && !call.catchesUp()) {
-      repository.requireUsable();
-      if (pg.parameters().writesToStanza()) {
-        backrest.readOthers().forEach(this::checkOtherRepository);
-      }
+      checkRepositories(repository);
     } else if (repository.note().state() == RepositoryNote.State.FAILING) {
       pg.out().line("The repository of pgBackRest fails: " + repository.note().cause());
     }
@@ -131,13 +129,31 @@ public record Validate(Instance pg) {
     }
   }
 
-  private void checkOtherRepository(long key, RepositoryFacts facts) {
-    if (facts instanceof RepositoryFacts.Failing(String cause)) {
-      refuse("repo" + key + " of pgBackRest cannot be read, so archiving would fail: " + cause);
+  /** One that is lost must not block the way to the others, unless this change loses it. */
+  private void checkRepositories(Repository repository) {
+    new Backrest(pg).requireValidConfig();
+    Repositories found = repository.readAndCheckFolders();
+    boolean writes = pg.parameters().writesToStanza();
+    boolean worked =
+        writes
+            && pg.call().has("KOI_CHANGED")
+            && repository.note().state() == RepositoryNote.State.OK;
+    if (found.allFail() || (worked && !found.failures().isEmpty())) {
+      refuse(RepositoryRules.unreadable(found));
     }
-    pg.out()
-        .line(
-            "repo%d gets WAL, which expires only with backups that you take: pgbackrest --repo=%d backup"
-                .formatted(key, key));
+    if (!found.failures().isEmpty()) {
+      pg.out().line(RepositoryRules.unreadable(found));
+    }
+    if (writes) {
+      found.all().keySet().stream()
+          .skip(1)
+          .forEach(
+              key ->
+                  pg.out()
+                      .line(
+                          "repo"
+                              + key
+                              + " gets WAL and backups too, and archiving stops while it fails"));
+    }
   }
 }

@@ -5,10 +5,22 @@ import java.util.Optional;
 /**
  * One backup in the repository.
  *
+ * @param repository its number
+ * @param type full, diff or incr
  * @param time when it ended, in seconds since 1970
  */
 public record BackupSet(
-    String label, boolean full, long time, Position end, long bytes, String endSegment) {
+    long repository,
+    String label,
+    String type,
+    long time,
+    Position end,
+    long bytes,
+    String endSegment) {
+
+  public boolean full() {
+    return type.equals("full");
+  }
 
   /** Empty for a backup without WAL positions, such as one of a stopped server. */
   static Optional<BackupSet> parse(Json backup) {
@@ -19,8 +31,9 @@ public record BackupSet(
     }
     return Optional.of(
         new BackupSet(
+            backup.number("database", "repo-key"),
             backup.at("label").text(),
-            backup.at("type").text().equals("full"),
+            backup.at("type").text(),
             backup.number("timestamp", "stop"),
             new Position(Segments.timelineOf(segment), Lsn.parse(end)),
             backup.number("info", "size"),

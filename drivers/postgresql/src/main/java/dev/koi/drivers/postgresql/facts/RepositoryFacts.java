@@ -21,7 +21,12 @@ public sealed interface RepositoryFacts {
    * @param backups the oldest first
    */
   record Stanza(
-      String systemId, long version, String archiveId, String lastSegment, List<BackupSet> backups)
+      long repository,
+      String systemId,
+      long version,
+      String archiveId,
+      String lastSegment,
+      List<BackupSet> backups)
       implements RepositoryFacts {}
 
   /** Reads the output of {@code pgbackrest info} for the repository with this number. */
@@ -43,6 +48,7 @@ public sealed interface RepositoryFacts {
         each -> each.number("database", "id") == id && each.number("database", "repo-key") == key;
     String version = database.at("version").text();
     return new Stanza(
+        key,
         database.at("system-id").text(),
         Text.number("the stanza's version", Text.before(version, ".")),
         version + "-" + id,
@@ -55,11 +61,6 @@ public sealed interface RepositoryFacts {
             .filter(isCurrent)
             .flatMap(each -> BackupSet.parse(each).stream())
             .toList());
-  }
-
-  /** The numbers of the repositories in the output of {@code pgbackrest info}. */
-  static List<Long> keys(String info) {
-    return stanzaIn(info).at("repo").items().stream().map(each -> each.number("key")).toList();
   }
 
   private static Json stanzaIn(String info) {

@@ -42,6 +42,11 @@ public record RepositoryNote(State state, String lastBackup, String lastSegment,
     return new RepositoryNote(State.NEW, "-", "", "");
   }
 
+  /** Follows a message about it: which one of several repositories the note is about. */
+  public String place() {
+    return cause.matches("(?s)repo\\d+: .*") ? " (" + Text.before(cause, ":") + ")" : "";
+  }
+
   public String text() {
     return state.name().toLowerCase(Locale.ROOT)
         + " "

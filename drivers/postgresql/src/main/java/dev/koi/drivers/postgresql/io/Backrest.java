@@ -2,12 +2,15 @@ package dev.koi.drivers.postgresql.io;
 
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Background;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.policy.StallWatch;
 import dev.koi.drivers.postgresql.facts.BackupSet;
 import dev.koi.drivers.postgresql.facts.Json;
+import dev.koi.drivers.postgresql.facts.Repositories;
 import dev.koi.drivers.postgresql.facts.RepositoryFacts;
+import dev.koi.drivers.postgresql.facts.RepositoryOptions;
 import dev.koi.drivers.postgresql.facts.Segments;
 import dev.koi.drivers.postgresql.facts.TimelineHistory;
 import dev.koi.drivers.postgresql.plan.BackrestConfig;
@@ -18,16 +21,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
+import java.util.function.LongFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/**
- * Calls pgBackRest. Backups and restores use its first repository, whatever becomes of the others.
- */
+/** Calls pgBackRest. */
 public record Backrest(Instance pg) {
-  private static final int REPOSITORY = 1;
-  private static final String IN_REPOSITORY = "--repo=" + REPOSITORY;
 
   public Path configFile() {
     return pg.serviceFile("pgbackrest.conf");
@@ -99,42 +101,71 @@ public record Backrest(Instance pg) {
         : Optional.of(errors.isEmpty() ? "pgbackrest failed" : errors.getFirst());
   }
 
-  public RepositoryFacts read() {
+  /** Without a file of the service, pgBackRest reads those of the machine. */
+  public SortedMap<Long, RepositoryOptions> repositories() {
+    List<Path> files = new ArrayList<>(List.of(configFile()));
+    if (!Files.isRegularFile(configFile())) {
+      Path usual = Path.of("/etc/pgbackrest/pgbackrest.conf");
+      String main = Files.exists(usual) ? usual.toString() : "/etc/pgbackrest.conf";
+      files.add(Path.of(pg.call().get("PGBACKREST_CONFIG", main)));
+      Path more = usual.resolveSibling("conf.d");
+      if (!pg.call().has("PGBACKREST_CONFIG") && Files.isReadable(more)) {
+        Disk.list(more).stream()
+            .filter(file -> file.toString().endsWith(".conf"))
+            .forEach(files::add);
+      }
+    }
+    return RepositoryOptions.parse(
+        Text.ofLines(files.stream().filter(Files::isReadable).map(Disk::read).toList()),
+        pg.parameters().stanza(),
+        pg.call().environment());
+  }
+
+  /** Fails if the service's file has an option that pgBackRest would ignore. */
+  public void requireValidConfig() {
+    if (Files.exists(configFile())) {
+      // It says that before it turns to the repository, which may hang.
+      Command.Result result =
+          command("--log-level-console=warn", "info", in(repositories().firstKey()))
+              .within(5)
+              .run();
+      String slip =
+          Text.before(
+              Text.after(result.out() + "\n" + result.errors(), "WARN: configuration file "), "\n");
+      if (!slip.isEmpty()) {
+        throw new Failure("pgbackrest.conf " + slip);
+      }
+    }
+  }
+
+  private static String in(long repository) {
+    return "--repo=" + repository;
+  }
+
+  /** Asks about all repositories at once, so that those which hang cost one time-out. */
+  public <T> SortedMap<Long, T> askEach(LongFunction<T> question) {
+    List<Long> keys = List.copyOf(repositories().keySet());
+    List<T> answers = Background.map(keys, question::apply);
+    SortedMap<Long, T> all = new TreeMap<>();
+    for (int i = 0; i < keys.size(); i++) {
+      all.put(keys.get(i), answers.get(i));
+    }
+    return all;
+  }
+
+  public Repositories readAll() {
+    return new Repositories(askEach(this::read));
+  }
+
+  public RepositoryFacts read(long repository) {
     try {
-      Command.Result info = ask("info", "--output=json", IN_REPOSITORY);
+      Command.Result info = ask("info", "--output=json", in(repository));
       return info.ok()
-          ? RepositoryFacts.parse(info.out(), REPOSITORY)
+          ? RepositoryFacts.parse(info.out(), repository)
           : new RepositoryFacts.Failing(cause(info));
     } catch (Failure e) {
       return new RepositoryFacts.Failing(e.text());
     }
-  }
-
-  /**
-   * What the other repositories hold, by their numbers. Each must have the stanza, or no WAL is
-   * archived.
-   */
-  public Map<Long, RepositoryFacts> readOthers() {
-    Command.Result info = ask("info", "--output=json");
-    if (!info.ok()) {
-      throw new Failure("A repository of pgBackRest cannot be read: " + cause(info));
-    }
-    Map<Long, RepositoryFacts> others = new TreeMap<>();
-    RepositoryFacts.keys(info.out()).stream()
-        .filter(key -> key != REPOSITORY)
-        .forEach(key -> others.put(key, RepositoryFacts.parse(info.out(), key)));
-    return others;
-  }
-
-  /**
-   * What its configuration says for the first repository, or the default; empty if there is
-   * neither.
-   */
-  String option(String name) {
-    Matcher value =
-        Pattern.compile("(?m)^(?:current|default|  repo1): (.*)")
-            .matcher(ask("help", "info", name).out());
-    return value.find() ? value.group(1) : "";
   }
 
   private String archivePath(RepositoryFacts.Stanza stanza, String name) {
@@ -146,7 +177,7 @@ public record Backrest(Instance pg) {
     Command.Result result =
         ask(
             "repo-ls",
-            IN_REPOSITORY,
+            in(stanza.repository()),
             "--output=json",
             "--filter=" + pattern,
             archivePath(stanza, folder));
@@ -156,12 +187,35 @@ public record Backrest(Instance pg) {
     return Json.parse(result.out()).members();
   }
 
+  /** The names of all segments in the archive. */
+  Set<String> segments(RepositoryFacts.Stanza stanza) {
+    Command.Result result =
+        ask("repo-ls", in(stanza.repository()), "--recurse", archivePath(stanza, ""));
+    if (!result.ok()) {
+      throw new Failure("The archive cannot be listed: " + cause(result));
+    }
+    return result
+        .out()
+        .lines()
+        .map(path -> Text.before(Text.after(path, "/"), "-"))
+        .filter(Segments::isSegment)
+        .collect(Collectors.toSet());
+  }
+
+  /** Sends a history file to all repositories. Returns the error if it fails. */
+  public Optional<String> archive(Path history) {
+    return work(List.of("archive-push", "--no-archive-async", history.toString()));
+  }
+
   public Optional<TimelineHistory> history(RepositoryFacts.Stanza stanza, long timeline) {
     if (timeline == 1) {
       return Optional.of(new TimelineHistory(1, ""));
     }
     Command.Result file =
-        ask("repo-get", IN_REPOSITORY, archivePath(stanza, "/" + Segments.historyName(timeline)));
+        ask(
+            "repo-get",
+            in(stanza.repository()),
+            archivePath(stanza, "/" + Segments.historyName(timeline)));
     return file.ok()
         ? Optional.of(new TimelineHistory(timeline, Disk.raw(file.out())))
         : Optional.empty();
@@ -169,7 +223,7 @@ public record Backrest(Instance pg) {
 
   /** The folders of a backup's tablespaces, by their OIDs. */
   public Map<String, Path> tablespaces(BackupSet backup) {
-    Command.Result info = ask("info", IN_REPOSITORY, "--set=" + backup.label());
+    Command.Result info = ask("info", in(backup.repository()), "--set=" + backup.label());
     if (!info.ok()) {
       throw new Failure("The backup " + backup.label() + " cannot be read: " + cause(info));
     }
@@ -182,9 +236,9 @@ public record Backrest(Instance pg) {
   }
 
   /** Returns the error if it fails. */
-  public Optional<String> backUp(boolean full) {
+  public Optional<String> backUp(long repository, boolean full) {
     return work(
-        List.of("backup", IN_REPOSITORY, full ? "--type=full" : "--type=incr", "--start-fast"));
+        List.of("backup", in(repository), full ? "--type=full" : "--type=incr", "--start-fast"));
   }
 
   /**
@@ -195,7 +249,11 @@ public record Backrest(Instance pg) {
     Disk.attempt("create", into, () -> Files.createDirectory(into));
     List<String> arguments =
         new ArrayList<>(
-            List.of("restore", IN_REPOSITORY, "--pg1-path=" + into, "--set=" + backup.label()));
+            List.of(
+                "restore",
+                in(backup.repository()),
+                "--pg1-path=" + into,
+                "--set=" + backup.label()));
     // With --type=none, pgBackRest 2.55 refuses a backup that does not lead to the latest timeline.
     arguments.addAll(List.of("--type=standby", "--target-timeline=current"));
     arguments.addAll(List.of("--no-delta", "--no-link-all", "--reset-link-map"));

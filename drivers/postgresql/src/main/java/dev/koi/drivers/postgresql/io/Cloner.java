@@ -7,8 +7,8 @@ import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.DiskGauge;
 import dev.koi.drivers.postgresql.facts.BackupSet;
 import dev.koi.drivers.postgresql.facts.MasterFacts;
-import dev.koi.drivers.postgresql.facts.RepositoryFacts;
 import dev.koi.drivers.postgresql.plan.RestorePlanner;
+import dev.koi.drivers.postgresql.plan.RestoreTarget;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -78,13 +78,16 @@ public final class Cloner {
     Backrest backrest = new Backrest(pg);
     if (!pg.parameters().writesToStanza()
         || pg.has(Marker.BACKUP_TRIED)
-        || !master.sql().confirms("SELECT count(*) = 2 FROM pg_tablespace")
-        || !(backrest.read() instanceof RepositoryFacts.Stanza stanza)
-        || !stanza.systemId().equals(facts.systemId())) {
+        || !master.sql().confirms("SELECT count(*) = 2 FROM pg_tablespace")) {
       return false;
     }
+    List<BackupSet> backups =
+        backrest.readAll().stanzasOf(facts.systemId()).stream()
+            .flatMap(stanza -> stanza.backups().stream())
+            .toList();
     BackupSet backup =
-        RestorePlanner.latestBackup(stanza.backups(), facts.history(), Long.MAX_VALUE).orElse(null);
+        RestorePlanner.latestBackup(backups, facts.history(), new RestoreTarget.Latest())
+            .orElse(null);
     if (backup == null) {
       return false;
     }

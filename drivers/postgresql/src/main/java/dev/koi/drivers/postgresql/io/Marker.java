@@ -74,6 +74,8 @@ public enum Marker {
   FACTS,
   /** What the databases need and this machine lacks. It has the form of {@link #FACTS}. */
   LACKS,
+  /** The repositories that have got their backup, while that of another one fails. */
+  BACKED_UP,
   /** What {@code status} has last seen in the repository. */
   REPOSITORY,
   /** The highest timeline that it has seen there. */

@@ -19,8 +19,11 @@ import java.util.stream.Stream;
 /**
  * Replays the archive in a restored backup. Its server takes no connection, starts no worker and
  * archives nothing.
+ *
+ * @param name of its log and configuration files in {@code DATA.koi}
  */
-public record Recovery(Instance pg, Path directory, RestorePlan plan) {
+public record Recovery(
+    Instance pg, Path directory, String name, RestoreSource source, RestorePlan plan) {
   private static final String SETTINGS =
       """
       external_pid_file= ssl=off hot_standby=off shared_buffers=128MB max_worker_processes=0
@@ -35,20 +38,23 @@ public record Recovery(Instance pg, Path directory, RestorePlan plan) {
   private static final Pattern FATAL = Pattern.compile("(?:FATAL|PANIC):  (.*)");
 
   private Path log() {
-    return pg.state("restore.log");
+    return pg.state(name + ".log");
   }
 
-  public void run() {
+  /** The watcher is called several times a second, and may end the recovery by failing. */
+  public void run(Runnable watcher) {
     ControlData control = new DataDirectory(pg).controlOf(directory);
     Disk.delete(Marker.STANDBY_SIGNAL.in(directory));
     Disk.write(directory.resolve("recovery.signal"), "");
     Disk.write(log(), "");
     StallWatch progress = pg.stallWatch(); // restore_timeout decides about a stall
-    try (SideServer server = new SideServer(pg, directory, log(), prepareSettings(control))) {
+    try (SideServer server = new SideServer(pg, directory, log(), prepareSettings())) {
       if (!server.awaitReady(
               200,
-              () ->
-                  highest(RESTORED).ifPresent(segment -> progress.advances("replaying " + segment)))
+              () -> {
+                watcher.run();
+                highest(RESTORED).ifPresent(segment -> progress.advances("replaying " + segment));
+              })
           || !server.stopCleanly()) {
         throw failure();
       }
@@ -60,28 +66,41 @@ public record Recovery(Instance pg, Path directory, RestorePlan plan) {
     if (plan.endedAtGap(last, control.segments())) {
       throw new Failure(
           "The archive has a gap after the segment %s. Give a time before %s."
-              .formatted(last, highest(COMMIT).orElse("that")));
+              .formatted(last, lastCommit().orElse("that")));
     }
   }
 
-  private List<String> prepareSettings(ControlData control) {
-    Configuration configuration = new Configuration(pg);
-    Path file = pg.state("restore.conf");
-    configuration.writeMain(file);
-    Disk.write(pg.state("restore.hba"), "local all all reject\n");
+  /** The time of the last commit that it has replayed. */
+  public Optional<String> lastCommit() {
+    return highest(COMMIT);
+  }
+
+  private Path writeConfig() {
+    Path file = pg.state(name + ".conf");
+    new Configuration(pg).writeMain(file);
+    return file;
+  }
+
+  /** The setting with which a server can hold the backup's prepared transactions. */
+  public String preparedTransactions() {
     String prepared = "max_prepared_transactions";
-    Command.Result configured = configuration.probe(prepared, file);
+    Command.Result configured = CopyFolder.probe(pg, directory, writeConfig(), prepared);
+    return prepared
+        + "="
+        + Math.max(
+            new DataDirectory(pg).controlOf(directory).limits().getOrDefault(prepared, 0L),
+            configured.ok() ? Text.number(prepared, configured.out()) : 0);
+  }
+
+  private List<String> prepareSettings() {
+    Path rules = pg.state(name + ".hba");
+    Disk.write(rules, "local all all reject\n");
     List<String> settings = new ArrayList<>(Text.words(SETTINGS));
-    settings.add("config_file=" + file);
-    settings.add("hba_file=" + pg.state("restore.hba"));
+    settings.add("config_file=" + writeConfig());
+    settings.add("hba_file=" + rules);
     settings.add("unix_socket_directories=@koi-restore-" + pg.call().require("KOI_RESTORE_ID"));
-    settings.add(
-        prepared
-            + "="
-            + Math.max(
-                control.limits().getOrDefault(prepared, 0L),
-                configured.ok() ? Text.number(prepared, configured.out()) : 0));
-    settings.add("restore_command=" + new Backrest(pg).config().fetchCommand(directory));
+    settings.add(preparedTransactions());
+    settings.add("restore_command=" + source.fetchCommand(directory));
     settings.add("recovery_target_timeline=" + plan.history().timeline());
     Starter.RECOVERY_TARGETS.forEach(target -> settings.add(target + "="));
     settings.addAll(plan.target().settings());
@@ -104,11 +123,7 @@ public record Recovery(Instance pg, Path directory, RestorePlan plan) {
         .anyMatch(
             cause ->
                 cause.contains("recovery ended before configured recovery target was reached"))) {
-      return new Failure(
-          "The archive ends before %s, or has a gap.%s"
-              .formatted(
-                  plan.target().text(),
-                  highest(COMMIT).map(time -> " It reaches " + time + ".").orElse("")));
+      return new Failure(plan.explainMiss(lastCommit()));
     }
     return new Failure(
         "The recovery failed%s. See %s."

@@ -11,10 +11,15 @@ import dev.koi.drivers.kit.policy.Checksums;
 import dev.koi.drivers.postgresql.facts.BackupSet;
 import dev.koi.drivers.postgresql.facts.Json;
 import dev.koi.drivers.postgresql.facts.Position;
+import dev.koi.drivers.postgresql.facts.Repositories;
 import dev.koi.drivers.postgresql.facts.RepositoryFacts;
 import dev.koi.drivers.postgresql.facts.RepositoryNote;
+import dev.koi.drivers.postgresql.facts.RepositoryOptions;
 import dev.koi.drivers.postgresql.facts.Segments;
+import dev.koi.drivers.postgresql.facts.TimelineHistory;
 import dev.koi.drivers.postgresql.plan.ArchiveTimelines;
+import dev.koi.drivers.postgresql.plan.RepositoryRules;
+import dev.koi.drivers.postgresql.plan.RestorePeriods;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,10 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Checks pgBackRest's repository, creates the stanza, and lists its timelines. */
+/** Checks pgBackRest's repositories, creates the stanza, and lists their archives. */
 public final class Repository {
   private final Instance pg;
   private final Backrest backrest;
@@ -68,33 +74,30 @@ public final class Repository {
     return Files.exists(stanzaMarker());
   }
 
-  /** Fails with the cause unless this node can use the repository. */
-  public RepositoryFacts requireUsable() {
-    if (Files.exists(backrest.configFile())) {
-      // It says that before it turns to the repository, which may hang.
-      Command.Result result =
-          backrest.command("--log-level-console=warn", "info", "--repo=1").within(5).run();
-      String slip =
-          Text.before(
-              Text.after(result.out() + "\n" + result.errors(), "WARN: configuration file "), "\n");
-      if (!slip.isEmpty()) {
-        throw new Failure("pgbackrest.conf " + slip);
-      }
-    }
-    RepositoryFacts facts = backrest.read();
-    if (facts instanceof RepositoryFacts.Failing(String cause)) {
-      throw new Failure("The repository of pgBackRest cannot be read: " + cause);
-    }
-    if (backrest.option("repo-type").equals("posix") && backrest.option("repo-host").isEmpty()) {
-      Path folder = Path.of(backrest.option("repo1-path"));
-      if (!Files.isDirectory(folder)
-          || (pg.parameters().writesToStanza() && !Files.isWritable(folder))) {
-        throw new Failure(
-            "The repository of pgBackRest, %s, is no folder that %s can write. Is it mounted?"
-                .formatted(folder, Processes.user()));
-      }
-    }
-    return facts;
+  /** Reads all repositories. One counts as failing too if its folder cannot take the stanza. */
+  public Repositories readAndCheckFolders() {
+    Map<Long, RepositoryOptions> options = backrest.repositories();
+    return backrest
+        .readAll()
+        .map(
+            (key, facts) ->
+                Optional.ofNullable(options.get(key))
+                    .flatMap(RepositoryOptions::folder)
+                    .filter(
+                        folder ->
+                            !(facts instanceof RepositoryFacts.Failing)
+                                && !isUsable(Path.of(folder)))
+                    .<RepositoryFacts>map(
+                        folder ->
+                            new RepositoryFacts.Failing(
+                                "its path, %s, is no folder that %s can write. Is it mounted?"
+                                    .formatted(folder, Processes.user())))
+                    .orElse(facts));
+  }
+
+  private boolean isUsable(Path folder) {
+    return Files.isDirectory(folder)
+        && (!pg.parameters().writesToStanza() || Files.isWritable(folder));
   }
 
   public void requireReleaseFor(long version) {
@@ -109,45 +112,38 @@ public final class Repository {
     if (release < 200 + least) {
       throw new Failure("PostgreSQL %d needs pgBackRest 2.%d or newer.".formatted(version, least));
     }
-    if (release < 255 && !backrest.option("repo-host").isEmpty()) {
+    if (release < 255
+        && backrest.repositories().values().stream().anyMatch(RepositoryOptions::hasHost)) {
       throw new Failure("Backups to a repository host need pgBackRest 2.55 or newer.");
     }
   }
 
   /**
    * On a primary: creates the stanza wherever a new configuration lacks it, and reads the
-   * repository. Only an order creates a lost one, or upgrades it: the backups of an unrelated,
-   * newer database would make the real ones expire.
+   * repositories. Only an order creates a lost one.
    */
-  public RepositoryFacts prepareStanza(String systemId, boolean ordered) {
-    RepositoryFacts facts = backrest.read();
+  public Repositories prepareStanza(String systemId, boolean ordered) {
     if (!ordered && hadStanza()) {
-      return facts;
+      return backrest.readAll();
     }
-    return switch (facts) {
-      case RepositoryFacts.Failing _ -> facts;
-      case RepositoryFacts.Missing _ -> change("stanza-create");
-      case RepositoryFacts.Stanza stanza when stanza.systemId().equals(systemId) ->
-          completeOthers(stanza);
-      case RepositoryFacts.Stanza stanza ->
-          ordered && stanza.version() < pg.programVersion() ? change("stanza-upgrade") : facts;
-    };
-  }
-
-  private RepositoryFacts completeOthers(RepositoryFacts.Stanza first) {
-    return backrest.readOthers().values().stream()
-            .allMatch(RepositoryFacts.Stanza.class::isInstance)
-        ? first
-        : change("stanza-create");
-  }
-
-  private RepositoryFacts change(String command) {
-    Optional<String> error = backrest.work(List.of(command));
-    if (error.isPresent()) {
-      return new RepositoryFacts.Failing(error.get());
+    Repositories found = readAndCheckFolders();
+    List<String> commands =
+        RepositoryRules.preparation(found, systemId, pg.programVersion(), ordered);
+    if (commands.isEmpty()) {
+      return found;
     }
+    List<String> errors = new ArrayList<>();
+    commands.forEach(command -> backrest.work(List.of(command)).ifPresent(errors::add));
     new Server(pg).wakeArchiver();
-    return backrest.read();
+    return backrest
+        .readAll()
+        .map(
+            (_, facts) ->
+                errors.isEmpty()
+                        || (facts instanceof RepositoryFacts.Stanza stanza
+                            && stanza.systemId().equals(systemId))
+                    ? facts
+                    : new RepositoryFacts.Failing(errors.getFirst()));
   }
 
   public long highestTimeline(RepositoryFacts.Stanza stanza) {
@@ -158,8 +154,42 @@ public final class Repository {
         .orElse(1);
   }
 
+  /** The archives of one database, as if they were one. */
+  public ArchiveTimelines timelines(List<RepositoryFacts.Stanza> stanzas) {
+    return new ArchiveTimelines(
+        pg.parameters().stanza(),
+        stanzas.stream().mapToLong(this::highestTimeline).max().orElse(1),
+        stanzas.stream().flatMap(stanza -> arrivals(stanza).stream()).toList(),
+        timeline -> history(stanzas, timeline));
+  }
+
+  Optional<TimelineHistory> history(List<RepositoryFacts.Stanza> stanzas, long timeline) {
+    return stanzas.stream()
+        .flatMap(stanza -> backrest.history(stanza, timeline).stream())
+        .findFirst();
+  }
+
+  /** What this repository alone can restore. */
+  public List<RestorePeriods.Period> periods(RepositoryFacts.Stanza stanza) {
+    LongFunction<TimelineHistory> histories =
+        timeline -> backrest.history(stanza, timeline).orElse(new TimelineHistory(timeline, ""));
+    return RestorePeriods.of(
+        stanza.backups(),
+        histories.apply(highestTimeline(stanza)),
+        histories,
+        backrest.segments(stanza),
+        segment ->
+            backrest
+                .list(stanza, "/" + segment.substring(0, 16), "^" + segment + "-")
+                .values()
+                .stream()
+                .mapToLong(file -> file.number("time"))
+                .max()
+                .orElse(0));
+  }
+
   /** An archive is large, so only the last folder of each timeline is listed. */
-  public ArchiveTimelines timelines(RepositoryFacts.Stanza stanza) {
+  private List<ArchiveTimelines.Arrival> arrivals(RepositoryFacts.Stanza stanza) {
     List<ArchiveTimelines.Arrival> arrivals = new ArrayList<>();
     Segments segments = Segments.DEFAULT; // the database on this node may be another one
     for (BackupSet backup : stanza.backups()) {
@@ -184,10 +214,6 @@ public final class Repository {
                 segment));
       }
     }
-    return new ArchiveTimelines(
-        pg.parameters().stanza(),
-        highestTimeline(stanza),
-        arrivals,
-        timeline -> backrest.history(stanza, timeline));
+    return arrivals;
   }
 }

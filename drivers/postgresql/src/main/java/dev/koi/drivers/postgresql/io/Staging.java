@@ -43,11 +43,15 @@ public record Staging(Instance pg, String name) {
 
   /** A recovery may have outlived an interrupted {@code restore}. */
   public void remove() {
-    long stray = Server.lockFileIn(path()).pid();
-    while (Processes.worksIn(stray, path()) && Processes.signal(pg.call(), stray, "QUIT")) {
+    stopServerIn(pg, path());
+    FormerDirectories.delete(path());
+  }
+
+  static void stopServerIn(Instance pg, Path directory) {
+    long pid = Server.lockFileIn(directory).pid();
+    while (Processes.worksIn(pid, directory) && Processes.signal(pg.call(), pid, "QUIT")) {
       Time.sleep(100);
     }
-    FormerDirectories.delete(path());
   }
 
   /** A new folder in {@code wal_dir}, if the service has that. Each data directory has its own. */

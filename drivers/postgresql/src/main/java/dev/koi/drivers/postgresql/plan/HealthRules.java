@@ -225,7 +225,7 @@ public record HealthRules(Invocation call, ServerFacts server) {
    * restore.
    */
   public Optional<Finding> repository(RepositoryNote note, boolean awaitsRestore) {
-    String stanza = call.get("STANZA");
+    String stanza = call.get("STANZA") + note.place();
     String here = "The repository of pgBackRest on " + call.node();
     return Optional.ofNullable(
         switch (note.state()) {

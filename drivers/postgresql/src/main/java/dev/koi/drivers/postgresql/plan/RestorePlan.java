@@ -4,6 +4,7 @@ import dev.koi.drivers.postgresql.facts.BackupSet;
 import dev.koi.drivers.postgresql.facts.Segments;
 import dev.koi.drivers.postgresql.facts.TimelineHistory;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * A recovery from a backup along a history to a target.
@@ -19,6 +20,8 @@ public record RestorePlan(
     long endedTimeline,
     long highestTimeline,
     String lastSegment) {
+  private static final String OLDER_POINT =
+      "For a point that is older than this backup, name an earlier one with --backup.";
 
   public RestorePlan withLastSegment(String segment) {
     return new RestorePlan(target, backup, history, endedTimeline, highestTimeline, segment);
@@ -38,12 +41,22 @@ public record RestorePlan(
     return segments.start(lastRestored) < Math.min(segments.start(lastSegment), limit);
   }
 
+  /** Why the recovery has ended before its target. koi cuts long lines, so advice has its own. */
+  public String explainMiss(Optional<String> lastCommit) {
+    String reach = lastCommit.map(time -> " It reaches " + time + ".").orElse("");
+    return target instanceof RestoreTarget.AtPoint(String name)
+        ? "The archive has no restore point %s after the backup %s.\n%s"
+            .formatted(name, backup.label(), OLDER_POINT)
+        : "The archive ends before %s, or has a gap.%s".formatted(target.text(), reach);
+  }
+
   public String explain() {
-    return "It starts from the backup %s of %s, with %d MB, and follows timeline %d."
+    return "It starts from the backup %s of %s, with %d MB, and follows timeline %d.%s"
         .formatted(
             backup.label(),
             Instant.ofEpochSecond(backup.time()),
             backup.bytes() >> 20,
-            history.timeline());
+            history.timeline(),
+            target instanceof RestoreTarget.AtPoint ? " " + OLDER_POINT : "");
   }
 }

@@ -2,9 +2,11 @@ package dev.koi.drivers.postgresql.plan;
 
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.postgresql.facts.BackupSet;
+import dev.koi.drivers.postgresql.facts.Lsn;
 import dev.koi.drivers.postgresql.facts.TimelineHistory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,17 +17,24 @@ public final class RestorePlanner {
   /**
    * What is to be restored.
    *
+   * @param backup the label of the one to start from; empty if the user has chosen none
    * @param timeline the user's choice; 0 without one
    * @param runningTimeline that of this node, if it is the primary of the stanza's database; else 0
    * @param now seconds since 1970
    */
-  public record Request(RestoreTarget target, long timeline, long runningTimeline, long now) {}
+  public record Request(
+      RestoreTarget target, String backup, long timeline, long runningTimeline, long now) {}
 
   /** Fails with the cause if the target cannot be reached, or has two meanings. */
-  public static RestorePlan plan(
-      Request request, List<BackupSet> backups, ArchiveTimelines archive) {
+  public static RestorePlan plan(Request request, List<BackupSet> all, ArchiveTimelines archive) {
+    List<BackupSet> backups =
+        all.stream()
+            .filter(each -> request.backup.isEmpty() || each.label().equals(request.backup))
+            .toList();
     if (backups.isEmpty()) {
-      throw new Failure("There is no backup. `koi replica backup` takes one.");
+      throw new Failure(
+          "--backup: there is no backup '%s'. `koi replica backups` lists them."
+              .formatted(request.backup));
     }
     if (request.timeline > archive.highest()) {
       throw new Failure(
@@ -37,15 +46,13 @@ public final class RestorePlanner {
     long current =
         running ? request.runningTimeline : chosen ? request.timeline : archive.highest();
     RestoreTarget target = request.target;
-    TimelineHistory newest = archive.history(chosen ? request.timeline : current);
-    if (!chosen) {
-      archive.refuseAmbiguity(
-          newest, running ? request.now : archive.lastWrite(newest), target.seconds());
-    }
-    TimelineHistory history = inUseAt(target.seconds(), newest, archive);
+    TimelineHistory history =
+        target instanceof RestoreTarget.EndOfBackup
+            ? archive.history(backups.getFirst().end().timeline())
+            : historyOf(request, current, archive);
     BackupSet backup =
-        latestBackup(backups, history, target.seconds())
-            .orElseThrow(() -> noBackup(target, backups, history));
+        latestBackup(backups, history, target)
+            .orElseThrow(() -> noBackup(request, backups, history));
     return new RestorePlan(
         target,
         backup,
@@ -53,6 +60,19 @@ public final class RestorePlanner {
         current,
         Math.max(current, archive.highest()),
         archive.lastSegment(history));
+  }
+
+  private static TimelineHistory historyOf(
+      Request request, long current, ArchiveTimelines archive) {
+    boolean chosen = request.timeline > 0;
+    TimelineHistory newest = archive.history(chosen ? request.timeline : current);
+    if (!chosen) {
+      archive.refuseAmbiguity(
+          newest,
+          request.runningTimeline > 0 ? request.now : archive.lastWrite(newest),
+          request.target.seconds());
+    }
+    return inUseAt(request.target.seconds(), newest, archive);
   }
 
   /** Each restore has noted in its history file which timeline it ended, and when. */
@@ -67,22 +87,45 @@ public final class RestorePlanner {
   }
 
   private static Failure noBackup(
-      RestoreTarget target, List<BackupSet> backups, TimelineHistory history) {
-    long first = backups.getFirst().time() + 1;
+      Request request, List<BackupSet> backups, TimelineHistory history) {
+    RestoreTarget target = request.target;
+    BackupSet oldest =
+        backups.stream().min(Comparator.comparingLong(BackupSet::time)).orElseThrow();
+    boolean any = request.backup.isEmpty();
+    if (backups.stream().anyMatch(target::isAfter)) {
+      return new Failure(
+          "%s to %s, which is on timeline %d."
+              .formatted(
+                  any ? "No backup leads" : "The backup " + request.backup + " does not lead",
+                  target.text(),
+                  history.timeline()));
+    }
     return new Failure(
-        target.seconds() < first
-            ? "%s is before the oldest backup. The earliest possible time is %s."
-                .formatted(target.text(), Instant.ofEpochSecond(first))
-            : "No backup leads to %s, which is on timeline %d."
-                .formatted(target.text(), history.timeline()));
+        "%s is before %s. The earliest possible %s."
+            .formatted(
+                target.text().replaceFirst("^the", "The"),
+                any ? "the oldest backup" : "the end of the backup " + request.backup,
+                target instanceof RestoreTarget.AtPosition
+                    ? "position is " + Lsn.format(oldest.end().lsn())
+                    : "time is " + Instant.ofEpochSecond(oldest.time() + 1)));
   }
 
-  /** The latest one that leads to this history, and has ended before that time. */
+  /**
+   * The latest one that leads to this history and target. The first repository is usually the
+   * nearest, so it counts unless its backup is half a day older than another's.
+   */
   public static Optional<BackupSet> latestBackup(
-      List<BackupSet> backups, TimelineHistory history, long before) {
-    return backups.reversed().stream()
-        .filter(backup -> backup.time() < before && history.contains(backup.end()))
-        .findFirst();
+      List<BackupSet> backups, TimelineHistory history, RestoreTarget target) {
+    List<BackupSet> usable =
+        backups.reversed().stream()
+            .filter(backup -> target.isAfter(backup) && history.contains(backup.end()))
+            .toList();
+    long newest = usable.stream().mapToLong(BackupSet::time).max().orElse(0);
+    return usable.stream()
+        .filter(backup -> newest - backup.time() < Duration.ofHours(12).toSeconds())
+        .min(
+            Comparator.comparingLong(BackupSet::repository)
+                .thenComparingLong(backup -> -backup.time()));
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.koi.drivers.postgresql.facts.RepositoryNote;
 import dev.koi.drivers.postgresql.facts.RepositoryNote.State;
 import dev.koi.drivers.postgresql.facts.Segments;
 import dev.koi.drivers.postgresql.facts.ServerFacts;
+import dev.koi.drivers.postgresql.io.CopyFolder;
 import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
@@ -50,6 +51,13 @@ final class ArchiveCheck {
           Finding.notice(
               "This cluster is a rehearsal: it archives no WAL and takes no backups",
               "to keep its data, remove the parameter rehearsal and give it a stanza of its own"));
+    }
+    CopyFolder copy = new CopyFolder(pg);
+    if (copy.exists()) {
+      out.finding(
+          Finding.notice(
+              node + " has a restored copy in " + copy.path(),
+              "when you are done with it, run `koi replica copy --remove` on " + node));
     }
     boolean failing = rules.server().archiver() == ServerFacts.Archiver.FAILING;
     if (parameters.writesToStanza()) {
@@ -99,7 +107,8 @@ final class ArchiveCheck {
       if (current && note.lastBackup().equals("0")) {
         out.finding(
             Finding.notice(
-                "There is no backup yet", "unless one is in progress, run `koi replica backup`"));
+                "There is no backup yet" + note.place(),
+                "unless one is in progress, run `koi replica backup`"));
       }
     }
     return note;

@@ -4,6 +4,7 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Locks;
+import dev.koi.drivers.postgresql.facts.Repositories;
 import dev.koi.drivers.postgresql.facts.RepositoryFacts;
 import dev.koi.drivers.postgresql.facts.RepositoryNote;
 import dev.koi.drivers.postgresql.facts.RepositoryNote.State;
@@ -14,11 +15,15 @@ import dev.koi.drivers.postgresql.io.Marker;
 import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.Repository;
 import dev.koi.drivers.postgresql.io.Server;
+import dev.koi.drivers.postgresql.plan.RepositoryRules;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
- * Reads the repository, and notes the result for {@code status}. It runs in the background, since
+ * Reads the repositories, and notes the result for {@code status}. It runs in the background, since
  * it may hang.
  */
 record RepositoryLook(Instance pg, boolean primary) {
@@ -32,7 +37,13 @@ record RepositoryLook(Instance pg, boolean primary) {
           try {
             note = look(repository);
           } catch (Failure e) {
-            note = unusable(repository, State.FAILING, Text.afterLast(e.text(), "\n"));
+            RepositoryNote before = repository.note();
+            note =
+                new RepositoryNote(
+                    State.FAILING,
+                    before.lastBackup(),
+                    before.lastSegment(),
+                    Text.afterLast(e.text(), "\n"));
           }
           Disk.publish(pg.file(Marker.REPOSITORY), note.text());
         });
@@ -41,36 +52,44 @@ record RepositoryLook(Instance pg, boolean primary) {
   private RepositoryNote look(Repository repository) {
     Path marker = repository.stanzaMarker(); // the configuration may be replaced meanwhile
     String systemId = new DataDirectory(pg).control().systemId();
-    return switch (primary ? repository.prepareStanza(systemId, false) : new Backrest(pg).read()) {
+    Repositories found =
+        primary ? repository.prepareStanza(systemId, false) : new Backrest(pg).readAll();
+    List<RepositoryFacts.Stanza> own = found.stanzasOf(systemId);
+    if (own.size() == found.all().size() && !Files.exists(marker)) {
+      Disk.write(marker, "");
+    }
+    own.stream()
+        .mapToLong(repository::highestTimeline)
+        .max()
+        .ifPresent(highest -> Disk.publish(pg.file(Marker.ARCHIVED_TIMELINE), highest + "\n"));
+    SortedMap<Long, RepositoryNote> notes = new TreeMap<>();
+    found.all().forEach((key, facts) -> notes.put(key, note(key, facts, systemId, marker)));
+    return RepositoryRules.summary(notes, found, repository.note());
+  }
+
+  private RepositoryNote note(long key, RepositoryFacts facts, String systemId, Path marker) {
+    return switch (facts) {
       case RepositoryFacts.Stanza stanza when stanza.systemId().equals(systemId) -> {
-        if (!Files.exists(marker)) {
-          Disk.write(marker, "");
-        }
-        Disk.publish(pg.file(Marker.ARCHIVED_TIMELINE), repository.highestTimeline(stanza) + "\n");
         long last = stanza.backups().isEmpty() ? 0 : stanza.backups().getLast().time();
         yield new RepositoryNote(State.OK, Long.toString(last), stanza.lastSegment(), "ok");
       }
       case RepositoryFacts.Stanza stanza ->
-          unusable(
-              repository,
-              stanza.version() < pg.programVersion() ? State.OLDER : State.FOREIGN,
-              "ok");
-      case RepositoryFacts.Missing _ -> unusable(repository, whyMissing(marker), "missing");
-      case RepositoryFacts.Failing(String cause) -> unusable(repository, State.FAILING, cause);
+          unusable(stanza.version() < pg.programVersion() ? State.OLDER : State.FOREIGN, "ok");
+      case RepositoryFacts.Missing _ -> unusable(whyMissing(key, marker), "missing");
+      case RepositoryFacts.Failing(String cause) -> unusable(State.FAILING, cause);
     };
   }
 
-  private static RepositoryNote unusable(Repository repository, State state, String cause) {
-    RepositoryNote before = repository.note();
-    return new RepositoryNote(state, before.lastBackup(), before.lastSegment(), cause);
+  private static RepositoryNote unusable(State state, String cause) {
+    return new RepositoryNote(state, "-", "", cause);
   }
 
-  private State whyMissing(Path marker) {
+  private State whyMissing(long key, Path marker) {
     if (Files.exists(marker)) {
       return State.LOST;
     }
     // The master may have created it a moment ago, so the repository is read again.
-    return masterHas(marker) && new Backrest(pg).read() instanceof RepositoryFacts.Missing
+    return masterHas(marker) && new Backrest(pg).read(key) instanceof RepositoryFacts.Missing
         ? State.UNSHARED
         : State.NEW;
   }

@@ -26,11 +26,11 @@ class ParsersTest {
   @Test
   void eachRepositoryIsReadAlone() {
     BackupSet backup =
-        new BackupSet("F", true, 5, new Position(3, 0x9000100), 7, "000000030000000000000009");
-    assertThat(RepositoryFacts.keys(INFO))
+        new BackupSet(1, "F", "full", 5, new Position(3, 0x9000100), 7, "000000030000000000000009");
+    assertThat(List.of(1L, 2L, 3L))
         .map(key -> RepositoryFacts.parse(INFO, key))
         .containsExactly(
-            new RepositoryFacts.Stanza("17725123456789012345", 15, "15-2", "", List.of(backup)),
+            new RepositoryFacts.Stanza(1, "17725123456789012345", 15, "15-2", "", List.of(backup)),
             new RepositoryFacts.Failing("denied"),
             new RepositoryFacts.Missing());
   }

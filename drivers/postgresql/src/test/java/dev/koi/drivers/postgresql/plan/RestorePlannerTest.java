@@ -22,7 +22,14 @@ class RestorePlannerTest {
           backup("restored", 150, 2, 20));
 
   private static BackupSet backup(String label, long time, long timeline, long lsn) {
-    return new BackupSet(label, label.equals("first"), time, new Position(timeline, lsn), 0, "");
+    return new BackupSet(
+        1,
+        label,
+        label.equals("first") ? "full" : "incr",
+        time,
+        new Position(timeline, lsn),
+        0,
+        "");
   }
 
   private static ArchiveTimelines archive(long time, String position) {
@@ -35,7 +42,7 @@ class RestorePlannerTest {
 
   private static RestorePlan plan(long target, long timeline, ArchiveTimelines archive) {
     return RestorePlanner.plan(
-        new RestorePlanner.Request(new RestoreTarget.At("then", target), timeline, 0, 999),
+        new RestorePlanner.Request(new RestoreTarget.At("then", target), "", timeline, 0, 999),
         BACKUPS,
         archive);
   }
@@ -105,6 +112,67 @@ class RestorePlannerTest {
             Examples.files(archived).getFirst());
     assertThat(plan.endedAtGap(Examples.files(restored).getFirst(), Examples.SEGMENTS))
         .isEqualTo(gap);
+  }
+
+  private static RestorePlan plan(String to, String backup) {
+    return RestorePlanner.plan(
+        new RestorePlanner.Request(RestoreTarget.parse(to), backup, 0, 4, 999),
+        BACKUPS,
+        archive(99, "1 15"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "backup, abandoned, 1, abandoned, recovery_target=immediate",
+    "backup, restored, 2, restored, recovery_target=immediate",
+    "position 0/14, '', 4, restored, recovery_target_lsn=0/14;recovery_target_inclusive=off",
+    "position 0/13, '', 4, first, recovery_target_lsn=0/13;recovery_target_inclusive=off",
+    "point it's done, '', 4, restored, recovery_target_name=it's done",
+    "point p, first, 4, first, recovery_target_name=p",
+    "1970-01-01T00:03:00Z, first, 4, first, recovery_target_time=1970-01-01T00:03:00+00"
+  })
+  void eachKindOfTargetHasItsBackup(
+      String to, String chosen, long timeline, String backup, String settings) {
+    RestorePlan plan = plan(to, chosen);
+    assertThat(plan.history().timeline()).isEqualTo(timeline);
+    assertThat(plan.backup().label()).isEqualTo(backup);
+    assertThat(String.join(";", plan.target().settings())).isEqualTo(settings);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          backup | typo | no backup 'typo'
+          position 0/4 | '' | The earliest possible position is 0/5.
+          position 0/13 | restored | is before the end of the backup restored
+          position 12 | '' | expected a position in the WAL
+          latest | abandoned | The backup abandoned does not lead to latest
+          point 1234567890123456789012345678901234567890123456789012345678901234 | '' | 1 to 63 bytes
+          """)
+  void aTargetOutOfReachIsRefusedWithItsCause(String to, String chosen, String cause) {
+    assertThatThrownBy(() -> plan(to, chosen)).hasMessageContaining(cause);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1000, 2000, 99999, 1",
+    "1000, 50000, 99999, 2",
+    "1000, 50000, 40000, 1",
+    "2000, 1000, 1500, 2"
+  })
+  void theFirstRepositoryServesUnlessItIsFarBehind(
+      long first, long second, long target, long chosen) {
+    List<BackupSet> backups =
+        List.of(
+            new BackupSet(1, "a", "full", first, new Position(1, 5), 0, ""),
+            new BackupSet(2, "b", "full", second, new Position(1, 5), 0, ""));
+    assertThat(
+            RestorePlanner.latestBackup(
+                backups, Examples.history(1, ""), new RestoreTarget.At("", target)))
+        .map(BackupSet::repository)
+        .contains(chosen);
   }
 
   @Test

@@ -1,0 +1,119 @@
+package dev.koi.drivers.postgresql.io;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.postgresql.facts.Messages;
+import dev.koi.drivers.postgresql.facts.Postmaster;
+import dev.koi.drivers.postgresql.plan.SettingsText;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The folder with all of a restored copy, and its server. It is {@code DATA.koi/copy}, or that is a
+ * link to it.
+ */
+public record CopyFolder(Instance pg) {
+  private static final String ELSEWHERE = "koi-copy-";
+
+  private Path entry() {
+    return pg.state("copy");
+  }
+
+  public Path path() {
+    return Disk.linkTarget(entry()).orElse(entry());
+  }
+
+  public Path data() {
+    return path().resolve("data");
+  }
+
+  public boolean exists() {
+    return Files.exists(entry(), LinkOption.NOFOLLOW_LINKS);
+  }
+
+  /** Whether its server has ever run, so that somebody may have worked in it. */
+  public boolean isComplete() {
+    return Files.exists(path().resolve("complete"));
+  }
+
+  public void create(Path parent) {
+    if (parent.equals(pg.state())) {
+      Disk.makeFolder(entry());
+    } else {
+      Disk.link(entry(), Disk.makeUniqueFolder(parent, ELSEWHERE));
+    }
+  }
+
+  /** Stops its server, and deletes it. */
+  public void remove() {
+    Path folder = path();
+    if (folder.equals(entry()) || Disk.name(folder).startsWith(ELSEWHERE)) {
+      Staging.stopServerIn(pg, data());
+      Disk.deleteTree(folder);
+    }
+    Disk.delete(entry());
+  }
+
+  /** The setting unix_socket_directories of the service. */
+  public String sockets() {
+    if (pg.call().has("SOCKET_DIR")) {
+      return "\"" + pg.call().get("SOCKET_DIR") + "\"";
+    }
+    Path file = pg.state("copy.conf");
+    Configuration configuration = new Configuration(pg);
+    configuration.writeMain(file);
+    Command.Result result = probe(pg, pg.state(), file, "unix_socket_directories");
+    Disk.delete(file);
+    if (!result.ok()) {
+      throw new Failure(
+          "PostgreSQL rejects its configuration: " + Messages.configurationError(result.errors()));
+    }
+    return result.out().isBlank() ? "/tmp" : result.out();
+  }
+
+  /** Works on a machine that lacks the service's data directory. */
+  static Command.Result probe(Instance pg, Path directory, Path file, String name) {
+    return new Command(
+            pg.call(), pg.postgres(), "-D", directory, "-c", "config_file=" + file, "-C", name)
+        .run();
+  }
+
+  /**
+   * The settings are in its files too, for a start by hand. On the command line they also override
+   * ALTER SYSTEM. The server gets a session of its own, so it outlives the script.
+   */
+  public Postmaster start(List<String> settings) {
+    String lines =
+        Text.ofLines(
+            settings.stream()
+                .map(each -> SettingsText.line(Text.before(each, "="), Text.after(each, "=")))
+                .toList());
+    // Debian's postgresql.conf, which this one includes, names production's data directory.
+    Disk.write(
+        data().resolve("postgresql.conf"),
+        new Configuration(pg).text().mainFile()
+            + lines
+            + SettingsText.line("data_directory", data())
+            + "\n");
+    Disk.append(data().resolve("postgresql.auto.conf"), "\n" + lines);
+    Disk.write(path().resolve("pg_hba.conf"), "local all \"" + Processes.user() + "\" peer\n");
+    Command command = new Command(pg.call(), "setsid", pg.postgres(), "-D", data());
+    settings.forEach(setting -> command.add("-c", setting));
+    Path log = path().resolve("server.log");
+    Process server = command.without("PGOPTIONS").without("PGDATA").startInto(log);
+    while (!Server.lockFileIn(data()).isReady()) {
+      if (!server.isAlive()) {
+        throw new Failure("The copy's server does not start:\n" + Text.ofLines(Disk.tail(log, 5)));
+      }
+      Time.sleep(50);
+    }
+    Disk.write(path().resolve("complete"), "");
+    return Server.lockFileIn(data());
+  }
+}
