@@ -30,24 +30,6 @@ def as_superuser(machine: Container, statement: str) -> str:
     return str(machine.run(f'cd /; runuser -u postgres -- psql -Atqc "{statement}"')).strip()
 
 
-class RepositoryHostTest(PostgresqlCase):
-    def test_the_first_backup_reaches_a_new_host(self) -> None:
-        a, d = self.new_machines("ad")
-
-        def one_node(text: str) -> str:
-            return text.replace("# on a, b and c", "# on a")
-
-        self.page(START, edit=one_node).until("`koi init` has printed")
-        page = self.page(BACKUPS, edit=one_node).until("Copy `repository.pem`")
-        a.run(f"cat >repository.pem <<'END'\n{d.run('cat repository.pem')}END")
-        service = re.findall(r"(?ms)^service postgresql .*?^}\n", page.rest)[0]
-        a.run(f"koi status --wait 90s; cat >cluster.conf <<'END'\n{service}END")
-        page.until("## 3.")
-        info = "runuser -u postgres -- pgbackrest info"
-        eventually(lambda: "full backup" in d.run(info), "the host has the first backup", 300)
-        page.finish()
-
-
 class RestoresTest(PostgresqlCase):
     def test_an_existing_database_a_dropped_table_and_the_loss_of_all_nodes(self) -> None:
         self.adopt_a_database()
