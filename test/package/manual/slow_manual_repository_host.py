@@ -21,6 +21,8 @@ class RepositoryHostTest(PostgresqlCase):
         self.page(START).until("## 3.")
         page = self.page(BACKUPS).until("Copy `repository.pem`")
         copy("repository.pem", d, a)
+        self.power_off("d")  # its server must return after a reboot
+        self.power_on("d")
         secret = re.findall(r"add `(secret .*?)`", page.rest)[0]
         service = re.findall(r"(?ms)^(service postgresql .*?)^}\n", page.rest)[0]
         address = "service vip { template vip  address 192.0.2.10/24 }"
