@@ -3,10 +3,60 @@
 import re
 import shutil
 import unittest
+from pathlib import Path
 
 from postgresql_scripts import Replica, ScriptsCase
+from slow_replica_restores import RestoresCase
 
 from harness.machines import demo
+
+
+class SeveralRepositoriesTest(RestoresCase):
+    def with_second(self, folder: Path) -> str:
+        lines = f"repo2-path={folder}\\nrepo2-bundle=y\\nrepo2-retention-full=1\\nrepo1-bundle"
+        return str(self.definition()).replace("repo1-bundle", lines)
+
+    def test_each_gets_backups_and_either_serves_a_restore_or_a_clone(self) -> None:
+        second = self.site.folder / "second"
+        self.eventually(lambda: self.view()["verdict"] == "OK", "all is well")
+        self.assertIn("repo2: its path", self.apply(self.with_second(second), "--yes", code=1)["message"])
+        second.mkdir()
+        shutil.chown(second, "postgres")
+        self.apply(self.with_second(second), "--yes")
+        self.primary = self.await_replicating()
+        (scheduled,) = self.eventually(lambda: self.listed()["repo2"]["backups"], "repo2 gets a backup", 180)
+        self.eventually(lambda: self.group()["replication"].get("lastBackupMillis"), "status has it", 120)
+        self.operate("backup")
+        listed = self.listed()
+        full, ordered = listed["repo2"]["backups"]
+        self.assertEqual((scheduled, "full", "incr"), (full, full["type"], ordered["type"]))
+        self.assertEqual([1, 1], [len(each["periods"]) for each in listed.values()])
+        self.write("CREATE TABLE t_kept ()")
+        moment = self.write("SELECT clock_timestamp()")
+        self.write("CREATE TABLE t_undone ()")
+        self.archive()
+
+        node = next(name for name in self.names if name != self.primary)
+        for bundle in self.repository.glob(f"backup/main/{self.backups()[-1]}/bundle/*"):
+            bundle.write_bytes(b"damaged")
+        said = self.copy(node, "--to", moment)["message"]
+        self.assertRegex(said, "repo1: Cannot restore the backup .*\nrepo2: It starts from")
+        self.assertEqual({"t_kept"}, self.tables(node, 15432))
+        self.copy(node, "--remove")
+
+        self.repository.chmod(0o000)
+        self.addCleanup(self.repository.chmod, 0o755)
+        listed = self.listed()
+        self.assertIn("Permission denied", listed["repo1"]["problem"])
+        self.assertEqual([full, ordered], listed["repo2"]["backups"])
+        for name in self.names:
+            self.await_problem(f"fails on {name}: repo1: ", 120)
+        changed = self.with_second(second).replace("retention-full=9", "retention-full=8")
+        self.assertIn("repo1: ", str(self.apply(changed, "--dry-run")["warnings"]))
+        since = len(self.site[node].said())
+        self.operate("reinit", node, "--yes")
+        self.assertIn(f"restoring the backup {ordered['label']}", self.site[node].said()[since:])
+        self.assertEqual({"t_kept"}, self.restore("--to", moment))
 
 
 @unittest.skipIf(shutil.which("pgbackrest") is None, "missing: pgbackrest")
