@@ -79,7 +79,9 @@ def released_deb(commit=LAST_RELEASE):
                 archive = Path(source, "source.tar")
                 run("git", "-C", ROOT, "archive", "--output", archive, commit)
                 run("tar", "-xf", archive, "-C", source)
-                run(Path(source, "bin/package"))
+                # A package's version has this time, and must be lower than that of the package under test.
+                released = run("git", "-C", ROOT, "show", "--no-patch", "--format=%ct", commit).strip()
+                run(Path(source, "bin/package"), env=os.environ | {"SOURCE_DATE_EPOCH": released})
                 shutil.move(Path(source, "build/dist"), folder)
     return deb_in(CACHE / name)
 
