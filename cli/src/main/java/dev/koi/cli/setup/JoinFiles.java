@@ -46,7 +46,8 @@ public final class JoinFiles {
     for (Path file : resumed ? List.of(configuration) : List.of(configuration, key)) {
       if (Files.exists(file) && !overwrite) {
         String refusal = file + " exists already; --force replaces it and keeps a copy";
-        throw new IOException(file.equals(configuration) ? refusal + ". " + KEEP_MEMBERSHIP : refusal);
+        throw new IOException(
+            file.equals(configuration) ? refusal + ". " + KEEP_MEMBERSHIP : refusal);
       }
     }
     if (!resumed) {

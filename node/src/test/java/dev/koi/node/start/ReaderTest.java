@@ -15,7 +15,8 @@ class ReaderTest {
   void nodeWithoutConfigurationIsToldHowToGetOne(@TempDir Path folder) {
     Path file = folder.resolve("koi.conf");
     Options options =
-        new Options(List.of(file), null, EnumSet.noneOf(Options.Log.class), null, true, false, false);
+        new Options(
+            List.of(file), null, EnumSet.noneOf(Options.Log.class), null, true, false, false);
     assertThat(new Reader(options).readAtStart())
         .isInstanceOfSatisfying(
             Reread.Mistakes.class,
