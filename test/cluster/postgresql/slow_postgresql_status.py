@@ -278,7 +278,9 @@ class FullDiskTest(ScriptsCase):
         filler = replica.folder / "filler"
         filler.unlink(missing_ok=True)
         with open(filler, "wb") as file:
-            os.posix_fallocate(file.fileno(), 0, shutil.disk_usage(replica.folder).free - (megabytes << 20))
+            # In steps, because the server writes meanwhile.
+            while (surplus := shutil.disk_usage(replica.folder).free - (megabytes << 20)) > 0:
+                os.posix_fallocate(file.fileno(), filler.stat().st_size, max(surplus >> 13 << 12, 4096))
 
     def assert_stays_although_full_for_a_minute(self, master):
         self.leave_free(master, 1)  # with nothing, the checkpoint after a promotion would end the server
