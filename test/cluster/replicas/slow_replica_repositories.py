@@ -19,6 +19,7 @@ class SeveralRepositoriesTest(RestoresCase):
     def test_each_gets_backups_and_either_serves_a_restore_or_a_clone(self) -> None:
         second = self.site.folder / "second"
         self.eventually(lambda: self.view()["verdict"] == "OK", "all is well")
+        self.eventually(lambda: self.group()["replication"].get("lastBackupMillis"), "the first backup", 180)
         self.assertIn("repo2: its path", self.apply(self.with_second(second), "--yes", code=1)["message"])
         second.mkdir()
         shutil.chown(second, "postgres")

@@ -35,6 +35,9 @@ final class BackupRunner {
   /** When one last succeeded, as long as {@code status} may not have seen it. */
   private @Nullable Moment succeeded;
 
+  /** Whether the last answer of {@code status} that said anything about backups named one. */
+  private boolean reported;
+
   BackupRunner(Consumer<ReplicaOutput> out) {
     this.out = out;
     this.slot = new ScriptSlot(out, FIRST_ID);
@@ -58,6 +61,11 @@ final class BackupRunner {
     }
     masterSince = masterSince == null ? now : masterSince;
     Long said = service.facts().lastBackup();
+    if (said != null) {
+      // If the backups are gone, as with a new repository, the one taken here no longer counts.
+      succeeded = reported && said == 0 ? null : succeeded;
+      reported = said != 0;
+    }
     long own = succeeded == null ? 0 : wall.seconds() - now.since(succeeded).toSeconds();
     long due = schedule.dueAfter(Math.max(own, said == null ? 0 : said), wall.zoneOffset());
     if (due > wall.seconds()) {

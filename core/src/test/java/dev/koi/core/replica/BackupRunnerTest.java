@@ -88,6 +88,16 @@ class BackupRunnerTest {
   }
 
   @Test
+  void aRepositoryWithoutBackupsGetsOneAtOnceButNotAgainAndAgain() {
+    awaitLaunch();
+    exit(0);
+    lastBackup = 0L;
+    assertThat(awaitLaunch()).isEqualTo(660);
+    exit(0);
+    assertThat(awaitLaunch()).isEqualTo(4_260);
+  }
+
+  @Test
   void aDemotionEndsIt() {
     awaitLaunch();
     long id = ((ReplicaOutput.Launch) outputs.getLast()).id();
