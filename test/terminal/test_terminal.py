@@ -132,7 +132,7 @@ class TerminalTest(unittest.TestCase):
     def test_bash_completes_what_there_is(self):
         self.assertEqual(["status", "start", "stop"], self.bash("koi st"))
         self.assertIn("promote", self.bash("koi "))
-        self.assertEqual(["check", "get", "history", "list", "rollback", "set"],
+        self.assertEqual(["check", "decrypt", "get", "history", "list", "rollback", "set"],
                          sorted(self.bash("koi config ")))
         self.assertEqual(["--watch"], self.bash("koi status --wat"))
         self.assertEqual([], self.bash("koi promote --wat"))

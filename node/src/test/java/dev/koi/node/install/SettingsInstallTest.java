@@ -26,7 +26,9 @@ class SettingsInstallTest {
   void theDefinitionCountsAndTheLocalLineIsReported() throws Exception {
     TestNode node =
         new TestNode(
-            folder, "service { start_timeout 7s stop_timeout 8s }\ngroup web { prefer a }");
+            folder,
+            "service { start_timeout 7s stop_timeout 8s }\n"
+                + "group web { prefer a folder \"@/web\" }");
     node.apply("service { start_timeout 9s }\ngroup web { }");
     assertThat(KeyBook.read(node.files).row("service.start_timeout").value()).isEqualTo("9s");
     assertThat(KeyBook.read(node.files).row("service.stop_timeout").value()).isEqualTo("8s");
