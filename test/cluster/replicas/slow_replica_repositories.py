@@ -57,7 +57,8 @@ class SeveralRepositoriesTest(RestoresCase):
         since = len(self.site[node].said())
         self.operate("reinit", node, "--yes")
         self.assertIn(f"restoring the backup {ordered['label']}", self.site[node].said()[since:])
-        self.assertEqual({"t_kept"}, self.restore("--to", moment))
+        self.operate("restore", "--to", moment, "--yes")
+        self.assertEqual([{"t_kept"}] * 3, [self.tables(name) for name in self.names])
 
 
 @unittest.skipIf(shutil.which("pgbackrest") is None, "missing: pgbackrest")
