@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +108,11 @@ class RealScriptsTest extends ScriptsContractTest {
     }
     awaitNobody(IntStream.rangeClosed(1, 201).mapToLong(i -> i).toArray());
     assertThat(childrenOf(launcher)).isEmpty();
-    assertThat(descriptorsOf(launcher)).isEqualTo(descriptors);
+    // The launcher also opens files for a moment, so only a descriptor that stays counts.
+    long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+    while (descriptorsOf(launcher) > descriptors) {
+      assertThat(System.nanoTime()).as("a descriptor stays open").isLessThan(end);
+    }
   }
 
   @Test
