@@ -31,6 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class TreesTest {
 
+  /**
+   * The shell does not replace itself: during an exec a process has no environment, and without cgroups it
+   * then counts to every tree unless an ancestor names one.
+   */
+  private static final String STAYS = "sleep 1000 & echo ready; wait";
+
   private final Bench bench;
   private final RealScripts scripts;
   private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
@@ -75,7 +81,7 @@ class TreesTest {
     bench.arm(bench.handover(FIRST, bench.clock.now()));
     assertThat(anyone(FIRST, false)).isFalse();
     launch(1, promoted(FIRST), "setsid sleep 1000 & echo ready");
-    launch(2, new Place(GROUP, Tree.BASE, FIRST), "echo ready; exec sleep 1000");
+    launch(2, new Place(GROUP, Tree.BASE, FIRST), STAYS);
     assertThat(List.of(line(), line())).containsExactly("ready", "ready");
     assertThat(anyone(FIRST, false)).isTrue();
     awaitNobody(FIRST);
@@ -86,7 +92,7 @@ class TreesTest {
 
   @Test
   void aProgramOfNoGroupIsInNoneOfItsTrees() throws Exception {
-    List<String> command = List.of("/bin/sh", "-c", "echo ready; exec sleep 1000");
+    List<String> command = List.of("/bin/sh", "-c", STAYS);
     scripts.launch(Launch.ofNoGroup(1, command, Map.of(), ""));
     assertThat(line()).isEqualTo("ready");
     assertThat(anyone(Epoch.NONE, true)).isFalse();
@@ -110,7 +116,7 @@ class TreesTest {
   @Test
   void aCutKillsWhatWasPromoted() throws Exception {
     bench.arm(bench.handover(FIRST, bench.clock.now()));
-    launch(1, promoted(FIRST), "echo ready; exec sleep 1000");
+    launch(1, promoted(FIRST), STAYS);
     assertThat(line()).isEqualTo("ready");
     bench.guards.cut(GROUP, FIRST);
     assertThat(report(1).ending()).isEqualTo(new Ending.Signalled(9));
@@ -120,7 +126,7 @@ class TreesTest {
   @Test
   void aLauncherThatWasLostIsAskedAgainThroughTheNext() throws Exception {
     bench.arm(bench.handover(FIRST, bench.clock.now()));
-    launch(1, promoted(FIRST), "echo ready; exec sleep 1000");
+    launch(1, promoted(FIRST), STAYS);
     assertThat(line()).isEqualTo("ready");
     ProcessHandle.of(scripts.launcherPid().orElseThrow()).orElseThrow().destroyForcibly();
     bench.inbox.await(Event.LauncherLost.class);
