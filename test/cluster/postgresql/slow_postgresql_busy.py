@@ -50,6 +50,7 @@ class FailoverTest(BusyCase):
             segment.write(b"damage")
         final = a.position()
         self.assertEqual((final, final), (b.position(), c.position()))
+        self.assertRegex(b.run("./position", KOI_POSITION="final"), r"(?m)^KOI_READABLE 1 \d+$")
         for standby in (b, c):
             standby.sql("SELECT pg_wal_replay_resume()")
         self.assertIn("is damaged before", c.promote(2, code=1))

@@ -489,7 +489,7 @@ public final class ReplicaRunner {
         monitored(c, position, now);
       }
       case ReplicaTask.Backup _ -> {}
-      case ReplicaTask.Final(Epoch vacancy) -> answered(name, vacancy, result.position(), now);
+      case ReplicaTask.Final(Epoch vacancy) -> answered(name, vacancy, result, now);
       case ReplicaTask.Follow follow -> {
         follows.backOff(now, LONGEST_FOLLOW_WAIT); // until its status agrees
         if (good) {
@@ -552,17 +552,20 @@ public final class ReplicaRunner {
     }
   }
 
-  private void answered(ServiceName name, Epoch vacancy, @Nullable Position position, Moment now) {
+  private void answered(ServiceName name, Epoch vacancy, ScriptSlot.Result result, Moment now) {
+    Position position = result.position();
     data.read(position, true, now);
     finals.backOff(now, LONGEST_FINAL_WAIT);
     answeredWiped = data.record().isWipedAt(position);
-    FinalAnswer next = new FinalAnswer(vacancy, position, position == null ? data.reached() : null);
-    if (position != null && !next.equals(answer)) {
+    FinalAnswer next = new FinalAnswer(vacancy, position, position == null ? data.reached() : null, result.backlog());
+    boolean known = answer != null && answer.vacancy().equals(vacancy) && Objects.equals(answer.position(), position);
+    if (position != null && !known) {
       String loss =
           answeredWiped
               ? ", but it has lost data (it had reached " + data.record().mark() + ")"
               : "";
-      log(answeredWiped, "The final position of " + name + " is " + position + loss);
+      String backlog = next.backlog() == 0 ? "" : ", with " + next.backlog() + " still to apply";
+      log(answeredWiped, "The final position of " + name + " is " + position + backlog + loss);
     }
     answer = next;
   }

@@ -10,6 +10,7 @@ import dev.koi.core.service.ReplicaAction;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,15 @@ final class ScriptSlot {
         }
       }
       return null;
+    }
+
+    /** How far what clients can read is behind the position; 0 if the call does not say. */
+    long backlog() {
+      Position readable = readable();
+      Position position = position();
+      return readable == null || position == null
+          ? 0
+          : Objects.requireNonNullElse(readable.lagBehind(position), Long.MAX_VALUE);
     }
 
     /** Whether a master's monitoring call says that the standbys may lack acknowledged writes. */

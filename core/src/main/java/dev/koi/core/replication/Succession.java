@@ -203,8 +203,14 @@ public record Succession(
     return best;
   }
 
+  /** Of two replicas with the same data, the one that has less to apply is master sooner. */
   private Comparator<Replica> byPosition() {
-    return Comparator.comparing(node -> Objects.requireNonNull(answer(node)));
+    return Comparator.comparing((Replica node) -> Objects.requireNonNull(answer(node)))
+        .thenComparing(node -> finalAnswer(node).backlog(), Comparator.reverseOrder());
+  }
+
+  private ReplicaReport.FinalAnswer finalAnswer(Replica node) {
+    return Objects.requireNonNull(Objects.requireNonNull(heard.report(node)).answer());
   }
 
   private Comparator<Replica> byLeastLoss() {
@@ -239,8 +245,7 @@ public record Succession(
 
   /** Its final position, or without one the highest that it has had. */
   private Position estimate(Replica node) {
-    ReplicaReport.FinalAnswer given =
-        Objects.requireNonNull(Objects.requireNonNull(heard.report(node)).answer());
+    ReplicaReport.FinalAnswer given = finalAnswer(node);
     return Objects.requireNonNullElse(
         given.position(), Objects.requireNonNullElse(given.reached(), Position.ZERO));
   }

@@ -36,6 +36,15 @@ class ReplicaRunnerTest extends ReplicaFixture {
   }
 
   @Test
+  void aFinalAnswerSaysHowMuchIsLeftToApply() {
+    vacant(1);
+    exit(0, "KOI_READABLE 2 100", "2 120");
+
+    assertThat(report().answer())
+        .isEqualTo(new ReplicaReport.FinalAnswer(new Epoch(1), Position.of(2, 120), null, 20));
+  }
+
+  @Test
   void outputThatIsNoPositionIsNoAnswerAndIsAskedAgain() {
     vacant(1);
     exit(0, "0/16B3748");

@@ -139,7 +139,8 @@ public final class ReplicationFields {
     if (answer != null) {
       var given =
           ReplicationProto.ReplicaReport.FinalAnswer.newBuilder()
-              .setVacancy(answer.vacancy().number());
+              .setVacancy(answer.vacancy().number())
+              .setBacklog(answer.backlog());
       if (answer.reached() != null) {
         given.setReached(position(answer.reached()));
       }
@@ -170,7 +171,8 @@ public final class ReplicationFields {
             ? new ReplicaReport.FinalAnswer(
                 new Epoch(answer.getVacancy()),
                 answer.hasPosition() ? position(answer.getPosition()) : null,
-                answer.hasReached() ? position(answer.getReached()) : null)
+                answer.hasReached() ? position(answer.getReached()) : null,
+                answer.getBacklog())
             : null,
         p.hasLag() ? Long.valueOf(p.getLag()) : null,
         p.hasFacts() ? facts(p.getFacts()) : ReplicaFacts.NONE);

@@ -13,6 +13,9 @@ import dev.koi.drivers.postgresql.io.Positions;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.Starter;
 import dev.koi.drivers.postgresql.io.WalScanner;
+import dev.koi.drivers.postgresql.plan.WalRules;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Prints the timeline and the WAL offset of this node, or 0 if it has no data. */
 public record ReportPosition(Instance pg, Monitor monitor) {
@@ -64,7 +67,11 @@ public record ReportPosition(Instance pg, Monitor monitor) {
     if (!isFinal) {
       return new WalScanner(pg, control).fromCheckpoint();
     }
-    Position position = new Positions(pg).readFinal(control);
+    List<Position> replayed = new ArrayList<>();
+    Position position = new Positions(pg).readFinal(control, replayed::add);
+    replayed.stream()
+        .filter(readable -> WalRules.delaysPromotion(readable, position))
+        .forEach(readable -> pg.out().line("KOI_READABLE " + readable.text()));
     if (!pg.has(Marker.STANDBY_SIGNAL)) {
       new Starter(pg).noteForeignPrimary(data.control());
     }

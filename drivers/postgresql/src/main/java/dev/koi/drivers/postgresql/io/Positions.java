@@ -12,6 +12,7 @@ import dev.koi.drivers.postgresql.plan.Standbys;
 import dev.koi.drivers.postgresql.plan.WalRules;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -71,6 +72,11 @@ public final class Positions {
    * D1).
    */
   public Position readFinal(ControlData control) {
+    return readFinal(control, _ -> {});
+  }
+
+  /** The same. {@code replayed} is told how far replay has come, if the server says so. */
+  public Position readFinal(ControlData control, Consumer<Position> replayed) {
     stopFetching();
     pg.clear(Marker.UNVERIFIED);
     Optional<Postmaster> running = server.running();
@@ -97,6 +103,7 @@ public final class Positions {
       if (answer.get().isPrimary()) {
         throw acceptsWrites();
       }
+      replayed.accept(answer.get().position());
       // `promote` lets replay verify what is skipped here.
       return beyondReplay(
           answer.get(),

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 /** Decides which WAL files go to the archive, come from it, or must be read for a position. */
 public final class WalRules {
   private static final int SHORT_BACKLOG_SEGMENTS = 4;
+  private static final long NEGLIGIBLE_BACKLOG_BYTES = 1 << 20;
 
   private WalRules() {}
 
@@ -89,6 +90,11 @@ public final class WalRules {
       }
     }
     return Optional.of(new Position(replayed.timeline(), start));
+  }
+
+  /** Whether the WAL that is left to replay should weigh more than the user's order of nodes. */
+  public static boolean delaysPromotion(Position replayed, Position end) {
+    return end.lsn() - replayed.lsn() > NEGLIGIBLE_BACKLOG_BYTES;
   }
 
   /** Whether replay takes so long that the master could give up a slot that stands still. */
