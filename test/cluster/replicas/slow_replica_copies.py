@@ -46,8 +46,10 @@ class CopyTest(RestoresCase):
             return str(self.site.execute(node, "runuser", *command, "-XAtq", *options)).strip()
 
         def assert_isolated() -> None:
-            query = "SELECT current_setting('archive_mode'), subenabled, pid FROM pg_subscription"
-            self.assertEqual("off|t|", in_copy(f"{query} JOIN pg_stat_subscription USING (subname)"))
+            query = (
+                "SELECT current_setting('archive_mode'), subenabled, subslotname, pid FROM pg_subscription"
+            )
+            self.assertEqual("off|f||", in_copy(f"{query} JOIN pg_stat_subscription USING (subname)"))
             self.assertEqual("0", in_copy("SHOW max_logical_replication_workers"))
 
         self.assertEqual("7\n1", in_copy("TABLE t_dropped", "TABLE t_stays"))
@@ -73,6 +75,33 @@ class CopyTest(RestoresCase):
             "ALTER SUBSCRIPTION feed SET (slot_name = NONE); DROP SUBSCRIPTION feed; DROP TABLE t_stays"
         )
         self.write("DROP TABLESPACE space")
+        self.operate("backup")
+        self.assert_no_row_lost()
+
+    def test_replay_ends_before_a_tablespace_whose_folder_is_not_its_own(self) -> None:
+        node, folder = self.primary, "/var/lib/postgresql/passing"
+        for name in self.names:
+            self.site.execute(name, "install", "-d", "-o", "postgres", folder)
+        self.write("CREATE TABLE t_before ()")
+        before = self.write("SELECT clock_timestamp()")
+        self.write("CREATE TABLE t_between ()")
+        self.write(f"CREATE TABLESPACE passing LOCATION '{folder}'")
+        self.write("CREATE TABLE t_inside TABLESPACE passing AS SELECT 1 AS id")
+        inside = self.write("SELECT clock_timestamp()")
+        self.write("DROP TABLE t_inside")
+        self.write("DROP TABLESPACE passing")
+        self.archive()
+
+        for target in (inside, "latest"):
+            self.assertIn("outside the copy's folder", self.copy(node, "--to", target, code=1)["message"])
+        self.assertEqual("", self.site.execute(node, "ls", folder))
+        self.copy(node, "--to", before)
+        self.assertEqual({"t_before"}, self.tables(node, 15432) & {"t_before", "t_between"})
+        self.copy(node, "--remove")
+
+        self.site.execute(node, "mkdir", f"{folder}/PG_{self.site.version}_of_another_server")
+        refused = self.operate("restore", "--to", inside, "--yes", code=1)
+        self.assertIn("overwrite the files there", refused["message"])
         self.operate("backup")
         self.assert_no_row_lost()
 

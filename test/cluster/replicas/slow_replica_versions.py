@@ -77,7 +77,7 @@ class VersionsTest(ReplicaCase):
             self.skipTest("this pgBackRest supports PostgreSQL 17")
         keys = ("stanza main", 'secret pgbackrest.conf { text "[global]\\nrepo1-path=/tmp\\n" }')
         refusal = self.apply(self.definition(*keys), code=1)
-        self.assertIn("PostgreSQL 17 needs pgBackRest 2.52 or newer", refusal["message"])
+        self.assertIn("PostgreSQL 17 needs pgBackRest 2.53.1 or newer", refusal["message"])
 
     def test_2_clone_puts_a_tablespace_into_its_own_folder(self):
         for name in self.names:

@@ -557,8 +557,13 @@ public final class ReplicaRunner {
     data.read(position, true, now);
     finals.backOff(now, LONGEST_FINAL_WAIT);
     answeredWiped = data.record().isWipedAt(position);
-    FinalAnswer next = new FinalAnswer(vacancy, position, position == null ? data.reached() : null, result.backlog());
-    boolean known = answer != null && answer.vacancy().equals(vacancy) && Objects.equals(answer.position(), position);
+    FinalAnswer next =
+        new FinalAnswer(
+            vacancy, position, position == null ? data.reached() : null, result.backlog());
+    boolean known =
+        answer != null
+            && answer.vacancy().equals(vacancy)
+            && Objects.equals(answer.position(), position);
     if (position != null && !known) {
       String loss =
           answeredWiped

@@ -283,4 +283,13 @@ public final class Disk {
       return false;
     }
   }
+
+  /** Equal for the paths of one file system. */
+  public static Object device(Path path) {
+    try {
+      return Files.getAttribute(path, "unix:dev");
+    } catch (IOException e) {
+      throw new Failure("Cannot read " + path + ": " + e.getMessage(), e);
+    }
+  }
 }

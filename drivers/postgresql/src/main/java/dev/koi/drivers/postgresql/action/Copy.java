@@ -142,7 +142,7 @@ public final class Copy {
             (oid, _) -> copy.path().resolve("tablespace-" + oid));
     Recovery recovery = new Recovery(pg, copy.data(), "copy", source, plan);
     String prepared = recovery.preparedTransactions();
-    recovery.run(() -> keepRoom(parent.toFile()));
+    recovery.run(true, () -> keepRoom(parent.toFile()));
     List<String> settings =
         new ArrayList<>(CopyRules.settings(copy.path().toString(), port, sockets));
     settings.add(prepared);

@@ -17,12 +17,18 @@ import dev.koi.drivers.postgresql.io.RestoreSource;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.ServerLog;
 import dev.koi.drivers.postgresql.io.Staging;
+import dev.koi.drivers.postgresql.plan.CopyRules;
 import dev.koi.drivers.postgresql.plan.RestorePlan;
 import dev.koi.drivers.postgresql.plan.RestoreTarget;
+import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Point-in-time recovery with pgBackRest. {@code check} changes nothing, {@code prepare} recovers a
@@ -67,8 +73,15 @@ public final class Restore {
   private void requireRoom(BackupSet backup, Map<String, Path> tablespaces) {
     Path parent = Disk.parent(pg.data());
     long free = DiskGauge.freeMegabytes(pg.call(), parent);
-    long needed = (backup.bytes() >> 20) + 256;
-    if (tablespaces.isEmpty() && free < needed) {
+    long needed = (backup.bytes() >> 20) + CopyRules.MARGIN_MEGABYTES;
+    // The backup does not say how much each tablespace holds, so their disks count together.
+    Set<Object> disks = new HashSet<>(Set.of(Disk.device(parent)));
+    for (Path folder : tablespaces.values()) {
+      if (Files.isDirectory(folder) && disks.add(Disk.device(folder))) {
+        free += DiskGauge.freeMegabytes(pg.call(), folder);
+      }
+    }
+    if (free < needed) {
       throw new Failure(
           "The copy needs %d MB in %s, and %d MB are free. `koi replica prune` deletes former data."
               .formatted(needed, parent, free));
@@ -80,13 +93,36 @@ public final class Restore {
     try {
       plan = archiveLatestWrites(plan, source.archivingTimeline());
       plan = restoreFiles(source, plan);
-      new Recovery(pg, staging.path(), "restore", source, plan).run(() -> {});
+      List<Path> shared = sharedFolders();
+      new Recovery(pg, staging.path(), "restore", source, plan)
+          .run(false, () -> shared.forEach(Restore::keepRoom));
       Path marker = Marker.KOI_RESTORED.in(staging.path());
       Disk.write(marker, pg.call().require("KOI_RESTORE_ID") + "\n" + plan.endedTimeline() + "\n");
       Disk.sync(marker, staging.path());
     } catch (RuntimeException e) {
       staging.remove();
       throw e;
+    }
+  }
+
+  /** Where the recovery writes beside a server that runs. */
+  private List<Path> sharedFolders() {
+    if (!new Server(pg).isRunning()) {
+      return List.of();
+    }
+    List<Path> folders = new ArrayList<>(List.of(staging.path(), staging.path().resolve("pg_wal")));
+    folders.addAll(Disk.list(staging.path().resolve("pg_tblspc")));
+    return folders;
+  }
+
+  /** The replay may have dropped a tablespace. */
+  private static void keepRoom(Path folder) {
+    File disk = folder.toFile();
+    if (disk.getUsableSpace() >> 20 < CopyRules.MARGIN_MEGABYTES && disk.exists()) {
+      throw new Failure(
+          "The restore is given up, because the disk of %s would get full under the running server."
+                  .formatted(folder)
+              + " `koi replica prune` deletes former data.");
     }
   }
 

@@ -67,9 +67,13 @@ public record Backrest(Instance pg) {
 
   /** For a question that must not hang. */
   private Command.Result ask(Object... arguments) {
+    return askWithin(25, arguments);
+  }
+
+  private Command.Result askWithin(int seconds, Object... arguments) {
     return command("--io-timeout=8", "--log-level-console=off", "--log-level-stderr=error")
         .add(arguments)
-        .within(25)
+        .within(seconds)
         .run();
   }
 
@@ -157,6 +161,18 @@ public record Backrest(Instance pg) {
     return new Repositories(askEach(this::read));
   }
 
+  /**
+   * A restore_command that asks only these repositories, since each call waits for one that hangs.
+   */
+  String fetchCommand(Path directory, List<RepositoryFacts.Stanza> stanzas) {
+    String command = config().fetchCommand(directory);
+    return stanzas.isEmpty()
+        ? command
+        : stanzas.stream()
+            .map(stanza -> command + " " + in(stanza.repository()))
+            .collect(Collectors.joining(" || "));
+  }
+
   public RepositoryFacts read(long repository) {
     try {
       Command.Result info = ask("info", "--output=json", in(repository));
@@ -190,9 +206,12 @@ public record Backrest(Instance pg) {
   /** The names of all segments in the archive. */
   Set<String> segments(RepositoryFacts.Stanza stanza) {
     Command.Result result =
-        ask("repo-ls", in(stanza.repository()), "--recurse", archivePath(stanza, ""));
+        askWithin(50, "repo-ls", in(stanza.repository()), "--recurse", archivePath(stanza, ""));
     if (!result.ok()) {
-      throw new Failure("The archive cannot be listed: " + cause(result));
+      throw new Failure(
+          result.errors().isEmpty()
+              ? "Its periods are unknown, because listing its archive takes more than 50 s."
+              : "The archive cannot be listed: " + cause(result));
     }
     return result
         .out()
@@ -226,6 +245,12 @@ public record Backrest(Instance pg) {
     Command.Result info = ask("info", in(backup.repository()), "--set=" + backup.label());
     if (!info.ok()) {
       throw new Failure("The backup " + backup.label() + " cannot be read: " + cause(info));
+    }
+    // It exits with 0 if it cannot read the manifest.
+    if (info.out().contains("error (other)") || !info.out().contains(backup.label())) {
+      throw new Failure(
+          "The manifest of the backup %s in repo%d cannot be read. Choose another with --backup."
+              .formatted(backup.label(), backup.repository()));
     }
     Map<String, Path> folders = new TreeMap<>();
     Pattern.compile(".* \\((\\d+)\\) => (/.*)")

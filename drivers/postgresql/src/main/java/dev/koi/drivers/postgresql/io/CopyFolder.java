@@ -9,9 +9,11 @@ import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.Postmaster;
 import dev.koi.drivers.postgresql.plan.SettingsText;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -113,7 +115,27 @@ public record CopyFolder(Instance pg) {
       }
       Time.sleep(50);
     }
+    Postmaster postmaster = Server.lockFileIn(data());
+    detachSubscriptions(
+        "host=%s port=%s".formatted(SettingsText.quote(postmaster.socket()), postmaster.port()));
     Disk.write(path().resolve("complete"), "");
-    return Server.lockFileIn(data());
+    return postmaster;
+  }
+
+  private void detachSubscriptions(String conninfo) {
+    String failure = "Cannot detach the copy's subscriptions";
+    String databases =
+        new Psql(pg, conninfo)
+            .asClientOf("postgres")
+            .run(
+                "SELECT encode(convert_to(datname, 'UTF8'), 'hex') FROM pg_database"
+                    + " WHERE datallowconn AND oid IN (SELECT subdbid FROM pg_subscription)")
+            .orFail(failure);
+    for (String name : Text.words(databases)) {
+      new Psql(pg, conninfo)
+          .asClientOf(new String(HexFormat.of().parseHex(name), StandardCharsets.UTF_8))
+          .runScript("detach-subscriptions")
+          .orFail(failure);
+    }
   }
 }

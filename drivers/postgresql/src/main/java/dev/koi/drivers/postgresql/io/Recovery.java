@@ -6,12 +6,15 @@ import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.policy.StallWatch;
 import dev.koi.drivers.postgresql.facts.ControlData;
+import dev.koi.drivers.postgresql.facts.Position;
 import dev.koi.drivers.postgresql.plan.RestorePlan;
+import dev.koi.drivers.postgresql.plan.RestoreTarget;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -41,21 +44,25 @@ public record Recovery(
     return pg.state(name + ".log");
   }
 
-  /** The watcher is called several times a second, and may end the recovery by failing. */
-  public void run(Runnable watcher) {
+  /**
+   * The watcher is called several times a second, and may end the recovery by failing.
+   *
+   * @param isCopy whether the result must stay in a folder of its own
+   */
+  public void run(boolean isCopy, Runnable watcher) {
     ControlData control = new DataDirectory(pg).controlOf(directory);
     Disk.delete(Marker.STANDBY_SIGNAL.in(directory));
     Disk.write(directory.resolve("recovery.signal"), "");
     Disk.write(log(), "");
-    StallWatch progress = pg.stallWatch(); // restore_timeout decides about a stall
-    try (SideServer server = new SideServer(pg, directory, log(), prepareSettings())) {
-      if (!server.awaitReady(
-              200,
-              () -> {
-                watcher.run();
-                highest(RESTORED).ifPresent(segment -> progress.advances("replaying " + segment));
-              })
-          || !server.stopCleanly()) {
+    long redo = Position.ofBackupLabel(Disk.read(directory.resolve("backup_label")), 0).lsn();
+    try (WalFilter filter = new WalFilter(pg, directory, control.segments(), redo, isCopy);
+        SideServer server = new SideServer(pg, directory, log(), prepareSettings(filter))) {
+      boolean ended = awaitEnd(server, filter, watcher) && server.stopCleanly();
+      Optional<String> objection = filter.objection();
+      if (objection.isPresent() && (!ended || plan.target() instanceof RestoreTarget.Latest)) {
+        throw new Failure(objection.get());
+      }
+      if (!ended) {
         throw failure();
       }
     }
@@ -68,6 +75,20 @@ public record Recovery(
           "The archive has a gap after the segment %s. Give a time before %s."
               .formatted(last, lastCommit().orElse("that")));
     }
+  }
+
+  private boolean awaitEnd(SideServer server, WalFilter filter, Runnable watcher) {
+    StallWatch progress = pg.stallWatch(); // restore_timeout decides about a stall
+    AtomicLong rounds = new AtomicLong();
+    return server.awaitReady(
+        5,
+        () -> {
+          filter.answer();
+          if (rounds.getAndIncrement() % 10 == 0) {
+            watcher.run();
+            highest(RESTORED).ifPresent(segment -> progress.advances("replaying " + segment));
+          }
+        });
   }
 
   /** The time of the last commit that it has replayed. */
@@ -92,7 +113,7 @@ public record Recovery(
             configured.ok() ? Text.number(prepared, configured.out()) : 0);
   }
 
-  private List<String> prepareSettings() {
+  private List<String> prepareSettings(WalFilter filter) {
     Path rules = pg.state(name + ".hba");
     Disk.write(rules, "local all all reject\n");
     List<String> settings = new ArrayList<>(Text.words(SETTINGS));
@@ -100,7 +121,7 @@ public record Recovery(
     settings.add("hba_file=" + rules);
     settings.add("unix_socket_directories=@koi-restore-" + pg.call().require("KOI_RESTORE_ID"));
     settings.add(preparedTransactions());
-    settings.add("restore_command=" + source.fetchCommand(directory));
+    settings.add("restore_command=" + filter.restoreCommand(source.fetchCommand(directory)));
     settings.add("recovery_target_timeline=" + plan.history().timeline());
     Starter.RECOVERY_TARGETS.forEach(target -> settings.add(target + "="));
     settings.addAll(plan.target().settings());

@@ -108,9 +108,12 @@ public final class Repository {
       throw Failure.unparsable("the version of pgBackRest", text);
     }
     int release = Integer.parseInt(parts.group(1)) * 100 + Integer.parseInt(parts.group(2));
-    int least = Map.of(15L, 41, 16L, 46, 17L, 52).getOrDefault(version, 55);
-    if (release < 200 + least) {
-      throw new Failure("PostgreSQL %d needs pgBackRest 2.%d or newer.".formatted(version, least));
+    int least = Map.of(15L, 41, 16L, 46, 17L, 53).getOrDefault(version, 55);
+    // 2.53 expects the control file of a beta of PostgreSQL 17.
+    if (release < 200 + least || (version == 17 && text.endsWith(" 2.53"))) {
+      throw new Failure(
+          "PostgreSQL %d needs pgBackRest 2.%d%s or newer."
+              .formatted(version, least, version == 17 ? ".1" : ""));
     }
     if (release < 255
         && backrest.repositories().values().stream().anyMatch(RepositoryOptions::hasHost)) {

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** The readable repositories of the stanza's database, for a restore in place or for a copy. */
 public final class RestoreSource {
@@ -152,11 +151,7 @@ public final class RestoreSource {
     return restoreFiles(other.withLastSegment(plan.lastSegment()), into, makeRoom, place);
   }
 
-  /** The restore_command. It leaves out repositories that fail, since each call would wait. */
   String fetchCommand(Path directory) {
-    String command = backrest.config().fetchCommand(directory);
-    return stanzas.stream()
-        .map(stanza -> command + " --repo=" + stanza.repository())
-        .collect(Collectors.joining(" || "));
+    return backrest.fetchCommand(directory, stanzas);
   }
 }

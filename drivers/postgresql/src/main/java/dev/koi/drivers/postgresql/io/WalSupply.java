@@ -4,6 +4,7 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.postgresql.facts.MasterFacts;
+import dev.koi.drivers.postgresql.facts.RepositoryFacts;
 import dev.koi.drivers.postgresql.facts.Segments;
 import dev.koi.drivers.postgresql.plan.RejoinPlanner;
 import dev.koi.drivers.postgresql.plan.SettingsText;
@@ -27,6 +28,7 @@ public final class WalSupply implements AutoCloseable {
   private final MasterFacts facts;
   private final List<String> sources = new ArrayList<>();
   private @Nullable Process receiver;
+  private @Nullable List<RepositoryFacts.Stanza> readable;
 
   public WalSupply(Instance pg, Master master, MasterFacts facts) {
     this.pg = pg;
@@ -50,9 +52,14 @@ public final class WalSupply implements AutoCloseable {
 
   /** Empty if the node has no archive. */
   private String archiveCommand() {
-    return pg.parameters().hasStanza()
-        ? new Backrest(pg).config().fetchCommand(pg.data())
-        : new Configuration(pg).probe("restore_command").out();
+    if (!pg.parameters().hasStanza()) {
+      return new Configuration(pg).probe("restore_command").out();
+    }
+    Backrest backrest = new Backrest(pg);
+    if (readable == null) {
+      readable = backrest.repositories().size() > 1 ? backrest.readAll().stanzas() : List.of();
+    }
+    return backrest.fetchCommand(pg.data(), readable);
   }
 
   public boolean isArchived(String segment) {

@@ -43,7 +43,10 @@ public record RestorePlan(
 
   /** Why the recovery has ended before its target. koi cuts long lines, so advice has its own. */
   public String explainMiss(Optional<String> lastCommit) {
-    String reach = lastCommit.map(time -> " It reaches " + time + ".").orElse("");
+    String reach =
+        lastCommit
+            .map(time -> " It reaches " + time + ".\n`--to latest` restores all of it.")
+            .orElse("");
     return target instanceof RestoreTarget.AtPoint(String name)
         ? "The archive has no restore point %s after the backup %s.\n%s"
             .formatted(name, backup.label(), OLDER_POINT)
