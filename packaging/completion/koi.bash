@@ -34,7 +34,7 @@ _koi_value() {
     --password) echo 'nothing' ;;
     --port) echo 'nothing' ;;
     --priority) echo 'nothing' ;;
-    --profile) echo 'words instant fast normal relaxed watchdog' ;;
+    --profile) echo 'words instant fast normal relaxed patient watchdog' ;;
     --ready) echo 'nothing' ;;
     --reason) echo 'nothing' ;;
     --role) echo 'nothing' ;;
@@ -164,7 +164,7 @@ _koi_options() {
     'koi events') echo '-c --color -d --debug --file -f --follow --force --group -h --help -H --host --id -n -C --no-color -o --output -p --port --secret --since -t --timeout --yes' ;;
     'koi why') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi failovers') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi simulate') echo '-c --color -d --debug --drain -f --file --force --group -h --help -H --host --id --kill --maintenance --move -C --no-color --node -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
+    'koi simulate') echo '--all --check -c --color -d --debug --drain -f --file --force --group -h --help -H --host --id --kill --maintenance --move -C --no-color --node -o --output -p --port --secret -t --timeout --wait -w --watch --yes' ;;
     'koi group') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi group list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi group show') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;

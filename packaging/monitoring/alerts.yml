@@ -41,6 +41,35 @@ groups:
         annotations:
           summary: "A failover in {{ $labels.job }} might not work"
           description: "`koi status` lists the problems."
+      # An answer of `koi simulate --all` is worse than it was for most of the last day. The cluster is
+      # compared as a whole, because a move only passes an answer from one node to another.
+      - alert: KoiForecastWorse
+        expr: |
+          sum by (job) (max by (job, lost) (koi_loss_stopped_groups))
+          > quantile_over_time(0.5, sum by (job) (max by (job, lost) (koi_loss_stopped_groups))[1d:1m])
+        for: 10m
+        labels: { severity: warning, answer: service }
+        annotations:
+          summary: "A single loss would stop more of {{ $labels.job }} than before"
+          description: "Run `koi simulate --all`."
+      - alert: KoiForecastWorse
+        expr: |
+          max by (job) (koi_loss_outage_seconds)
+          > 1.5 * quantile_over_time(0.5, max by (job) (koi_loss_outage_seconds)[1d:1m]) + 2
+        for: 10m
+        labels: { severity: warning, answer: outage }
+        annotations:
+          summary: "A failover in {{ $labels.job }} would now take {{ $value | humanizeDuration }}"
+          description: "Run `koi simulate --all`; `koi failovers 1` shows the steps of the last one."
+      - alert: KoiForecastWorse
+        expr: |
+          max by (job) (clamp_max(koi_loss_writes_at_risk, 1e15))
+          > quantile_over_time(0.5, max by (job) (clamp_max(koi_loss_writes_at_risk, 1e15))[1d:1m])
+        for: 10m
+        labels: { severity: warning, answer: writes }
+        annotations:
+          summary: "A single loss would put more writes of {{ $labels.job }} at risk than before"
+          description: "Run `koi simulate --all`."
       - alert: KoiFrequentFailovers
         expr: |
           max by (job, group) (

@@ -64,6 +64,11 @@ async function failover() {
   await page.emulateMedia({ colorScheme: "light" });
   await ask("settle");
 
+  const loss = (name) =>
+    page.locator("#losses tr", { has: page.getByRole("rowheader", { name, exact: true }) });
+  await loss(second).getByText("default would fail over.").waitFor();
+  await page.getByText("The services survive each single loss").waitFor();
+
   // By keyboard alone.
   await page.keyboard.press("/");
   await page.keyboard.type("def");

@@ -36,3 +36,31 @@ tests:
       - expr: ALERTS{severity="critical"}
         eval_time: 10m
         exp_samples: []
+  # After 40 minutes the master moves from a to b. After 80 every answer gets worse, and after 100 it is as before.
+  - interval: 1m
+    input_series:
+      - series: koi_loss_stopped_groups{job="koi", instance="a", lost="a"}
+        values: 1x39 0x39 1x19 0x20
+      - series: koi_loss_stopped_groups{job="koi", instance="a", lost="b"}
+        values: 0x39 1x80
+      - series: koi_loss_outage_seconds{job="koi", instance="a", lost="a"}
+        values: 2.4x39 0x80
+      - series: koi_loss_outage_seconds{job="koi", instance="a", lost="b"}
+        values: 0x39 3x39 9x19 3x20
+      - series: koi_loss_writes_at_risk{job="koi", instance="a", lost="a"}
+        values: 1000x39 0x80
+      - series: koi_loss_writes_at_risk{job="koi", instance="a", lost="b"}
+        values: 0x39 1000x39 Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf 1000x24
+    promql_expr_test:
+      - expr: ALERTS{alertname="KoiForecastWorse"}
+        eval_time: 55m
+        exp_samples: []
+      - expr: count by (answer) (ALERTS{alertname="KoiForecastWorse", alertstate="firing"})
+        eval_time: 92m
+        exp_samples:
+          - { labels: '{answer="service"}', value: 1 }
+          - { labels: '{answer="outage"}', value: 1 }
+          - { labels: '{answer="writes"}', value: 1 }
+      - expr: ALERTS{alertname="KoiForecastWorse"}
+        eval_time: 105m
+        exp_samples: []

@@ -1,6 +1,8 @@
 """`koi doctor` on three real daemons."""
 
 import json
+import signal
+import time
 import unittest
 import zipfile
 
@@ -49,6 +51,40 @@ class Doctor(HttpCase):
         self.assertEqual(["c"], [each["node"] for each in found])
         report, found = self.findings(c, "node")
         self.assertIn("no koinode answers", found[0]["text"])
+
+
+class Delays(HttpCase):
+    def delays(self, node):
+        report = json.loads(node.koi("doctor", "-o", "json").stdout)
+        longest = {
+            (each["name"], delay["kind"]): delay["micros"] / 1e6
+            for each in report["nodes"]
+            for delay in each["delays"]["longest"]
+        }
+        return longest, report["timeOuts"]
+
+    def test_a_pause_is_measured_judged_and_remembered(self):
+        master, (other, _) = self.settle()
+        master.process.send_signal(signal.SIGSTOP)
+        time.sleep(1.5)  # the pause itself
+        master.process.send_signal(signal.SIGCONT)
+        self.settle()
+        longest, time_outs = self.delays(other)
+        self.assertGreater(longest[master.name, "pause"], 1.2)
+        self.assertGreater(longest[other.name, "silence"], 1.2)
+        for kind in ("flush", "round-trip", "guards"):
+            self.assertGreater(longest[other.name, kind], 0)
+        (lease,) = time_outs["leases"]
+        self.assertEqual(("default", 4_000_000), (lease["group"], lease["limitMicros"]))
+        self.assertGreater(lease["unansweredMicros"], 1_500_000)
+        held = {each["profile"]: each["held"] for each in time_outs["profiles"]}
+        self.assertEqual((False, True), (held["normal"], held["patient"]))
+        self.assertRegex(other.koi("doctor").stdout, r"\nnormal +no: ")
+
+        master.process.terminate()
+        master.process.wait()
+        self.settle()
+        self.assertGreaterEqual(self.delays(other)[0][master.name, "pause"], longest[master.name, "pause"])
 
 
 if __name__ == "__main__":

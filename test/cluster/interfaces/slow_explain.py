@@ -30,6 +30,11 @@ class ExplainTest(HttpCase):
         self.assertIn("1 group would move", self.text(asked, "simulate", "--kill", old.name))
         self.assertEqual(400, asked.call("/v1/simulate?action=kill", token)[0])
 
+        losses = {loss["lost"]: loss for loss in get("/v1/simulate?action=all")["losses"]}
+        self.assertEqual(
+            ("interrupted", True), (losses[old.name]["service"], losses[old.name]["outageIsMinimum"])
+        )
+
         old.process.kill()  # the daemon alone: its guards demote
         old.process.wait()
         self.eventually(
@@ -44,6 +49,9 @@ class ExplainTest(HttpCase):
         self.assertRegex(self.text(asked, "failovers", "1"), r"app/promote +promote is done")
 
         self.settle()
+        self.assertRegex(
+            self.text(asked, "simulate", "--all"), rf"\n{predicted} +interrupted +[\d.]+ s +none"
+        )
         self.assertIn(f"to {old.name}", self.text(asked, "simulate", "--move", "default", old.name))
         self.text(asked, "move", "default", old.name, "--reason", "new kernel")
         self.eventually(lambda: self.failovers(asked)[0]["to"] == old.name, "the move is on record")
@@ -65,11 +73,35 @@ class ExplainTest(HttpCase):
             ("failovers 0", "N is a number from 1 to 1000"),
             ("simulate", "needs one of --kill NODE"),
             ("simulate --kill a --drain b", "needs one of --kill NODE"),
+            ("simulate --all --check", "takes --check only with --kill"),
+            ("simulate --kill a --wait 1s", "takes --wait only with --check"),
             ("simulate --kill a --group db", "only with --maintenance"),
         ):
             done = self.nodes["a"].koi(*words.split())
             self.assertEqual(2, done.returncode, words)
             self.assertIn(complaint, done.stderr)
+
+
+class WitnessTest(HttpCase):
+    @classmethod
+    def configure(cls, node, api=None):
+        super().configure(node, api)
+        if node.name == "c":
+            node.conf.write_text(node.conf.read_text().replace("runner true", "runner false"))
+
+    def test_no_node_can_be_rebooted_without_the_witness(self):
+        a, _, witness = self.nodes.values()
+        self.assertEqual(0, a.koi("status", "--wait", "2m").returncode)
+        self.assertRegex(a.koi("simulate", "--all").stdout, r"\nwitness c +continues +none +none")
+        self.assertEqual(0, a.koi("simulate", "--kill", "c", "--check").returncode)
+
+        witness.kill()
+        self.eventually(lambda: a.koi("simulate", "--kill", "b", "--check").returncode == 4, "a refusal")
+        self.assertIn("A service stops with the loss of any of: a, b.", a.koi("simulate", "--all").stdout)
+
+        witness.start()
+        check = a.koi("simulate", "--kill", "b", "--check", "--wait", "2m")
+        self.assertEqual((0, "b can be rebooted now."), (check.returncode, check.stdout.splitlines()[0]))
 
 
 if __name__ == "__main__":

@@ -73,6 +73,7 @@ class MonitoringTest(HttpCase):
             'koi_script_duration_seconds_count{action="promote",group="default",service="app"} 1', text
         )
         self.assertRegex(text, r'\nkoi_failovers_total\{cause="[a-z-]+",group="default",planned="false"\} 1')
+        self.assertRegex(text, r'\nkoi_loss_outage_seconds\{kind="node",lost="[abc]"\} [1-9]')
         served = set(re.findall(r"koi_\w+", text)) | NOT_HERE
         for file in (SHIPPED / "alerts.yml", SHIPPED / "grafana.json", ROOT / "docs/reference/metrics.md"):
             self.assertEqual(set(), set(re.findall(r"koi_\w+", file.read_text())) - served, file)

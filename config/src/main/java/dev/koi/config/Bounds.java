@@ -30,14 +30,22 @@ public final class Bounds {
   private Bounds(Configuration.Time time, Configuration.Cluster cluster) {
     this.time = time;
     this.lease = time.lease();
-    // Raft: a leader is missed after the shortest patience, and the longest at most; then two rounds.
-    this.election =
-        cluster.etcd() != null
-            ? cluster.etcd().leaderElection()
-            : cluster.hasStore()
-            ? time.election().longest().plus(Outage.ROUND_TRIPS)
-            : time.heartbeat().multipliedBy(ELECTION_HEARTBEATS);
+    this.election = election(time, cluster);
     this.outage = Outage.of(lease, election);
+  }
+
+  /** The longest that it takes to replace a silent leader. */
+  public static Duration election(Configuration configuration) {
+    return election(configuration.time(), configuration.cluster());
+  }
+
+  private static Duration election(Configuration.Time time, Configuration.Cluster cluster) {
+    // Raft: a leader is missed after the shortest patience, and the longest at most; then two rounds.
+    return cluster.etcd() != null
+        ? cluster.etcd().leaderElection()
+        : cluster.hasStore()
+        ? time.election().longest().plus(Outage.ROUND_TRIPS)
+        : time.heartbeat().multipliedBy(ELECTION_HEARTBEATS);
   }
 
   /** One line a bound; what needs a decision begins with {@code warning: }. */
@@ -70,6 +78,7 @@ public final class Bounds {
       bounds.lines.addAll(GroupBounds.describe(configuration.groups(), bounds.election));
     }
     bounds.lines.addAll(ShortLeases.describe(configuration, bounds.election));
+    bounds.lines.addAll(LongPauses.describe(configuration));
     bounds.lines.addAll(EtcdBounds.describe(configuration));
     return List.copyOf(bounds.lines);
   }

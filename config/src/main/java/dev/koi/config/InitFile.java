@@ -28,7 +28,7 @@ public final class InitFile {
       out.append("}\n\n");
     }
     out.append("time {\n");
-    pair(out, "profile", options.profile().name(), "instant, fast, normal, relaxed or watchdog");
+    pair(out, "profile", options.profile().name(), "instant, fast, normal, relaxed, patient or watchdog");
     return out.append("}\n").toString();
   }
 

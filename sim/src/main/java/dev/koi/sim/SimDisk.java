@@ -22,7 +22,8 @@ final class SimDisk {
   private final Chance chance;
   private final Map<String, byte[]> durable = new TreeMap<>();
   private final Deque<Save> underWay = new ArrayDeque<>();
-  private byte @Nullable [] history;
+  private final HistoryFile history = new Kept();
+  private final HistoryFile delays = new Kept();
   private long busyUntil;
   private boolean slow;
   private boolean bad;
@@ -49,24 +50,35 @@ final class SimDisk {
 
       @Override
       public HistoryFile history() {
-        return new HistoryFile() {
-          @Override
-          public byte @Nullable [] read() {
-            return history;
-          }
+        return history;
+      }
 
-          @Override
-          public void replace(Supplier<byte[]> content) {
-            history = content.get();
-          }
-
-          @Override
-          public @Nullable String failure() {
-            return null;
-          }
-        };
+      @Override
+      public HistoryFile delays() {
+        return delays;
       }
     };
+  }
+
+  /** Written at once, and never lost. */
+  private static final class Kept implements HistoryFile {
+
+    private byte @Nullable [] saved;
+
+    @Override
+    public byte @Nullable [] read() {
+      return saved;
+    }
+
+    @Override
+    public void replace(Supplier<byte[]> content) {
+      saved = content.get();
+    }
+
+    @Override
+    public @Nullable String failure() {
+      return null;
+    }
   }
 
   void slow(boolean nowSlow) {

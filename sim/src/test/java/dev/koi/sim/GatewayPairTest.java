@@ -8,6 +8,7 @@ import dev.koi.node.base.Settings;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.wire.api.Command;
+import dev.koi.wire.api.LossView;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
@@ -50,6 +51,33 @@ class GatewayPairTest {
     segment().isolated = true;
     pass(1);
     assertThat(master.scripts().isMaster()).isFalse();
+  }
+
+  @Test
+  void theForecastCoversTheGatewayAndTheNodeThatCouldNotGoOnWithoutIt() {
+    assertThat(losses())
+        .containsEntry(master.name(), "interrupted")
+        .containsEntry(standby.name(), "continues")
+        .containsEntry("gateway", "continues");
+    segment().gatewayUp = false;
+    pass(5);
+    assertThat(losses())
+        .containsEntry(master.name(), "stops")
+        .containsEntry(standby.name(), "stops");
+    segment().gatewayUp = true;
+    pass(2);
+    standby.crash();
+    pass(3);
+    assertThat(losses()).containsEntry(master.name(), "stops").containsEntry("gateway", "stops");
+  }
+
+  private Map<String, String> losses() {
+    Map<String, String> services = new HashMap<>();
+    for (LossView loss : LossForecastTest.losses(ask(master, LossForecastTest.ALL))) {
+      services.put(
+          loss.kind().equals(LossView.GATEWAY) ? loss.kind() : loss.lost(), loss.service());
+    }
+    return services;
   }
 
   @Test

@@ -3,15 +3,20 @@ package dev.koi.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.cli.render.DelaysText;
 import dev.koi.cli.render.FailoversText;
 import dev.koi.cli.render.Look;
+import dev.koi.cli.render.LossesText;
 import dev.koi.cli.render.SimulationText;
 import dev.koi.cli.render.StatusText;
 import dev.koi.cli.render.WhyText;
+import dev.koi.config.doctor.DelayAnalysis;
 import dev.koi.core.lease.Profile;
 import dev.koi.wire.api.Command;
+import dev.koi.wire.api.DelaysView;
 import dev.koi.wire.api.ExplainRequest;
 import dev.koi.wire.api.Request;
+import dev.koi.wire.api.SimulationView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +26,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -94,7 +100,15 @@ class ManualSamplesTest {
     outputs.put(
         "simulate", SimulationText.render(requireNonNull(cluster.ask(kill).simulate()), look()));
 
+    outputs.put(
+        "simulate all",
+        LossesText.render(requireNonNull(cluster.ask(LossForecastTest.ALL).simulate()), look()));
+
     lose("b");
+    SimulationView check = requireNonNull(cluster.ask(LossForecastTest.kill("c")).simulate());
+    outputs.put(
+        "check without b",
+        LossesText.reboot(check.losses().getFirst(), requireNonNull(check.reboot()), look()));
     outputs.put("status without b", StatusText.render(cluster.status(), look()));
     outputs.put("failovers", failovers(ExplainRequest.USUAL, false));
     outputs.put("last failover", failovers(1, true));
@@ -115,7 +129,43 @@ class ManualSamplesTest {
 
     lose("b", "c");
     outputs.put("status without a quorum", StatusText.render(cluster.status(), look()));
+    outputs.put("doctor delays", "...\n" + delays());
     return outputs;
+  }
+
+  /** Of a month in which b was paused once; the times are in milliseconds. */
+  private String delays() {
+    SortedMap<String, DelaysView> nodes = new TreeMap<>();
+    nodes.put("a", month("pause 31", "guards 2", "flush 48", "round-trip 165 b", "silence 171 b"));
+    nodes.put(
+        "b",
+        month(
+            "pause 174",
+            "guards 172",
+            "flush 210",
+            "round-trip 12 c",
+            "silence 28 c",
+            "renewal 14 default",
+            "lease 318 default"));
+    nodes.put("c", month("pause 27", "guards 3", "flush 35", "round-trip 11 a", "silence 169 b"));
+    return DelaysText.render(
+        nodes, requireNonNull(DelayAnalysis.of(nodes, Set.of("default"), List.of())), look());
+  }
+
+  private static DelaysView month(String... delays) {
+    return new DelaysView(
+        Duration.ofDays(30).toMillis(),
+        Stream.of(delays)
+            .map(delay -> delay.split(" "))
+            .map(
+                words ->
+                    new DelaysView.Longest(
+                        words[0],
+                        words.length > 2 ? words[2] : "",
+                        Long.parseLong(words[1]) * 1000,
+                        words[0].equals("lease") ? 800_000 : 0,
+                        Duration.ofDays(12).toMillis()))
+            .toList());
   }
 
   private void lose(String... nodes) {

@@ -94,7 +94,8 @@ final class DoctorCommand implements Callable<Integer>, Documented {
             cluster == null ? null : cluster.level(),
             findings,
             cluster == null ? List.of() : cluster.nodes(),
-            cluster == null ? null : cluster.tiebreak());
+            cluster == null ? null : cluster.tiebreak(),
+            cluster == null ? null : cluster.timeOuts());
     if (options.format == Options.Format.JSON) {
       world.out().println(report.json());
     } else {
@@ -200,7 +201,9 @@ final class DoctorCommand implements Callable<Integer>, Documented {
         Purpose.LOOK,
         "Checks all nodes and says what to correct. It looks at the paths between them and their"
             + " MTU, disk latency, clocks, versions, differences in settings and scripts,"
-            + " privileges and the watchdog. Without a running daemon it checks this machine.",
+            + " privileges and the watchdog. From the longest delays of the last 30 days it says"
+            + " how close each group came to losing its lease, and which profile would have held."
+            + " Without a running daemon it checks this machine.",
         "koi doctor",
         "koi doctor --bundle support.zip");
   }

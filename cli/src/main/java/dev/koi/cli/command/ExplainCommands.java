@@ -12,15 +12,19 @@ import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.Renderer;
 import dev.koi.cli.definition.SharedOptions;
 import dev.koi.cli.render.FailoversText;
+import dev.koi.cli.render.LossesText;
 import dev.koi.cli.render.SimulationText;
 import dev.koi.cli.render.WhyText;
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
+import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.ExplainRequest;
 import dev.koi.wire.api.FailoversView;
+import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import dev.koi.wire.api.SimulationView;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,6 +42,15 @@ final class ExplainCommands {
   private static final OptionDefinition MAINTENANCE =
       OptionDefinition.of(
           "--maintenance", List.of(), "Maintenance begins: of the cluster, a group or a node.");
+
+  private static final OptionDefinition ALL =
+      OptionDefinition.of(
+          "--all",
+          List.of(),
+          "Each single loss: whether service goes on, the outage, and the writes at risk.");
+  private static final OptionDefinition CHECK =
+      OptionDefinition.of(
+          "--check", List.of(), "With --kill: exit with 0 only if the node can be rebooted now.");
 
   private ExplainCommands() {}
 
@@ -68,22 +81,24 @@ final class ExplainCommands {
                 "koi failovers",
                 "koi failovers 1  # what happened last"),
         query(Command.SIMULATE)
-            .options(KILL, DRAIN, MOVE, MAINTENANCE)
+            .options(ALL, KILL, CHECK, DRAIN, MOVE, MAINTENANCE)
             .group("With --maintenance: of this group.")
             .options(SharedOptions.NODE.describedAs("With --maintenance: of this node."))
+            .options(
+                SharedOptions.WAIT.describedAs(
+                    "With --check: wait up to this time, such as 5m, until the exit code is 0."))
+            .exitCodes("4:with --check, the node cannot be rebooted now")
             .validator(ExplainCommands::checkSimulation)
             .request(ExplainCommands::simulateRequest)
-            .renderer(
-                Renderer.of(
-                    Response::simulate,
-                    ApiJson::write,
-                    (view, out) -> SimulationText.render(view, out.look())))
+            .renderer(ExplainCommands::printSimulation)
             .help(
                 Purpose.LOOK,
                 "Shows what would move where, and why. The leader runs its decisions on a copy of"
                     + " the state; nothing is changed. It warns if the quorum would be lost or a"
                     + " group would get no master.",
+                "koi simulate --all",
                 "koi simulate --kill a",
+                "koi simulate --kill a --check  # before a reboot",
                 "koi simulate --drain b",
                 "koi simulate --move db c"));
   }
@@ -116,17 +131,58 @@ final class ExplainCommands {
 
   private static @Nullable String checkSimulation(Invocation line) {
     Options options = line.options();
-    if (Stream.of(KILL, DRAIN, MOVE, MAINTENANCE).filter(options::has).count() != 1
+    if (Stream.of(ALL, KILL, DRAIN, MOVE, MAINTENANCE).filter(options::has).count() != 1
         || options.values(MOVE).size() > 2) {
-      return "needs one of --kill NODE, --drain NODE, --move GROUP NODE and --maintenance";
+      return "needs one of --kill NODE, --drain NODE, --move GROUP NODE, --maintenance and --all";
+    }
+    if (options.has(CHECK) && !options.has(KILL)) {
+      return "takes --check only with --kill NODE";
+    }
+    if (options.has(CHECK) && options.watch) {
+      return "takes --check or --watch, not both";
+    }
+    if (options.wait != null && !options.has(CHECK)) {
+      return "takes --wait only with --check";
     }
     return !options.has(MAINTENANCE) && (line.group() != null || line.node() != null)
         ? "takes --group and --node only with --maintenance"
         : null;
   }
 
+  private static int printSimulation(Response response, Output out) {
+    Options options = out.line().options();
+    SimulationView view = response.simulate();
+    boolean unknownAction =
+        options.has(ALL) && String.valueOf(response.message()).contains("simulate needs an action");
+    SimulationView.Reboot reboot = view != null && options.has(CHECK) ? view.reboot() : null;
+    if (unknownAction || (options.has(CHECK) && view != null && reboot == null)) {
+      return out.message(
+          Response.refused(
+              Refusal.FAILED,
+              "This node or the leader runs an older koi, which cannot answer that; see `koi"
+                  + " upgrade status`."));
+    }
+    if (view == null) {
+      return out.message(response);
+    }
+    if (out.isJson()) {
+      out.print(ApiJson.write(view) + "\n");
+    } else if (reboot != null) {
+      out.print(LossesText.reboot(view.losses().getFirst(), reboot, out.look()));
+    } else {
+      out.print(
+          options.has(ALL)
+              ? LossesText.render(view, out.look())
+              : SimulationText.render(view, out.look()));
+    }
+    return reboot != null && !reboot.safe() ? ExitCode.NOT_WELL : response.code();
+  }
+
   private static Request simulateRequest(Invocation line) {
     Options options = line.options();
+    if (options.has(ALL)) {
+      return simulation(line, ExplainRequest.ALL, null, null);
+    }
     if (options.has(KILL)) {
       return simulation(line, ExplainRequest.KILL, options.values(KILL).getLast(), null);
     }

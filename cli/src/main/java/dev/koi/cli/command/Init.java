@@ -81,7 +81,8 @@ final class Init implements Callable<Integer>, Documented {
   @Option(
       names = "--profile",
       paramLabel = "NAME",
-      description = "instant, fast, normal, relaxed or watchdog (default: normal; with --etcd relaxed).")
+      description =
+          "instant, fast, normal, relaxed, patient or watchdog (default: normal; with --etcd relaxed).")
   private @Nullable String profile;
 
   @Option(
@@ -401,7 +402,9 @@ final class Init implements Callable<Integer>, Documented {
   private Profile profile() {
     return Profile.named(profile != null ? profile : etcd == null ? "normal" : "relaxed")
         .orElseThrow(
-            () -> usage("--profile is instant, fast, normal, relaxed or watchdog, not '" + profile + "'"));
+            () ->
+                usage("--profile is instant, fast, normal, relaxed, patient or watchdog, not '"
+                    + profile + "'"));
   }
 
   private TiebreakChoice tiebreak() {

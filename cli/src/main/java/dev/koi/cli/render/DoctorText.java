@@ -2,10 +2,13 @@ package dev.koi.cli.render;
 
 import dev.koi.cli.render.Table.Cell;
 import dev.koi.config.doctor.Diagnosis;
+import dev.koi.wire.api.DelaysView;
 import dev.koi.wire.api.DoctorReport;
 import dev.koi.wire.api.NodeFacts;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +81,15 @@ public final class DoctorText {
     paths.appendAsSection(out, look);
     if (dropped > 0) {
       out.append("and ").append(dropped).append(" more: koi doctor -o wide\n");
+    }
+    if (report.timeOuts() != null) {
+      Map<String, DelaysView> delays = new TreeMap<>();
+      for (DoctorReport.Node node : report.nodes()) {
+        if (node.delays() != null) {
+          delays.put(node.name(), node.delays());
+        }
+      }
+      out.append('\n').append(DelaysText.render(delays, report.timeOuts(), look));
     }
     return out.toString();
   }

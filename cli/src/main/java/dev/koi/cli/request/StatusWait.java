@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** {@code koi status --wait}: asks until the exit code is 0, and prints only the last answer. */
+/** {@code --wait}: asks until the exit code is 0, and prints only the last answer. */
 final class StatusWait {
 
   private static final long INTERVAL_NANOS = 250_000_000;
@@ -36,6 +36,7 @@ final class StatusWait {
   /** A node or a group that is unknown may be about to appear. */
   private static boolean mayChange(Response answer) {
     return answer.status() != null
+        || answer.simulate() != null
         || answer.refusal() == Refusal.UNKNOWN_NODE
         || answer.refusal() == Refusal.UNKNOWN_GROUP
         || Trying.mayHelp(answer);

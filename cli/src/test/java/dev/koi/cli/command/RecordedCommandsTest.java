@@ -58,6 +58,7 @@ class RecordedCommandsTest {
           events -n 5, events --since 10m, why db, why a/b, failovers 2, failovers 0, failovers x,
           failovers --group db, simulate, simulate --drain b, simulate --move db c, simulate --move db,
           simulate --maintenance, simulate --maintenance --group db, simulate --maintenance --node b,
+          simulate --all, simulate --all --check, simulate --kill a --check, simulate --all --kill a,
           simulate --kill a --drain b, simulate --kill a --node b, simulate --move a b --move c d,
           simulate --kill a --kill b, group, group lst, move db, move db a/b, start b, stop b, recover b,
           reconfigure b, confirm-dead b, confirm-dead b --reason gone, maintenance off, maintenance maybe,
@@ -212,7 +213,8 @@ class RecordedCommandsTest {
                     1, List.of(new WhyView.Group("db", "a", "a is master", List.of(), List.of()))));
         case FAILOVERS -> Response.failovers(new FailoversView(1, List.of()));
         case SIMULATE ->
-            Response.simulate(new SimulationView(1, "Nothing moves.", List.of(), List.of()));
+            Response.simulate(
+                new SimulationView(1, "Nothing moves.", List.of(), List.of(), List.of(), null));
         case GROUP_LIST, GROUP_SHOW -> Response.groups(GroupViews.groups());
         case PACKAGE_STATUS -> Response.packages(GroupViews.packages(), 0);
         case PACKAGE_CHECK -> Response.packages(GroupViews.packages(), 1);

@@ -122,7 +122,7 @@ final class Completion {
       return "words " + label.replace('|', ' ');
     }
     if (option.equals("--profile")) {
-      return "words instant fast normal relaxed watchdog";
+      return "words instant fast normal relaxed patient watchdog";
     }
     return switch (label) {
       case "CONF", "FILE", "DIR", "FOLDER" -> "files";

@@ -5,6 +5,7 @@ import dev.koi.config.TiebreakText;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.name.Tiebreak;
+import dev.koi.wire.api.DelaysView;
 import dev.koi.wire.api.DoctorReport;
 import dev.koi.wire.api.DoctorReport.ClockError;
 import dev.koi.wire.api.DoctorReport.Finding;
@@ -87,7 +88,8 @@ public final class Diagnosis {
                   measured == null ? null : measured.disk(),
                   clock,
                   own.watchdog(),
-                  own.paths()));
+                  own.paths(),
+                  own.delays()));
         });
     diagnosis.versions(status, silent.isEmpty());
     diagnosis.drift();
@@ -97,7 +99,25 @@ public final class Diagnosis {
         status.level(),
         diagnosis.findings,
         nodes,
-        diagnosis.tiebreak(status));
+        diagnosis.tiebreak(status),
+        diagnosis.timeOuts(status));
+  }
+
+  private DoctorReport.@Nullable TimeOuts timeOuts(StatusView status) {
+    SortedMap<String, DelaysView> delays = new TreeMap<>();
+    facts.forEach(
+        (node, own) -> {
+          if (own.delays() != null) {
+            delays.put(node, own.delays());
+          }
+        });
+    return DelayAnalysis.of(
+        delays,
+        status.groups().stream().map(StatusView.Group::name).collect(Collectors.toSet()),
+        status.nodes().stream()
+            .map(StatusView.Node::name)
+            .filter(node -> !delays.containsKey(node))
+            .toList());
   }
 
   private @Nullable String tiebreak(StatusView status) {

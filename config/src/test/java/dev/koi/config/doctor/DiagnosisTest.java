@@ -63,7 +63,8 @@ class DiagnosisTest {
                 watchdogFailure,
                 settings,
                 paths,
-                measured);
+                measured,
+                null);
         samples.add(new Sample(at - roundTripMicros / 2, at + roundTripMicros / 2, facts));
       }
       return samples;

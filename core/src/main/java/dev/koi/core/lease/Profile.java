@@ -87,7 +87,24 @@ public record Profile(
           millis(3000),
           new Patience(millis(1000), millis(1500)));
 
-  public static final List<Profile> ALL = List.of(INSTANT, FAST, NORMAL, RELAXED, WATCHDOG);
+  /** What {@link #PATIENT} outlasts. */
+  public static final Duration LONG_PAUSE = Duration.ofSeconds(30);
+
+  /**
+   * For machines that a cloud or a snapshot pauses. Lsoft covers the pause, a renewal interval, and finding
+   * the leader that was elected meanwhile. K is more than twice the pause (SAFETY G6), which is most of W.
+   * The heartbeat and the election are those of relaxed, so that nodes can change between the two one by one.
+   */
+  public static final Profile PATIENT =
+      new Profile(
+          "patient",
+          lease(500, 35_000, 45_000, 64_000),
+          RELAXED.heartbeat(),
+          RELAXED.statusInterval(),
+          RELAXED.firstPromotionWait(),
+          RELAXED.election());
+
+  public static final List<Profile> ALL = List.of(INSTANT, FAST, NORMAL, RELAXED, PATIENT, WATCHDOG);
 
   /** The profile of this name, in any case. */
   public static Optional<Profile> named(String name) {
@@ -96,6 +113,7 @@ public record Profile(
       case "fast" -> Optional.of(FAST);
       case "normal" -> Optional.of(NORMAL);
       case "relaxed" -> Optional.of(RELAXED);
+      case "patient" -> Optional.of(PATIENT);
       case "watchdog" -> Optional.of(WATCHDOG);
       default -> Optional.empty();
     };

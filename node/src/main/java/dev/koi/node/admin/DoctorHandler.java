@@ -5,6 +5,7 @@ import dev.koi.config.doctor.SharedSettings;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
+import dev.koi.node.events.DelayRecorder;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Links;
 import dev.koi.node.links.Path;
@@ -44,6 +45,7 @@ public final class DoctorHandler implements RequestHandler {
   private final Post post;
   private final Clock clock;
   private final Examiner examiner;
+  private final DelayRecorder delays;
   private @Nullable Round running;
   private @Nullable Round complete;
 
@@ -53,13 +55,15 @@ public final class DoctorHandler implements RequestHandler {
       Links links,
       Post post,
       Clock clock,
-      Examiner examiner) {
+      Examiner examiner,
+      DelayRecorder delays) {
     this.cluster = cluster;
     this.faults = faults;
     this.links = links;
     this.post = post;
     this.clock = clock;
     this.examiner = examiner;
+    this.delays = delays;
   }
 
   @Override
@@ -111,7 +115,8 @@ public final class DoctorHandler implements RequestHandler {
                     .toList(),
                 round == null
                     ? null
-                    : round.machine().resultNow().aged(now.since(round.began()).toMillis()))));
+                    : round.machine().resultNow().aged(now.since(round.began()).toMillis()),
+                delays.view())));
   }
 
   private static boolean isOld(Round round, Moment now) {

@@ -9,11 +9,13 @@ import dev.koi.node.status.FailoverList;
 import dev.koi.node.status.HealthMonitor;
 import dev.koi.node.status.PairProblems;
 import dev.koi.node.status.Reply;
+import dev.koi.node.status.StatusBuilder;
 import dev.koi.node.status.WhyBuilder;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Answers {@code koi why}, {@code koi failovers} and {@code koi simulate}. */
@@ -23,11 +25,20 @@ public final class ExplainHandler implements RequestHandler {
   private final FailoverRecorder recorder;
   private final WhyBuilder why;
   private final PairProblems pair;
+  private final StatusBuilder status;
+  private final BooleanSupplier rollingOut;
 
   public ExplainHandler(
-      ClusterView cluster, Clock clock, FailoverRecorder recorder, HealthMonitor health) {
+      ClusterView cluster,
+      Clock clock,
+      FailoverRecorder recorder,
+      HealthMonitor health,
+      StatusBuilder status,
+      BooleanSupplier rollingOut) {
     this.cluster = cluster;
     this.recorder = recorder;
+    this.status = status;
+    this.rollingOut = rollingOut;
     this.pair = new PairProblems(cluster, health);
     this.why = new WhyBuilder(cluster, clock, recorder, pair);
   }
@@ -58,7 +69,13 @@ public final class ExplainHandler implements RequestHandler {
           : null;
     }
     Situation at = cluster.situation(now);
-    return at == null ? null : new Simulation(cluster, pair, at).response(request);
+    if (at == null) {
+      return null;
+    }
+    LossViews losses =
+        new LossViews(
+            cluster, pair, status.facts(now), at, recorder.history(), rollingOut.getAsBoolean());
+    return new Simulation(cluster, pair, at, losses).response(request);
   }
 
   @Override

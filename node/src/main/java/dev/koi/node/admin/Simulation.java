@@ -15,7 +15,6 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
-import dev.koi.core.pair.PairGroups;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.ElectorReason.Preference;
@@ -23,6 +22,7 @@ import dev.koi.core.reason.English;
 import dev.koi.core.replication.Risk;
 import dev.koi.core.status.Assessment;
 import dev.koi.core.status.Groups;
+import dev.koi.core.status.Loss;
 import dev.koi.node.admin.order.Plan;
 import dev.koi.node.admin.order.Plans;
 import dev.koi.node.status.ClusterView;
@@ -32,6 +32,7 @@ import dev.koi.node.status.PairProblems;
 import dev.koi.node.status.ReplicaProblems;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExplainRequest;
+import dev.koi.wire.api.LossView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
@@ -55,6 +56,7 @@ final class Simulation {
   private final ClusterView cluster;
   private final PairProblems pair;
   private final Situation at;
+  private final LossViews losses;
   private final List<Move> moves = new ArrayList<>();
 
   /** Each text has {@code %s} where its groups go. */
@@ -62,10 +64,11 @@ final class Simulation {
 
   private final List<String> warnings = new ArrayList<>();
 
-  Simulation(ClusterView cluster, PairProblems pair, Situation at) {
+  Simulation(ClusterView cluster, PairProblems pair, Situation at, LossViews losses) {
     this.cluster = cluster;
     this.pair = pair;
     this.at = at;
+    this.losses = losses;
   }
 
   Response response(Request request) {
@@ -75,9 +78,14 @@ final class Simulation {
           "The leader has no quorum, so nothing would move; `koi why` says what helps.");
     }
     String action = Objects.requireNonNull(request.explain()).action();
+    if (ExplainRequest.ALL.equals(action)) {
+      return Response.simulate(losses.all());
+    }
     if (ExplainRequest.KILL.equals(action)) {
       Peer peer = at.heard().named(Objects.requireNonNull(request.node())).orElse(null);
-      return peer == null ? GroupNames.unknownNode(cluster, request) : kill(peer);
+      return peer == null
+          ? GroupNames.unknownNode(cluster, request)
+          : view(kill(peer), List.of(losses.of(peer)), losses.reboot(peer));
     }
     Request order =
         ExplainRequest.MAINTENANCE.equals(action)
@@ -97,16 +105,18 @@ final class Simulation {
     };
   }
 
-  private Response kill(Peer peer) {
+  /** Returns the summary. */
+  private String kill(Peer peer) {
     NodeName name = peer.card().name();
     Assessment.Electors electors = ElectorCount.of(cluster, at.now());
-    int spare = peer.card().elector() ? electors.spareWithout(peer.id(), at) : 1;
-    List<String> unfenced = electors.voting().contains(peer.id()) ? whyNotFenced(name) : List.of();
-    warnings.addAll(unfenced);
-    if (!unfenced.isEmpty() && !peer.id().equals(cluster.self().id())) {
+    if (electors.voting().contains(peer.id())) {
+      warnings.addAll(pair.whyNotFenced(name, at.now()));
+    }
+    Loss.Control control = losses.control(peer);
+    if (control == Loss.Control.NO_COMMITS) {
       return withoutCommits(peer);
     }
-    if (spare < 0 || !unfenced.isEmpty()) {
+    if (control == Loss.Control.NO_QUORUM) {
       for (GroupName group : Groups.inUse(at.agreed(), at.heard())) {
         Holder holder = at.agreed().group(group).holder();
         if (holder != null) {
@@ -120,9 +130,9 @@ final class Simulation {
           cluster.storeTiebreak().usesStore()
               ? "The other node would wait until " + name + " returns, or for `koi confirm-dead`."
               : "The quorum would be lost until an elector returns.");
-      return view("If " + name + " failed, the cluster would lose its quorum: " + count() + ".");
+      return "If " + name + " failed, the cluster would lose its quorum: " + count() + ".";
     }
-    if (spare == 0) {
+    if (peer.card().elector() && electors.spareWithout(peer.id(), at) == 0) {
       warnings.add("The quorum would hold, but not survive the loss of another elector.");
     }
     if (cluster.storeTiebreak() == Tiebreak.FENCE && peer.card().elector()) {
@@ -135,21 +145,11 @@ final class Simulation {
     Forecast forecast = Forecast.ofLoss(at, peer.id());
     forecast.outcomes().forEach((group, outcome) -> add(group, outcome, forecast.after(), true));
     standbys(peer, forecast);
-    return view("If " + name + " failed, " + count() + ".");
-  }
-
-  private List<String> whyNotFenced(NodeName lost) {
-    if (cluster.storeTiebreak() == Tiebreak.FENCE
-        && PairGroups.maintenanceForbidsFence(at.agreed(), lost)) {
-      return List.of("koi does not fence in maintenance.");
-    }
-    return pair.againstFencing(lost, at.now()).stream()
-        .map(each -> "On " + each.node() + ": " + each.text() + ".")
-        .toList();
+    return "If " + name + " failed, " + count() + ".";
   }
 
   /** SAFETY P2, P3: the leader of a pair renews leases alone, but commits only after a fence. */
-  private Response withoutCommits(Peer lost) {
+  private String withoutCommits(Peer lost) {
     NodeName name = lost.card().name();
     for (GroupName group : Groups.inUse(at.agreed(), at.heard())) {
       GroupState state = at.agreed().group(group);
@@ -163,7 +163,7 @@ final class Simulation {
       }
     }
     warnings.add("That would last until " + name + " returns, or until `koi confirm-dead`.");
-    return view("If " + name + " failed, no change could be committed: " + count() + ".");
+    return "If " + name + " failed, no change could be committed: " + count() + ".";
   }
 
   /** Adds what the other node of a pair reports against a failover, such as a full disk. */
@@ -356,10 +356,16 @@ final class Simulation {
   }
 
   private Response view(String summary) {
+    return view(summary, List.of(), null);
+  }
+
+  private Response view(
+      String summary, List<LossView> lost, SimulationView.@Nullable Reboot reboot) {
     List<String> all = new ArrayList<>();
     ofGroups.forEach((text, groups) -> all.add(text.formatted(GroupNames.list(groups))));
     all.addAll(warnings);
-    return Response.simulate(new SimulationView(SimulationView.VERSION, summary, moves, all));
+    return Response.simulate(
+        new SimulationView(SimulationView.VERSION, summary, moves, all, lost, reboot));
   }
 
   private @Nullable String masterOf(GroupName group) {

@@ -1,6 +1,7 @@
 package dev.koi.node.daemon;
 
 import dev.koi.config.join.JoinExchange;
+import dev.koi.core.delay.Delay;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
@@ -83,6 +84,7 @@ public final class Daemon implements Handler {
     Moment now = now();
     node.watchmen.invalidate();
     node.runner.noteGap(now); // before anything is concluded from the event (SAFETY R4)
+    node.delays.woke(now);
     node.startup.completeIfOverdue(now);
     Inbound inbound = null;
     if (event instanceof Event.Arrived a && !JoinExchange.isRequest(a.datagram())) {
@@ -156,6 +158,7 @@ public final class Daemon implements Handler {
         && ++iterations < MAX_ITERATIONS);
     boolean ending = node.departure.hasBegun() || node.handover.isUnderWay();
     node.fenceDevices.step(ending || node.pair.expectsFence(now), now);
+    recordDelays(ending, now);
     publish(now);
     node.watchmen.step();
     node.router.step(now);
@@ -181,6 +184,18 @@ public final class Daemon implements Handler {
     node.runner.step(
         now, node.state.leader(), node.state.heard(), node.heartbeats.renewsEarly(now));
     ownReport(now); // numbers a changed report, which repeats the loop
+  }
+
+  private void recordDelays(boolean ending, Moment now) {
+    node.delays.follows(node.state.followsQuorum(now) ? node.state.leader() : null, now);
+    if (node.delays.isDue(ending, now)) {
+      node.delays.measured(Delay.Kind.FLUSH, node.ports.disk().takeLongestFlush());
+      Guards.Watch guards = node.self.isRunner() ? node.watchmen.watch(now) : null;
+      if (guards != null) {
+        node.delays.measured(Delay.Kind.GUARDS, guards.late());
+      }
+      node.delays.step(ending, now);
+    }
   }
 
   /** Sends this node's report and events to the electors. */
@@ -229,7 +244,9 @@ public final class Daemon implements Handler {
   public Moment nextWake() {
     Moment known = wake;
     if (known == null) {
-      known = nextWake(now());
+      Moment now = now();
+      known = nextWake(now);
+      node.delays.sleeps(known, now);
       wake = known;
     }
     return known;

@@ -41,6 +41,7 @@ import dev.koi.node.controller.FenceDevices;
 import dev.koi.node.controller.HeartbeatExchange;
 import dev.koi.node.controller.LeaseService;
 import dev.koi.node.events.Chronicle;
+import dev.koi.node.events.DelayRecorder;
 import dev.koi.node.events.Diary;
 import dev.koi.node.events.FailoverRecorder;
 import dev.koi.node.events.HistorySync;
@@ -108,6 +109,7 @@ final class DaemonAssembly {
   final Diary diary;
   final HistorySync history;
   final Telling telling;
+  final DelayRecorder delays;
   final Memory memory;
   final Backend store;
 
@@ -174,6 +176,7 @@ final class DaemonAssembly {
     }
     history = new HistorySync(self, post, failovers);
     telling = new Telling(self, post, chronicle);
+    delays = new DelayRecorder(ports.disk().delays(), ports.clock(), diary::warn);
 
     Duration renew = settings.configuration().time().lease().renew();
     memory = new Memory(ports.disk(), self.incarnation(), renew, loaded);
@@ -197,6 +200,8 @@ final class DaemonAssembly {
     PeerTracker peers = new PeerTracker(self, links);
     identities = peers.identities();
     state = new ClusterState(self, ports.clock(), links, memory, agreement, peers);
+    links.observeRoundTrips(
+        (peer, took) -> delays.roundTrip(state.heard().peer(peer), took, ports.clock().now()));
     leases = new LeaseService(post, confirmer);
     heartbeats =
         new HeartbeatExchange(self, post, links, state, peers, agreement, confirmer, store);
@@ -209,7 +214,16 @@ final class DaemonAssembly {
     watchmen = new Watchmen(self, ports.guards(), diary, tickets);
     runner =
         new GroupSupervisor(
-            self, ports, post, memory, diary, watchmen, state::nameOf, this::memberNames, loaded);
+            self,
+            ports,
+            post,
+            memory,
+            diary,
+            delays,
+            watchmen,
+            state::nameOf,
+            this::memberNames,
+            loaded);
     pair = new PairService(self, ports, post, diary, state, fences, runner, store);
     pairLead = new PairLeadership(pair, state, agreement, diary);
     Arp arp = ports.arp();
@@ -313,7 +327,9 @@ final class DaemonAssembly {
     StatusBuilder status = new StatusBuilder(cluster, ports.clock(), health);
     router.register(new StatusHandler(status, new FailureList(cluster)));
     router.register(new LocalHandler(cluster, status, runner::leaseView, post, ports.entropy()));
-    router.register(new ExplainHandler(cluster, ports.clock(), failovers, health));
+    router.register(
+        new ExplainHandler(
+            cluster, ports.clock(), failovers, health, status, definitions::isRollingOut));
     router.register(new EventsHandler(new EventList(cluster, chronicle)));
     OrderHandler orders = new OrderHandler(cluster, state, controller, diary);
     router.register(orders);
@@ -330,7 +346,8 @@ final class DaemonAssembly {
     router.register(handover);
     router.register(new TakeoverResult(self, ports.handovers(), state, runner, diary));
     if (examiner != null) {
-      router.register(new DoctorHandler(cluster, faults, links, post, ports.clock(), examiner));
+      router.register(
+          new DoctorHandler(cluster, faults, links, post, ports.clock(), examiner, delays));
     }
   }
 

@@ -244,9 +244,14 @@ final class Dispatcher {
     heardOthers = true;
     boolean due = false;
     switch (message) {
-      case Message.Heartbeat h ->
-          due = heartbeat(from, node.heartbeats.heartbeat(from, h, now), now);
-      case Message.Pulse p -> due = heartbeat(from, node.heartbeats.pulse(from, p, now), now);
+      case Message.Heartbeat h -> {
+        Peer before = node.state.heard().peer(from);
+        due = heartbeat(from, before, node.heartbeats.heartbeat(from, h, now), now);
+      }
+      case Message.Pulse p -> {
+        Peer before = node.state.heard().peer(from);
+        due = heartbeat(from, before, node.heartbeats.pulse(from, p, now), now);
+      }
       case Message.Unheard u -> due = node.heartbeats.unheard(from, u, now);
       case Message.Farewell f -> {
         node.controller.farewell(from, f, now);
@@ -330,8 +335,11 @@ final class Dispatcher {
    *
    * @param changed the node introduces itself, and will report anyway
    */
-  private boolean heartbeat(NodeId from, boolean changed, Moment now) {
+  private boolean heartbeat(NodeId from, @Nullable Peer before, boolean changed, Moment now) {
     Peer peer = node.state.heard().peer(from);
+    if (node.self.isElector()) { // a runner hears an elector only when it asks
+      node.delays.heard(before, peer, node.self.heartbeat(), now);
+    }
     if (!changed && peer != null && peer.report() == null && node.self.isElector()) {
       node.post.to(from, Message.ReportSeen.NONE, now);
     }

@@ -1,6 +1,7 @@
 package dev.koi.node.gateway;
 
 import dev.koi.core.gateway.ArpLink;
+import dev.koi.core.gateway.GatewayPhrases;
 import dev.koi.core.message.NodeHealth.Finding;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
@@ -17,7 +18,7 @@ final class GatewayFindings {
             + (link == null
                 ? " is in the subnet of no Ethernet interface"
                 : " does not answer ARP on " + link.name())
-            + ", so this node cannot be master without the other",
+            + GatewayPhrases.NOT_ALONE,
         "check the link, and the address in cluster.tiebreak",
         true);
   }
@@ -38,10 +39,7 @@ final class GatewayFindings {
 
   static Finding noAddress(GroupName group, ArpLink link) {
     return new Finding(
-        group
-            + " has no IPv4 address of type vip on "
-            + link.name()
-            + ", so it stops when either node is lost",
+        group + GatewayPhrases.NO_ADDRESS + link.name() + ", so it stops when either node is lost",
         "run `koi service add vip ADDRESS --group " + group + "` on both nodes",
         true);
   }

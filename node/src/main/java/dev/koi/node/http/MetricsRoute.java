@@ -7,7 +7,9 @@ import dev.koi.wire.api.ExplainRequest;
 import dev.koi.wire.api.FailoversView;
 import dev.koi.wire.api.LeaseView;
 import dev.koi.wire.api.LocalView;
+import dev.koi.wire.api.LossView;
 import dev.koi.wire.api.Request;
+import dev.koi.wire.api.SimulationView;
 import dev.koi.wire.api.StatusView;
 import java.time.Duration;
 import java.time.Instant;
@@ -110,14 +112,31 @@ final class MetricsRoute {
             .map(local -> local.thenAccept(reply -> addLease(reply, leases)))
             .toArray(CompletableFuture[]::new);
     return CompletableFuture.allOf(asked)
-        .thenApply(
-            _ -> {
+        .thenCombine(
+            self.name().equals(status.leader())
+                ? losses()
+                : CompletableFuture.completedFuture(List.<LossView>of()),
+            (_, losses) -> {
               drain();
               return new HttpAnswer.Whole(
                   200,
                   Metrics.CONTENT_TYPE,
-                  metrics.text(self.name(), status, leases, Instant.now()),
+                  metrics.text(self.name(), status, leases, losses, Instant.now()),
                   Map.of());
+            });
+  }
+
+  /**
+   * Only the leader serves these, so that its work does not grow with the nodes that are scraped.
+   */
+  private CompletableFuture<List<LossView>> losses() {
+    ExplainRequest all = new ExplainRequest(null, ExplainRequest.ALL);
+    return daemon
+        .ask(Request.ofExplain(Command.SIMULATE, null, null, all), LIMIT)
+        .thenApply(
+            answer -> {
+              SimulationView view = answer.response().simulate();
+              return view == null ? List.of() : view.losses();
             });
   }
 

@@ -138,6 +138,12 @@ final class AddressBook {
     route.hear(now);
   }
 
+  /** How long ago this probe left; null if it is not known. */
+  @Nullable Duration sinceProbe(long nonce, Moment now) {
+    Asked probe = asked.get(nonce);
+    return probe == null ? null : now.since(probe.at);
+  }
+
   /** The peer answered a probe: it is where we sent that, whatever address the answer came from. */
   void answered(NodeId peer, long nonce, Moment now) {
     Asked probe = asked.get(nonce);

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,7 @@ public final class Links {
   private final Entropy entropy;
   private final Sealer sealer;
   private final AddressBook addresses;
+  private BiConsumer<NodeId, Duration> roundTrips = (_, _) -> {};
   private final Gate gate;
   private final Outbox outbox = new Outbox();
   private final Tickets tickets;
@@ -72,6 +74,11 @@ public final class Links {
     addresses = new AddressBook(settings.transport());
     tickets = new Tickets(ring, settings.clusterId(), start, addresses);
     gate = new Gate(settings.clusterId(), start, ring, addresses, entropy);
+  }
+
+  /** Is told of each probe that is answered, and how long that took. */
+  public void observeRoundTrips(BiConsumer<NodeId, Duration> observer) {
+    roundTrips = observer;
   }
 
   /**
@@ -349,6 +356,10 @@ public final class Links {
       case Frame.Probe probe ->
           replies.add(packet(peer, new Frame.ProbeReply(probe.nonce()), from));
       case Frame.ProbeReply reply -> {
+        Duration took = addresses.sinceProbe(reply.nonce(), now);
+        if (took != null) {
+          roundTrips.accept(peer, took);
+        }
         addresses.answered(peer, reply.nonce(), now);
         sizeProbes.answered(reply.nonce());
       }

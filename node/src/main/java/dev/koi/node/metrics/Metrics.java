@@ -4,6 +4,7 @@ import dev.koi.node.port.Measurements;
 import dev.koi.wire.api.ExplainRequest;
 import dev.koi.wire.api.FailoversView;
 import dev.koi.wire.api.LeaseView;
+import dev.koi.wire.api.LossView;
 import dev.koi.wire.api.StatusView;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
@@ -115,12 +116,13 @@ public final class Metrics {
   }
 
   /** In the Prometheus text format. */
-  public byte[] text(String node, StatusView status, List<LeaseView> leases, Instant now) {
+  public byte[] text(
+      String node, StatusView status, List<LeaseView> leases, List<LossView> losses, Instant now) {
     retain(status.groups().stream().map(group -> group.name()).collect(Collectors.toSet()));
     status.groups().forEach(group -> outages.initLabelValues(group.name()));
     MetricSnapshots.Builder all = MetricSnapshots.builder();
     snapshots().forEach(all::metricSnapshot);
-    new StateGauges(node, status, leases, now).snapshots().forEach(all::metricSnapshot);
+    new StateGauges(node, status, leases, losses, now).snapshots().forEach(all::metricSnapshot);
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try {
       PrometheusTextFormatWriter.create().write(text, all.build());

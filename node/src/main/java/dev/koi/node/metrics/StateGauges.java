@@ -2,6 +2,7 @@ package dev.koi.node.metrics;
 
 import dev.koi.core.message.NodeState;
 import dev.koi.wire.api.LeaseView;
+import dev.koi.wire.api.LossView;
 import dev.koi.wire.api.Phase;
 import dev.koi.wire.api.Program;
 import dev.koi.wire.api.ReplicationView;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** The gauges: one status, and this node's leases, as numbers. */
@@ -27,7 +29,8 @@ final class StateGauges {
 
   private final Map<String, Family> families = new LinkedHashMap<>();
 
-  StateGauges(String self, StatusView status, List<LeaseView> leases, Instant now) {
+  StateGauges(
+      String self, StatusView status, List<LeaseView> leases, List<LossView> losses, Instant now) {
     set(
         "node_identity",
         "Always 1; the labels name this node.",
@@ -68,6 +71,28 @@ final class StateGauges {
       }
     }
     status.nodes().forEach(node -> addNode(node, status.observer()));
+    losses.forEach(this::addLoss);
+  }
+
+  private void addLoss(LossView loss) {
+    String[] labels = {"lost", loss.lost(), "kind", loss.kind()};
+    set(
+        "loss_stopped_groups",
+        "Groups that would stop with this loss.",
+        loss.stoppedGroups(),
+        labels);
+    set(
+        "loss_outage_seconds",
+        "The longest outage to expect of the groups that would fail over.",
+        Objects.requireNonNullElse(loss.outageMillis(), 0L) / 1e3,
+        labels);
+    double limit = Objects.requireNonNullElse(loss.maxLag(), 0L).doubleValue();
+    set(
+        "loss_writes_at_risk",
+        "Acknowledged writes that may be lost, in the unit of a position; infinite without a"
+            + " limit.",
+        loss.writesAtRisk().equals(LossView.UNLIMITED) ? Double.POSITIVE_INFINITY : limit,
+        labels);
   }
 
   private void addGroup(StatusView.Group group, boolean clusterMaintenance, Instant now) {

@@ -1,6 +1,7 @@
 package dev.koi.node.port;
 
 import java.io.IOException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** The state folder. The loop never waits for it. */
@@ -25,5 +26,15 @@ public interface Disk {
   /** The file of the failovers in the same folder. */
   default HistoryFile history() {
     return HistoryFile.NONE;
+  }
+
+  /** The file of the longest delays in the same folder. */
+  default HistoryFile delays() {
+    return HistoryFile.NONE;
+  }
+
+  /** The longest flush in this folder since the last call; zero if none has ended. */
+  default Duration takeLongestFlush() {
+    return Duration.ZERO;
   }
 }

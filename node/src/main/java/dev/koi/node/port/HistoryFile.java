@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file with the history of failovers. No decision depends on it, and no other write waits for
- * it.
+ * A file with a history, of failovers or of delays. No decision depends on it, and no other write
+ * waits for it.
  */
 public interface HistoryFile {
 

@@ -5,11 +5,13 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.HistoryFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +20,17 @@ public final class RealDisk implements Disk, AutoCloseable {
 
   private static final long CLOSE_SECONDS = 10;
 
+  /** If the last write of a history takes longer, its file stays as it was. */
+  private static final long HISTORY_CLOSE_SECONDS = 2;
+
   private final Path folder;
   private final FolderLock lock;
   private final Consumer<Event> inbox;
   private final RealHistoryFile history;
+  private final RealHistoryFile delays;
+  private final ExecutorService historyWriter =
+      Executors.newSingleThreadExecutor(new BackgroundThreads("koi-history"));
+  private final AtomicLong longestFlushNanos = new AtomicLong();
 
   /** What was written to. Of the writer alone, until it has ended. */
   private final Map<Path, VersionFile> files = new HashMap<>();
@@ -39,12 +48,28 @@ public final class RealDisk implements Disk, AutoCloseable {
     this.folder = folder;
     this.inbox = inbox;
     this.lock = FolderLock.take(folder);
-    this.history = new RealHistoryFile(folder);
+    this.history = new RealHistoryFile(folder.resolve("failovers"), historyWriter);
+    this.delays = new RealHistoryFile(folder.resolve("delays"), historyWriter);
   }
 
   @Override
   public HistoryFile history() {
     return history;
+  }
+
+  @Override
+  public HistoryFile delays() {
+    return delays;
+  }
+
+  /** A flush in this folder has ended. Any thread may call it. */
+  public void flushed(Duration took) {
+    longestFlushNanos.accumulateAndGet(took.toNanos(), Math::max);
+  }
+
+  @Override
+  public Duration takeLongestFlush() {
+    return Duration.ofNanos(longestFlushNanos.getAndSet(0));
   }
 
   @Override
@@ -57,8 +82,10 @@ public final class RealDisk implements Disk, AutoCloseable {
     Path target = file(name);
     writer.execute(
         () -> {
+          long began = System.nanoTime();
           try {
             files.computeIfAbsent(target, VersionFile::new).save(content);
+            flushed(Duration.ofNanos(System.nanoTime() - began));
           } catch (IOException e) {
             inbox.accept(new Event.SaveFailed(ticket, "cannot save " + target + ": " + e));
             return;
@@ -80,7 +107,8 @@ public final class RealDisk implements Disk, AutoCloseable {
   public void close() throws IOException {
     writer.shutdown();
     try {
-      history.close();
+      historyWriter.shutdown();
+      var _ = historyWriter.awaitTermination(HISTORY_CLOSE_SECONDS, TimeUnit.SECONDS);
       if (!writer.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
         throw new IOException("the disk of " + folder + " did not finish within " + CLOSE_SECONDS + " s");
       }

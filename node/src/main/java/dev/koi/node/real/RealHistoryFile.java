@@ -6,28 +6,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the history on a thread of its own, so that the state file never queues behind it. */
+/** Writes a history on the thread for histories, so that the state file never queues behind it. */
 final class RealHistoryFile implements HistoryFile {
-
-  static final String NAME = "failovers";
-
-  private static final long CLOSE_SECONDS = 2;
 
   private final Path path;
   private final AtomicReference<@Nullable Supplier<byte[]>> waiting = new AtomicReference<>();
-  private final ExecutorService writer =
-      Executors.newSingleThreadExecutor(new BackgroundThreads("koi-history"));
+  private final Executor writer;
   private volatile @Nullable String failure;
 
-  RealHistoryFile(Path folder) {
-    this.path = folder.resolve(NAME);
+  RealHistoryFile(Path path, Executor writer) {
+    this.path = path;
+    this.writer = writer;
   }
 
   @Override
@@ -61,11 +55,5 @@ final class RealHistoryFile implements HistoryFile {
   @Override
   public @Nullable String failure() {
     return failure;
-  }
-
-  /** Gives the last write a moment. If that does not suffice, the file stays as it was. */
-  void close() throws InterruptedException {
-    writer.shutdown();
-    var _ = writer.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
   }
 }

@@ -9,6 +9,7 @@ import dev.koi.core.message.NodeHealth;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Revision;
+import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.DeclarationServer;
@@ -299,6 +300,12 @@ public final class DefinitionHandler implements RequestHandler {
     cancellations.close(lost);
     busy = false;
     wasWriting = false;
+  }
+
+  /** Whether this node leads, and a roll-out or an operation has begun and not ended. */
+  public boolean isRollingOut() {
+    Rollout rollout = term == null ? null : term.leader().store().log().rollout();
+    return rollout != null && rollout.isUnderWay();
   }
 
   /** What the leader says in {@code koi status}. */

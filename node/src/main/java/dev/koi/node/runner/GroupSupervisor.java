@@ -34,6 +34,7 @@ import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
+import dev.koi.node.events.DelayRecorder;
 import dev.koi.node.events.Diary;
 import dev.koi.node.guarding.Watchmen;
 import dev.koi.node.port.Event;
@@ -75,6 +76,7 @@ public final class GroupSupervisor {
   private final Post post;
   private final Memory memory;
   private final Diary diary;
+  private final DelayRecorder delays;
   private final Watchmen watchmen;
   private final Function<NodeId, NodeName> names;
   private final ClusterMembers members;
@@ -129,6 +131,7 @@ public final class GroupSupervisor {
       Post post,
       Memory memory,
       Diary diary,
+      DelayRecorder delays,
       Watchmen watchmen,
       Function<NodeId, NodeName> names,
       ClusterMembers members,
@@ -138,6 +141,7 @@ public final class GroupSupervisor {
     this.post = post;
     this.memory = memory;
     this.diary = diary;
+    this.delays = delays;
     this.watchmen = watchmen;
     this.names = names;
     this.members = members;
@@ -524,8 +528,10 @@ public final class GroupSupervisor {
       return false;
     }
     Duration took = worker.roundTrip(lease, now);
-    if (took != null) {
+    RunnerLease held = worker.holder().lease();
+    if (took != null && held != null) {
       renewals.measured(took);
+      delays.renewed(lease.group(), held, now);
     }
     boolean news = worker.answered(lease, now);
     renewals.update(worker);
@@ -538,7 +544,21 @@ public final class GroupSupervisor {
   }
 
   public void revoked(Revoked word) {
-    deliver(workers.get(word.group()), worker -> worker.revoked(word));
+    deliver(
+        workers.get(word.group()),
+        worker -> {
+          GiveUp before = worker.givingUp();
+          worker.revoked(word);
+          noteLoss(worker, before, running);
+        });
+  }
+
+  private void noteLoss(GroupWorker worker, @Nullable GiveUp before, Moment now) {
+    RunnerLease lease = worker.holder().lease();
+    GiveUp why = worker.givingUp();
+    if (lease != null && before == null && (why == GiveUp.LAPSED || why == GiveUp.REVOKED)) {
+      delays.lost(worker.group(), lease, now);
+    }
   }
 
   public void positionRequested(NodeId from, PositionRequest request) {
@@ -697,7 +717,9 @@ public final class GroupSupervisor {
 
   private void evaluate(GroupWorker worker, List<Peer> electors, Moment now) {
     evaluations++;
+    GiveUp before = worker.givingUp();
     worker.evaluate(hearsLeader && isSupported(worker.group()), electors, now);
+    noteLoss(worker, before, now);
     renewals.update(worker);
     if (worker.isRetired() && GroupAssignments.isNamed(worker.group())) {
       remove(worker, now);

@@ -97,7 +97,8 @@ final class House implements AutoCloseable {
     RealGuards guards = null;
     try {
       RealDisk disk = doors.opened(disk(node.stateDir()));
-      RealLedger ledger = keepsStore(plan) ? doors.opened(ledger(plan, Path.of(node.stateDir()))) : null;
+      RealLedger ledger =
+          keepsStore(plan) ? doors.opened(ledger(plan, Path.of(node.stateDir()), disk)) : null;
       door = kept == null ? door(runDir, outside.mailbox()) : kept;
       Addresses addresses = Addresses.of(plan.configuration().cluster().transport());
       datagrams = doors.opened(UdpDatagrams.open(udp(node, addresses), loop));
@@ -303,13 +304,21 @@ final class House implements AutoCloseable {
     return plan.configuration().cluster().hasStore() && plan.configuration().node().elector();
   }
 
-  private RealLedger ledger(Reread.Fresh plan, Path stateFolder) throws CannotStart, IOException {
+  private RealLedger ledger(Reread.Fresh plan, Path stateFolder, RealDisk disk)
+      throws CannotStart, IOException {
     new StoreRecovery(
             stateFolder, plan.name(), plan.configuration().cluster(), text -> journal.say(Level.WARN, text))
         .run(clock.wall());
     RealLedger ledger;
     try {
-      ledger = new RealLedger(stateFolder, loop, measurements);
+      Measurements withFlushes =
+          measurement -> {
+            if (measurement instanceof Measurements.Fsync fsync) {
+              disk.flushed(fsync.took());
+            }
+            measurements.record(measurement);
+          };
+      ledger = new RealLedger(stateFolder, loop, withFlushes);
     } catch (DamagedJournal e) {
       throw new CannotStart(
           "the store of this node is damaged: %s\nnext: find out why the disk lost it; then remove %s,"

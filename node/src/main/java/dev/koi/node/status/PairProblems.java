@@ -1,10 +1,14 @@
 package dev.koi.node.status;
 
+import dev.koi.core.gateway.GatewayPhrases;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.NodeHealth.Finding;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.MemberId;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
+import dev.koi.core.pair.PairGroups;
 import dev.koi.core.pair.PairPhrases;
 import dev.koi.core.raft.PairView;
 import dev.koi.core.time.Moment;
@@ -12,6 +16,7 @@ import dev.koi.wire.api.StatusView.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Relates the findings of a pair to the other problems, so that a lost peer is one problem. */
@@ -22,6 +27,30 @@ public final class PairProblems {
   public PairProblems(ClusterView cluster, HealthMonitor health) {
     this.cluster = cluster;
     this.health = health;
+  }
+
+  /** Why the other node of a fenced pair would not fence {@code lost}; one sentence each. */
+  public List<String> whyNotFenced(NodeName lost, Moment now) {
+    if (cluster.storeTiebreak() == Tiebreak.FENCE
+        && PairGroups.maintenanceForbidsFence(cluster.agreed(), lost)) {
+      return List.of("koi does not fence in maintenance.");
+    }
+    return againstFencing(lost, now).stream()
+        .map(each -> "On " + each.node() + ": " + each.text() + ".")
+        .toList();
+  }
+
+  /** The groups that the other node of a gateway pair could not run without {@code lost}. */
+  public Predicate<GroupName> needsPeer(NodeId lost, Moment now) {
+    if (cluster.self().configuration().cluster().gateway() == null) {
+      return _ -> false;
+    }
+    List<Finding> findings =
+        cluster.heard().freshElectors(now, cluster.self().patience()).stream()
+            .filter(other -> !other.id().equals(lost))
+            .flatMap(other -> health.of(other, now).findings().stream())
+            .toList();
+    return group -> findings.stream().anyMatch(f -> GatewayPhrases.needsPeer(group, f.text()));
   }
 
   /** What the other node of a fenced pair reports against fencing {@code lost}. */

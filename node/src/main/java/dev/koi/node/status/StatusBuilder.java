@@ -180,6 +180,11 @@ public final class StatusBuilder {
     return HealthProblems.addedTo(answer, self().settings().name().text(), health.health(now), troubled);
   }
 
+  /** What the verdict on the whole cluster is derived from. */
+  public Assessment.Facts facts(Moment now) {
+    return facts(Groups.inUse(cluster.agreed(), heard()), now);
+  }
+
   private Assessment.Facts facts(SortedSet<GroupName> groups, Moment now) {
     Situation at = cluster.situation(now);
     SortedSet<GroupName> promoted = new TreeSet<>(groups);

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes those that answered
  * @param tiebreak for two machines, what their tiebreak promises or else the choices; null in other
  *     clusters
+ * @param timeOuts what the nodes' longest delays say about the leases; null if no node keeps them
  */
 @Json
 public record DoctorReport(
@@ -19,7 +20,8 @@ public record DoctorReport(
     @Nullable Integer level,
     List<Finding> findings,
     List<Node> nodes,
-    @Nullable String tiebreak) {
+    @Nullable String tiebreak,
+    @Nullable TimeOuts timeOuts) {
 
   public static final int VERSION = 1;
 
@@ -49,6 +51,7 @@ public record DoctorReport(
    *
    * @param program its version
    * @param disk null if the measurement did not end
+   * @param delays null from a release that keeps none
    */
   @Json
   public record Node(
@@ -58,7 +61,52 @@ public record DoctorReport(
       NodeFacts.@Nullable Storage disk,
       ClockError clock,
       @Nullable String watchdog,
-      List<NodeFacts.Link> paths) {}
+      List<NodeFacts.Link> paths,
+      @Nullable DelaysView delays) {}
+
+  /**
+   * The leases and the profiles, measured against the delays of the last 30 days.
+   *
+   * @param leases one for each group, the closest first
+   * @param profiles the shortest first
+   * @param shortestProfile that would have held without a false failover; null if none would have
+   * @param unknownNodes those whose delays are not known
+   */
+  @Json
+  public record TimeOuts(
+      List<LeaseUse> leases,
+      List<ProfileVerdict> profiles,
+      @Nullable String shortestProfile,
+      List<String> unknownNodes) {}
+
+  /**
+   * The closest that a group came to losing its lease.
+   *
+   * @param node its master at that time
+   * @param limitMicros its {@code lease_soft} at that time
+   */
+  @Json
+  public record LeaseUse(
+      String group,
+      String node,
+      long unansweredMicros,
+      long limitMicros,
+      boolean lost,
+      long ageMillis) {}
+
+  /**
+   * Whether a profile would have outlasted every delay. If so, the other fields are null.
+   *
+   * @param node which has seen {@code delay}
+   * @param limitMicros what the profile allows for that kind of delay
+   */
+  @Json
+  public record ProfileVerdict(
+      String profile,
+      boolean held,
+      @Nullable String node,
+      DelaysView.@Nullable Longest delay,
+      @Nullable Long limitMicros) {}
 
   /**
    * A node's clock against the median of all nodes. The true values lie within the margins.

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The parameters of {@link Command#FAILOVERS} and {@link Command#SIMULATE}.
  *
  * @param last how many failovers, the latest; null: {@value #USUAL}
- * @param action what to simulate: kill, drain, move or maintenance
+ * @param action what to simulate: kill, drain, move, maintenance, or all for each single loss
  */
 @Json
 public record ExplainRequest(@Nullable Integer last, @Nullable String action) {
@@ -19,6 +19,7 @@ public record ExplainRequest(@Nullable Integer last, @Nullable String action) {
   public static final String DRAIN = "drain";
   public static final String MOVE = "move";
   public static final String MAINTENANCE = "maintenance";
+  public static final String ALL = "all";
 
   public ExplainRequest {
     if (last != null) {
@@ -39,12 +40,13 @@ public record ExplainRequest(@Nullable Integer last, @Nullable String action) {
     switch (action) {
       case KILL, DRAIN ->
           require(hasNode && !hasGroup, action + " needs a node, and takes no group");
+      case ALL -> require(!hasNode && !hasGroup, "all takes no node and no group");
       case MOVE -> require(hasNode && hasGroup, "move needs a group and a node");
       case MAINTENANCE ->
           require(!hasNode || !hasGroup, "maintenance takes a group or a node, not both");
       case null, default ->
           throw new IllegalArgumentException(
-              "simulate needs an action: kill, drain, move or maintenance");
+              "simulate needs an action: kill, drain, move, maintenance or all");
     }
   }
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param watchdogFailure why they cannot feed it, null if they can
  * @param settings those in force that should be the same on all nodes
  * @param measurement the last complete one, null before the first. A request starts the next one
+ * @param delays its longest of the last 30 days; null from a release that keeps none
  */
 @Json
 public record NodeFacts(
@@ -27,7 +28,8 @@ public record NodeFacts(
     @Nullable String watchdogFailure,
     List<Item> settings,
     List<Link> paths,
-    @Nullable Measurement measurement) {
+    @Nullable Measurement measurement,
+    @Nullable DelaysView delays) {
 
   public static final int VERSION = 1;
 
@@ -50,7 +52,8 @@ public record NodeFacts(
         watchdogFailure,
         settings,
         paths,
-        null);
+        null,
+        delays);
   }
 
   /**

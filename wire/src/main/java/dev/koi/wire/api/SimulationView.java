@@ -9,9 +9,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version of this format: {@value #VERSION}
  * @param moves the groups that are affected
+ * @param losses with the action all, each single loss; with kill, that of the node; else none
+ * @param reboot whether the node can be rebooted now; null unless the action is kill
  */
 @Json
-public record SimulationView(int version, String summary, List<Move> moves, List<String> warnings) {
+public record SimulationView(
+    int version,
+    String summary,
+    List<Move> moves,
+    List<String> warnings,
+    List<LossView> losses,
+    @Nullable Reboot reboot) {
 
   public static final int VERSION = 1;
 
@@ -20,6 +28,21 @@ public record SimulationView(int version, String summary, List<Move> moves, List
     Checks.present(summary, "summary");
     moves = Checks.list(moves, "moves");
     warnings = Checks.list(warnings, "warnings");
+    losses = Checks.laterList(losses, "losses");
+  }
+
+  /**
+   * The answer of {@code koi simulate --kill NODE --check}.
+   *
+   * @param safe whether there is no obstacle
+   * @param obstacles one sentence each
+   */
+  @Json
+  public record Reboot(boolean safe, List<String> obstacles) {
+
+    public Reboot {
+      obstacles = Checks.list(obstacles, "reboot.obstacles");
+    }
   }
 
   /**

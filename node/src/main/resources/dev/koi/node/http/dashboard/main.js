@@ -5,11 +5,13 @@ import { refreshDefinition } from "./definition.js";
 import { askForToken, openGroup, openNode, problemItem } from "./dialogs.js";
 import { byId, clock, setText, syncChildren } from "./dom.js";
 import { showEvents, showFailovers, showNote } from "./history.js";
+import { refreshLosses } from "./losses.js";
 import { NARROW, showMatrix } from "./matrix.js";
 
 const STATUS_PAUSE_MS = 300;
 const HISTORY_PAUSE_MS = 600;
 const DEFINITION_PAUSE_MS = 1000;
+const LOSSES_PAUSE_MS = 2000;
 const HIDDEN_PAUSE_MS = 5000;
 const STALE_AFTER_MS = 2500;
 
@@ -182,3 +184,4 @@ repeat(refreshHistory, HISTORY_PAUSE_MS);
 repeat(async () => {
   if (status && !(hasToken() && staleness())) await refreshDefinition(status);
 }, DEFINITION_PAUSE_MS);
+repeat(refreshLosses, LOSSES_PAUSE_MS);

@@ -85,7 +85,18 @@ interface ClusterEvent {
   node: string;
   why: string;
 }
+interface Loss {
+  lost: string;
+  kind: string;
+  service: string;
+  outageMillis: number | null;
+  outageIsMinimum: boolean;
+  writesAtRisk: string;
+  maxLag: number | null;
+  why: string[];
+}
 interface Simulation {
+  losses: Loss[];
   summary: string;
   warnings: string[];
   moves: { group: string; from: string | null; to: string | null; why: string }[];

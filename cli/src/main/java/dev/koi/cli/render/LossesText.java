@@ -1,0 +1,71 @@
+package dev.koi.cli.render;
+
+import dev.koi.cli.render.Table.Cell;
+import dev.koi.config.text.LagAmounts;
+import dev.koi.wire.api.LossView;
+import dev.koi.wire.api.SimulationView;
+import java.util.List;
+
+/** {@code koi simulate --all} and {@code koi simulate --kill NODE --check}. */
+public final class LossesText {
+
+  private LossesText() {}
+
+  public static String render(SimulationView view, Look look) {
+    StringBuilder out = new StringBuilder();
+    WhyText.paragraph(out, "", view.summary(), look);
+    Table table =
+        new Table(List.of("LOST", "SERVICE", "OUTAGE", "WRITES AT RISK", "WHY")).foldingTheLast();
+    for (LossView loss : view.losses()) {
+      boolean stops = loss.service().equals(LossView.STOPS);
+      table.row(
+          List.of(
+              Cell.of(
+                  loss.kind().equals(LossView.NODE)
+                      ? loss.lost()
+                      : loss.kind() + " " + loss.lost()),
+              Cell.of(loss.service(), stops ? Ink.BAD : Ink.GOOD),
+              Cell.of(stops ? "-" : outage(loss)),
+              writes(loss),
+              Cell.of(loss.why().isEmpty() ? "-" : String.join(" ", loss.why()))));
+    }
+    table.appendAsSection(out, look);
+    if (view.losses().stream().anyMatch(LossView::outageIsMinimum)) {
+      out.append('\n');
+      WhyText.paragraph(
+          out, "", "Where it says \"at least\", no failover of that kind is on record yet.", look);
+    }
+    return out.toString();
+  }
+
+  public static String reboot(LossView loss, SimulationView.Reboot reboot, Look look) {
+    StringBuilder out = new StringBuilder();
+    out.append(
+            reboot.safe()
+                ? Ink.GOOD.paint(loss.lost() + " can be rebooted now.", look)
+                : Ink.BAD.paint(loss.lost() + " cannot be rebooted now.", look))
+        .append('\n');
+    reboot.obstacles().forEach(obstacle -> WhyText.paragraph(out, "! ", obstacle, look));
+    if (reboot.safe()) {
+      loss.why().forEach(effect -> WhyText.paragraph(out, "", effect, look));
+    }
+    return out.toString();
+  }
+
+  private static String outage(LossView loss) {
+    Long millis = loss.outageMillis();
+    return millis == null
+        ? "none"
+        : (loss.outageIsMinimum() ? "at least " : "") + Ages.text(millis);
+  }
+
+  private static Cell writes(LossView loss) {
+    Long limit = loss.maxLag();
+    if (loss.writesAtRisk().equals(LossView.LIMITED) && limit != null) {
+      return Cell.of("up to " + LagAmounts.format(limit));
+    }
+    return loss.writesAtRisk().equals(LossView.NONE)
+        ? Cell.of(LossView.NONE)
+        : Cell.of(loss.writesAtRisk(), Ink.BAD);
+  }
+}

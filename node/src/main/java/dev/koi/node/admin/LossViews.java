@@ -1,0 +1,222 @@
+package dev.koi.node.admin;
+
+import dev.koi.config.Bounds;
+import dev.koi.config.text.LagAmounts;
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.failover.ExpectedOutage;
+import dev.koi.core.failover.Failover;
+import dev.koi.core.failover.FailoverHistory;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.replication.Risk;
+import dev.koi.core.status.Assessment;
+import dev.koi.core.status.Assessment.Cause;
+import dev.koi.core.status.Loss;
+import dev.koi.core.status.Loss.Effect;
+import dev.koi.core.status.LossForecast;
+import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.GroupNames;
+import dev.koi.node.status.PairProblems;
+import dev.koi.wire.api.LossView;
+import dev.koi.wire.api.SimulationView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Words the {@link LossForecast} for {@code koi simulate --all} and {@code --check}. */
+final class LossViews {
+
+  private final ClusterView cluster;
+  private final PairProblems pair;
+  private final Assessment.Facts facts;
+  private final LossForecast forecast;
+  private final Map<GroupName, List<Failover>> history;
+  private final boolean rollingOut;
+
+  LossViews(
+      ClusterView cluster,
+      PairProblems pair,
+      Assessment.Facts facts,
+      Situation at,
+      FailoverHistory history,
+      boolean rollingOut) {
+    this.cluster = cluster;
+    this.pair = pair;
+    this.facts = facts;
+    this.forecast = new LossForecast(facts, at, Bounds.election(cluster.self().configuration()));
+    this.history = history.entries().stream().collect(Collectors.groupingBy(Failover::group));
+    this.rollingOut = rollingOut;
+  }
+
+  Loss.Control control(Peer lost) {
+    return forecast.control(lost, cannotFence(lost));
+  }
+
+  /** Each node by name, and then the gateway. */
+  SimulationView all() {
+    List<LossView> losses = new ArrayList<>();
+    facts.heard().peers().values().stream()
+        .filter(peer -> !facts.replaced().contains(peer.id()))
+        .sorted(Comparator.comparing(peer -> peer.card().name().text()))
+        .forEach(peer -> losses.add(of(peer)));
+    String gateway = cluster.self().configuration().cluster().gateway();
+    if (gateway != null) {
+      losses.add(view(gateway, LossView.GATEWAY, forecast.ofGateway()));
+    }
+    return new SimulationView(
+        SimulationView.VERSION, summary(losses), List.of(), List.of(), losses, null);
+  }
+
+  LossView of(Peer lost) {
+    String kind = lost.card().elector() && !lost.card().runner() ? LossView.WITNESS : LossView.NODE;
+    return view(lost.card().name().text(), kind, loss(lost));
+  }
+
+  /** A failover is no obstacle, because a node that shuts down hands its groups over. */
+  SimulationView.Reboot reboot(Peer node) {
+    Loss loss = loss(node);
+    List<String> obstacles = sentences(loss, effect -> effect.service() == Loss.Service.STOPS);
+    obstacles.addAll(writes(loss));
+    forecast.troubleBeside(node).stream().map(this::text).distinct().forEach(obstacles::add);
+    if (rollingOut) {
+      obstacles.add("A roll-out is under way; `koi config history` shows it.");
+    }
+    return new SimulationView.Reboot(obstacles.isEmpty(), obstacles);
+  }
+
+  private Loss loss(Peer lost) {
+    return forecast.ofNode(
+        lost, new LossForecast.Survivor(cannotFence(lost), pair.needsPeer(lost.id(), facts.now())));
+  }
+
+  private boolean cannotFence(Peer lost) {
+    return !pair.whyNotFenced(lost.card().name(), facts.now()).isEmpty();
+  }
+
+  private static String summary(List<LossView> losses) {
+    List<String> stopping = names(losses, loss -> loss.service().equals(LossView.STOPS));
+    List<String> risking = names(losses, loss -> !loss.writesAtRisk().equals(LossView.NONE));
+    String service =
+        stopping.isEmpty()
+            ? "The services survive each single loss"
+            : "A service stops with the loss of any of: " + GroupNames.list(stopping);
+    return risking.isEmpty()
+        ? service + (stopping.isEmpty() ? ", and no" : ". No") + " acknowledged write is at risk."
+        : service + ". Acknowledged writes are at risk on " + GroupNames.list(risking) + ".";
+  }
+
+  private static List<String> names(List<LossView> losses, Predicate<LossView> which) {
+    return losses.stream().filter(which).map(LossView::lost).toList();
+  }
+
+  private LossView view(String name, String kind, Loss loss) {
+    List<ExpectedOutage> outages =
+        loss.groups(Loss.Service.INTERRUPTED).stream().map(group -> outage(group, loss)).toList();
+    Long maxLag = loss.maxLags().values().stream().max(Long::compare).orElse(null);
+    List<String> why = sentences(loss, _ -> true);
+    why.addAll(writes(loss));
+    return new LossView(
+        name,
+        kind,
+        switch (loss.service()) {
+          case CONTINUES -> LossView.CONTINUES;
+          case INTERRUPTED -> LossView.INTERRUPTED;
+          case STOPS -> LossView.STOPS;
+        },
+        loss.groups(Loss.Service.STOPS).size(),
+        outages.stream().map(outage -> outage.time().toMillis()).max(Long::compare).orElse(null),
+        outages.stream().anyMatch(outage -> outage.failovers() == 0),
+        !loss.unprotected().isEmpty()
+            ? LossView.UNLIMITED
+            : maxLag == null ? LossView.NONE : LossView.LIMITED,
+        maxLag,
+        why);
+  }
+
+  private ExpectedOutage outage(GroupName group, Loss loss) {
+    Holder holder = Objects.requireNonNull(facts.agreed().group(group).holder());
+    return ExpectedOutage.of(
+        history.getOrDefault(group, List.of()),
+        holder.timing(),
+        loss.effects().get(group) == Effect.AWAITS_FENCE);
+  }
+
+  /** One sentence for all groups with the same effect. */
+  private static List<String> sentences(Loss loss, Predicate<Effect> which) {
+    Map<Effect, List<GroupName>> byEffect = new LinkedHashMap<>();
+    loss.effects()
+        .forEach(
+            (group, effect) -> byEffect.computeIfAbsent(effect, _ -> new ArrayList<>()).add(group));
+    List<String> sentences = new ArrayList<>();
+    byEffect.forEach(
+        (effect, groups) -> {
+          if (which.test(effect)) {
+            sentences.add(text(effect, GroupNames.list(groups)));
+          }
+        });
+    if (loss.control() == Loss.Control.NO_COMMITS) {
+      sentences.add("No change could be committed, because the node would not be fenced.");
+    } else if (loss.control() == Loss.Control.NO_QUORUM
+        && !byEffect.containsKey(Effect.NO_QUORUM)) {
+      sentences.add("The quorum would be lost.");
+    }
+    return sentences;
+  }
+
+  private static String text(Effect effect, String groups) {
+    return switch (effect) {
+      case WRITES_PAUSE -> "Writes to " + groups + " would pause until koi drops this standby.";
+      case FAILS_OVER -> groups + " would fail over.";
+      case AWAITS_FENCE -> groups + " would return after the fence.";
+      case MISSES_LEADER -> groups + " may be demoted while another leader is elected.";
+      case WRITES_WAIT -> "Writes to " + groups + " would wait for a standby.";
+      case NO_QUORUM -> groups + " would stop, because the quorum would be lost.";
+      case NO_GRANT -> groups + " could not be given to another node.";
+      case NO_SUCCESSOR -> "No other node could take " + groups + ".";
+      case AWAITS_DATA -> groups + " would wait for a replica with the latest writes.";
+      case PINNED -> groups + " would not move: maintenance, or an unconfirmed demotion.";
+      case NEEDS_PEER ->
+          "The other node could not run " + groups + " alone; `koi status` says why.";
+      case NO_MASTER_NOW -> "There is no master of " + groups + " now.";
+    };
+  }
+
+  private static List<String> writes(Loss loss) {
+    List<String> sentences = new ArrayList<>();
+    if (!loss.unprotected().isEmpty()) {
+      sentences.add(
+          "Writes to " + GroupNames.list(loss.unprotected()) + " may be on this node alone.");
+    }
+    loss.maxLags().values().stream()
+        .max(Long::compare)
+        .ifPresent(
+            max ->
+                sentences.add(
+                    "%s may lose up to %s of writes; a drain loses none."
+                        .formatted(
+                            GroupNames.list(loss.maxLags().keySet()), LagAmounts.format(max))));
+    return sentences;
+  }
+
+  private String text(Cause trouble) {
+    if (trouble instanceof Cause.NodeUnavailable(NodeId node)) {
+      return cluster.nameOf(node)
+          + " is silent, starting or has a failing service; see `koi status`.";
+    }
+    if (trouble instanceof Cause.NodeFault(NodeId node)) {
+      return cluster.nameOf(node) + " has a problem that endangers a failover; see `koi status`.";
+    }
+    if (trouble instanceof Cause.ReplicationRisk(GroupName group, Risk.StandbyUnusable standby)) {
+      return standby.node() + " is no working standby of " + group + " yet.";
+    }
+    return "Only %d of %d electors are heard."
+        .formatted(facts.electors().heard(), facts.electors().known());
+  }
+}
