@@ -10,3 +10,6 @@ koi_definition: ""
 koi_definition_file: cluster.conf
 koi_apply_yes: false
 koi_wait: 90s
+koi_patch_wait: 10m
+koi_update_tasks: update.yml
+koi_reboot_tasks: reboot.yml
