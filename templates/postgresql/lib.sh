@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2034
+# shellcheck shell=sh source-path=SCRIPTDIR disable=SC2034
 # The paths that every script of the template needs, and the way to the driver. Sourcing changes nothing.
 
 set -eu
@@ -52,6 +52,10 @@ else
 fi
 export POSTGRES PGDATA CONFIG_DIR SERVER_OUTPUT
 
+DRIVER_NAME=postgresql DRIVER_KEY=$PGDATA
+# shellcheck source=../driver.sh
+. ./driver.sh
+
 # Sets `unit_data` to the data directory of RPM_UNIT, which a drop-in may have changed. False without one.
 find_unit_data() {
   [ -n "$RPM_UNIT" ] && [ -d /run/systemd/system ] || return 1
@@ -86,29 +90,4 @@ has_user_data() {
     if [ -s "$path" ]; then return 0; fi
   done
   return 1
-}
-
-# Sets DRIVER. koi names its folder in KOI_LIB; a daemon of an earlier release does not.
-find_driver() {
-  if [ -z "${KOI_LIB:-}" ] && koi=$(command -v koi); then
-    koi=$(readlink -f "$koi")
-    for folder in "${koi%/bin/*}"/lib/*/drivers "${koi%/bin/*}/build/drivers"; do
-      if [ -d "$folder" ]; then KOI_LIB=$folder/..; fi
-    done
-  fi
-  [ -n "${KOI_LIB:-}" ] || fail "The running koinode is older than these scripts. Run \`koi handover\`."
-  DRIVER=$KOI_LIB/drivers/postgresql
-  [ -x "$DRIVER" ] || fail "The user $(id -un) cannot run $DRIVER. Install koi where all users can read it."
-}
-
-# run_driver ACTION: becomes a driver for this one action.
-run_driver() {
-  find_driver
-  exec "$DRIVER" "$1"
-}
-
-# ask_driver ACTION: has the service's resident driver carry it out, for what is frequent or urgent.
-ask_driver() {
-  find_driver
-  exec "$KOI_LIB/koi-guard" resident "$PGDATA" "$DRIVER" "$1"
 }

@@ -2,12 +2,6 @@
 # Finds and stops the local server. The guards run this when no Java may be able to start.
 # Functions return their result in a variable, because a subshell or a program lengthens a failover.
 
-# Sets `now` to the milliseconds since boot.
-read_clock() {
-  read -r now _ </proc/uptime
-  now=$((${now%.*} * 1000 + (1${now#*.} - 100) * 10))
-}
-
 # Only live processes have a working directory, so this is false for a zombie and for a reused pid.
 is_server_process() {
   [ "/proc/$1/cwd" -ef "$PGDATA" ] && { read -r program <"/proc/$1/comm"; } 2>/dev/null &&

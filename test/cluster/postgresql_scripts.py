@@ -160,7 +160,7 @@ class ScriptsCase(unittest.TestCase):
         self.addCleanup(shutil.rmtree, folder)
         folder.chmod(0o755)
         shutil.copytree(TEMPLATE, folder / "service")
-        for shared in ("certificates.sh", "common.sh"):
+        for shared in ("certificates.sh", "common.sh", "driver.sh"):
             shutil.copy(TEMPLATE.parent / shared, folder / "service")
         shutil.copytree(LIB / "drivers", folder / "lib/drivers")  # the checkout may be private
         shutil.copy(LIB / "koi-guard", folder / "lib")

@@ -10,7 +10,7 @@ from pathlib import Path
 from dated_certificates import issue
 from postgresql_scripts import TEMPLATE
 
-LIBRARIES = "lib ../certificates"
+LIBRARIES = "postgresql/lib certificates"
 
 
 class DecisionsTest(unittest.TestCase):
@@ -22,7 +22,7 @@ class DecisionsTest(unittest.TestCase):
         environment |= {key: str(value) for key, value in variables.items()}
         command = ["sh", "-c", f"for each in {LIBRARIES}; do . ./$each.sh; done\n{script}"]
         done = subprocess.run(
-            command, cwd=TEMPLATE, env=environment, text=True, capture_output=True, check=False
+            command, cwd=TEMPLATE.parent, env=environment, text=True, capture_output=True, check=False
         )
         self.assertEqual((0, ""), (done.returncode, done.stderr))
         return done.stdout.strip()

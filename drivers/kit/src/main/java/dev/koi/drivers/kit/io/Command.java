@@ -166,6 +166,12 @@ public final class Command {
     return start();
   }
 
+  /** Starts a program whose input or output is a stream of data. Its errors replace a log. */
+  public Process startStreaming(Path log) {
+    builder.redirectError(log.toFile());
+    return start();
+  }
+
   /** Starts a program that answers many questions. */
   public Dialogue converse() {
     builder.redirectError(ProcessBuilder.Redirect.DISCARD);

@@ -1,5 +1,6 @@
 package dev.koi.drivers.kit.policy;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
@@ -11,6 +12,16 @@ import java.util.List;
  * @param unused it is a restored backup that never followed a master
  */
 public record FormerCopy(String name, boolean expires, boolean unused) {
+
+  /** The part of a name that sorts by age, such as 20260314T020001Z. */
+  public static String timeName(Instant time) {
+    return time.toString().substring(0, 19).replace("-", "").replace(":", "") + "Z";
+  }
+
+  /** How {@code status} lists it. */
+  public String statusLine() {
+    return (expires ? "KOI_SET_ASIDE " : "KOI_SOLE_COPY ") + name;
+  }
 
   /**
    * Those to delete so that only so many that expire are left. Unused ones go first, then the

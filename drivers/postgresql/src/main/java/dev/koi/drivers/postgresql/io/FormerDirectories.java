@@ -19,8 +19,7 @@ public record FormerDirectories(Instance pg) {
 
   Path newName() {
     while (true) {
-      String time = Instant.now().toString().substring(0, 19).replace("-", "").replace(":", "");
-      Path name = Path.of(pg.data() + ".old-" + time + "Z");
+      Path name = Path.of(pg.data() + ".old-" + FormerCopy.timeName(Instant.now()));
       if (!Files.exists(name)) {
         return name;
       }
@@ -66,7 +65,7 @@ public record FormerDirectories(Instance pg) {
   public void report() {
     for (FormerCopy copy : all()) {
       if (mayHoldUserData(Path.of(copy.name()))) {
-        pg.out().line((copy.expires() ? "KOI_SET_ASIDE " : "KOI_SOLE_COPY ") + copy.name());
+        pg.out().line(copy.statusLine());
       }
     }
     Path restored = Staging.restored(pg).path();
