@@ -21,6 +21,7 @@
     <module>cli</module>
     <module>drivers/kit</module>
     <module>drivers/postgresql</module>
+    <module>drivers/mariadb</module>
     <module>sim</module>
   </modules>
 

@@ -11,17 +11,18 @@ import java.util.Map;
 final class ArrowRules {
 
   static final Map<String, List<String>> MAY_USE =
-      Map.of(
-          "core", List.of(),
-          "wire", List.of("core"),
-          "config", List.of("core", "wire"),
-          "services", List.of("core", "wire", "config"),
-          "node", List.of("core", "wire", "config", "services"),
-          "etcd", List.of("core", "wire", "config", "node"),
-          "cli", List.of("core", "wire", "config", "services"),
-          "drivers.kit", List.of(),
- "drivers.postgresql", List.of("drivers.kit"),
-          "sim", List.of("core", "wire", "config", "services", "node"));
+      Map.ofEntries(
+          Map.entry("core", List.of()),
+          Map.entry("wire", List.of("core")),
+          Map.entry("config", List.of("core", "wire")),
+          Map.entry("services", List.of("core", "wire", "config")),
+          Map.entry("node", List.of("core", "wire", "config", "services")),
+          Map.entry("etcd", List.of("core", "wire", "config", "node")),
+          Map.entry("cli", List.of("core", "wire", "config", "services")),
+          Map.entry("drivers.kit", List.of()),
+          Map.entry("drivers.postgresql", List.of("drivers.kit")),
+          Map.entry("drivers.mariadb", List.of("drivers.kit")),
+          Map.entry("sim", List.of("core", "wire", "config", "services", "node")));
 
   private ArrowRules() {}
 

@@ -38,7 +38,8 @@ class BytecodeTest {
 
   @Test
   void driversDecideFromFactsAlone() {
-    for (String part : List.of("kit.contract", "kit.policy", "postgresql.facts", "postgresql.plan")) {
+    for (String part : List.of("kit.contract", "kit.policy", "postgresql.facts", "postgresql.plan",
+        "mariadb.facts", "mariadb.plan")) {
       String name = "dev.koi.drivers." + part;
       for (Facility facility : Facility.values()) {
         assertThat(facility.users(all, name + ".")).as(facility.name()).isEmpty();

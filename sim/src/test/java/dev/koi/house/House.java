@@ -16,7 +16,7 @@ final class House {
 
   static final List<String> MODULES =
       List.of("core", "wire", "config", "services", "node", "etcd", "cli", "sim",
-          "drivers/kit", "drivers/postgresql");
+          "drivers/kit", "drivers/postgresql", "drivers/mariadb");
 
   private static final Set<String> OUTPUT =
       Set.of("target", "build", ".git", "__pycache__", "node_modules");

@@ -201,7 +201,15 @@ class AdviceTest {
     List<Path> folders = new ArrayList<>(List.of(ROOT.resolve("templates")));
     for (String module :
         List.of(
-            "core", "wire", "config", "services", "node", "etcd", "cli", "drivers/postgresql")) {
+            "core",
+            "wire",
+            "config",
+            "services",
+            "node",
+            "etcd",
+            "cli",
+            "drivers/postgresql",
+            "drivers/mariadb")) {
       folders.add(ROOT.resolve(module).resolve("src/main"));
     }
     for (Path folder : folders) {

@@ -1,0 +1,15 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.koi</groupId><artifactId>koi</artifactId><version>0.2.0</version><relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>drivers-mariadb</artifactId>
+  <name>koi MariaDB driver</name>
+  <description>Carries out the actions of the template mariadb.</description>
+  <dependencies>
+    <dependency><groupId>dev.koi</groupId><artifactId>drivers-kit</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>dev.koi</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

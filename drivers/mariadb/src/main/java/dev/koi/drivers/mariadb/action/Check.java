@@ -1,0 +1,83 @@
+package dev.koi.drivers.mariadb.action;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.mariadb.facts.ServerOptions;
+import dev.koi.drivers.mariadb.io.Configuration;
+import dev.koi.drivers.mariadb.io.Instance;
+import dev.koi.drivers.mariadb.io.Repository;
+import dev.koi.drivers.mariadb.plan.SettingsRules;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+
+/** Refuses an installation, data or settings that the template cannot use. It changes nothing. */
+public record Check(Instance db) {
+
+  public void installation() {
+    String version =
+        new Command(db.call(), db.program(), "--version")
+            .run()
+            .orFail("Cannot run " + db.program());
+    SettingsRules.programRefusal(db.program().toString(), version).ifPresent(Check::refuse);
+    for (String tool : List.of("mariadb", "mariadb-install-db", "mariadb-backup", "mbstream")) {
+      if (db.findTool(tool).isEmpty()) {
+        refuse(tool + " is missing. Install the packages mariadb-server and mariadb-backup.");
+      }
+    }
+    String data = db.data().toString();
+    if (!data.matches("[\\w./@+-]{1,80}")) {
+      refuse(
+          "data: MariaDB's tools need a path of up to 80 letters, digits and ._@+-/, not " + data);
+    }
+    SettingsRules.dataRefusal(data, Disk.names(db.data())).ifPresent(Check::refuse);
+    Configuration configuration = new Configuration(db);
+    String named = configuration.options().get("datadir");
+    if (data.equals("/var/lib/mysql") && !SettingsRules.isDataDirectory(named, data)) {
+      refuse(
+          "%s has the data in %s. Give data=%s.".formatted(configuration.source(), named, named));
+    }
+  }
+
+  /** Has the server itself judge the settings. */
+  public void settings() {
+    Configuration configuration = new Configuration(db);
+    ServerOptions options = configuration.options();
+    Path folder = Disk.makeUniqueFolder(Path.of(db.call().get("TMPDIR", "/tmp")), "koi-mariadb-");
+    try {
+      Path file = folder.resolve("my.cnf");
+      configuration.write(file, options);
+      Command.Result result = configuration.describe(file);
+      List<String> objections =
+          SettingsRules.objections(result.errors(), SettingsRules.settings(db.call()));
+      if (!result.ok() || !objections.isEmpty()) {
+        refuse(
+            "MariaDB refuses the settings: "
+                + (objections.isEmpty() ? result.errors() : String.join("; ", objections)));
+      }
+    } finally {
+      Disk.deleteTree(folder);
+    }
+    if (Repository.isConfigured(db) && db.call().changes("BACKUP_FOLDER")) {
+      Path backups = new Repository(db).folder();
+      if (!Files.isWritable(backups) || backups.startsWith(db.data())) {
+        refuse(
+            "backup_folder: %s must be writable for %s, and outside the data directory."
+                .formatted(backups, Processes.user()));
+      }
+    }
+    for (String variable : List.of("TLS_CERT", "TLS_KEY", "TLS_CA")) {
+      Path file = db.call().folder().resolve(db.call().get(variable));
+      if (db.call().has(variable) && !Disk.read(file).contains("-----BEGIN ")) {
+        refuse(variable.toLowerCase(Locale.ROOT) + ": " + file + " is missing, or is no PEM file.");
+      }
+    }
+  }
+
+  private static void refuse(String reason) {
+    throw new Failure(reason);
+  }
+}

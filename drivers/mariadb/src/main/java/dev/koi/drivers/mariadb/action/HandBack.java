@@ -1,0 +1,67 @@
+package dev.koi.drivers.mariadb.action;
+
+import dev.koi.drivers.kit.contract.Invocation;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.mariadb.io.Configuration;
+import dev.koi.drivers.mariadb.io.Instance;
+import dev.koi.drivers.mariadb.io.Marker;
+import dev.koi.drivers.mariadb.io.Repository;
+import dev.koi.drivers.mariadb.plan.Identities;
+import dev.koi.drivers.mariadb.plan.OptionFile;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Sets the stopped server up to run without koi. Only the master's copy is started. */
+public record HandBack(Instance db) {
+
+  public void run() {
+    boolean applies = db.call().get("KOI_HAND_BACK").equals("apply");
+    if (!db.call().isMaster()) {
+      db.out().line("leave the copy in " + db.data() + " stopped");
+      db.out().line("KOI_TODO do not start MariaDB here: its copy of the data is outdated");
+      return;
+    }
+    Path file = db.state("standalone.cnf");
+    if (applies) {
+      write(file);
+      db.clear(Marker.KOI_MEMBER, Marker.KOI_PRIMARY, Marker.KOI_SEED);
+    }
+    db.out().line("keep its settings in " + file + ", writable and without standbys");
+    db.out().line("KOI_RUN " + db.program());
+    db.out().line("KOI_RUN --defaults-file=" + file);
+    if (Repository.isConfigured(db)) {
+      db.out().line("KOI_TODO schedule the backups");
+    }
+    db.out()
+        .line("KOI_TODO drop koi's accounts: " + Identities.SHARED_ACCOUNT + " and koi_standby_*");
+  }
+
+  /** It keeps the binary log, which recovery needs if the server was killed. */
+  private void write(Path file) {
+    Invocation call = db.call();
+    Configuration configuration = new Configuration(db);
+    List<String> lines = new ArrayList<>(configuration.serviceLines(configuration.options()));
+    lines.addAll(
+        List.of(
+            "log_bin=" + OptionFile.BINARY_LOG,
+            "log_bin_index=" + OptionFile.BINARY_LOG + ".index",
+            "sync_binlog=1",
+            "read_only=OFF",
+            "skip_slave_start=ON",
+            "rpl_semi_sync_master_enabled=OFF",
+            OptionFile.option("pid_file", db.state("server.pid").toString())));
+    // koi moves the service's folder, so the server gets its own copy of the files there.
+    String text = Text.ofLines(lines);
+    for (String variable : List.of("MARIADB_CONFIG", "TLS_CERT", "TLS_KEY", "TLS_CA")) {
+      Path used = call.folder().resolve(call.get(variable));
+      if (call.has(variable) && used.startsWith(call.folder())) {
+        Path kept = db.state("standalone-" + Disk.name(used));
+        Disk.writeRaw(kept, Disk.readRaw(used));
+        text = text.replace(used.toString(), kept.toString());
+      }
+    }
+    Instance.store(file, text);
+  }
+}

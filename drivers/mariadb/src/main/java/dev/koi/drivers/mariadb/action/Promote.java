@@ -1,0 +1,94 @@
+package dev.koi.drivers.mariadb.action;
+
+import dev.koi.drivers.mariadb.facts.GtidState;
+import dev.koi.drivers.mariadb.io.Acknowledgements;
+import dev.koi.drivers.mariadb.io.Connection;
+import dev.koi.drivers.mariadb.io.DataDirectory;
+import dev.koi.drivers.mariadb.io.Instance;
+import dev.koi.drivers.mariadb.io.Marker;
+import dev.koi.drivers.mariadb.io.Replication;
+import dev.koi.drivers.mariadb.io.Server;
+import dev.koi.drivers.mariadb.io.Starter;
+import dev.koi.drivers.mariadb.plan.Assignment;
+import dev.koi.drivers.mariadb.plan.Identities;
+import java.security.SecureRandom;
+import java.time.Instant;
+
+/** Makes the server writable, after its commits wait as koi asks. Creates the first database. */
+public record Promote(Instance db) {
+
+  public void run() {
+    Assignment wanted = Assignment.requested(db.call());
+    Server server = new Server(db);
+    if (server.isPrimary() && db.has(Marker.ASSIGNMENT)) {
+      new Sync(db).run();
+      try (Connection session = server.connect()) {
+        open(session);
+      }
+      return;
+    }
+    boolean isFirst = prepareData(server);
+    new Starter(db).start();
+    try (Connection session = server.connect()) {
+      new Replication(db, session).applyRelayLog(db.data());
+      GtidState history = Server.applied(session);
+      long id = Identities.primaryId(history, new SecureRandom()::nextLong);
+      session.run("SET GLOBAL server_id = " + id + ", GLOBAL gtid_domain_id = 0");
+      Acknowledgements acknowledgements = new Acknowledgements(db, session);
+      acknowledgements.admitStandbys();
+      db.note(Marker.PROMOTION, id + " " + Instant.now().getEpochSecond());
+      db.set(Marker.KOI_PRIMARY);
+      if (isFirst || history.isEmpty()) {
+        Acknowledgements.writeMark(server); // from here on, no other database has this history
+      }
+      acknowledgements.assign(wanted, 0);
+      // SAFETY Q6: a session keeps the server id and the domain that it began with.
+      session.sessions().stream()
+          .filter(other -> other.isClient() && other.id() != session.id())
+          .forEach(session::end);
+      acceptOwnWrites(acknowledgements, history);
+      open(session);
+    }
+  }
+
+  /** Returns whether koi has not used this data before. */
+  private boolean prepareData(Server server) {
+    DataDirectory data = new DataDirectory(db);
+    if (data.isMember()) {
+      return false;
+    }
+    server.stop();
+    data.finishInstalling();
+    if (!data.hasDatabase()) {
+      data.create();
+    } else if (!db.has(Marker.KOI_SEED)) {
+      data.examine();
+    }
+    db.set(Marker.KOI_MEMBER);
+    return true;
+  }
+
+  /** Whatever a privileged user has written to this standby now belongs to the history. */
+  private void acceptOwnWrites(Acknowledgements acknowledgements, GtidState before) {
+    GtidState now = Server.applied(acknowledgements.session());
+    long own = now.sequenceIn(db.standbyId());
+    if (own != new DataDirectory(db).accepted()) {
+      db.store(Marker.KOI_ACCEPTED, own);
+      acknowledgements.markUnprotected("a privileged user wrote before the promotion");
+    }
+    if (db.has(Marker.KOI_OUTSIDE)) {
+      db.out()
+          .line(
+              "The standbys lack what was written outside koi after GTID %s. Reinitialise them."
+                  .formatted(before.tips().text()));
+    }
+    db.clear(Marker.KOI_OUTSIDE, Marker.KOI_BEHIND, Marker.REINIT);
+  }
+
+  private void open(Connection session) {
+    session.run("SET GLOBAL read_only = OFF");
+    if (db.has(Marker.SCHEDULES_EVENTS)) {
+      session.run("SET GLOBAL event_scheduler = ON");
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package dev.koi.drivers.mariadb.action;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.mariadb.facts.GtidState;
+import dev.koi.drivers.mariadb.io.Connection;
+import dev.koi.drivers.mariadb.io.DataDirectory;
+import dev.koi.drivers.mariadb.io.Instance;
+import dev.koi.drivers.mariadb.io.KeptConnection;
+import dev.koi.drivers.mariadb.io.Marker;
+import dev.koi.drivers.mariadb.io.Replication;
+import dev.koi.drivers.mariadb.io.Server;
+import java.util.Optional;
+
+/** Prints one more than the number of transactions that this node holds, or 0 without data. */
+public record ReportPosition(Instance db, KeptConnection local) {
+
+  public void run() {
+    DataDirectory data = new DataDirectory(db);
+    Server server = new Server(db);
+    boolean isFinal = db.call().get("KOI_POSITION").equals("final");
+    if (isFinal && server.isReady()) {
+      try (Connection session = server.connect()) {
+        new Replication(db, session).endReceiver();
+      }
+    }
+    if (db.has(Marker.INSTALLING) || db.has(Marker.KOI_BEHIND)) {
+      throw new Failure("No position: it was copied or recovered, and has not caught up");
+    }
+    if (!data.isUsed()) {
+      db.out().line("0");
+      return;
+    }
+    if (!data.isMember() && !db.has(Marker.KOI_SEED)) {
+      throw new Failure("No position: the data in " + db.data() + " has not been examined yet");
+    }
+    GtidState state =
+        !isFinal && server.isReady() ? local.ask(server, Server::applied) : data.held();
+    Optional<String> ownWrites = data.ownWrites(state);
+    if (ownWrites.isPresent()) {
+      throw new Failure("No position: " + ownWrites.get());
+    }
+    if (server.isPrimary() && db.has(Marker.UNPROTECTED)) {
+      db.out().line("KOI_UNPROTECTED");
+    }
+    db.out().line(String.valueOf(state.position()));
+  }
+}

@@ -1,0 +1,34 @@
+package dev.koi.drivers.mariadb.action;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.io.Locks;
+import dev.koi.drivers.mariadb.io.Acknowledgements;
+import dev.koi.drivers.mariadb.io.Connection;
+import dev.koi.drivers.mariadb.io.Instance;
+import dev.koi.drivers.mariadb.io.Server;
+import dev.koi.drivers.mariadb.plan.Assignment;
+
+/** Makes commits wait for the standbys that koi names, and returns when that is in force. */
+public record Sync(Instance db) {
+  /** A standby sees within one status interval that it is named. */
+  private static final long GRACE_MILLIS = 2500;
+
+  public void run() {
+    Assignment wanted = Assignment.requested(db.call());
+    Server server = new Server(db);
+    if (!server.isPrimary()) {
+      throw new Failure("MariaDB is not running as the primary.");
+    }
+    try (Connection session = server.connect()) {
+      Acknowledgements acknowledgements = new Acknowledgements(db, session);
+      Locks.with(
+          Acknowledgements.lock(db),
+          () -> {
+            // After maintenance this may run before `status`, and must not hide a lapse.
+            acknowledgements.repair(session.sessions());
+            acknowledgements.assign(wanted, GRACE_MILLIS);
+            return true;
+          });
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package dev.koi.drivers.mariadb.facts;
+
+import java.util.Set;
+
+/** What a node holds when it is told to follow. */
+public record LocalData(GtidState state, Set<Trait> traits) {
+
+  /** What the driver's markers and the data directory say. */
+  public enum Trait {
+    /** There is a database with a schema of a user, or one that koi has used. */
+    USED,
+    /** It has been koi's master, or has followed one. */
+    MEMBER,
+    /** It was a replica before koi saw it. */
+    WAS_REPLICA,
+    /** It was the primary, and its server has not run since. */
+    UNRECOVERED,
+    /** It has been written to while it was no master. */
+    ERRANT,
+    /** The administrator has ordered a new copy. */
+    REINIT
+  }
+
+  public boolean is(Trait trait) {
+    return traits.contains(trait);
+  }
+}

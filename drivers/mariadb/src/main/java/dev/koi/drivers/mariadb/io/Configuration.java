@@ -1,0 +1,112 @@
+package dev.koi.drivers.mariadb.io;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Invocation;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.mariadb.facts.ServerOptions;
+import dev.koi.drivers.mariadb.plan.OptionFile;
+import dev.koi.drivers.mariadb.plan.SettingsRules;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The administrator's option file, and those that the driver makes from it. */
+public record Configuration(Instance db) {
+
+  /** The file that the server reads first; empty if the machine has none. */
+  public String source() {
+    if (db.call().has("MARIADB_CONFIG")) {
+      return db.call().folder().resolve(db.call().get("MARIADB_CONFIG")).toString();
+    }
+    return Stream.of("/etc/mysql/my.cnf", "/etc/my.cnf")
+        .filter(file -> Files.exists(Path.of(file)))
+        .findFirst()
+        .orElse("");
+  }
+
+  public ServerOptions sourceOptions() {
+    return source().isEmpty()
+        ? new ServerOptions(Map.of())
+        : ServerOptions.parse(
+            new Command(db.call(), db.program(), "--defaults-file=" + source(), "--print-defaults")
+                .run()
+                .orFail("MariaDB cannot read " + source()));
+  }
+
+  /** Those of the file with the service's settings over them. It fails for what koi cannot use. */
+  public ServerOptions options() {
+    ServerOptions source = sourceOptions();
+    List<String> refusals = new ArrayList<>(SettingsRules.settingRefusals(db.call()));
+    refusals.addAll(SettingsRules.optionRefusals(source(), source, db.data().toString()));
+    if (!refusals.isEmpty()) {
+      throw new Failure(String.join("\n", refusals));
+    }
+    Map<String, String> values = new LinkedHashMap<>(source.values());
+    values.putAll(SettingsRules.settings(db.call()).values());
+    return new ServerOptions(values);
+  }
+
+  /** Where local clients expect it, if its folder exists. */
+  public Path socket(ServerOptions options) {
+    Path named = db.data().resolve(options.get("socket"));
+    return !options.get("socket").isEmpty() && Files.isWritable(Disk.parent(named))
+        ? named
+        : db.state("mysqld.sock");
+  }
+
+  public List<String> serviceLines(ServerOptions options) {
+    return OptionFile.service(db.call(), source(), socket(options).toString());
+  }
+
+  public Path file() {
+    return db.state("my.cnf");
+  }
+
+  public void write(Path file, ServerOptions options) {
+    List<String> lines = new ArrayList<>(serviceLines(options));
+    lines.addAll(OptionFile.standby(db.state().toString(), db.standbyId()));
+    Disk.publish(file, Text.ofLines(lines));
+  }
+
+  /** Has the server read a file and print its variables. It opens no table, and writes nothing. */
+  public Command.Result describe(Path file) {
+    Path empty = Disk.makeUniqueFolder(Path.of(db.call().get("TMPDIR", "/tmp")), "koi-mariadb-");
+    try {
+      return new Command(
+              db.call(),
+              db.program(),
+              "--defaults-file=" + file,
+              "--datadir=" + empty,
+              "--skip-log-error",
+              "--help",
+              "--verbose")
+          .within(60)
+          .run();
+    } finally {
+      Disk.deleteTree(empty);
+    }
+  }
+
+  public void noteScheduler(ServerOptions options) {
+    if (options.isOn("event_scheduler")) {
+      db.set(Marker.SCHEDULES_EVENTS);
+    } else {
+      db.clear(Marker.SCHEDULES_EVENTS);
+    }
+  }
+
+  public void noteSettings(Marker marker) {
+    db.note(marker, db.call().get("KOI_SETTINGS"));
+  }
+
+  public ServerOptions notedSettings(Marker marker) {
+    Map<String, String> variables = Map.of("KOI_SETTINGS", Disk.read(db.file(marker)).strip());
+    return SettingsRules.settings(new Invocation("", db.call().folder(), variables));
+  }
+}

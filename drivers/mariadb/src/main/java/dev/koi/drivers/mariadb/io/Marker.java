@@ -1,0 +1,65 @@
+package dev.koi.drivers.mariadb.io;
+
+import java.nio.file.Path;
+import java.util.Locale;
+
+/** The files that carry the driver's state from one action to the next. */
+public enum Marker {
+  /** The server that koi started last. It is emptied when koi stops that. */
+  PID,
+  /** That server's Unix socket. */
+  SOCKET,
+  /** The service is started, but its server is down until {@code promote} or {@code follow}. */
+  WAITING,
+  /** The next {@code follow} must clone. */
+  REINIT,
+  /** A copy is replacing the data: its folder, and the one that takes the old data. */
+  INSTALLING,
+  /** A primary's {@code Assignment}. */
+  ASSIGNMENT,
+  /** A primary's server id, and the time of its promotion. */
+  PROMOTION,
+  /** Why the last attempt to archive failed; empty if it did not. */
+  ARCHIVE_ERROR,
+  /** When the last backup of this history ended. */
+  LAST_BACKUP,
+  /** Commits may have been acknowledged without a standby. It has the time and the cause. */
+  UNPROTECTED,
+  /** The service's settings when the server started. */
+  SETTINGS_STARTED,
+  /** Those that it was last given. */
+  SETTINGS_APPLIED,
+  /** The names of those that need a restart. */
+  PENDING,
+  /** The options turn the event scheduler on, which must run only on the master. */
+  SCHEDULES_EVENTS,
+  /** What {@code status} has last found in the schemas. */
+  SURVEY,
+
+  /** This and the following ones move with the data. It has been master, or has followed one. */
+  KOI_MEMBER,
+  /** The GTID state of data whose binary log koi has not begun yet. */
+  KOI_SEED,
+  /** It was a replica before koi saw it. */
+  KOI_WAS_REPLICA,
+  /** From a promotion until the server is started again. */
+  KOI_PRIMARY,
+  /** How many of the transactions in this node's own domain belong to the group's history. */
+  KOI_ACCEPTED,
+  /** Its server was seen running outside koi, where writes may leave no trace. */
+  KOI_OUTSIDE,
+  /** It was recovered or cloned, and may lack commits that this node had before. */
+  KOI_BEHIND,
+  /** The id of the restore that made it. */
+  KOI_RESTORED,
+  /** It is set aside, and the master had all its acknowledged commits. */
+  KOI_EXPIRES;
+
+  public Path in(Path folder) {
+    return folder.resolve(name().toLowerCase(Locale.ROOT));
+  }
+
+  boolean movesWithData() {
+    return name().startsWith("KOI_");
+  }
+}

@@ -1,0 +1,79 @@
+package dev.koi.drivers.mariadb.io;
+
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.mariadb.plan.OptionFile;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A server without a TCP port, for data that clients must not reach. */
+public final class PrivateServer implements AutoCloseable {
+  private final Process process;
+  private final Path socket;
+
+  /**
+   * Starts it.
+   *
+   * @param lines the beginning of its option file
+   * @param folder takes its own files, and is short enough for a socket
+   */
+  public PrivateServer(Instance db, List<String> lines, Path data, Path folder) {
+    socket = folder.resolve("private.sock");
+    Path pidFile = folder.resolve("private.pid");
+    Path init = folder.resolve("private.sql");
+    Path file = folder.resolve("private.cnf");
+    List<String> all = new ArrayList<>(lines);
+    all.addAll(
+        List.of(
+            OptionFile.option("datadir", data.toString()),
+            OptionFile.option("socket", socket.toString()),
+            OptionFile.option("pid_file", pidFile.toString()),
+            OptionFile.option("init_file", init.toString()),
+            "skip_networking=ON",
+            "extra_port=0",
+            "skip_slave_start=ON",
+            "read_only=ON",
+            "event_scheduler=OFF",
+            "init_rpl_role=MASTER",
+            "rpl_semi_sync_master_enabled=OFF",
+            "rpl_semi_sync_slave_enabled=OFF",
+            "innodb_buffer_pool_load_at_startup=OFF",
+            "innodb_buffer_pool_dump_at_shutdown=OFF"));
+    Disk.write(file, Text.ofLines(all));
+    Disk.write(init, Text.ofLines(Starter.ownLogin()));
+    Disk.delete(pidFile);
+    Starter starter = new Starter(db);
+    Path log = folder.resolve("server.log");
+    process = starter.spawn(file, data, List.of("--skip-log-error"), log);
+    starter.await(process.pid(), () -> Disk.hasContent(pidFile), log);
+  }
+
+  /** Deletes the data of such a server. An interrupted action may have left it running. */
+  public static void remove(Path data) {
+    for (long pid : Processes.all()) {
+      while (Server.isServerIn(pid, data)) {
+        ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
+        Time.sleep(10);
+      }
+    }
+    Disk.deleteTree(data);
+  }
+
+  public Path socket() {
+    return socket;
+  }
+
+  public Connection connect() {
+    return Connection.local(socket, 600);
+  }
+
+  @Override
+  public void close() {
+    process.destroy();
+    Command.exitCode(process);
+  }
+}

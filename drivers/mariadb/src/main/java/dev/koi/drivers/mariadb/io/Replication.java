@@ -1,0 +1,119 @@
+package dev.koi.drivers.mariadb.io;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.mariadb.facts.GtidState;
+import dev.koi.drivers.mariadb.facts.Link;
+import dev.koi.drivers.mariadb.facts.Session;
+import dev.koi.drivers.mariadb.facts.Transactions;
+import dev.koi.drivers.mariadb.plan.Identities;
+import dev.koi.drivers.mariadb.plan.OptionFile;
+import dev.koi.drivers.mariadb.plan.Sql;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** A standby's receiver and applier, through a session with its server. SAFETY Q2 and Q3. */
+public record Replication(Instance db, Connection session) {
+
+  public Optional<Link> link() {
+    return session.query("SHOW SLAVE STATUS").stream().findFirst().map(Link::of);
+  }
+
+  /**
+   * Afterwards nothing more is acknowledged. STOP SLAVE would also wait a second for the receiver's
+   * attempt to take leave of a master that is gone.
+   */
+  public void endReceiver() {
+    session.sessions().stream().filter(Session::receivesLog).forEach(session::end);
+  }
+
+  /** Applies every whole transaction of the relay log, and stops the applier. */
+  public void applyRelayLog(Path data) {
+    endReceiver();
+    Logs logs = new Logs(data);
+    GtidState target = logs.received(GtidState.EMPTY, db.progress()).state();
+    if (!Server.applied(session).reaches(target) && !link().map(Link::isApplying).orElse(false)) {
+      session.query("STOP SLAVE", Connection.PATIENT);
+      logs.received(Server.applied(session), db.progress())
+          .firstUnapplied()
+          .ifPresent(this::applyFrom);
+    }
+    awaitApplied(target, _ -> false);
+    session.query("STOP SLAVE SQL_THREAD", Connection.PATIENT);
+  }
+
+  /**
+   * With GTIDs, the start of the applier would delete the relay log. The master's file is never
+   * read, but a parallel applier crashes without its name.
+   */
+  private void applyFrom(Transactions.Whole first) {
+    session.run(
+        "CHANGE MASTER TO MASTER_HOST = 'relay.invalid', MASTER_USE_GTID = no,"
+            + " MASTER_LOG_FILE = '%s.000001', RELAY_LOG_FILE = %s, RELAY_LOG_POS = %d"
+                .formatted(OptionFile.BINARY_LOG, Sql.text(first.file()), first.offset()),
+        "START SLAVE SQL_THREAD");
+  }
+
+  /** Returns false as soon as the link is hopeless, and fails if the applier has stopped. */
+  public boolean awaitApplied(GtidState target, Predicate<Link> isHopeless) {
+    Consumer<String> progress = db.progress();
+    for (int round = 0; ; round++) {
+      Optional<Link> link = link();
+      GtidState applied = Server.applied(session);
+      if (applied.reaches(target)) {
+        return true;
+      }
+      if (link.isEmpty() || !link.get().isApplying()) {
+        throw new Failure(
+            "MariaDB cannot apply what follows GTID %s: %s. For a new copy, run `%s`."
+                .formatted(
+                    applied.tips().text(),
+                    link.map(Link::trouble).orElse("replication was reset"),
+                    new DataDirectory(db).reinitCommand()));
+      }
+      if (isHopeless.test(link.get())) {
+        return false;
+      }
+      if (round > 100) {
+        progress.accept((target.position() - applied.position()) + " transactions to apply");
+      }
+      Time.sleep(round < 100 ? 3 : 50);
+    }
+  }
+
+  /** Drops the relay log, and replicates from this host what follows the applied transactions. */
+  public void attach(String host, boolean acknowledges) {
+    session.query("STOP SLAVE", Connection.PATIENT);
+    String tips = Server.applied(session).tips().text();
+    session.run("RESET SLAVE ALL", "SET GLOBAL rpl_semi_sync_slave_enabled = " + acknowledges);
+    if (!GtidState.parse(session.row("SELECT @@gtid_slave_pos AS tips").text("tips"))
+        .text()
+        .equals(tips)) {
+      session.run("SET GLOBAL gtid_slave_pos = " + Sql.text(tips));
+    }
+    String account =
+        acknowledges ? Identities.ownAccount(db.call().node()) : Identities.SHARED_ACCOUNT;
+    String tls =
+        db.authority()
+            .map(file -> "1, MASTER_SSL_VERIFY_SERVER_CERT = 1, MASTER_SSL_CA = " + Sql.text(file))
+            .orElse("0, MASTER_SSL_VERIFY_SERVER_CERT = 0");
+    session.run(
+        ("CHANGE MASTER TO MASTER_HOST = %s, MASTER_PORT = %d, MASTER_USER = %s,"
+                + " MASTER_PASSWORD = %s, MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1,"
+                + " MASTER_HEARTBEAT_PERIOD = 1, MASTER_SSL = %s")
+            .formatted(Sql.text(host), db.port(), Sql.text(account), Sql.text(db.password()), tls),
+        "START SLAVE");
+  }
+
+  public String heartbeats() {
+    return session.row("SHOW GLOBAL STATUS LIKE 'Slave_received_heartbeats'").text("Value");
+  }
+
+  /** Whether its receiver has sent no acknowledgement since it last connected. */
+  public boolean hasBeenSilent() {
+    return session.row("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_slave_send_ack'").number("Value")
+        == 0;
+  }
+}

@@ -1,0 +1,89 @@
+package dev.koi.drivers.mariadb.io;
+
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.mariadb.facts.GtidState;
+import dev.koi.drivers.mariadb.facts.Row;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Finds, asks and stops the local server. */
+public record Server(Instance db) {
+
+  /** Whether the server runs that koi has started for the service. */
+  public boolean isRunning() {
+    String pid = db.read(Marker.PID);
+    return Text.isNumber(pid) && isServer(Long.parseLong(pid));
+  }
+
+  /** It writes its own PID file when it has recovered and listens. */
+  public boolean isReady() {
+    return isRunning() && Disk.firstLine(db.state("server.pid")).equals(db.read(Marker.PID));
+  }
+
+  public boolean isPrimary() {
+    return db.has(Marker.KOI_PRIMARY) && isReady();
+  }
+
+  private boolean isServer(long pid) {
+    return isServerIn(pid, db.data());
+  }
+
+  static boolean isServerIn(long pid, Path data) {
+    return Processes.worksIn(pid, data)
+        && List.of("mariadbd", "mysqld").contains(Processes.read(pid, "comm"));
+  }
+
+  /** Whether one runs in the data directory with an option file that is not koi's. */
+  public boolean runsOutside() {
+    return Processes.all().stream()
+        .filter(this::isServer)
+        .map(pid -> Processes.read(pid, "cmdline"))
+        .anyMatch(line -> !line.isEmpty() && !line.contains("--defaults-file=" + db.state() + "/"));
+  }
+
+  public Connection connect() {
+    return Connection.local(Path.of(db.read(Marker.SOCKET)), 20);
+  }
+
+  /** All that it has committed. */
+  public static GtidState applied(Connection session) {
+    Row row = session.row("SELECT @@gtid_binlog_state AS written, @@gtid_slave_pos AS replicated");
+    return GtidState.parse(row.text("written"), row.text("replicated"));
+  }
+
+  /** Stops whatever server runs in the data directory. The service still counts as started. */
+  public void stop() {
+    Disk.makeFolder(db.state());
+    db.set(Marker.WAITING);
+    if (db.has(Marker.KOI_MEMBER) && runsOutside()) {
+      db.set(Marker.KOI_OUTSIDE);
+    }
+    if (Processes.all().stream().anyMatch(this::isServer)) {
+      new Command(db.call(), "/bin/sh", "-c", ". ./lib.sh && stop_server stop 400000")
+          .run()
+          .orFail("Cannot stop MariaDB.");
+    }
+    Disk.write(db.file(Marker.PID), "");
+  }
+
+  public Path log() {
+    return db.state("server.log");
+  }
+
+  /** The first error of the server's last run. */
+  public static String lastError(Path log) {
+    List<String> lines = Disk.tail(log, 400);
+    String error = "";
+    for (String line : lines) {
+      if (line.contains("[Note] Starting MariaDB")) {
+        error = "";
+      } else if (error.isEmpty() && line.contains("[ERROR] ")) {
+        error = Text.after(line, "[ERROR] ");
+      }
+    }
+    return (error.isEmpty() ? "it logged no error" : error) + " (see " + log + ")";
+  }
+}

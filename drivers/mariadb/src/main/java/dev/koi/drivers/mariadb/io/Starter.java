@@ -1,0 +1,129 @@
+package dev.koi.drivers.mariadb.io;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.mariadb.facts.GtidState;
+import dev.koi.drivers.mariadb.facts.ServerOptions;
+import dev.koi.drivers.mariadb.plan.Sql;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Starts the server, always as a read-only standby without a source. */
+public record Starter(Instance db) {
+  private static final long LOG_BYTES = 16 << 20;
+
+  /** Commits every transaction of the binary log. */
+  public void start() {
+    start(List.of());
+  }
+
+  /** Removes the transactions that InnoDB has only prepared. SAFETY Q5. */
+  public void startAndTruncate() {
+    // Early releases of 10.11 look at the second option.
+    start(List.of("--init-rpl-role=SLAVE", "--rpl-semi-sync-slave-enabled=ON"));
+  }
+
+  private void start(List<String> more) {
+    Server server = new Server(db);
+    if (!server.isRunning()) {
+      server.stop();
+      launch(more);
+    }
+    long pid = Text.number("the server's pid", db.read(Marker.PID));
+    await(pid, server::isReady, server.log());
+    try (Connection session = Connection.local(Path.of(db.read(Marker.SOCKET)), 600)) {
+      if (db.has(Marker.KOI_SEED)) {
+        if (!Server.applied(session).includes(GtidState.parse(db.read(Marker.KOI_SEED)))) {
+          throw new Failure(
+              "MariaDB did not take its GTID state: " + Server.lastError(server.log()));
+        }
+        db.clear(Marker.KOI_SEED);
+      }
+    }
+    db.clear(Marker.WAITING);
+  }
+
+  private void launch(List<String> more) {
+    Configuration configuration = new Configuration(db);
+    ServerOptions options = configuration.options();
+    configuration.write(configuration.file(), options);
+    configuration.noteSettings(Marker.SETTINGS_STARTED);
+    configuration.noteSettings(Marker.SETTINGS_APPLIED);
+    configuration.noteScheduler(options);
+    db.note(Marker.SOCKET, configuration.socket(options));
+    db.clear(Marker.PENDING, Marker.SURVEY, Marker.ASSIGNMENT, Marker.UNPROTECTED);
+    db.clear(Marker.PROMOTION, Marker.ARCHIVE_ERROR, Marker.LAST_BACKUP);
+    db.conditions().clearAll();
+
+    List<String> statements = ownLogin();
+    if (db.has(Marker.KOI_SEED)) {
+      statements.add("RESET MASTER;");
+      statements.add("SET GLOBAL gtid_binlog_state = " + Sql.text(db.read(Marker.KOI_SEED)) + ";");
+    }
+    Disk.write(db.state("init.sql"), Text.ofLines(statements));
+
+    // The driver finds its place in the relay log itself. With these files, the server could refuse
+    // to replicate after a power cut, until RESET SLAVE has deleted that log.
+    Stream.of("master.info", "relay-log.info", "server.pid").map(db::state).forEach(Disk::delete);
+    Logs logs = new Logs(db.data());
+    if (db.has(Marker.KOI_PRIMARY)) {
+      logs.deleteRelayLog();
+    }
+    logs.repairRelayLog();
+    db.clear(Marker.KOI_PRIMARY);
+    List<String> arguments = new ArrayList<>(more);
+    arguments.add("--skip-log-error");
+    db.note(
+        Marker.PID, spawn(configuration.file(), db.data(), arguments, new Server(db).log()).pid());
+  }
+
+  /** An adopted database may lack the account, and an administrator may have dropped it. */
+  static List<String> ownLogin() {
+    String account = Sql.text(Processes.user()) + "@localhost";
+    return new ArrayList<>(
+        List.of(
+            "SET SESSION sql_log_bin = 0, sql_mode = '';",
+            "CREATE USER IF NOT EXISTS " + account + " IDENTIFIED VIA unix_socket;",
+            "GRANT ALL ON *.* TO " + account + " WITH GRANT OPTION;"));
+  }
+
+  Process spawn(Path optionFile, Path data, List<String> arguments, Path log) {
+    if (log.toFile().length() > LOG_BYTES) {
+      Disk.rename(log, Path.of(log + ".1"));
+    }
+    Process process =
+        new Command(db.call(), "setsid", db.program(), "--defaults-file=" + optionFile)
+            .addAll(arguments)
+            .in(data)
+            .without("LC_ALL")
+            .startInto(log);
+    while (process.isAlive()
+        && !List.of("mariadbd", "mysqld").contains(Processes.read(process.pid(), "comm"))) {
+      Time.sleep(1); // until then, no script would recognise it
+    }
+    return process;
+  }
+
+  void await(long pid, BooleanSupplier isReady, Path log) {
+    Consumer<String> progress = db.progress();
+    long quietUntil = Time.millis() + 2000;
+    while (!isReady.getAsBoolean()) {
+      if (!Files.exists(Processes.path(pid, "cwd"))) {
+        throw new Failure("MariaDB did not start: " + Server.lastError(log));
+      }
+      if (Time.millis() > quietUntil) {
+        progress.accept("recovery has read " + (Processes.ioBytes(pid, "rchar") >> 20) + " MB");
+      }
+      Time.sleep(5);
+    }
+  }
+}

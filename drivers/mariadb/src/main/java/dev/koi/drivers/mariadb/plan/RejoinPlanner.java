@@ -1,0 +1,62 @@
+package dev.koi.drivers.mariadb.plan;
+
+import dev.koi.drivers.mariadb.facts.Gtid;
+import dev.koi.drivers.mariadb.facts.LocalData;
+import dev.koi.drivers.mariadb.facts.MasterFacts;
+import java.util.List;
+
+/** Decides whether a node's data is kept, recovered or replaced. SAFETY Q4, Q5 and Q7. */
+public final class RejoinPlanner {
+  private RejoinPlanner() {}
+
+  /**
+   * Plans the next step.
+   *
+   * @param keepData the master may lack acknowledged commits (SAFETY D9)
+   */
+  public static RejoinPlan plan(LocalData local, MasterFacts master, boolean keepData) {
+    if (!local.is(LocalData.Trait.USED)) {
+      return RejoinPlan.NO_DATA;
+    }
+    RejoinPlan plan =
+        local.is(LocalData.Trait.MEMBER)
+            ? ofMember(local, master, keepData)
+            : ofStranger(local, master);
+    if (!local.is(LocalData.Trait.REINIT)) {
+      return plan;
+    }
+    return switch (plan.step()) {
+      case STREAM, RECOVER, REPLACE -> RejoinPlan.ORDERED;
+      case PRESERVE, REFUSE -> RejoinPlan.ORDERED_WITH_WRITES;
+    };
+  }
+
+  private static RejoinPlan ofMember(LocalData local, MasterFacts master, boolean keepData) {
+    if (local.is(LocalData.Trait.ERRANT)) {
+      return RejoinPlan.ERRANT;
+    }
+    if (local.state().isEmpty()) {
+      return RejoinPlan.UNRELATED; // its first promotion was interrupted
+    }
+    if (master.state().includes(local.state())) {
+      return RejoinPlan.WITHIN_HISTORY;
+    }
+    if (keepData) {
+      return RejoinPlan.GIVEN_UP;
+    }
+    return local.is(LocalData.Trait.UNRECOVERED) ? RejoinPlan.UNACKNOWLEDGED : RejoinPlan.AHEAD;
+  }
+
+  /** Unrelated servers often have the same server id, so their GTIDs alone prove nothing. */
+  private static RejoinPlan ofStranger(LocalData local, MasterFacts master) {
+    List<Gtid> tips = local.state().tips().entries();
+    boolean related =
+        local.is(LocalData.Trait.WAS_REPLICA) || master.replicated().entries().containsAll(tips);
+    return related
+            && !tips.isEmpty()
+            && master.state().entries().containsAll(tips)
+            && local.state().entries().stream().allMatch(master.state()::has)
+        ? RejoinPlan.EXISTING_REPLICA
+        : RejoinPlan.UNRELATED;
+  }
+}

@@ -1,0 +1,66 @@
+package dev.koi.drivers.mariadb.status;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Finding;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.mariadb.facts.BackupSet;
+import dev.koi.drivers.mariadb.facts.GtidState;
+import dev.koi.drivers.mariadb.io.Archiver;
+import dev.koi.drivers.mariadb.io.Instance;
+import dev.koi.drivers.mariadb.io.Marker;
+import dev.koi.drivers.mariadb.io.Repository;
+import java.time.Duration;
+
+/** Keeps the archive up to date, without ever waiting for the repository. */
+record ArchiveCheck(Instance db) {
+  private static final Duration PERIOD = Duration.ofSeconds(10);
+  private static final Duration SILENCE = Duration.ofMinutes(5);
+
+  void run() {
+    if (!Repository.isConfigured(db)) {
+      return;
+    }
+    if (db.conditions().isDue("archive", PERIOD)) {
+      db.inBackground("Archiving", ArchiveCheck::archive);
+    }
+    String error = db.read(Marker.ARCHIVE_ERROR);
+    String outcome = String.valueOf(Disk.modified(db.file(Marker.ARCHIVE_ERROR)));
+    if (db.conditions().hasLasted("archived", SILENCE, outcome) && db.has(Marker.ARCHIVE_ERROR)) {
+      error = "the backup folder does not answer";
+    }
+    if (!db.read(Marker.LAST_BACKUP).isEmpty()) {
+      db.out().line("KOI_BACKUP " + db.read(Marker.LAST_BACKUP));
+    }
+    db.out().line("KOI_ARCHIVER " + (error.isEmpty() ? "ok" : "failing"));
+    if (!error.isEmpty()) {
+      db.out()
+          .finding(
+              Finding.problem(
+                  "The binary log is not archived: " + error,
+                  "make " + db.call().get("BACKUP_FOLDER") + " writable for " + Processes.user()));
+    }
+  }
+
+  private static void archive(Instance db) {
+    if (!db.has(Marker.ARCHIVE_ERROR)) {
+      db.note(Marker.ARCHIVE_ERROR, "");
+    }
+    try {
+      new Archiver(db).run();
+      Repository repository = new Repository(db);
+      GtidState history = repository.terms().getLast().state();
+      // After a restore, the later backups are of no use for what is written from now on.
+      db.note(
+          Marker.LAST_BACKUP,
+          repository.backups().stream()
+              .filter(backup -> history.includes(backup.state()))
+              .mapToLong(BackupSet::time)
+              .max()
+              .orElse(0));
+      db.note(Marker.ARCHIVE_ERROR, "");
+    } catch (Failure e) {
+      db.note(Marker.ARCHIVE_ERROR, e.text());
+    }
+  }
+}

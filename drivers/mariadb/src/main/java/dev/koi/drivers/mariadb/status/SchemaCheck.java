@@ -1,0 +1,66 @@
+package dev.koi.drivers.mariadb.status;
+
+import dev.koi.drivers.kit.contract.Finding;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.mariadb.io.Connection;
+import dev.koi.drivers.mariadb.io.Instance;
+import dev.koi.drivers.mariadb.io.Marker;
+import dev.koi.drivers.mariadb.io.Server;
+import java.time.Duration;
+import java.util.List;
+
+/** Names the tables that a crash can damage, and the events that a failover has turned off. */
+record SchemaCheck(Instance db) {
+  private static final String TABLES =
+      """
+      SELECT CONCAT(table_schema, '.', table_name, ' (', engine, ')') AS name
+      FROM information_schema.tables
+      WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
+        AND engine IN ('MyISAM', 'Aria', 'MEMORY', 'CSV', 'ARCHIVE') AND temporary <> 'Y'
+      ORDER BY 1 LIMIT 4\
+      """;
+  private static final String EVENTS =
+      """
+      SELECT CONCAT(db, '.', name) AS name FROM mysql.event
+      WHERE status = 'SLAVESIDE_DISABLED' ORDER BY 1 LIMIT 4\
+      """;
+
+  /** The survey reads every table's definition, so it is rare, and its result is kept. */
+  void run() {
+    if (db.conditions().isDue("survey", Duration.ofMinutes(5))) {
+      db.inBackground("The survey of the tables", SchemaCheck::survey);
+    }
+    String found = Disk.read(db.file(Marker.SURVEY));
+    String tables = Text.before(found, "\n");
+    String events = Text.after(found, "\n").strip();
+    if (!tables.isEmpty() && !db.call().flag("ALLOW_OTHER_ENGINES")) {
+      db.out()
+          .finding(
+              Finding.problem(
+                  "A crash can lose commits in tables that are not InnoDB: " + tables,
+                  "run ALTER TABLE ... ENGINE=InnoDB, or set the parameter allow_other_engines"));
+    }
+    if (!events.isEmpty()) {
+      db.out()
+          .finding(
+              Finding.notice(
+                  "Events that were created on another master do not run: " + events,
+                  "run ALTER EVENT ... ENABLE or DISABLE for each, as its definer"));
+    }
+  }
+
+  private static void survey(Instance db) {
+    try (Connection session = new Server(db).connect()) {
+      db.note(Marker.SURVEY, names(session, TABLES) + "\n" + names(session, EVENTS));
+    }
+  }
+
+  private static String names(Connection session, String query) {
+    List<String> names =
+        session.query(query, 600).stream().map(row -> row.text("name").replace('\n', ' ')).toList();
+    return names.size() < 4
+        ? String.join(", ", names)
+        : String.join(", ", names.subList(0, 3)) + " and others";
+  }
+}

@@ -1,0 +1,104 @@
+package dev.koi.drivers.mariadb.status;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.StatusAnswer;
+import dev.koi.drivers.kit.io.DiskGauge;
+import dev.koi.drivers.kit.policy.DiskLevel;
+import dev.koi.drivers.mariadb.facts.Row;
+import dev.koi.drivers.mariadb.io.Connection;
+import dev.koi.drivers.mariadb.io.DataDirectory;
+import dev.koi.drivers.mariadb.io.FormerDirectories;
+import dev.koi.drivers.mariadb.io.Instance;
+import dev.koi.drivers.mariadb.io.KeptConnection;
+import dev.koi.drivers.mariadb.io.Marker;
+import dev.koi.drivers.mariadb.io.Repository;
+import dev.koi.drivers.mariadb.io.Server;
+import dev.koi.drivers.mariadb.plan.OptionFile;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Answers {@code status}. The resident process keeps one, with its sessions. */
+public final class Status {
+  private final KeptConnection local;
+  private final StandbyCheck standby = new StandbyCheck();
+  private final DiskGauge gauge = new DiskGauge();
+
+  public Status(KeptConnection local) {
+    this.local = local;
+  }
+
+  public int run(Instance db) {
+    new FormerDirectories(db).report();
+    if (!Repository.isConfigured(db)) {
+      db.out().line("KOI_BACKUP none");
+    }
+    StatusAnswer answer = answer(db);
+    db.out().report(answer.text());
+    return answer.code();
+  }
+
+  private StatusAnswer answer(Instance db) {
+    Server server = new Server(db);
+    if (!server.isRunning()) {
+      return withoutServer(db, server);
+    }
+    DiskGauge.Reading disk = gauge.measure(db.call(), List.of(db.data()));
+    disk.level().finding(disk.folder().toString(), db.call().node()).ifPresent(db.out()::finding);
+    if (!server.isReady()) {
+      return notFollowing(db, "starting");
+    }
+    String pending = db.read(Marker.PENDING);
+    if (!pending.isEmpty()) {
+      db.out().line("KOI_RESTART_PENDING " + pending);
+    }
+    return local.ask(
+        server,
+        session -> {
+          boolean isPrimary = server.isPrimary();
+          boolean isReadOnly = restoreSettings(db, session, isPrimary);
+          boolean isFull = disk.level() == DiskLevel.FULL;
+          if (isPrimary) {
+            return new PrimaryCheck(db, session).run(isReadOnly, isFull);
+          }
+          return isFull ? notFollowing(db, "its disk is full") : standby.run(db, session);
+        });
+  }
+
+  /** Undoes what SET GLOBAL has done to the settings of SAFETY Q1. Returns read_only. */
+  private static boolean restoreSettings(Instance db, Connection session, boolean isPrimary) {
+    List<String> names = new ArrayList<>(OptionFile.DURABILITY);
+    names.add("read_only");
+    Row values = session.row("SELECT @@" + String.join(", @@", names));
+    for (String name : isPrimary ? OptionFile.DURABILITY : names) {
+      if (!List.of("1", "ON").contains(values.text("@@" + name))) {
+        session.run("SET GLOBAL " + name + " = 1");
+        db.out().line("Set " + name + " back to 1");
+      }
+    }
+    return !List.of("0", "OFF").contains(values.text("@@read_only"));
+  }
+
+  private static StatusAnswer withoutServer(Instance db, Server server) {
+    if (server.runsOutside()) {
+      if (!db.has(Marker.KOI_MEMBER)) {
+        return StatusAnswer.stopped("runs outside koi");
+      }
+      db.set(Marker.KOI_OUTSIDE);
+      if (db.call().isMaster()) {
+        throw new Failure("MariaDB was started outside koi, so its commits wait for no standby.");
+      }
+      return StatusAnswer.master("runs outside koi, and may accept writes");
+    }
+    if (db.has(Marker.WAITING)) {
+      return notFollowing(db, new DataDirectory(db).isUsed() ? "waits for its role" : "no data");
+    }
+    return StatusAnswer.stopped(
+        db.read(Marker.PID).isEmpty()
+            ? "stopped"
+            : "MariaDB has ended: " + Server.lastError(server.log()));
+  }
+
+  static StatusAnswer notFollowing(Instance db, String text) {
+    return db.call().hasOtherMaster() ? StatusAnswer.unfit(text) : StatusAnswer.standby(text);
+  }
+}

@@ -1,0 +1,148 @@
+package dev.koi.drivers.mariadb.io;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.koi.drivers.kit.contract.Invocation;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.mariadb.facts.GtidState;
+import dev.koi.drivers.mariadb.facts.LogEvent;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.zip.CRC32;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LogsTest {
+  private static final int XID = 16;
+  private static final int ROWS = 23;
+
+  @TempDir Path data;
+
+  private static byte[] event(int type, ByteBuffer body) {
+    int length = LogEvent.HEADER_BYTES + body.position() + 4;
+    ByteBuffer event = Packets.buffer(length).putInt(0).put((byte) type).putInt(7).putInt(length);
+    event.position(LogEvent.HEADER_BYTES).put(body.flip());
+    CRC32 checksum = new CRC32();
+    checksum.update(event.slice(0, length - 4));
+    return Packets.take(event.putInt((int) checksum.getValue()).flip(), length);
+  }
+
+  private static byte[] event(int type, int bytes) {
+    return event(type, Packets.buffer(bytes).position(bytes));
+  }
+
+  private static byte[] begin(long sequence, int flags) {
+    return event(162, Packets.buffer(19).putLong(sequence).putInt(0).put((byte) flags));
+  }
+
+  private static byte[] query(String text) {
+    return event(2, Packets.buffer(99).position(14).put(text.getBytes(UTF_8)));
+  }
+
+  private static byte[] after(long sequence) {
+    return event(163, Packets.buffer(20).putInt(1).putInt(0).putInt(7).putLong(sequence));
+  }
+
+  private Path write(String name, byte[]... events) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    bytes.writeBytes(new byte[4]);
+    bytes.writeBytes(event(15, 20));
+    Arrays.stream(events).forEach(bytes::writeBytes);
+    return Files.write(data.resolve(name), bytes.toByteArray());
+  }
+
+  private Logs.Received received(String applied) {
+    return new Logs(data).received(GtidState.parse(applied), _ -> {});
+  }
+
+  @Test
+  void onlyWholeTransactionsCountWhereverALogEnds() throws IOException {
+    byte[] last = event(XID, 8);
+    Path file = write("koi-bin.000002", after(4), begin(5, 1), query("DROP"), begin(6, 0), last);
+    write("koi-bin.000001", after(3), begin(4, 0), query("INSERT"), query("COMMIT"));
+    byte[] whole = Files.readAllBytes(file);
+    int afterDrop = whole.length - last.length - begin(6, 0).length;
+    for (int length :
+        List.of(0, 3, 50, 95, afterDrop - 1, afterDrop, whole.length - 1, whole.length)) {
+      Files.write(file, Arrays.copyOf(whole, length));
+      long expected = length == whole.length ? 6 : length >= afterDrop ? 5 : 4;
+      assertThat(new Logs(data).written().text()).isEqualTo("0-7-" + expected);
+    }
+  }
+
+  @Test
+  void aTransactionMaySpanRelayLogsAndHaveEventsOfAnySize() throws IOException {
+    write("koi-relay.999999", begin(1, 0), event(XID, 8), begin(2, 0), event(ROWS, 3 << 20));
+    write("koi-relay.1000000", event(XID, 8), begin(3, 0), query("COMMITTED"));
+    Logs.Received received = received("0-7-1");
+    assertThat(received.state().text()).isEqualTo("0-7-2");
+    assertThat(received.firstUnapplied().orElseThrow().file()).isEqualTo("koi-relay.999999");
+    assertThat(received("0-7-2").firstUnapplied()).isEmpty();
+  }
+
+  @Test
+  void aTornEndIsCutOffButDamageIsNeverSkipped() throws IOException {
+    byte[] wrong = event(ROWS, 30);
+    wrong[25] = 1;
+    Path file = write("koi-relay.000001", begin(1, 0), event(XID, 8), wrong);
+    long size = Files.size(file);
+    Files.createFile(data.resolve("koi-relay.000002"));
+    new Logs(data).repairRelayLog();
+    assertThat(file).hasSize(size - wrong.length);
+    assertThat(data.resolve("koi-relay.index")).hasContent("./koi-relay.000001");
+
+    write("koi-relay.000001", begin(1, 0), wrong, event(XID, 8));
+    assertThatThrownBy(() -> new Logs(data).repairRelayLog()).hasMessageContaining("damaged");
+    write("koi-relay.000001", begin(1, 0), wrong);
+    write("koi-relay.000002", begin(2, 0), event(XID, 8));
+    assertThatThrownBy(() -> received("")).hasMessageContaining("damaged");
+  }
+
+  @Test
+  void anInterruptedInstallationEndsWithTheCopyInPlaceAndNothingLost() throws IOException {
+    Instance db =
+        new Instance(
+            new Invocation("start", data, Map.of("MARIADB_DATA", data.toString())), _ -> {});
+    for (String folder : List.of("mysql", ".koi/old-1/app", ".koi/new/mysql", ".koi/new/app")) {
+      Path made = Files.createDirectories(data.resolve(folder));
+      Files.writeString(made.resolve("of"), folder.contains("new") ? "copy" : "former");
+    }
+    db.store(Marker.INSTALLING, "new old-1");
+    new DataDirectory(db).finishInstalling();
+    for (String schema : List.of("mysql/of", "app/of")) {
+      assertThat(data.resolve(schema)).hasContent("copy");
+      assertThat(db.state("old-1").resolve(schema)).hasContent("former");
+    }
+    assertThat(Disk.names(db.state())).containsExactly("old-1");
+  }
+
+  @Test
+  void aCopyOpensOnlyUnchangedInOrderAndWithItsKey() throws IOException {
+    ByteArrayOutputStream sent = new ByteArrayOutputStream();
+    SealedStream sender = new SealedStream("secret", "1");
+    sender.send(sent, SealedStream.Kind.DATA, "rows".getBytes(UTF_8), 4);
+    int first = sent.size();
+    sender.send(sent, SealedStream.Kind.END, new byte[0], 0);
+    byte[] bytes = sent.toByteArray();
+    Function<Integer, DataInputStream> from =
+        offset -> new DataInputStream(new ByteArrayInputStream(bytes, offset, bytes.length));
+    SealedStream receiver = new SealedStream("secret", "1");
+    assertThat(UTF_8.decode(receiver.receive(from.apply(0)).bytes()).toString()).isEqualTo("rows");
+    assertThat(receiver.receive(from.apply(first)).kind()).isEqualTo(SealedStream.Kind.END);
+    assertThatThrownBy(() -> new SealedStream("secret", "1").receive(from.apply(first)))
+        .isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> new SealedStream("secret", "2").receive(from.apply(0)))
+        .isInstanceOf(IOException.class);
+  }
+}

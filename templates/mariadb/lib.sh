@@ -1,0 +1,79 @@
+# shellcheck shell=sh source-path=SCRIPTDIR disable=SC2034,SC2154
+# Finds and stops the local server. The guards run this when no Java may be able to start.
+# Functions return their result in a variable, because a subshell or a program lengthens a failover.
+
+set -eu
+umask 077
+export LC_ALL=C
+# shellcheck source=../common.sh
+. ./common.sh
+# shellcheck source=../driver.sh
+. ./driver.sh
+
+MARIADB_DATA=${MARIADB_DATA%/}
+STATE=$MARIADB_DATA/.koi
+DRIVER_NAME=mariadb DRIVER_KEY=$MARIADB_DATA
+
+# Only live processes have a working directory, so this is false for a zombie and for a reused pid.
+is_server() {
+  [ "/proc/$1/cwd" -ef "$MARIADB_DATA" ] && { read -r program <"/proc/$1/comm"; } 2>/dev/null &&
+    { [ "$program" = mariadbd ] || [ "$program" = mysqld ]; }
+}
+
+# Sets `pid` to the server that koi has started, if that runs.
+find_own_server() {
+  { read -r pid <"$STATE/pid"; } 2>/dev/null && is_server "$pid"
+}
+
+# Sets `pid` to a server in the data directory, whoever has started it.
+find_server() {
+  find_own_server && return 0
+  for process in /proc/[0-9]*; do
+    pid=${process#/proc/}
+    if is_server "$pid"; then return 0; fi
+  done
+  return 1
+}
+
+# await_exit MILLISECONDS: whether the server ended in that time.
+await_exit() {
+  read_clock
+  exit_end=$((now + $1))
+  while is_server "$pid"; do
+    read_clock
+    [ "$now" -lt "$exit_end" ] || return 1
+    sleep 0.01
+  done
+}
+
+# shut_primary_down FAST_SHUTDOWN: a shutdown tells waiting clients that their commits succeeded, so it begins
+# only when none waits and no other can (SAFETY Q6). The session holds its lock until the server ends it.
+shut_primary_down() {
+  read -r socket <"$STATE/socket" || return 1
+  client=${MARIADBD%/*}/../bin/mariadb
+  [ -x "$client" ] || client=mariadb
+  timeout 10 "$client" --no-defaults --socket="$socket" --user="$(id -un)" --skip-ssl --skip-reconnect -NBne "
+    SET lock_wait_timeout = 2, max_statement_time = 0; SET GLOBAL innodb_fast_shutdown = $1;
+    BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT; SHUTDOWN WAIT FOR ALL SLAVES;
+    SELECT 'begun'; DO SLEEP(5)" 2>&1 | grep -qE '^begun|^ERROR (1053|1927|2006|2013) '
+}
+
+# stop_server move|stop|kill MILLISECONDS: no server is left on return.
+stop_server() {
+  if [ "$1" = kill ] || ! find_server; then
+    :
+  elif [ ! -e "$MARIADB_DATA/koi_primary" ] || ! find_own_server; then
+    find_server && kill -TERM "$pid" 2>/dev/null && await_exit $(($2 * 3 / 4)) || :
+  elif [ "$1" = move ]; then
+    # It starts again at once, so the next master need not wait until InnoDB has written its pages.
+    shut_primary_down 2 && await_exit $(($2 / 2 < 5000 ? $2 / 2 : 5000)) || :
+  else
+    shut_primary_down 1 && await_exit $(($2 * 3 / 4)) || :
+  fi
+  while find_server; do
+    kill -KILL "$pid" 2>/dev/null || : # it has just ended
+    [ "$1" = kill ] || echo "MariaDB did not shut down; killing it"
+    until await_exit 1000; do :; done
+  done
+  if [ -s "$STATE/pid" ]; then : >"$STATE/pid"; fi # it did not end by itself
+}
