@@ -30,15 +30,15 @@ QEMU = """qemu-system-aarch64 -machine virt -accel tcg -cpu neoverse-n1 -m 3072 
     -rtc clock=vm -nic none -display none -monitor none -no-reboot"""
 
 
-def _download(folder: Path) -> list[Path]:
+def download(folder: Path, architecture: str, *packages: str) -> list[Path]:
     """With an apt state of its own, so that this machine's packages and architectures stay as they are."""
     for name in ("lists/partial", "archives/partial", "empty"):
         (folder / name).mkdir(parents=True)
     (folder / "status").touch()
     (folder / "sources.list").write_text(SOURCE + "\n")
     settings = {
-        "APT::Architecture": "arm64",
-        "APT::Architectures": "arm64",
+        "APT::Architecture": architecture,
+        "APT::Architectures": architecture,
         "APT::Install-Recommends": "false",
         "Dir::State": folder,
         "Dir::State::status": folder / "status",
@@ -53,7 +53,7 @@ def _download(folder: Path) -> list[Path]:
     )
     apt = "apt-get", "-c", folder / "apt.conf"
     run(*apt, "update", "--error-on=any", "-o", "Acquire::IndexTargets::deb::DEP-11::DefaultEnabled=false")
-    run(*apt, "install", "-y", "--download-only", KERNEL, "tiny-initramfs", *PACKAGES.split())
+    run(*apt, "install", "-y", "--download-only", *packages)
     return sorted(folder.glob("archives/*.deb"))
 
 
@@ -89,7 +89,7 @@ def system() -> Path:
             root = folder / "root"
             root.mkdir(parents=True)
             with tempfile.TemporaryDirectory(prefix="koi-apt-") as state:
-                for package in _download(Path(state)):
+                for package in download(Path(state), "arm64", KERNEL, "tiny-initramfs", *PACKAGES.split()):
                     run("dpkg-deb", "--extract", package, root)
             next(root.glob("boot/vmlinuz-*")).rename(folder / "vmlinuz")
             for unused in ("usr/share/doc", "usr/share/man", "usr/share/locale", "usr/lib/linux-image-*"):

@@ -13,6 +13,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
+from typing import Protocol, Self
 
 # From libpq-fe.h and sched.h.
 POLLING_FAILED, POLLING_READING, POLLING_OK = 0, 1, 3
@@ -64,6 +65,16 @@ def network_namespace(name: str | None) -> Iterator[None]:
             enter(own.fileno())
 
 
+class Session(Protocol):
+    """What the writer needs of any database's connection."""
+
+    def __enter__(self) -> Self: ...
+
+    def __exit__(self, *_: object) -> None: ...
+
+    def query(self, statement: str) -> list[list[str]]: ...
+
+
 class Connection:
     """One session. `timeout` is in seconds, for connecting and for each statement."""
 
@@ -79,7 +90,7 @@ class Connection:
                 self.close()
                 raise
 
-    def __enter__(self) -> "Connection":
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -146,21 +157,24 @@ class Writer(threading.Thread):
         super().__init__(daemon=True)
         self.servers, self.namespace, self.pause, self.timeout = servers, namespace, pause, timeout
         self.acknowledged: list[tuple[int, float, float]] = []  # id, when it was sent, when acknowledged
-        self.last_error = ""
+        self.last_error, self.first_id = "", 1
         self._stopping = threading.Event()
 
     def run(self) -> None:
-        ids = itertools.count(1)
+        ids = itertools.count(self.first_id)
         for server in itertools.cycle(self.servers):
             try:
-                with Connection(server, self.timeout, self.namespace) as connection:
+                with self.connect(server) as connection:
                     self._write(connection, ids)
             except DatabaseError as error:
                 self.last_error = str(error)
             if self._stopping.wait(0.02):
                 return
 
-    def _write(self, connection: Connection, ids: Iterator[int]) -> None:
+    def connect(self, server: str) -> Session:
+        return Connection(server, self.timeout, self.namespace)
+
+    def _write(self, connection: Session, ids: Iterator[int]) -> None:
         while not self._stopping.wait(self.pause):
             row, sent = next(ids), time.monotonic()
             connection.query(f"INSERT INTO written VALUES ({row})")
@@ -179,6 +193,6 @@ class Writer(threading.Thread):
         times = [row[2] for row in self.acknowledged]
         return max(later - earlier for earlier, later in itertools.pairwise(times) if later > moment)
 
-    def lost_rows(self, connection: Connection) -> list[int]:
+    def lost_rows(self, connection: Session) -> list[int]:
         expected = {row[0] for row in self.acknowledged[:]}
         return sorted(expected - {int(row[0]) for row in connection.query("SELECT id FROM written")})

@@ -8,6 +8,7 @@ import signal
 import subprocess
 import time
 from pathlib import Path
+from typing import Any
 
 from harness.case import lacking
 from harness.machines import Site, demo
@@ -27,29 +28,20 @@ def missing_for_postgresql():
     return lacking()
 
 
-class PostgresqlSite(Site):
-    """Each machine has the unused cluster `main`, as after installing the package. A client has none."""
+class DatabaseSite(Site):
+    """Machines for any database, and a client. A subclass adds the package's files and its connections."""
 
-    def __init__(self, names=("a", "b", "c"), witnesses=()):
+    writer: Any
+
+    def __init__(self, names, witnesses):
         self.writer = None
         super().__init__(names)
         self.data_nodes = [name for name in names if name not in witnesses]
-        self.version = server_programs().parent.name
         self.network.connect("client", "lan", "10.9.0.99/24")
         for number, name in enumerate(names, 1):
             self.network.connect(name, "lan", f"10.9.0.{number}/24")
             for part in ("etc", "etc/services"):
                 (self[name].folder / part).chmod(0o755)
-        image = self[self.data_nodes[0]].folder / "postgresql"
-        for part in ("etc", "run", "lib", "log", "shm"):
-            (image / part).mkdir(parents=True)
-            shutil.chown(image / part, "postgres", "postgres")
-        self.execute(self.data_nodes[0], "pg_createcluster", self.version, "main", "--", "--no-sync")
-        for name in self.data_nodes[1:]:
-            run("cp", "-a", image, self[name].folder)
-
-    def data(self, name):
-        return self[name].folder / "postgresql/lib" / self.version / "main"
 
     def execute(self, name, program, *words):
         """Runs a program of the system or of koi on that machine, and returns its output."""
@@ -73,26 +65,12 @@ class PostgresqlSite(Site):
             conf = self[name].conf
             conf.write_text(re.sub(r"(?ms)^time \{.*?\}\n", "", conf.read_text()) + times)
             if services and name in self.data_nodes:
-                self.execute(name, "koi", "service", "add", "postgresql")
+                self.execute(name, "koi", "service", "add", self.template)
                 self.execute(name, "koi", "service", "add", "vip", f"{VIP}/24")
             self[name].start()
 
-    def create_application(self, master):
-        statements = ("CREATE ROLE app LOGIN PASSWORD 'app-secret'", "CREATE DATABASE app OWNER app")
-        self.psql(master, *statements)
-        with self.connect() as connection:
-            connection.query(Writer.TABLE)
-
-    def psql(self, name, *statements):
-        options = [word for statement in statements for word in ("-c", statement)]
-        psql = str(server_programs() / "psql")
-        return self.execute(name, "runuser", "-u", "postgres", "--", psql, "-XAtq", *options).strip()
-
-    def connect(self, timeout=60):
-        return Connection(APPLICATION, timeout, self.network.machine("client"))
-
     def start_writer(self, **options):
-        self.writer = Writer([APPLICATION], self.network.machine("client"), **options)
+        self.writer = self.new_writer(**options)
         self.writer.start()
         self.await_writes()
         return self.writer
@@ -119,17 +97,10 @@ class PostgresqlSite(Site):
         master = self.settled(late=True)
         if master is None or len(self.running()) < len(self.machines):
             return None
-        query = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = 'quorum'"
-        with contextlib.suppress(demo.Failure):  # the master has changed meanwhile
-            if self.psql(master, query) == str(len(self.data_nodes) - 1):
-                return master
-        return None
+        return master if self.acknowledging(master) == len(self.data_nodes) - 1 else None
 
     def await_replicating(self):
         return demo.await_that(self.replicating, PATIENCE, "every node is master or standby", 0.3)
-
-    def postmaster(self, name):
-        return int((self.data(name) / "postmaster.pid").read_text().split()[0])
 
     def power_off(self, name):
         """Nothing leaves the machine any more, and its processes and the virtual IP are gone."""
@@ -140,6 +111,57 @@ class PostgresqlSite(Site):
     def power_on(self):
         self.network.heal()
         self.start()
+
+    def remove(self):
+        if self.writer is not None:
+            self.writer.stop()
+        super().remove()
+
+
+class PostgresqlSite(DatabaseSite):
+    """Each machine has the unused cluster `main`, as after installing the package. A client has none."""
+
+    template = "postgresql"
+
+    def __init__(self, names=("a", "b", "c"), witnesses=()):
+        super().__init__(names, witnesses)
+        self.version = server_programs().parent.name
+        image = self[self.data_nodes[0]].folder / "postgresql"
+        for part in ("etc", "run", "lib", "log", "shm"):
+            (image / part).mkdir(parents=True)
+            shutil.chown(image / part, "postgres", "postgres")
+        self.execute(self.data_nodes[0], "pg_createcluster", self.version, "main", "--", "--no-sync")
+        for name in self.data_nodes[1:]:
+            run("cp", "-a", image, self[name].folder)
+
+    def data(self, name):
+        return self[name].folder / "postgresql/lib" / self.version / "main"
+
+    def create_application(self, master):
+        statements = ("CREATE ROLE app LOGIN PASSWORD 'app-secret'", "CREATE DATABASE app OWNER app")
+        self.psql(master, *statements)
+        with self.connect() as connection:
+            connection.query(Writer.TABLE)
+
+    def psql(self, name, *statements):
+        options = [word for statement in statements for word in ("-c", statement)]
+        psql = str(server_programs() / "psql")
+        return self.execute(name, "runuser", "-u", "postgres", "--", psql, "-XAtq", *options).strip()
+
+    def connect(self, timeout=60):
+        return Connection(APPLICATION, timeout, self.network.machine("client"))
+
+    def new_writer(self, **options):
+        return Writer([APPLICATION], self.network.machine("client"), **options)
+
+    def acknowledging(self, master):
+        query = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = 'quorum'"
+        with contextlib.suppress(demo.Failure):  # the master has changed meanwhile
+            return int(self.psql(master, query))
+        return None
+
+    def postmaster(self, name):
+        return int((self.data(name) / "postmaster.pid").read_text().split()[0])
 
     def complaints(self):
         text = [super().complaints()]

@@ -1,0 +1,125 @@
+"""MariaDB under real daemons: two data nodes and a witness from one `koi apply`, under a writing client."""
+
+import os
+import shutil
+import signal
+import sys
+import time
+import unittest
+from datetime import UTC, datetime
+
+from definition_case import DefinitionCase
+
+from harness.case import timing
+from harness.mariadb_client import Connection
+from harness.mariadb_site import MariadbSite, definition, missing_for_mariadb
+from harness.pgclient import DatabaseError
+
+READS = "group reads {\n service vip { template vip  address 10.9.0.101/24  standby_of default }\n}\n"
+
+
+class AppliedCase(DefinitionCase):
+    witnesses = ()
+
+    @classmethod
+    def setUpClass(cls):
+        if (reason := missing_for_mariadb()) is not None:
+            raise unittest.SkipTest(reason)
+        cls.site = MariadbSite(cls.names, cls.witnesses)
+        cls.addClassCleanup(cls.site.remove)
+
+    def setUp(self):
+        if self.site.writer is None:
+            self.site.install(timing("time {\n  profile normal\n}\n"), services=False)
+            self.settle()
+            self.assertEqual("done", self.apply(definition())["state"])
+            self.site.create_application(self.site.await_replicating())
+            self.site.start_writer(pause=0.05)
+        self.primary = self.site.await_replicating()
+
+    def survive(self, what, fault):
+        """Returns the master, once every node is back and no acknowledged row is lost."""
+        since = time.monotonic()
+        fault()
+        self.site.await_writes()
+        self.site.power_on()
+        self.primary = self.site.await_replicating()
+        self.site.await_writes()
+        self.assertEqual([], self.site.lost_rows())
+        print(f"{what}: outage {self.site.writer.longest_outage(since):.2f} s", file=sys.stderr, flush=True)
+        return self.primary
+
+    def standby(self):
+        return next(name for name in self.site.data_nodes if name != self.primary)
+
+    def ask_all(self, query):
+        return {self.site.sql(name, query)[0][0] for name in self.site.data_nodes}
+
+
+class TwoDataNodesTest(AppliedCase):
+    witnesses = ("c",)
+
+    def test_each_power_loss_a_crash_and_a_move_lose_no_row(self):
+        site, first = self.site, self.primary
+        self.assertNotEqual(first, self.survive("master", lambda: site.power_off(first)))
+        self.survive("standby", lambda: site.power_off(first))
+        self.survive("witness", lambda: site.power_off("c"))
+        pid = int((site.data(self.primary) / ".koi/pid").read_text())
+        self.survive("server", lambda: os.kill(pid, signal.SIGKILL))
+        with site.connect() as privileged:
+            target = self.standby()
+            self.assertEqual(
+                target, self.survive("move", lambda: self.obeyed(site["a"], "move", "default", target))
+            )
+            self.assertRaises(DatabaseError, privileged.query, "INSERT INTO written VALUES (-1)")
+
+    def test_settings_are_tested_set_and_rolled_out_by_a_restart(self):
+        refusal = self.site["a"].koi("apply", self.file(definition(no_such=1)))
+        self.assertIn("unknown variable 'no_such=1'", refusal.stdout)
+        self.assertNotEqual(0, refusal.returncode)
+        self.apply(definition(max_connections=77, back_log=99))
+        self.assertEqual({"77"}, self.ask_all("SELECT @@max_connections"))
+        self.eventually(lambda: "back_log" in self.site["a"].koi("status").stdout, "a restart is pending")
+        self.survive("rolling restart", lambda: self.change("restart", "mariadb", "--yes"))
+        self.assertEqual({"99"}, self.ask_all("SELECT @@back_log"))
+
+    def test_standby_that_was_written_to_is_named_and_reinitialised(self):
+        standby, machine = self.standby(), self.site["a"]
+        self.site.sql(standby, "CREATE DATABASE stray")
+        self.eventually(lambda: "transactions of its own" in machine.koi("status").stdout, "it is named")
+        self.assertNotEqual(0, machine.koi("move", "default", standby).returncode)
+        self.survive("reinit", lambda: self.site.execute("a", "koi", "replica", "reinit", standby, "--yes"))
+        self.assertIn(".koi/old-", machine.koi("replica", "list").stdout)
+        self.site.execute("a", "koi", "replica", "prune", "--yes")
+        self.assertEqual([], list(self.site.data(standby).glob(".koi/old-*")))
+
+
+class ThreeDataNodesTest(AppliedCase):
+    def test_failover_read_address_asynchronous_mode_and_restore(self):
+        site, first = self.site, self.primary
+        self.assertNotEqual(first, self.survive("master", lambda: site.power_off(first)))
+        self.survive("move", lambda: self.obeyed(site["a"], "move", "default", first))
+
+        site.folder.chmod(0o755)
+        (backups := site.folder / "backups").mkdir()
+        shutil.chown(backups, "mysql")
+        keys = (f"backup_folder {backups}", "backup_interval 24h", "sync_replicas 0", "max_failover_lag 1000")
+        self.apply(definition(*keys) + READS, "--yes")
+        self.eventually(
+            lambda: site["a"].koi("status").stdout.startswith("OK (ASYNC)"), "it is asynchronous", 180
+        )
+        with Connection("10.9.0.101:3306", 30, site.network.machine("client")) as reader:
+            self.assertEqual([["1"]], reader.query("SELECT @@read_only IN (1, 'ON')"))
+        self.eventually(lambda: list(backups.glob("backups/*/koi_record")), "the first backup is taken", 180)
+
+        site.writer.stop()
+        site.await_equal_checksums()
+        time.sleep(1.1)
+        before = datetime.now(UTC).strftime("%Y-%m-%d %H:%M:%S+00")
+        with site.connect() as session:
+            session.query("DROP TABLE written")
+        self.assertIn("can restore from", site["a"].koi("replica", "backups").stdout)
+        self.site.execute("a", "koi", "replica", "restore", "--to", before, "--yes")
+        self.eventually(lambda: site["a"].koi("status").stdout.startswith("OK"), "all follow again", 300)
+        self.assertEqual([], site.lost_rows())
+        site.await_equal_checksums()

@@ -1,0 +1,98 @@
+"""Backups, restores and copies, with real servers and without a daemon."""
+
+import re
+import shutil
+import time
+from datetime import UTC, datetime
+
+from mariadb_scripts import ScriptsCase
+
+from harness.mariadb_client import Connection
+
+ROWS = "SELECT GROUP_CONCAT(id ORDER BY id SEPARATOR ' ') FROM app.written"
+
+
+def moment():
+    """A whole second that lies between what came before and what follows."""
+    second = int(time.time()) + 1
+    time.sleep(second + 0.1 - time.time())
+    return datetime.fromtimestamp(second, UTC).isoformat()
+
+
+class BackupTest(ScriptsCase):
+    def setUp(self):
+        super().setUp()
+        self.backups = self.folder / "backups"
+        self.backups.mkdir()
+        shutil.chown(self.backups, "mysql")
+        for node in (self.a, self.b):
+            node.variables["BACKUP_FOLDER"] = self.backups
+
+    def rows_of_copy(self, node, to):
+        output = node.run("./copy", KOI_COPY="create", KOI_RESTORE_TO=to)
+        with Connection(re.search("KOI_CONNECT --socket=(.*)", output)[1]) as session:
+            ((rows,),) = session.query(ROWS)
+        self.assertIn("Removed", node.run("./copy", KOI_COPY="remove"))
+        return rows
+
+    def test_restore_crosses_a_failover_and_can_be_undone(self):
+        a, b = self.a, self.b
+        self.form(b)
+        a.await_status(a, "KOI_BACKUP 0\n")
+        a.run("./backup")
+        a.insert(2)
+        a.sql("FLUSH BINARY LOGS")
+        a.insert(3)
+        b.position()
+        self.begin_insert(a, 99)
+        a.run("./restore", KOI_RESTORE="check", KOI_RESTORE_TO="latest")  # which archives row 99
+        a.demote("lease-lost")
+        b.promote()
+        b.insert(4)
+        before = moment()
+        b.sql("DELETE FROM app.written")
+        b.insert(5)
+        after = moment()
+
+        target = {"KOI_RESTORE_TO": before, "KOI_RESTORE_ID": 7}
+        b.run("./restore", KOI_RESTORE="prepare", **target)
+        self.assertEqual("5", b.sql(ROWS))
+        b.run("./stop")
+        for _ in range(2):
+            b.run("./restore", KOI_RESTORE="install", **target)
+        b.run("./start")
+        b.promote()
+        b.insert(6)
+        b.await_rows("1 2 3 4 6")
+        a.run("./start")
+        a.follow(b, KOI_KEEP_DATA=1)
+        a.await_rows("1 2 3 4 6")
+        self.assertEqual(1, b.status(b).count("KOI_SOLE_COPY"))
+        b.run("./restore", KOI_RESTORE="check", KOI_RESTORE_TO="latest")
+        self.assertEqual("1 2 3 4 6", self.rows_of_copy(a, "latest"))
+        self.assertEqual("5", self.rows_of_copy(a, after))
+        self.assertEqual(1, a.run("./list-backups").count("KOI_PERIOD"))
+
+    def test_old_backups_expire_and_a_gap_or_another_owner_is_named(self):
+        a = self.a
+        a.variables["KEEP_BACKUPS"] = 1
+        self.form()
+        for row in (2, 3):
+            a.sql("FLUSH BINARY LOGS")
+            a.run("./backup")
+            a.insert(row)
+        gtid = a.sql("SELECT @@gtid_binlog_pos")
+        for row in (4, 5):
+            a.sql("FLUSH BINARY LOGS")
+            a.insert(row)
+        a.run("./restore", KOI_RESTORE="check", KOI_RESTORE_TO="latest")
+        self.assertEqual(1, a.run("./list-backups").count("KOI_BACKUP_SET"))
+        first, second, _ = sorted(self.backups.glob("binlogs/*/koi-bin.*"))
+        self.assertEqual("koi-bin.000003", first.name)
+        second.unlink()
+        failure = a.run("./copy", code=1, KOI_COPY="create", KOI_RESTORE_TO="latest")
+        self.assertIn(f"The archive lacks what follows GTID {gtid}", failure)
+        self.assertEqual("1 2 3", self.rows_of_copy(a, f"position {gtid}"))
+        (self.backups / "owner").write_text("another\n")
+        self.assertIn("belongs to another cluster", a.run("./backup", code=1))
+        a.await_status(a, "KOI_ARCHIVER failing")
