@@ -6,6 +6,7 @@ import dev.koi.cli.keepalived.UserCommand.Account;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the definition of a tracked script, process or file into a service that checks it. */
@@ -20,6 +21,7 @@ final class Checks {
   private static final long SHORTEST_MILLIS = 100;
   private static final int MAX_COUNT = 1000;
   private static final int MAX_PROCESSES = 65_535;
+  private static final Pattern MARIADB = Pattern.compile("(?i)mysql|mariadb|\\b3306\\b");
 
   private final Function<Statement, Account> usualAccount;
   private final Findings findings;
@@ -64,6 +66,7 @@ final class Checks {
                 "expect_failure",
                 command.arguments(List.of(Double.toString(timeout / 1e3)), List.of()))
             : Wrapper.call("expect_success", command.arguments(List.of(), List.of()));
+    pointToMariadb(block, script);
     translated(block, "script interval timeout weight rise fall user init_fail");
     return content(settings, weight.ranks(), call, command.hasArguments());
   }
@@ -101,9 +104,20 @@ final class Checks {
         block,
         "process param_match weight quorum quorum_max delay terminate_delay fork_delay"
             + " full_command");
+    pointToMariadb(block, process);
     findings.different(block, "koi looks for the process once a second, with pgrep");
     return content(
         settings, weight.ranks(), Wrapper.call("expect_processes", arguments), words.size() > 1);
+  }
+
+  /** An address that follows a check moves whether or not the other server has the last commits. */
+  private void pointToMariadb(Statement block, Statement check) {
+    if (MARIADB.matcher(block.words() + " " + check.words()).find()) {
+      findings.different(
+          check,
+          "it only checks the database, so a failover can still lose commits; for MariaDB, see"
+              + " docs/mariadb/existing.md");
+    }
   }
 
   private static String endOfPattern(@Nullable Statement match, boolean hasArguments)

@@ -128,6 +128,22 @@ class TranslatorTest {
   }
 
   @Test
+  void aCheckOfMysqlOrMariadbPointsToTheTemplate() throws Exception {
+    Map<String, Boolean> checks =
+        Map.of(
+            "vrrp_script up {\nscript /etc/check_MySQL.sh\n}\n", true,
+            "vrrp_script up {\nscript \"/bin/nc -z localhost 3306\"\n}\n", true,
+            "vrrp_track_process up {\nprocess mariadbd\n}\n", true,
+            "vrrp_script up {\nscript \"/bin/nc -z localhost 33060\"\n}\n", false);
+    for (Map.Entry<String, Boolean> check : checks.entrySet()) {
+      String kind = check.getKey().startsWith("vrrp_script") ? "script" : "process";
+      Translation translation = translate(check.getKey() + instance("track_" + kind + " { up }"));
+      String findings = translation.findings().toString();
+      assertEquals(check.getValue(), findings.contains("docs/mariadb/existing.md"), findings);
+    }
+  }
+
+  @Test
   void aSyncGroupBecomesOneGroupThatKoiAccepts() throws Exception {
     Translation translation = translate(EVERYTHING);
     assertHas(
