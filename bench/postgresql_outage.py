@@ -13,7 +13,7 @@ from bench.patroni_site import ADDRESSES, PatroniSite
 from harness.cluster import await_that
 from harness.network import run
 from harness.pgclient import Writer
-from harness.postgresql_site import APPLICATION, PATIENCE, VIP, PostgresqlSite
+from harness.postgresql_site import APPLICATION, PATIENCE, VIP, DatabaseSite, PostgresqlSite
 
 
 class KoiSite:
@@ -65,7 +65,7 @@ class KoiSite:
         self.site.execute(master, "koi", "restart", "postgresql")
 
 
-def idle_cpu(site: KoiSite | PatroniSite, seconds: float = 30) -> list[float]:
+def idle_cpu(site: KoiSite | PatroniSite | DatabaseSite, seconds: float = 30) -> list[float]:
     """Percent of a core for each node, with its database and all scripts. Stop the client first."""
 
     network = site.network
@@ -91,7 +91,7 @@ def pauses(writer: Writer, since: float, longer_than: float) -> int:
     return sum(later - earlier > longer_than for earlier, later in itertools.pairwise(times))
 
 
-def outage(site: KoiSite | PatroniSite, fault: Callable[[str], None]) -> float:
+def outage(site: KoiSite | PatroniSite | DatabaseSite, fault: Callable[[str], None]) -> float:
     """In milliseconds."""
 
     def await_writes() -> None:

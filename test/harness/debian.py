@@ -156,6 +156,26 @@ def backup_root(version=12):
     return CACHE / name
 
 
+def mariadb_root(version=12):
+    """The minimal root with MariaDB and keepalived, whose units are disabled."""
+    name = f"{SUITES[version]}-mariadb"
+    with building(name) as root:
+        if root:
+            run("cp", "-a", minimal_root(version), root)
+            install_stopped(root, "mariadb-server mariadb-backup keepalived iproute2 procps jq")
+            chroot(root, "systemctl disable mariadb keepalived")
+            chroot(root, "systemctl mask apt-daily.timer apt-daily-upgrade.timer")
+    return CACHE / name
+
+
+def install_stopped(root, packages):
+    no_starts = root / "usr/sbin/policy-rc.d"
+    no_starts.write_text("#!/bin/sh\nexit 101\n")
+    no_starts.chmod(0o755)
+    chroot(root, f"apt-get install -y --no-install-recommends {packages}")
+    no_starts.unlink()
+
+
 def network_manager_root() -> Path:
     """The minimal root of Debian 13 with NetworkManager, which is not enabled, and a DHCP server."""
     name = f"{SUITES[13]}-network-manager"

@@ -57,15 +57,17 @@ exec /busybox switch_root /root /sbin/init
 """
 
 
-def build(package: Path | None) -> Path:
-    """A folder with vmlinuz, initrd.img and root.img, which has this .deb. It is cached in build/debian."""
-    recipe = repr((FILES, TRIM, INIT)).encode() + (package.read_bytes() if package else b"")
+def build(package: Path | None, packages: str = "") -> Path:
+    """A folder with vmlinuz, initrd.img and root.img, which has this .deb and these packages; cached."""
+    recipe = (repr((FILES, TRIM, INIT)) + packages).encode() + (package.read_bytes() if package else b"")
     name = f"{debian.SUITES[VERSION]}-guest-{hashlib.sha256(recipe).hexdigest()[:12]}"
     with debian.building(name) as folder:
         if folder:
             folder.mkdir()
             root = folder / "root"
             run("cp", "-a", debian.storage_root(VERSION), root)
+            if packages:
+                debian.install_stopped(root, packages)
             fill_root(root, package)
             shutil.copy(root / "vmlinuz", folder)
             write_initrd(root, folder)

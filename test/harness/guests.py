@@ -141,12 +141,12 @@ class Guest:
 class Site:
     """The guests get 192.0.2.1, .2 and so on. Add all, and their disks, before `power_on`."""
 
-    def __init__(self, with_koi: bool = True) -> None:
+    def __init__(self, with_koi: bool = True, packages: str = "") -> None:
         require("qemu-system-x86_64", "qemu-img", "debootstrap", "mke2fs", "busybox", "ip", "nft")
         if platform.machine() != "x86_64":
             raise unittest.SkipTest("needs x86_64")
         self.package = debian.deb() if with_koi else None
-        self.image = guest_image.build(self.package)
+        self.image = guest_image.build(self.package, packages)
         self.folder = Path(tempfile.mkdtemp(prefix="koi-guests-"))
         self.network = Network()
         self.guests: list[Guest] = []

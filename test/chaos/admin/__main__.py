@@ -21,6 +21,7 @@ from . import (
     busy_actions,
     definition_actions,
     faults,
+    mariadb_actions,
     operations,
     postgresql_actions,
     redis_actions,
@@ -33,6 +34,7 @@ from .deck import UPGRADE, Action, Deck
 from .evidence import keep_evidence
 from .installation import install
 from .machines import Site
+from .mariadb import BusyMariaDB, MariaDB
 from .pgbackrest import PgBackRest
 from .postgresql import PostgreSQL
 from .redis import Redis
@@ -41,21 +43,28 @@ from .run import NotApplied, Run
 
 PASSED, FAILED, CANNOT_RUN = 0, 1, 3
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
-DATABASES: dict[str, type[Database]] = {"postgresql": PostgreSQL, "pgbackrest": PgBackRest, "redis": Redis}
+DATABASES: dict[str, type[Database]] = {
+    "postgresql": PostgreSQL,
+    "pgbackrest": PgBackRest,
+    "redis": Redis,
+    "mariadb": MariaDB,
+}
 COMMON = faults.ACTIONS + operations.ACTIONS + definition_actions.ACTIONS + replica_actions.COMMON
 PARTICULAR = {
     "postgresql": postgresql_actions.ACTIONS + replica_actions.POSTGRESQL,
     "pgbackrest": replica_actions.POSTGRESQL + replica_actions.PGBACKREST,
     "redis": redis_actions.ACTIONS,
+    "mariadb": mariadb_actions.ACTIONS,
 }
 
 
 def actions_of(database: str, busy: bool) -> dict[str, Action]:
-    """The last release cannot run pgBackRest, so that run has no upgrade."""
-    chosen = busy_actions.COMMON + busy_actions.ACTIONS if busy else COMMON + PARTICULAR[database]
+    """The last release cannot run pgBackRest or MariaDB, so those runs have no upgrade."""
+    when_busy = mariadb_actions.BUSY if database == "mariadb" else busy_actions.ACTIONS
+    chosen = busy_actions.COMMON + when_busy if busy else COMMON + PARTICULAR[database]
     actions = {action.name: action for action in chosen}
-    if database == "pgbackrest":
-        del actions[UPGRADE]
+    if database in ("pgbackrest", "mariadb"):
+        actions.pop(UPGRADE, None)
     return actions
 
 
@@ -93,10 +102,10 @@ def parse_options() -> argparse.Namespace:
         "--revert", choices=REVERTS, help="take this fix out, and run the action that needs it"
     )
     parser.add_argument("--keep", action="store_true", help="keep the logs of a run that passes, too")
-    busy = parser.add_argument_group("a busy PostgreSQL")
+    busy = parser.add_argument_group("a busy database")
     busy.add_argument("--busy", action="store_true", help="pgbench, a standby that lags, and low WAL limits")
     busy.add_argument("--size", type=positive, metavar="MB", help="of the database (default: 2048)")
-    busy.add_argument("--connections", type=positive, metavar="N", help="of pgbench (default: 1000)")
+    busy.add_argument("--connections", type=positive, metavar="N", help="default: 1000, with MariaDB 200")
     busy.add_argument(
         "--rate", type=positive, metavar="N", help="transactions a second (default: one for 10 connections)"
     )
@@ -109,11 +118,11 @@ def parse_options() -> argparse.Namespace:
             options.busy = True
             options.size, options.connections = options.size or 30, options.connections or 50
     options.database = options.database or "postgresql"
-    if options.busy and options.database != "postgresql":
-        parser.error("--busy needs --database postgresql")
+    if options.busy and options.database not in ("postgresql", "mariadb"):
+        parser.error("--busy needs --database postgresql or mariadb")
     if not options.busy and (options.size or options.connections or options.rate):
         parser.error("--size, --connections and --rate need --busy")
-    connections = options.connections or 1000
+    connections = options.connections or (200 if options.database == "mariadb" else 1000)
     options.shape = Shape(options.size or 2048, connections, options.rate or connections / 10)
     known = actions_of(options.database, options.busy)
     options.actions = ",".join(options.only or known).split(",")
@@ -139,6 +148,8 @@ def obstacle(database: str, busy: bool) -> str | None:
         return f"missing: {', '.join(missing)}"
     if cgroup_mount() is None:
         return "cgroup v2 is not mounted"
+    if database == "mariadb":
+        return None if ctypes.util.find_library("mariadb") else "missing: libmariadb3"
     if database != "redis" and ctypes.util.find_library("pq") is None:
         return "missing: libpq5"
     if busy and pgbench_program() is None:
@@ -167,11 +178,12 @@ class Session:
         self.log(f"seed {options.seed}, {options.database}, Debian {options.debian}, {package.name}")
         site = Site(root, cleanup, data_on_disk=options.busy)
         package = Path(shutil.copy(package, site.folder))  # another build may replace it meanwhile
-        database = (
-            BusyPostgreSQL(site, options.shape, cleanup, self.log_detail)
-            if options.busy
-            else DATABASES[options.database](site)
-        )
+        if not options.busy:
+            database = DATABASES[options.database](site)
+        elif options.database == "mariadb":
+            database = BusyMariaDB(site, options.shape, cleanup)
+        else:
+            database = BusyPostgreSQL(site, options.shape, cleanup, self.log_detail)
         run = Run(site, database, package, self.log_detail)
         try:
             install(site, run.database, first_package)
@@ -244,7 +256,8 @@ def main() -> int:
     try:
         if reason := obstacle(options.database, options.busy):
             raise AssertionError(reason)
-        make_root = debian.backup_root if options.database == "pgbackrest" else debian.database_root
+        roots = {"pgbackrest": debian.backup_root, "mariadb": debian.mariadb_root}
+        make_root = roots.get(options.database, debian.database_root)
         root, package = make_root(options.debian), debian.deb()
         first_package = debian.released_deb() if UPGRADE in options.actions else package
     except AssertionError as reason:

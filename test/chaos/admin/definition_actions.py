@@ -25,6 +25,7 @@ FAULTS = {
         faults.power_all,
     ],
 }
+FAULTS["mariadb"] = FAULTS["postgresql"]
 
 
 def change(run: Run, words: str, expected: str) -> dict[str, Any]:

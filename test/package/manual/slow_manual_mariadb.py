@@ -1,0 +1,60 @@
+"""The pages on MariaDB, on Debian 13 machines with the .deb."""
+
+import slow_manual
+from walkthrough import Walkthrough
+
+from harness import debian
+from harness.debian import eventually
+
+ALONE = True
+
+REPLICATION = (
+    "CHANGE MASTER TO MASTER_HOST = '192.0.2.{peer}', MASTER_USER = 'old', MASTER_PASSWORD = 'old', "
+    "MASTER_CONNECT_RETRY = 1; START SLAVE"
+)
+KEEPALIVED = """vrrp_instance db {
+  interface lan
+  virtual_router_id 5
+  priority PRIORITY
+  virtual_ipaddress { 192.0.2.10/24 }
+}
+"""
+
+
+class MariadbTest(slow_manual.ManualCase):
+    def setUp(self):
+        super().setUp()
+        self.root = debian.mariadb_root(13)
+
+    def start_page(self):
+        return Walkthrough(
+            "start/mariadb.md", self.machines, lambda text: text.replace("-y koi\n", "-y ./koi_*.deb\n")
+        )
+
+    def test_start_page(self):
+        self.new_machines("abc")
+        page = self.start_page().until("Now cut")
+        self.power_off("b")
+        eventually(lambda: self.where("ip address | grep 192.0.2.10/") == ["a"], "a has the address")
+        page.finish()
+        self.power_on("b")
+        self.await_ok()
+
+    def test_from_keepalived_with_master_master_replication(self):
+        a, b, _ = self.new_machines("abc")
+        self.start_page().until("## 3.")
+        for number, machine in enumerate((a, b), 1):
+            options = f"[mariadbd]\\nlog_bin = old\\nserver_id = {number}\\nbind_address = *\\n"
+            machine.run(f"printf '{options}' >/etc/mysql/mariadb.conf.d/90-old.cnf")
+            machine.run("systemctl enable --now mariadb")
+            grant = "SET sql_log_bin = 0; GRANT REPLICATION SLAVE ON *.* TO old IDENTIFIED BY 'old'"
+            machine.run(f'mariadb -e "{grant}; {REPLICATION.format(peer=3 - number)}"')
+            device = machine.run("ip -o -4 address show to 192.0.2.0/24").split()[1]
+            text = KEEPALIVED.replace("lan", device).replace("PRIORITY", str(200 - number))
+            machine.run(f"cat >/etc/keepalived/keepalived.conf <<'END'\n{text}END")
+            machine.run("systemctl enable --now keepalived")
+        a.run('mariadb -e "CREATE DATABASE app; CREATE TABLE app.notes AS SELECT 1 AS n"')
+        eventually(lambda: len(self.where("mariadb -e 'SELECT n FROM app.notes'")) == 2, "b has the table")
+        self.page("mariadb/existing.md").finish()
+        self.assertEqual(["a", "b"], self.where("mariadb -e 'SELECT n FROM app.notes'"))
+        self.assertEqual([], self.where("ls -d /var/lib/mysql/.koi/old-*"))
