@@ -66,17 +66,17 @@ class Delays(HttpCase):
     def test_a_pause_is_measured_judged_and_remembered(self):
         master, (other, _) = self.settle()
         master.process.send_signal(signal.SIGSTOP)
-        time.sleep(1.5)  # the pause itself
+        time.sleep(2)  # the pause itself
         master.process.send_signal(signal.SIGCONT)
         self.settle()
         longest, time_outs = self.delays(other)
-        self.assertGreater(longest[master.name, "pause"], 1.2)
-        self.assertGreater(longest[other.name, "silence"], 1.2)
+        self.assertGreater(longest[master.name, "pause"], 1.5)
+        self.assertGreater(max(longest[n, "silence"] for n in "abc" if n != master.name), 1)
         for kind in ("flush", "round-trip", "guards"):
             self.assertGreater(longest[other.name, kind], 0)
         (lease,) = time_outs["leases"]
         self.assertEqual(("default", 4_000_000), (lease["group"], lease["limitMicros"]))
-        self.assertGreater(lease["unansweredMicros"], 1_500_000)
+        self.assertGreater(lease["unansweredMicros"], 2_000_000)
         held = {each["profile"]: each["held"] for each in time_outs["profiles"]}
         self.assertEqual((False, True), (held["normal"], held["patient"]))
         self.assertRegex(other.koi("doctor").stdout, r"\nnormal +no: ")

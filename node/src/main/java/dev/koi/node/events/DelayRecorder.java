@@ -38,6 +38,9 @@ public final class DelayRecorder {
   /** After a longer pause of this daemon, what it was waiting for is late by its own fault. */
   private static final Duration NOTABLE_PAUSE = Duration.ofMillis(50);
 
+  /** What was held up by such a pause arrives within this time after it. */
+  private static final Duration CATCHING_UP = Duration.ofMillis(250);
+
   private final HistoryFile file;
   private final Clock clock;
   private final Consumer<String> warnings;
@@ -56,6 +59,7 @@ public final class DelayRecorder {
   private @Nullable Moment due;
 
   private Moment woke;
+  private Moment pauseBegan;
   private Moment resumed;
   private Moment stepped;
   private Moment saved;
@@ -70,6 +74,7 @@ public final class DelayRecorder {
     this.warnings = warnings;
     Moment now = clock.now();
     woke = now;
+    pauseBegan = now;
     resumed = now;
     stepped = now;
     saved = now;
@@ -106,6 +111,10 @@ public final class DelayRecorder {
   private void paused(Duration took, Moment now) {
     record(Kind.PAUSE, "", took);
     if (took.compareTo(NOTABLE_PAUSE) > 0) {
+      Moment began = now.minus(took);
+      if (began.since(resumed).compareTo(NOTABLE_PAUSE) > 0) { // else the last one goes on
+        pauseBegan = began;
+      }
       resumed = now;
     }
   }
@@ -188,10 +197,13 @@ public final class DelayRecorder {
     record(kind, "", took);
   }
 
-  /** The part of a time that has just ended in which this daemon was running. */
+  /**
+   * A wait that has just ended, without this daemon's own pause if that is what it ended with. An
+   * earlier pause explains nothing: the wait went on after it.
+   */
   private Duration awake(Duration time, Moment now) {
-    Duration running = now.since(resumed);
-    return running.compareTo(time) < 0 ? running : time;
+    boolean catchingUp = now.since(resumed).compareTo(CATCHING_UP) <= 0;
+    return catchingUp ? time.minus(resumed.since(pauseBegan)) : time;
   }
 
   private void record(Kind kind, String about, Duration took) {

@@ -3,6 +3,11 @@ package dev.koi.node.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.delay.Delay;
+import dev.koi.core.lease.Profile;
+import dev.koi.core.lease.RunnerLease;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Clock;
 import dev.koi.node.port.HistoryFile;
@@ -12,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -34,6 +40,26 @@ class DelayRecorderTest implements Clock, HistoryFile {
     millis += 300;
     recorder.sleeps(now().plus(Duration.ofSeconds(1)), now());
     assertThat(longest(recorder)).containsExactly("pause 300");
+  }
+
+  @Test
+  void onlyAPauseAtTheEndOfAWaitIsTakenOffIt() {
+    assertThat(renewalAfter(300, 100, 2_600)).contains("renewal 2500");
+    assertThat(renewalAfter(2_600, 400, 0)).contains("renewal 2100");
+  }
+
+  /** A lease of profile relaxed waits, the daemon pauses, and the lease waits again. */
+  private List<String> renewalAfter(long before, long pause, long after) {
+    DelayRecorder recorder = started();
+    recorder.follows(new NodeId(new UUID(0, 1)), now());
+    RunnerLease lease =
+        RunnerLease.take(Epoch.NONE, Profile.RELAXED.lease(), now()).sent(1, now()).answered(1);
+    recorder.sleeps(now().plus(Duration.ofMillis(before)), now());
+    millis += before + pause;
+    recorder.woke(now());
+    millis += after;
+    recorder.renewed(GroupName.DEFAULT, lease, now());
+    return longest(recorder);
   }
 
   @Test
