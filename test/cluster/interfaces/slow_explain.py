@@ -91,7 +91,8 @@ class WitnessTest(HttpCase):
 
     def test_no_node_can_be_rebooted_without_the_witness(self):
         a, _, witness = self.nodes.values()
-        self.assertEqual(0, a.koi("status", "--wait", "2m").returncode)
+        status = a.koi("status", "--wait", "1m")
+        self.assertEqual(0, status.returncode, status.stdout)
         self.assertRegex(a.koi("simulate", "--all").stdout, r"\nwitness c +continues +none +none")
         self.assertEqual(0, a.koi("simulate", "--kill", "c", "--check").returncode)
 
