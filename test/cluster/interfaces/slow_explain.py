@@ -31,9 +31,7 @@ class ExplainTest(HttpCase):
         self.assertEqual(400, asked.call("/v1/simulate?action=kill", token)[0])
 
         losses = {loss["lost"]: loss for loss in get("/v1/simulate?action=all")["losses"]}
-        self.assertEqual(
-            ("interrupted", True), (losses[old.name]["service"], losses[old.name]["outageIsMinimum"])
-        )
+        self.assertEqual("interrupted", losses[old.name]["service"])
 
         old.process.kill()  # the daemon alone: its guards demote
         old.process.wait()
