@@ -9,7 +9,7 @@ import time
 from mariadb_scripts import PATIENCE, SERVER, ScriptsCase
 
 from harness.machines import demo
-from harness.mariadb_client import Connection
+from harness.mariadb_client import Connection, Writer
 from harness.pgclient import DatabaseError
 
 
@@ -17,19 +17,22 @@ class FailoverTest(ScriptsCase):
     def test_planned_move_closes_every_connection_and_copies_nothing(self):
         a, b = self.a, self.b
         self.form(b)
+        b.await_rows("1")
+        early = self.enterContext(b.client())
+        early.query("LOCK TABLES written READ")  # it holds the applier up
+        a.insert(0)
         with a.client() as privileged:
             self.assertEqual("", a.demote("move"))
             self.assertRaises(DatabaseError, privileged.query, "INSERT INTO written VALUES (99)")
         self.assertEqual(a.position(), b.position())
-        with b.client() as early:
-            b.promote(a)
-            self.assertRaises(DatabaseError, early.query, "SELECT 1")
+        b.promote(a)
+        self.assertRaises(DatabaseError, early.query, "SELECT 1")
         a.run("./start")
         a.status(b, 93)
         waiting = self.begin_insert(b, 2)
         self.assertNotIn("because", a.follow(b))
         waiting.answer()
-        a.await_rows("1 2")
+        a.await_rows("0 1 2")
         self.assertEqual("1", a.sql("SELECT @@read_only = 1 OR @@read_only = 'ON'"))
         self.assertEqual(b.position("monitor"), a.position("monitor"))
         self.assertNotIn("KOI_PROBLEM", a.status(b) + b.status(b))
@@ -226,3 +229,41 @@ class FailoverTest(ScriptsCase):
         time.sleep(0.3)
         b.status(a)
         self.assertIn("stands still", b.status(a, 93, STALL_SECONDS=0))
+
+    def test_many_clients_lose_no_row_when_both_servers_are_killed_again_and_again(self):
+        master, standby = self.a, self.b
+        self.form(standby)
+        servers = [f"{node.address}:{node.port}" for node in (master, standby)]
+        # Unlike the user of the other tests, these clients cannot write on a standby.
+        master.sql("REVOKE ALL, GRANT OPTION FROM app", "GRANT ALL ON app.* TO app")
+        master.sql("SET GLOBAL max_relay_log_size = 4096, GLOBAL max_binlog_size = 8192")
+        writers = [Writer(servers, pause=0.01, timeout=30) for _ in range(12)]
+        for number, writer in enumerate(writers, 1):
+            writer.first_id = number * 10**9
+            writer.start()
+            self.addCleanup(writer.stop)
+        for _ in range(4):
+            standby.sql("SET GLOBAL max_relay_log_size = 4096")
+            with standby.root_session() as reader:
+                reader.query("LOCK TABLES app.written READ")  # the applier falls behind
+                since = time.monotonic()
+                demo.await_that(
+                    lambda since=since: all(writer.rows_since(since) > 15 for writer in writers),
+                    PATIENCE,
+                    "all clients write",
+                )
+                standby.kill()
+            master.await_waiting_commit()
+            master.kill()
+            master, standby = standby, master
+            master.run("./start")
+            master.promote(standby)
+            with master.client() as session:
+                self.assertEqual([], [row for writer in writers for row in writer.lost_rows(session)])
+            standby.run("./start")
+            self.assertNotIn("Copying", standby.follow(master))
+            standby.status(master)
+        for writer in writers:
+            writer.stop()
+        checksum = "CHECKSUM TABLE app.written"
+        standby.await_answer(checksum, master.sql(checksum))

@@ -30,6 +30,7 @@ public record Promote(Instance db) {
     boolean isFirst = prepareData(server);
     new Starter(db).start();
     try (Connection session = server.connect()) {
+      endClients(session); // a reader's locks could hold up the applier
       new Replication(db, session).applyRelayLog(db.data());
       GtidState history = Server.applied(session);
       long id = Identities.primaryId(history, new SecureRandom()::nextLong);
@@ -42,13 +43,16 @@ public record Promote(Instance db) {
         Acknowledgements.writeMark(server); // from here on, no other database has this history
       }
       acknowledgements.assign(wanted, 0);
-      // SAFETY Q6: a session keeps the server id and the domain that it began with.
-      session.sessions().stream()
-          .filter(other -> other.isClient() && other.id() != session.id())
-          .forEach(session::end);
+      endClients(session); // SAFETY Q6: a session keeps the server id and the domain it began with
       acceptOwnWrites(acknowledgements, history);
       open(session);
     }
+  }
+
+  private static void endClients(Connection session) {
+    session.sessions().stream()
+        .filter(other -> other.isClient() && other.id() != session.id())
+        .forEach(session::end);
   }
 
   /** Returns whether koi has not used this data before. */
