@@ -96,3 +96,35 @@ class BackupTest(ScriptsCase):
         (self.backups / "owner").write_text("another\n")
         self.assertIn("belongs to another cluster", a.run("./backup", code=1))
         a.await_status(a, "KOI_ARCHIVER failing")
+
+    def test_probe_writes_counts_and_its_rows_are_in_a_verified_copy(self):
+        a, b = self.a, self.b
+        self.form(b)
+        a.run("./backup")
+
+        def probe(node, step, number=1, code=0, **more):
+            given = {"KOI_PROBE_ADDRESS": a.address, "KOI_PROBE_SERIES": "s", "KOI_TIMEOUT_MS": 30000, **more}
+            return node.run("./probe", code=code, KOI_PROBE=step, KOI_PROBE_NUMBER=number, **given)
+
+        self.assertIn("not the primary", probe(b, "setup", code=1))
+        probe(a, "setup")
+        for number in (1, 1, 2):
+            self.assertEqual("KOI_WRITTEN\n", probe(b, "use", number))
+        self.assertEqual("KOI_FOUND 2\n", probe(b, "count", 3))
+        probe(a, "reach", KOI_PROBE_ADDRESS=b.address)
+        self.assertIn("Cannot connect", probe(a, "reach", code=1, KOI_PROBE_ADDRESS=self.c.address))
+        self.assertIn("read-only", probe(a, "use", code=1, KOI_PROBE_ADDRESS=b.address))
+        probe(a, "allow", KOI_DRILL_FAULT="daemon")
+        a.sql("CREATE TABLE app.`odd``name` (n int) ENGINE = MyISAM")
+        self.assertIn("not InnoDB", probe(a, "allow", code=1, KOI_DRILL_FAULT="daemon"))
+
+        a.run("./restore", KOI_RESTORE="check", KOI_RESTORE_TO="latest")
+        drill = {"KOI_COPY": "verify", "KOI_RESTORE_TO": "latest", "KOI_DRILL_DATABASE": "koi_probe"}
+        passed = b.run("./copy", KOI_DRILL_QUERY="SELECT COUNT(*) = 2, 0 FROM writes", **drill)
+        self.assertRegex(passed, r"KOI_NEWEST_COMMIT \d{4}-\d\d-\d\d \d\d:\d\d:\d\d\+00")
+        self.assertIn("drill_query gives 0", b.run("./copy", code=1, KOI_DRILL_QUERY="SELECT 0", **drill))
+        self.assertFalse((b.state / "copy").exists())
+
+        b.position()
+        self.assertIn("did not answer", probe(b, "use", code=1, KOI_TIMEOUT_MS=3000))
+        self.assertIn("commits wait for a standby", probe(b, "use", code=1))

@@ -4,12 +4,15 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Locks;
 import dev.koi.drivers.kit.io.Processes;
-import dev.koi.drivers.mariadb.facts.GtidState;
+import dev.koi.drivers.mariadb.io.Connection;
+import dev.koi.drivers.mariadb.io.CopyCheck;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.PrivateServer;
 import dev.koi.drivers.mariadb.io.Restorer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.function.BiConsumer;
 
 /** Restores a copy that runs beside the service's server with only a socket, and removes it. */
 public record Copy(Instance db) {
@@ -19,7 +22,9 @@ public record Copy(Instance db) {
     Runnable work =
         switch (step) {
           case "check" -> () -> db.out().line(planned().explanation());
-          case "create" -> this::create;
+          case "create" -> () -> create(this::announce);
+          case "verify" -> () -> create(this::verify);
+          case "discard" -> this::discard;
           case "remove" -> this::removeAndSay;
           default -> throw Failure.unparsable("the variable KOI_COPY", step);
         };
@@ -62,7 +67,7 @@ public record Copy(Instance db) {
     return restorer;
   }
 
-  private void create() {
+  private void create(BiConsumer<PrivateServer, Restorer.Result> use) {
     Restorer restorer = planned();
     remove(); // what an interrupted call has left
     db.out().line(restorer.explanation());
@@ -70,16 +75,32 @@ public record Copy(Instance db) {
     Path data = Disk.makeUniqueFolder(parent(), "koi-copy-");
     Disk.link(home().resolve("data"), data);
     try {
-      GtidState state = restorer.restore(data, home());
-      Path socket = new PrivateServer(db, Restorer.sideOptions(db, home()), data, home()).socket();
-      Disk.write(home().resolve("complete"), "");
-      db.out()
-          .line("The copy runs in %s. Its last GTID is %s.".formatted(data, state.tips().text()));
-      db.out().line("KOI_CONNECT --socket=" + socket);
-      db.out().line("Connect with: mariadb --socket=" + socket);
-    } catch (Failure e) {
+      Restorer.Result result = restorer.restore(data, home());
+      use.accept(new PrivateServer(db, Restorer.sideOptions(db, home()), data, home()), result);
+    } finally {
+      discard();
+    }
+  }
+
+  private void announce(PrivateServer server, Restorer.Result result) {
+    Disk.write(home().resolve("complete"), "");
+    db.out().line("The copy runs. Its last GTID is " + result.state().tips().text() + ".");
+    db.out().line("KOI_CONNECT --socket=" + server.socket());
+    db.out().line("Connect with: mariadb --socket=" + server.socket());
+  }
+
+  private void verify(PrivateServer server, Restorer.Result result) {
+    try (Connection session = server.connect()) {
+      new CopyCheck(db, session).run();
+    }
+    String time = Instant.ofEpochSecond(result.newestCommit()).toString();
+    db.out().line("KOI_NEWEST_COMMIT " + time.replace('T', ' ').replace("Z", "+00"));
+  }
+
+  /** Only a user's copy becomes complete. */
+  private void discard() {
+    if (!Files.exists(home().resolve("complete"))) {
       remove();
-      throw e;
     }
   }
 

@@ -40,7 +40,7 @@ public record Restore(Instance db) {
     Path copy = data.emptyFolder(FOLDER);
     Path work = data.emptyFolder("restoring");
     try {
-      data.enrol(copy, restorer.restore(copy, work));
+      data.enrol(copy, restorer.restore(copy, work).state());
       Instance.store(Marker.KOI_RESTORED.in(copy), db.call().require("KOI_RESTORE_ID") + "\n");
       Disk.deleteTree(work);
     } catch (Failure e) {

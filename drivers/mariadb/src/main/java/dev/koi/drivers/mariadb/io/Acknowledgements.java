@@ -121,8 +121,10 @@ public record Acknowledgements(Instance db, Connection session) {
 
   public void admitStandbys() {
     admit(Identities.SHARED_ACCOUNT);
+    String shared = Sql.account(Identities.SHARED_ACCOUNT);
     session.run(
-        "GRANT SELECT (User) ON mysql.global_priv TO " + Sql.account(Identities.SHARED_ACCOUNT));
+        "GRANT SELECT (User) ON mysql.global_priv TO " + shared,
+        "GRANT SELECT, INSERT, DELETE ON `koi\\_probe`.* TO " + shared);
   }
 
   private void admit(String account) {
@@ -136,11 +138,7 @@ public record Acknowledgements(Instance db, Connection session) {
 
   /** Commits a transaction that changes nothing. It waits for a standby like any other. */
   public static void writeMark(Server server) {
-    try (Connection session = server.connect()) {
-      if (session.row("SELECT @@gtid_domain_id AS domain").number("domain") != 0) {
-        throw new Failure("MariaDB is no longer the primary.");
-      }
-      session.run("SET SESSION sql_log_bin = 1");
+    try (Connection session = server.connectForWrites()) {
       session.query("DROP TABLE IF EXISTS mysql.koi_mark", Connection.PATIENT);
     }
   }

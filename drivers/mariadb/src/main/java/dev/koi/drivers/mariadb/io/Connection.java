@@ -6,6 +6,7 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.mariadb.facts.Row;
 import dev.koi.drivers.mariadb.facts.Session;
+import dev.koi.drivers.mariadb.plan.Identities;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -17,7 +18,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -67,10 +68,12 @@ public final class Connection implements AutoCloseable {
   private final Packets packets;
   private final String peer;
   private final String localAddress;
+  private final boolean checksName;
   private volatile boolean late;
   private long id;
 
-  private Connection(Packets packets, String peer, String localAddress) {
+  private Connection(Packets packets, String peer, String localAddress, boolean checksName) {
+    this.checksName = checksName;
     this.packets = packets;
     this.peer = peer;
     this.localAddress = localAddress;
@@ -82,7 +85,7 @@ public final class Connection implements AutoCloseable {
       SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
       Packets packets =
           new Packets(channel, Channels.newInputStream(channel), Channels.newOutputStream(channel));
-      return new Connection(packets, "MariaDB", "")
+      return new Connection(packets, "MariaDB", "", false)
           .begin(Processes.user(), "", Optional.empty(), "sql_log_bin = 0, ", seconds);
     } catch (IOException e) {
       throw new Failure("Cannot connect to " + socket + ": " + e.getMessage(), e);
@@ -90,12 +93,22 @@ public final class Connection implements AutoCloseable {
   }
 
   public static Connection remote(Instance db, String host, String account, int seconds) {
+    return open(db, host, account, seconds, true);
+  }
+
+  /** For an address that any node may have, and that its certificate therefore need not name. */
+  public static Connection shared(Instance db, String host, int seconds) {
+    return open(db, host, Identities.SHARED_ACCOUNT, seconds, false);
+  }
+
+  private static Connection open(
+      Instance db, String host, String account, int seconds, boolean checksName) {
     Socket socket = new Socket();
     try {
       socket.setTcpNoDelay(true);
       socket.connect(new InetSocketAddress(host, db.port()), seconds * 1000);
       Packets packets = new Packets(socket, socket.getInputStream(), socket.getOutputStream());
-      return new Connection(packets, host, socket.getLocalAddress().getHostAddress())
+      return new Connection(packets, host, socket.getLocalAddress().getHostAddress(), checksName)
           .begin(account, db.password(), db.authority(), "", seconds);
     } catch (IOException e) {
       throw new Failure(
@@ -139,7 +152,7 @@ public final class Connection implements AutoCloseable {
         throw new IOException("it offers no TLS");
       }
       packets.write(hello.duplicate());
-      packets.secure(peer, authority.get());
+      packets.secure(peer, authority.get(), checksName);
     }
     byte[] proof = proof(password, Packets.take(salt.flip(), 20));
     hello.put((user + "\0").getBytes(UTF_8)).put((byte) proof.length).put(proof);
@@ -266,7 +279,7 @@ public final class Connection implements AutoCloseable {
     }
     List<Row> rows = new ArrayList<>();
     for (ByteBuffer row = read(); !isEnd(row); row = read()) {
-      Map<String, String> values = new HashMap<>();
+      Map<String, String> values = new LinkedHashMap<>();
       for (String column : columns) {
         values.put(column, Packets.text(row));
       }

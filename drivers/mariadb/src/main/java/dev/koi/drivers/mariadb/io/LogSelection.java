@@ -20,16 +20,17 @@ final class LogSelection {
   private GtidState held;
   private RestorePlan.Choice choice = RestorePlan.Choice.SKIP;
   private int written;
+  private long newestCommit;
 
   LogSelection(Instance db, RestorePlan plan, Path data) {
     this.db = db;
     this.plan = plan;
     this.data = data;
     held = plan.backup().state();
+    newestCommit = plan.backup().time();
   }
 
-  /** Returns the state after all of them. */
-  GtidState writeRelayLog() {
+  Restorer.Result writeRelayLog() {
     Repository repository = new Repository(db);
     for (ArchivedTerm term : repository.terms()) {
       if (choice != RestorePlan.Choice.END && !plan.isComplete(held)) {
@@ -42,7 +43,7 @@ final class LogSelection {
           "The archive lacks what follows GTID %s. --to-position restores up to there."
               .formatted(held.tips().text()));
     }
-    return held;
+    return new Restorer.Result(held, newestCommit);
   }
 
   private boolean continuesWith(Path file) {
@@ -75,6 +76,7 @@ final class LogSelection {
                 held = held.plus(new GtidState(List.of(next.gtid())));
                 range[0] = range[0] == 0 ? next.offset() : range[0];
                 range[1] = next.end();
+                newestCommit = next.time();
               }
             });
     LogFile.read(

@@ -38,8 +38,8 @@ final class Packets implements Closeable {
     this.out = out;
   }
 
-  /** Goes on within TLS, with a server whose certificate the authority has issued for this host. */
-  void secure(String host, Path authority) throws IOException {
+  /** Goes on within TLS, with a server whose certificate the authority has issued. */
+  void secure(String host, Path authority, boolean checksName) throws IOException {
     try (InputStream file = Files.newInputStream(authority)) {
       KeyStore trusted = KeyStore.getInstance("PKCS12");
       trusted.load(null, null);
@@ -54,7 +54,7 @@ final class Packets implements Closeable {
       SSLSocket tls =
           (SSLSocket) context.getSocketFactory().createSocket(plain, host, plain.getPort(), true);
       SSLParameters parameters = tls.getSSLParameters();
-      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+      parameters.setEndpointIdentificationAlgorithm(checksName ? "HTTPS" : "");
       tls.setSSLParameters(parameters);
       tls.startHandshake();
       in = new BufferedInputStream(tls.getInputStream());

@@ -19,6 +19,9 @@ import java.util.function.Consumer;
 public record Restorer(Instance db, RestorePlan plan) {
   private static final long HEADROOM_MEGABYTES = 512;
 
+  /** What was restored. Without a later transaction, the time is that of the backup. */
+  public record Result(GtidState state, long newestCommit) {}
+
   /** On the master, the archive is first brought up to date. */
   public static Restorer planned(Instance db, boolean mayArchive) {
     if (mayArchive && new Server(db).isPrimary() && db.has(Marker.PROMOTION)) {
@@ -49,11 +52,11 @@ public record Restorer(Instance db, RestorePlan plan) {
   }
 
   /**
-   * Returns the state of the result.
+   * Fills an empty data directory.
    *
    * @param work a folder for the files of the server that applies the logs
    */
-  public GtidState restore(Path data, Path work) {
+  public Result restore(Path data, Path work) {
     Consumer<String> progress = db.progress();
     Path backup = new Repository(db).backup(plan.backup().label());
     new Command(db.call(), "cp", "-R", "--", backup + "/.", data)
@@ -63,7 +66,7 @@ public record Restorer(Instance db, RestorePlan plan) {
         .orFail("Cannot copy " + backup);
     Disk.delete(data.resolve("koi_record"));
     Logs logs = new Logs(data);
-    GtidState state = new LogSelection(db, plan, data).writeRelayLog();
+    Result result = new LogSelection(db, plan, data).writeRelayLog();
     logs.repairRelayLog();
     List<String> lines = sideOptions(db, work);
     try (PrivateServer server = new PrivateServer(db, lines, data, work);
@@ -73,7 +76,7 @@ public record Restorer(Instance db, RestorePlan plan) {
       session.run("RESET SLAVE ALL");
     }
     logs.deleteRelayLog();
-    return state;
+    return result;
   }
 
   /** For a server beside the service's own, whose memory and files it must leave alone. */

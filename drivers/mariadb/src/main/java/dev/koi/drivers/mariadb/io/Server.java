@@ -1,5 +1,6 @@
 package dev.koi.drivers.mariadb.io;
 
+import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
@@ -46,6 +47,17 @@ public record Server(Instance db) {
 
   public Connection connect() {
     return Connection.local(Path.of(db.read(Marker.SOCKET)), 20);
+  }
+
+  /** A session whose writes are replicated. It fails on a standby, where they would be its own. */
+  public Connection connectForWrites() {
+    Connection session = connect();
+    if (session.row("SELECT @@gtid_domain_id AS domain").number("domain") != 0) {
+      session.close();
+      throw new Failure("MariaDB is not the primary.");
+    }
+    session.run("SET SESSION sql_log_bin = 1");
+    return session;
   }
 
   /** All that it has committed. */

@@ -58,7 +58,6 @@ public final class CommitRules {
     }
     return sessions.stream()
         .filter(one -> one.isClient() && !one.sendsLog())
-        .filter(one -> !one.user().equals(Identities.SHARED_ACCOUNT))
         .filter(one -> !one.user().equals(ownUser) || one.awaitsAcknowledgement())
         .sorted(Comparator.comparing(Session::awaitsAcknowledgement))
         .toList();

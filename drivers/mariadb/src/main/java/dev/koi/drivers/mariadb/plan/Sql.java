@@ -8,6 +8,10 @@ public final class Sql {
     return "'" + value.toString().replace("\\", "\\\\").replace("'", "''") + "'";
   }
 
+  public static String name(String identifier) {
+    return "`" + identifier.replace("`", "``") + "`";
+  }
+
   public static String account(String user) {
     return text(user) + "@'%'";
   }

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Names the tables that a crash can damage, and the events that a failover has turned off. */
-record SchemaCheck(Instance db) {
+public record SchemaCheck(Instance db) {
   private static final String TABLES =
       """
       SELECT CONCAT(table_schema, '.', table_name, ' (', engine, ')') AS name
@@ -52,8 +52,12 @@ record SchemaCheck(Instance db) {
 
   private static void survey(Instance db) {
     try (Connection session = new Server(db).connect()) {
-      db.note(Marker.SURVEY, names(session, TABLES) + "\n" + names(session, EVENTS));
+      db.note(Marker.SURVEY, otherEngines(session) + "\n" + names(session, EVENTS));
     }
+  }
+
+  public static String otherEngines(Connection session) {
+    return names(session, TABLES);
   }
 
   private static String names(Connection session, String query) {
