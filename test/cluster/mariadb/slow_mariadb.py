@@ -32,10 +32,13 @@ class AppliedCase(DefinitionCase):
         if self.site.writer is None:
             self.site.install(timing("time {\n  profile normal\n}\n"), services=False)
             self.settle()
-            self.assertEqual("done", self.apply(definition())["state"])
+            self.assertEqual("done", self.apply(self.first_definition())["state"])
             self.site.create_application(self.site.await_replicating())
             self.site.start_writer(pause=0.05)
         self.primary = self.site.await_replicating()
+
+    def first_definition(self):
+        return definition()
 
     def survive(self, what, fault):
         """Returns the master, once every node is back and no acknowledged row is lost."""
@@ -48,6 +51,12 @@ class AppliedCase(DefinitionCase):
         self.assertEqual([], self.site.lost_rows())
         print(f"{what}: outage {self.site.writer.longest_outage(since):.2f} s", file=sys.stderr, flush=True)
         return self.primary
+
+    def backup_folder(self):
+        self.site.folder.chmod(0o755)
+        (folder := self.site.folder / "backups").mkdir()
+        shutil.chown(folder, "mysql")
+        return folder
 
     def standby(self):
         return next(name for name in self.site.data_nodes if name != self.primary)
@@ -100,9 +109,7 @@ class ThreeDataNodesTest(AppliedCase):
         self.assertNotEqual(first, self.survive("master", lambda: site.power_off(first)))
         self.survive("move", lambda: self.obeyed(site["a"], "move", "default", first))
 
-        site.folder.chmod(0o755)
-        (backups := site.folder / "backups").mkdir()
-        shutil.chown(backups, "mysql")
+        backups = self.backup_folder()
         keys = (f"backup_folder {backups}", "backup_interval 24h", "sync_replicas 0", "max_failover_lag 1000")
         self.apply(definition(*keys) + READS, "--yes")
         self.eventually(
@@ -123,3 +130,26 @@ class ThreeDataNodesTest(AppliedCase):
         self.eventually(lambda: site["a"].koi("status").stdout.startswith("OK"), "all follow again", 300)
         self.assertEqual([], site.lost_rows())
         site.await_equal_checksums()
+
+
+class BackedUpTest(AppliedCase):
+    witnesses = ("c",)
+
+    def first_definition(self):
+        return definition(f"backup_folder {self.backup_folder()}")
+
+    def test_a_table_is_fetched_from_a_copy_and_the_service_is_handed_back(self):
+        site, standby = self.site, self.standby()
+        site.execute("a", "koi", "replica", "backup")
+        self.assertIn("Connect with", site.execute(standby, "koi", "replica", "copy", "--to", "latest"))
+        socket = "--socket=/var/lib/mysql/.koi/copy/private.sock"
+        self.assertIn(
+            "INSERT INTO `written`", site.execute(standby, "mariadb-dump", socket, "app", "written")
+        )
+        site.execute(standby, "koi", "replica", "copy", "--remove")
+        self.assertFalse((site.data(standby) / ".koi/copy").exists())
+
+        report = site.execute("a", "koi", "service", "hand-back", "mariadb", "--yes")
+        self.assertIn("standalone.cnf", report)
+        self.assertTrue((site.data(self.primary) / ".koi/standalone.cnf").exists())
+        self.assertTrue((site.data(standby) / "koi_member").exists())
