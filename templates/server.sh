@@ -87,6 +87,16 @@ http_status() (
   read -r -t 3 protocol code _ <&3 && [[ $protocol == HTTP/* ]] && echo "$code"
 )
 
+# probe_port PORT: ends a probe with the cause, unless that port of its address accepts a connection.
+probe_port() {
+  local output
+  # shellcheck disable=SC2016 # the inner shell expands them
+  output=$(LC_ALL=C timeout "$((KOI_TIMEOUT_MS * 9 / 10))e-3" \
+    bash -c ': <>"/dev/tcp/$0/$1"' "$KOI_PROBE_ADDRESS" "$1" 2>&1) && return 0
+  output=${output##*: }
+  fail "port $1 of $KOI_PROBE_ADDRESS: ${output:-no answer; a firewall drops it, or nobody has the address}"
+}
+
 # What a server passes requests to may run on the master only, so only there is its absence a problem.
 on_master() {
   [[ -n ${KOI_MASTER:-} && $KOI_MASTER == "${KOI_NODE:-}" ]]

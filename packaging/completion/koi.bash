@@ -15,6 +15,7 @@ _koi_value() {
     --etcd) echo 'nothing' ;;
     --etcd-prefix) echo 'nothing' ;;
     --expires) echo 'nothing' ;;
+    --fault) echo 'nothing' ;;
     --file) echo 'files' ;;
     --folder) echo 'files' ;;
     --for) echo 'nothing' ;;
@@ -29,6 +30,7 @@ _koi_value() {
     --move) echo 'nothing' ;;
     --name) echo 'nothing' ;;
     --node) echo 'nodes' ;;
+    --only) echo 'nothing' ;;
     --output) echo 'words text wide json' ;;
     --passphrase-file) echo 'files' ;;
     --password) echo 'nothing' ;;
@@ -74,6 +76,8 @@ _koi_argument() {
     'koi replica reinit:0') echo 'nodes' ;;
     'koi replica forget:0') echo 'groups' ;;
     'koi replica forget:1') echo 'nodes' ;;
+    'koi drill:0') echo 'groups' ;;
+    'koi drill report:0') echo 'groups' ;;
     'koi apply:0') echo 'files' ;;
     'koi restart:0') echo 'nothing' ;;
     'koi reload:0') echo 'nothing' ;;
@@ -181,6 +185,8 @@ _koi_options() {
     'koi replica restore') echo '--backup -c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait --node -o --output -p --port --ready --reason --secret -t --timeline --timeout --to --to-point --to-position --yes' ;;
     'koi replica copy') echo '--backup -c --color -d --debug --definition --dry-run -f --file --folder --group -h --help -C --no-color -o --output --port --remove --timeline --to --to-point --to-position' ;;
     'koi replica forget') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi drill') echo '-c --color -d --debug --dry-run --fault -f --file --force --group -h --help -H --host --id -C --no-color --no-wait --node --only -o --output -p --port --ready --reason --secret --settle -t --timeout --yes' ;;
+    'koi drill report') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi apply') echo '-c --color -d --debug --dry-run -f --file --force -h --help -H --host --id --in-place --local -C --no-color --no-wait -o --output --passphrase-file -p --port --ready --reason --secret --settle -t --timeout --yes' ;;
     'koi export') echo '-c --color -d --debug --encrypted -f --file --force -h --help -H --host --id --local -C --no-color -o --output --passphrase-file -p --port --secret -t --timeout --yes' ;;
     'koi restart') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id --in-place -C --no-color --no-wait --node -o --output -p --port --ready --reason --secret --settle -t --timeout --yes' ;;
@@ -269,9 +275,10 @@ _koi_options() {
 
 _koi_words() {
   case $1 in
-    'koi:0') echo 'status tree local failures events why failovers simulate group move promote demote elect replica apply export restart reload cancel start stop recover drain undrain maintenance reconfigure confirm-dead kv noop member package handover upgrade doctor exec backup restore force-new-cluster rejoin init join join-token witness import service config key token version help' ;;
+    'koi:0') echo 'status tree local failures events why failovers simulate group move promote demote elect replica drill apply export restart reload cancel start stop recover drain undrain maintenance reconfigure confirm-dead kv noop member package handover upgrade doctor exec backup restore force-new-cluster rejoin init join join-token witness import service config key token version help' ;;
     'koi group:0') echo 'list show' ;;
     'koi replica:0') echo 'list reinit prune backup backups restore copy forget' ;;
+    'koi drill:0') echo 'report' ;;
     'koi kv:0') echo 'get list set unset if cas watch export import' ;;
     'koi member:0') echo 'list add remove promote transfer' ;;
     'koi package:0') echo 'init run start stop status check remove' ;;
@@ -299,7 +306,7 @@ _koi() {
       continue
     fi
     case "$place $word" in
-      'koi status' | 'koi tree' | 'koi local' | 'koi failures' | 'koi events' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi replica' | 'koi replica list' | 'koi replica reinit' | 'koi replica prune' | 'koi replica backup' | 'koi replica backups' | 'koi replica restore' | 'koi replica copy' | 'koi replica forget' | 'koi apply' | 'koi export' | 'koi restart' | 'koi reload' | 'koi cancel' | 'koi start' | 'koi stop' | 'koi recover' | 'koi drain' | 'koi undrain' | 'koi maintenance' | 'koi reconfigure' | 'koi confirm-dead' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi noop' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi exec' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi init' | 'koi join' | 'koi join-token' | 'koi witness' | 'koi witness add' | 'koi witness list' | 'koi witness status' | 'koi witness remove' | 'koi import' | 'koi import keepalived' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service set' | 'koi service remove' | 'koi service hand-back' | 'koi service list' | 'koi service refresh' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi config history' | 'koi config rollback' | 'koi config decrypt' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi version')
+      'koi status' | 'koi tree' | 'koi local' | 'koi failures' | 'koi events' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi replica' | 'koi replica list' | 'koi replica reinit' | 'koi replica prune' | 'koi replica backup' | 'koi replica backups' | 'koi replica restore' | 'koi replica copy' | 'koi replica forget' | 'koi drill' | 'koi drill report' | 'koi apply' | 'koi export' | 'koi restart' | 'koi reload' | 'koi cancel' | 'koi start' | 'koi stop' | 'koi recover' | 'koi drain' | 'koi undrain' | 'koi maintenance' | 'koi reconfigure' | 'koi confirm-dead' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi noop' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi exec' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi init' | 'koi join' | 'koi join-token' | 'koi witness' | 'koi witness add' | 'koi witness list' | 'koi witness status' | 'koi witness remove' | 'koi import' | 'koi import keepalived' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service set' | 'koi service remove' | 'koi service hand-back' | 'koi service list' | 'koi service refresh' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi config history' | 'koi config rollback' | 'koi config decrypt' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi version')
         place="$place $word"
         continue
         ;;

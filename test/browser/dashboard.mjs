@@ -286,6 +286,29 @@ async function definition() {
   assert.ok(await page.locator("#definition").isHidden());
 }
 
+/** A real status with the results of drills. */
+async function proofs() {
+  const status = await (await fetch(`${url}/v1/status`)).json();
+  const time = new Date(Date.now() - 6.5 * 86_400_000).toISOString();
+  await page.route("**/v1/status*", (route) => route.fulfill({ json: status }));
+  await page.goto(url);
+  await master.waitFor();
+  assert.ok(await page.locator("#proofs-section").isHidden());
+  status.groups[0].proofs = [
+    { subject: "failover", node: "b", state: "proven", time, text: "2.4 s, nothing lost" },
+    { subject: "backup", node: "b", state: "changed", time, text: "restored in 41 s" },
+    { subject: "failover", node: "c", state: "failed", time, text: "<b>no route</b>" },
+  ];
+  const items = page.locator("#proofs li");
+  await items.first().getByText("failover to c failed 6 days ago: <b>no route</b>").waitFor();
+  await items.nth(1).getByText("The services have changed since.").waitFor();
+  await items.last().getByText("failover to b proven 6 days ago: 2.4 s, nothing lost").waitFor();
+  await inspect("proofs");
+  await page.setViewportSize({ width: 375, height: 740 });
+  await inspect("proofs-phone");
+  assert.deepEqual(errors, []);
+}
+
 /** Another server on loopback plays a foreign site. Even with the token its page gets nothing. */
 async function foreign() {
   await page.goto(await ask("other-site"));
@@ -301,7 +324,7 @@ async function foreign() {
 }
 
 try {
-  await { failover, large, advice, phone, definition, foreign }[scenario]();
+  await { failover, large, advice, phone, definition, proofs, foreign }[scenario]();
 } catch (error) {
   await page.screenshot({ path: `${screenshots}/failure.png` });
   console.error(errors);

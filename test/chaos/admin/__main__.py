@@ -20,6 +20,7 @@ from harness.pgbench import pgbench_program
 from . import (
     busy_actions,
     definition_actions,
+    drill_actions,
     faults,
     mariadb_actions,
     operations,
@@ -50,6 +51,7 @@ DATABASES: dict[str, type[Database]] = {
     "mariadb": MariaDB,
 }
 COMMON = faults.ACTIONS + operations.ACTIONS + definition_actions.ACTIONS + replica_actions.COMMON
+COMMON += drill_actions.ACTIONS
 PARTICULAR = {
     "postgresql": postgresql_actions.ACTIONS + replica_actions.POSTGRESQL,
     "pgbackrest": replica_actions.POSTGRESQL + replica_actions.PGBACKREST,

@@ -14,7 +14,7 @@ COMMANDS = ("builds . -n 1", "cut -n 1", "failover -n 1", "garbage -n 1 --second
             "idle --rest 0 --seconds 1",
             "groups --only groups --groups 6 -n 1 --rest 1 --seconds 1", "kv --koi -n 1 --rounds 1",
             "postgresql -n 1", "rollout --nodes 4 --groups 3 -n 1", "vip -n 1",
-            "witness --clusters 2 --rest 0")
+            "probes --rest 0 --seconds 1", "witness --clusters 2 --rest 0")
 
 
 @unittest.skipIf(lacking(), lacking())

@@ -86,6 +86,9 @@ echo 'KOI_REPORT <img src=x onerror=alert(1)>'
     def test_the_definition_follows_a_rollout(self):
         self.browse("definition")
 
+    def test_proofs_of_drills_show_their_age_and_failures_first(self):
+        self.browse("proofs")
+
     def test_a_page_of_another_origin_can_neither_read_nor_order(self):
         master, _ = self.settle()
         self.browse("foreign")

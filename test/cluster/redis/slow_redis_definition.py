@@ -83,6 +83,13 @@ class RedisDefinitionTest(DefinitionCase):
     def set_keys(self, *words, code=0):
         return self.change("service", "set", "redis", *words, "--cluster", code=code)
 
+    def test_drill_finds_each_confirmed_test_write_and_allows_only_a_move(self):
+        crash = self.site["a"].koi("drill", "--yes", "--fault", "silence")
+        self.assertIn("do not confirm with WAIT", crash.stdout)
+        done = self.site["a"].run("koi", "drill", "--yes", seconds=600)
+        self.assertEqual((0, self.primary), (done.returncode, self.settle()), done.stdout)
+        self.assertEqual(3, self.obeyed(self.site["a"], "drill", "report").count("nothing lost of"))
+
     def test_good_change_moves_the_master_once_and_a_bad_one_is_taken_back(self):
         runs, epoch = self.info("run_id"), self.epoch()
         with self.client() as session:

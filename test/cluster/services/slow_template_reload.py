@@ -1,4 +1,4 @@
-"""The actions `validate` and `reload` of the templates nginx and haproxy, without a daemon."""
+"""The actions `validate`, `reload` and `probe` of the templates nginx and haproxy, without a daemon."""
 
 from template_script_case import TemplateScriptCase
 
@@ -25,6 +25,7 @@ await() { until [ -e "$1" ]; do sleep 0.02; done; }
 page() {
   bash -c 'exec 3<>/dev/tcp/127.0.0.1/80; printf "GET / HTTP/1.0\\r\\n\\r\\n" >&3; tail -n 1 <&3; echo'
 }
+use() { KOI_PROBE=use KOI_PROBE_ADDRESS=$1 KOI_TIMEOUT_MS=30000 act probe; }
 count() { cat /proc/[0-9]*/stat 2>/dev/null | grep -c "($1) [^Z]"; }
 """
 
@@ -52,6 +53,16 @@ class NginxReloadTest(TemplateScriptCase):
         )
         error = f'unknown directive "nonsense" in {self.folder}/staged/site:1'
         self.assertEqual(["start 0", "validate 0", "daemon", "same", "validate 1"], said[:5])
+        self.assertIn(error, said[5])
+
+    def test_probe_fails_on_a_closed_port_and_on_a_server_error(self):
+        said = self.inside(
+            HELPERS,
+            "echo 'location /shop { return 503; }' >>site; sed -i 's/return 200.*/location \\/ { & }/' site",
+            "use 127.0.0.2; act start; use 127.0.0.2; NGINX_PATH=/shop use 127.0.0.2",
+        )
+        refused, error = "port 80 of 127.0.0.2: Connection refused", "answers /shop with 503"
+        self.assertEqual(["probe 1", refused, "start 0", "probe 0", "probe 1"], said[:5])
         self.assertIn(error, said[5])
 
     def test_reload_fails_if_only_the_old_workers_answer_the_check(self):
@@ -92,6 +103,16 @@ class HaproxyReloadTest(TemplateScriptCase):
         )
         self.assertEqual(["0", "validate 1"], said[:2])
         self.assertIn("conf:13", said[2])
+
+    def test_probe_uses_the_port_that_is_bound_to_its_address(self):
+        said = self.inside(
+            HELPERS,
+            "sed -i 's/bind :80/bind 127.0.0.2:81/' conf",
+            "use 127.0.0.2; act start; use 127.0.0.2; use 127.0.0.3",
+        )
+        refused = "port 81 of 127.0.0.2: Connection refused"
+        self.assertEqual(["probe 1", refused, "start 0", "probe 0", "probe 1"], said[:5])
+        self.assertIn("binds no port of 127.0.0.3", said[5])
 
     def test_reload_loses_no_request_and_stop_ends_old_workers(self):
         said = self.inside(

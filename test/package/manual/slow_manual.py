@@ -178,6 +178,12 @@ class PostgresqlTest(PostgresqlCase):
         page.finish()
         self.assertEqual("4MB\n", self.sql("SHOW work_mem"))
 
+        page = self.page("how-to/prove-the-failover.md").until("Add a window")
+        keys = re.search(r"```\n(.*?)\n```", page.rest, re.DOTALL)[1].replace("\n", "  ")
+        a.run(f"koi export | sed '/template postgresql/a {keys}' >cluster.conf && koi apply cluster.conf")
+        self.await_ok()
+        a.run("koi drill --only backup")
+
         self.apply_example("postgresql")
         self.assertEqual("t\n", self.sql("SELECT pg_is_in_recovery() FROM notes", "192.0.2.11"))
 

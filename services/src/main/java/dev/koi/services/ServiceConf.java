@@ -45,9 +45,9 @@ public record ServiceConf(
   public static final List<String> REPEATABLE_KEYS =
       List.of("leftover", "address", "route", "interface", "export");
 
-  /** Another program's file that earlier releases ignored may well have a route or a gateway. */
+  /** Another program's file that earlier releases ignored may well have these words. */
   private static final List<String> DISTINCTIVE_KEYS =
-      keys().stream().filter(key -> !List.of("route", "gateway").contains(key)).toList();
+      keys().stream().filter(key -> !List.of("route", "gateway", "probe").contains(key)).toList();
 
   /** Of a service that has no such file. */
   public static final ServiceConf NONE = ignored(List.of());
@@ -172,6 +172,9 @@ public record ServiceConf(
     int foreign = 0;
     for (Entry entry : entries) {
       String value = String.valueOf(entry.value());
+      if (entry.key().equals("probe") && value.matches("(tcp|http) [0-9].*")) {
+        return true;
+      }
       if (DISTINCTIVE_KEYS.contains(entry.key()) && !value.startsWith("=")) {
         known++;
         if (entry.key().equals("replicated")

@@ -10,6 +10,8 @@ import dev.koi.config.info.Position;
 import dev.koi.config.text.LagAmounts;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.service.BackupSchedule;
+import dev.koi.core.service.DrillFault;
+import dev.koi.core.service.Probing;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
@@ -84,6 +86,7 @@ final class ServiceConfParser {
               Stream.of("settings", "promotable", "synchronous", "max_failover_lag"),
               Stream.of("backup_interval", "backup_time", "standby_of", "max_lag"),
               Stream.of("on_failure"),
+              ProbeValues.KEYS.stream(),
               TIMED_ACTIONS.stream().map(action -> action + "_timeout"),
               TYPES_OF_KEY.keySet().stream().sorted())
           .flatMap(keys -> keys)
@@ -138,7 +141,8 @@ final class ServiceConfParser {
             leftovers(),
             settings(),
             standbyOf(),
-            choice("on_failure", List.of("fail", "rank")).orElse("fail").equals("rank"));
+            choice("on_failure", List.of("fail", "rank")).orElse("fail").equals("rank"),
+            probing());
     checkCombinations(options);
     if (options.ranksOnly()) {
       RankingChecks.objection(options).ifPresent(why -> refuse("on_failure", why));
@@ -337,6 +341,29 @@ final class ServiceConfParser {
             asynchronous ? maxLag : null,
             backups());
     return replicated ? settings : null;
+  }
+
+  private Probing probing() {
+    ProbeValues.Port port = value("probe", ProbeValues::probe).orElse(null);
+    if (!entries.containsKey("probe_interval")) {
+      refuse("probe_failure", "it needs probe_interval");
+    }
+    if (!entries.containsKey("drill_window")) {
+      refuse("drill_fault", "it needs drill_window; for a single drill, use `koi drill --fault`");
+    }
+    return new Probing(
+        port == null ? null : port.number(),
+        port == null ? null : port.path(),
+        value("probe_address", ProbeValues::address).orElse(null),
+        value("probe_interval", ProbeValues::interval).orElse(null),
+        value("probe_timeout", ServiceValues::duration).orElse(Probing.DEFAULT.timeout()),
+        choice("probe_failure", List.of("report", "move")).orElse("report").equals("move"),
+        new Probing.Drills(
+            value("drill_window", ProbeValues::window).orElse(null),
+            value("drill_fault", ProbeValues::scheduledFault).orElse(DrillFault.MOVE),
+            value("drill_query", text -> text).orElse(null),
+            value("drill_database", text -> text).orElse(null),
+            value("drill_folder", ProbeValues::folder).orElse(null)));
   }
 
   private boolean isNotFalse(String key) {

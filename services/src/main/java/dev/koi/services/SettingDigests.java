@@ -3,6 +3,8 @@ package dev.koi.services;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.service.BackupSchedule;
+import dev.koi.core.service.DrillWindow;
+import dev.koi.core.service.Probing;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
@@ -126,9 +128,25 @@ final class SettingDigests {
       add("backup_time", backups == null ? null : backups.timeOfDay());
     }
     options.settings().forEach((name, value) -> addVariable("settings.", name, value));
+    addProbing(options.probing());
     StandbyOf standbyOf = options.standbyOf();
     add("standby_of", standbyOf == null ? null : standbyOf.group());
     add("max_lag", standbyOf == null ? null : standbyOf.maxLag());
+  }
+
+  private void addProbing(Probing probing) {
+    add("probe", probing.port() == null ? null : probing.port() + " " + probing.path());
+    add("probe_address", spelling(probing.address()));
+    add("probe_interval", probing.interval());
+    add("probe_failure", probing.moves() ? "move" : null);
+    DrillWindow window = probing.drills().window();
+    add(
+        "drill_window",
+        window == null
+            ? null
+            : List.of(window.days(), window.firstOfMonth(), window.opens(), window.length()));
+    add("drill_fault", window == null ? null : probing.drills().fault().word());
+    add("drill_query", probing.drills().query());
   }
 
   private void addVariable(String section, String name, String value) {

@@ -21,6 +21,9 @@ final class Installation {
   /** Null in a world without a cluster definition. */
   @Nullable SimCopy copy;
 
+  /** Null in a world without drills. */
+  @Nullable SimProbes probes;
+
   Installation(Shape.@Nullable Groups groups) {
     level = groups != null && groups.upgrade() ? FeatureLevel.INITIAL : FeatureLevel.SUPPORTED;
     file = groups == null ? null : groups.layout();

@@ -269,6 +269,7 @@ final class Life implements SimProcess.Parent, Daemon {
           Event.Successor _,
           Event.Stop _ ->
           scene.trace().say(node.name(), () -> "<- " + event);
+      case Event.Probed p -> scene.trace().say(node.name(), () -> "<- " + p);
       case Event.Copied c ->
           scene.trace().say(node.name(), () -> "<- definition copy, ticket " + c.ticket());
       case Event.Reread r ->
@@ -300,6 +301,7 @@ final class Life implements SimProcess.Parent, Daemon {
       case Event.Reload r -> r.why().hashCode();
       case Event.Reread r -> r.ticket();
       case Event.Copied c -> c.ticket();
+      case Event.Probed p -> p.ticket();
       case Event.PackageRead r -> r.ticket();
       case Event.FileSaved f -> f.ticket();
       case Event.Successor s -> s.ticket();

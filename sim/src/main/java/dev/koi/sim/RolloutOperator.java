@@ -1,5 +1,6 @@
 package dev.koi.sim;
 
+import dev.koi.core.drill.Drill;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.DefinitionLog;
@@ -7,6 +8,7 @@ import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
+import dev.koi.core.service.DrillFault;
 import dev.koi.sim.SimDefinition.Files;
 import dev.koi.sim.SimDefinition.Flaw;
 import dev.koi.wire.api.Bundle;
@@ -116,6 +118,15 @@ final class RolloutOperator {
             Flaw.PROMOTE,
             Flaw.PROMOTE);
     return apply(log, kind <= 5 ? own.pick(flaws) : Flaw.NONE, own);
+  }
+
+  /** A drill of any group, by any fault that needs no fence device. */
+  Change drill(DefinitionLog log, Chance own) {
+    SimDefinition current = definition(log.currentRevision());
+    DrillFault fault = own.pick(List.of(DrillFault.MOVE, DrillFault.DAEMON, DrillFault.SILENCE));
+    GroupName group = own.pick(List.copyOf(current.groups().keySet()));
+    Drill drill = Drill.asked(fault, Drill.Scope.ALL, null);
+    return commit(log, current, -1, Operation.ofDrill(group, null, drill), own);
   }
 
   /** A new revision with this flaw in one group, and no other. */

@@ -54,6 +54,7 @@ final class RolloutPlay implements Play {
   private long notBefore;
   private long pardonDue;
   private long counted;
+  private long mustPass;
   private int acknowledged;
 
   /** Whether a person may have ordered manual mode or maintenance in this round. */
@@ -76,6 +77,8 @@ final class RolloutPlay implements Play {
         scene.shape().isReplicated()
             ? new SimReplication(scene, stage.nodes(), stage.network(), chance.fork())
             : null;
+    SimProbes probes = new SimProbes(scene, stage, data, new Chance(0));
+    stage.nodes().forEach(node -> node.installation().probes = probes);
   }
 
   @Override
@@ -99,6 +102,10 @@ final class RolloutPlay implements Play {
       storm(own);
       return;
     }
+    if ((kind == 5 || kind == 8) && scene.now() >= FIRST_FAULT) {
+      drill(log, kind == 5, own);
+      return;
+    }
     boolean sick = (kind == 6 || kind == 9) && scene.now() >= FIRST_FAULT;
     fault = sick ? RolloutFault.draw(stage, data != null, own) : null;
     if (fault == null) {
@@ -113,6 +120,20 @@ final class RolloutPlay implements Play {
       RolloutOperator.Change change =
           fault.broken == null ? goodChange(log, own) : operator.draw(log, own);
       stage.after(FAULT_SHOWS, () -> beginTrial(log, List.of(change), kind < 7, own));
+    }
+  }
+
+  /** A drill that nothing disturbs must pass, unless it is refused. */
+  private void drill(DefinitionLog log, boolean crashes, Chance own) {
+    RolloutOperator.Change change = operator.drill(log, own);
+    mustPass = crashes ? 0 : change.request().id();
+    operator.run(change, _ -> {});
+    if (crashes) {
+      long at = own.millis(100, 10_000);
+      stage.strike(at, "a node is lost in a drill", () -> crash(own));
+      stage.after(at + own.anyMillis(100, 8_000), this::calm);
+    } else {
+      calm();
     }
   }
 
@@ -144,9 +165,13 @@ final class RolloutPlay implements Play {
   }
 
   private void crash(RolloutTrial during, Chance own) {
+    during.disturbed = true;
+    crash(own);
+  }
+
+  private void crash(Chance own) {
     SimNode chosen = own.once(0.5) ? stage.leader() : own.once(0.5) ? stage.master() : null;
     SimNode node = chosen == null ? own.pick(stage.nodes()) : chosen;
-    during.disturbed = true;
     order.lost(node);
     if (own.once(0.5)) {
       node.crash();
@@ -172,7 +197,10 @@ final class RolloutPlay implements Play {
     }
     Chance own = draws.fork();
     if (faults.strike("g", () -> "a command about the definition")) {
-      client.readLog(log -> operator.run(operator.draw(log, own), _ -> {}));
+      boolean drills = scene.now() >= FIRST_FAULT && own.once(0.3);
+      client.readLog(
+          log ->
+              operator.run(drills ? operator.drill(log, own) : operator.draw(log, own), _ -> {}));
     }
     stage.after(draws.anyMillis(100, 8_000), () -> operate(during, draws));
   }
@@ -245,6 +273,9 @@ final class RolloutPlay implements Play {
   private void count(@Nullable Rollout rollout) {
     if (rollout != null && !rollout.isUnderWay() && rollout.id() != counted) {
       counted = rollout.id();
+      if (rollout.id() == mustPass && rollout.phase() != Rollout.Phase.DONE) {
+        complain("a drill without faults came to " + rollout);
+      }
       scene.tally().rolledOut += rollout.phase() == Rollout.Phase.DONE ? 1 : 0;
       scene.tally().takenBack += rollout.phase() == Rollout.Phase.TAKEN_BACK ? 1 : 0;
     }

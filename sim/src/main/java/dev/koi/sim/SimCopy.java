@@ -167,6 +167,9 @@ final class SimCopy {
 
   private DefinitionCopy.Result planned(Target target, SimDefinition wanted, boolean check) {
     Operation operation = target.operation();
+    if (target.drill() != null) {
+      return new DefinitionCopy.Planned(NodePlan.of(0, List.of()), List.of(), null);
+    }
     if (operation != null) {
       ServiceChange change = ofFirstService(Objects.requireNonNull(operation.step()));
       GroupChange one = new GroupChange(Objects.requireNonNull(operation.group()), List.of(change));

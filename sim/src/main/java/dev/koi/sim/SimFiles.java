@@ -7,6 +7,7 @@ import dev.koi.node.base.Settings;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Prober;
 import dev.koi.node.port.Reread;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -67,6 +68,12 @@ final class SimFiles implements ConfigFiles {
   public @Nullable DefinitionCopy definition() {
     SimCopy copy = node.installation().copy;
     return copy == null ? null : copy.door(life);
+  }
+
+  @Override
+  public @Nullable Prober prober() {
+    SimProbes probes = node.installation().probes;
+    return probes == null ? null : probes.door(node, life);
   }
 
   private static Stated stated(@Nullable GroupLayout layout) {

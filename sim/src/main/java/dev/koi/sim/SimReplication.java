@@ -91,6 +91,12 @@ final class SimReplication {
     master.write(++writes);
   }
 
+  /** One more write, beside those of the usual clients. */
+  SimReplica.Write write(SimReplica master) {
+    master.write(++writes);
+    return master.log().getLast();
+  }
+
   /** The standbys receive all that this master has. */
   void flush(SimReplica master) {
     replicas.stream()

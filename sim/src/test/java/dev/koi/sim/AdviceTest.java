@@ -260,6 +260,8 @@ class AdviceTest {
                     "witness", "witness add", "witness list", "witness status", "witness remove")),
             Map.entry("test/package/slow_leaving.py", List.of("service hand-back")),
             Map.entry("test/cluster/interfaces/slow_doctor.py", List.of("doctor")),
+            Map.entry("test/cluster/interfaces/slow_explain.py", List.of("simulate")),
+            Map.entry("test/cluster/replicas/slow_replica_drills.py", List.of("drill")),
             Map.entry(
                 "test/cluster/interfaces/slow_http.py",
                 List.of("token create", "token list", "token revoke")),

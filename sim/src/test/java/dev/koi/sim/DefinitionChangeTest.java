@@ -193,7 +193,8 @@ class DefinitionChangeTest {
             null,
             null,
             null,
-            new Operation.Restore("latest", Epoch.NONE, Operation.Stage.PREPARE, null, null));
+            new Operation.Restore("latest", Epoch.NONE, Operation.Stage.PREPARE, null, null),
+            null);
     this.<ChangeAnswer>answer(then -> send(ChangeRequest.Intent.COMMIT, restore, then));
     cluster.await("the group stops", () -> !master.scripts().isPromoted(GroupName.DEFAULT));
 

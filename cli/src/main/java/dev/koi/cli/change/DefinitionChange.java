@@ -10,6 +10,7 @@ import dev.koi.config.info.Mistake;
 import dev.koi.config.info.Position;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.DrillAdmission;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.ReplicaOperations;
 import dev.koi.core.rollout.Revision;
@@ -27,6 +28,7 @@ import dev.koi.wire.api.ChangeRequest;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.Response;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -58,6 +60,7 @@ public final class DefinitionChange {
   private boolean asksScripts;
 
   private @Nullable String keepsLocal;
+  private long readyMillis = RolloutOptions.DEFAULT.readyMillis();
 
   private DefinitionChange(String command, Options options, World world) {
     this.options = options;
@@ -214,7 +217,7 @@ public final class DefinitionChange {
   }
 
   private RolloutOptions rolloutOptions() {
-    return RolloutFlags.of(options).keepingLocal(keepsLocal).withPerson(hasPerson());
+    return RolloutFlags.of(options, readyMillis).keepingLocal(keepsLocal).withPerson(hasPerson());
   }
 
   /** Asks only on a terminal. */
@@ -234,6 +237,9 @@ public final class DefinitionChange {
   /** {@code koi restart}, {@code koi reload} and most of {@code koi replica}. */
   public int operate(Operation operation) throws Refused {
     Operation.Restore restore = operation.restore();
+    if (operation.drill() != null) {
+      requireDrills();
+    }
     // An older leader would ignore the timeline, and restore another one.
     if (restore != null
         && restore.timeline() != null
@@ -255,6 +261,11 @@ public final class DefinitionChange {
   public int release(String group, String service) throws Refused {
     keepsLocal = group + "/" + service;
     return edit(now -> new DefinitionEdits(now, group, service).remove());
+  }
+
+  /** Sets the default of {@code --ready}. */
+  public void waitForNodes(Duration time) {
+    readyMillis = time.toMillis();
   }
 
   public void warn(String warning) {
@@ -303,6 +314,9 @@ public final class DefinitionChange {
 
   private int propose(DefinitionLog log, Definition wanted, long origin, String prefix)
       throws Refused {
+    if (wanted.hasProbes()) {
+      requireDrills();
+    }
     Bundle bundle = client.seal(wanted, log.currentRevision());
     Rollout running = log.isRollingOut() ? log.rollout() : null;
     boolean same = bundle.id().equals(log.currentRevision().bundle());
@@ -334,6 +348,12 @@ public final class DefinitionChange {
             rolloutOptions(),
             consent());
     return send(request, bundle, wanted);
+  }
+
+  private void requireDrills() throws Refused {
+    if (client.featureLevel() < FeatureLevel.DRILLS) {
+      throw Refused.because(DrillAdmission.NEEDS_UPGRADE);
+    }
   }
 
   private ChangeRequest.Intent intent() {
@@ -383,8 +403,8 @@ public final class DefinitionChange {
       return report.end(ExitCode.DONE, "planned", true, what + "Nothing is changed.", List.of());
     }
     Operation operation = request.operation();
-    if (operation != null && operation.restore() != null) {
-      report.say("Ctrl-C does not stop the restore; `koi cancel` does.");
+    if (operation != null && (operation.restore() != null || operation.drill() != null)) {
+      report.say("Ctrl-C does not stop the " + operation.verb().word() + "; `koi cancel` does.");
     }
     return new RolloutFollower(client, report, options).follow(id, false);
   }

@@ -63,12 +63,37 @@ public final class RolloutFlags {
         .toArray(OptionDefinition[]::new);
   }
 
-  public static RolloutOptions of(Options options) {
+  /** For a drill. */
+  public static OptionDefinition[] ofDrill() {
+    return ALL.stream()
+        .filter(option -> !option.equals(IN_PLACE))
+        .map(
+            option ->
+                option.equals(SETTLE)
+                    ? option.describedAs(
+                        "How long all nodes must be healthy between two failovers (default: 2s).")
+                    : option)
+        .map(
+            option ->
+                option.equals(READY)
+                    ? option.describedAs(
+                        "How long a failover, or the return of a node, may take (default: 2m, and"
+                            + " 15m with --fault fence).")
+                    : option)
+        .toArray(OptionDefinition[]::new);
+  }
+
+  /** With the time that a node has to be healthy, unless {@code --ready} gives one. */
+  static RolloutOptions of(Options options, long readyMillis) {
     return RolloutOptions.of(
         options.has(IN_PLACE),
         false,
         millis(options, SETTLE, RolloutOptions.DEFAULT.settleMillis()),
-        millis(options, READY, RolloutOptions.DEFAULT.readyMillis()));
+        millis(options, READY, readyMillis));
+  }
+
+  public static RolloutOptions of(Options options) {
+    return of(options, RolloutOptions.DEFAULT.readyMillis());
   }
 
   private static OptionDefinition time(String name, String description) {

@@ -3,6 +3,7 @@ package dev.koi.cli.change;
 import dev.koi.cli.definition.Options;
 import dev.koi.cli.render.DefinitionText;
 import dev.koi.cli.request.Refused;
+import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutStep;
 import dev.koi.wire.api.DefinitionView;
@@ -66,7 +67,11 @@ final class RolloutFollower {
       Rollout.Phase phase = phase(rollout);
       if (!back && (phase == Rollout.Phase.TAKING_BACK || phase == Rollout.Phase.TAKEN_BACK)) {
         back = true;
-        report.takingBack(String.valueOf(rollout.failure()));
+        if (rollout.kind().equals(Operation.Verb.DRILL.word())) {
+          report.say("The drill ends: " + rollout.failure());
+        } else {
+          report.takingBack(String.valueOf(rollout.failure()));
+        }
       }
       report.progress(rollout.steps());
       if (phase != Rollout.Phase.RUNNING && phase != Rollout.Phase.TAKING_BACK) {

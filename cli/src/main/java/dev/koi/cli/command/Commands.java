@@ -27,6 +27,7 @@ public final class Commands {
             ExplainCommands::all,
             GroupCommands::all,
             ReplicaCommands::all,
+            DrillCommands::all,
             DefinitionCommands::all,
             NodeCommands::all,
             KeyValueCommands::all,

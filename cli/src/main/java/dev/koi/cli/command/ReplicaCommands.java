@@ -139,7 +139,8 @@ final class ReplicaCommands {
                     null,
                     group == null ? null : new GroupName(group),
                     node == null ? null : new NodeName(node),
-                    verb == Operation.Verb.RESTORE ? RestoreFlags.read(line.options()) : null)));
+                    verb == Operation.Verb.RESTORE ? RestoreFlags.read(line.options()) : null,
+                    null)));
   }
 
   private static int backups(Invocation line, World world) {

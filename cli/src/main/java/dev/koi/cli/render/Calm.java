@@ -113,7 +113,8 @@ public final class Calm {
         group.failures(),
         group.standbys(),
         group.replication() == null ? null : group.replication().withoutPositions(),
-        group.lastHolder());
+        group.lastHolder(),
+        group.proofs());
   }
 
   private static List<StatusView.Service> idle(List<StatusView.Service> services) {

@@ -89,7 +89,7 @@ public final class DefinitionText {
     return switch (rollout.state()) {
       case "running" -> what + " is under way.";
       case "done" -> what + " is done" + Step.exceptSkipped(rollout.steps()) + ".";
-      case "taking-back" -> what + " is being taken back" + why;
+      case "taking-back" -> what + (apply ? " is being taken back" : " is ending") + why;
       case "taken-back" ->
           what + " was taken back, and revision " + revision + " is restored" + why;
       default -> what + " has stopped" + why;

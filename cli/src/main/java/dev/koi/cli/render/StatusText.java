@@ -48,6 +48,7 @@ public final class StatusText {
     text.groups();
     text.shortened(ReplicasText.table(view.groups()));
     text.shortened(ReplicasText.backups(view.groups(), look));
+    text.shortened(DrillsText.proofs(view.groups(), look));
     text.candidates();
     text.nodes();
     text.paths();

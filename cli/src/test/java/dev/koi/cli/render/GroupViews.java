@@ -31,7 +31,9 @@ public final class GroupViews {
         List.of(),
         maintenance,
         1,
-        2);
+        2,
+        null,
+        master);
   }
 
   /** Groups g0, g1 ... on nodes a, b and c. The first ones have no master; c is drained. */

@@ -1,5 +1,7 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.drill.Drill;
+import dev.koi.core.drill.DrillResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -116,8 +118,45 @@ public record DefinitionLog(
         start.faults());
   }
 
+  /** The scheduler has stopped the running operation. */
+  public DefinitionLog failed(RolloutFailure why) {
+    Drill drill = drill();
+    if (drill != null && why instanceof RolloutFailure.DrillFailed(DrillResult result)) {
+      return takingBack(drill.failed(result), why.words());
+    }
+    return drill != null && why instanceof RolloutFailure.DrillStopped(String text, boolean returns)
+        ? takingBack(drill.stopped(returns), text)
+        : failed(why.words());
+  }
+
+  /** Null unless the latest roll-out is a drill. */
+  public @Nullable Drill drill() {
+    return rollout == null || rollout.operation() == null ? null : rollout.operation().drill();
+  }
+
+  private DefinitionLog takingBack(Drill next, String why) {
+    Rollout was = Objects.requireNonNull(rollout);
+    Rollout back =
+        was.with(Objects.requireNonNull(was.operation()).with(next))
+            .in(Rollout.Phase.TAKING_BACK, cut(why, MAX_FAILURE));
+    return new DefinitionLog(current, revisions, back, holds);
+  }
+
+  /** The running drill is over; {@code whereabouts} continues the cause of a failure. */
+  public DefinitionLog drilled(String whereabouts) {
+    Rollout was = Objects.requireNonNull(rollout);
+    return was.failure() == null
+        ? finished()
+        : new DefinitionLog(
+            current, revisions, was.in(Rollout.Phase.FAILED, was.failure() + whereabouts), holds);
+  }
+
   /** The running operation has failed or was cancelled. */
   public DefinitionLog failed(String why) {
+    Drill drill = drill();
+    if (drill != null) {
+      return takingBack(drill.stopped(true), why);
+    }
     Rollout was = Objects.requireNonNull(rollout);
     String text = Objects.requireNonNull(cut(why, MAX_FAILURE));
     boolean isNew =

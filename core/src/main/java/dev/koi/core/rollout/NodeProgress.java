@@ -1,5 +1,6 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.drill.DrillProgress;
 import dev.koi.core.name.GroupName;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param failure why a step failed; null if none did
  * @param report the number of its first report that shows all finished steps
  * @param note what the script of a running step has last reported as its progress; null if nothing
+ * @param drill null unless the operation is one
  */
 public record NodeProgress(
     @Nullable NodePlan plan,
@@ -22,10 +24,11 @@ public record NodeProgress(
     List<GroupName> changed,
     @Nullable String failure,
     long report,
-    @Nullable String note) {
+    @Nullable String note,
+    @Nullable DrillProgress drill) {
 
   public static final NodeProgress UNKNOWN =
-      new NodeProgress(null, false, List.of(), List.of(), null, 0, null);
+      new NodeProgress(null, false, List.of(), List.of(), null, 0, null, null);
 
   public NodeProgress {
     running = List.copyOf(running);
@@ -34,11 +37,14 @@ public record NodeProgress(
 
   /** Of a node that has not begun. */
   public static NodeProgress of(NodePlan plan) {
-    return new NodeProgress(plan, false, List.of(), List.of(), null, 0, null);
+    return new NodeProgress(plan, false, List.of(), List.of(), null, 0, null, null);
   }
 
   public boolean isBusy() {
-    return plan == null || settingsRunning || !running.isEmpty();
+    return plan == null
+        || settingsRunning
+        || !running.isEmpty()
+        || (drill != null && drill.isBusy());
   }
 
   /** Why the node cannot go on; null if it can. */
@@ -49,21 +55,27 @@ public record NodeProgress(
   /** The same with a step that was ordered; a null group stands for the settings. */
   public NodeProgress started(@Nullable GroupName group) {
     return group == null
-        ? new NodeProgress(plan, true, running, changed, failure, report, note)
+        ? new NodeProgress(plan, true, running, changed, failure, report, note, drill)
         : new NodeProgress(
-            plan, settingsRunning, plus(running, group), changed, failure, report, note);
+            plan, settingsRunning, plus(running, group), changed, failure, report, note, drill);
   }
 
   public NodeProgress asOfReport(long number) {
-    return new NodeProgress(plan, settingsRunning, running, changed, failure, number, note);
+    return new NodeProgress(plan, settingsRunning, running, changed, failure, number, note, drill);
+  }
+
+  public NodeProgress with(@Nullable DrillProgress part) {
+    return new NodeProgress(plan, settingsRunning, running, changed, failure, report, note, part);
   }
 
   /** The same as if a step had succeeded. */
   NodeProgress finished(@Nullable GroupName group) {
     NodePlan before = Objects.requireNonNull(plan);
     return group == null
-        ? new NodeProgress(before.withoutSettings(), false, running, changed, failure, report, note)
-        : new NodeProgress(before.without(group), false, running, changed, failure, report, note);
+        ? new NodeProgress(
+            before.withoutSettings(), false, running, changed, failure, report, note, drill)
+        : new NodeProgress(
+            before.without(group), false, running, changed, failure, report, note, drill);
   }
 
   private static List<GroupName> plus(List<GroupName> groups, GroupName one) {

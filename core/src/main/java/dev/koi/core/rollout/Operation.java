@@ -1,5 +1,6 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.drill.Drill;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
@@ -17,15 +18,23 @@ import org.jspecify.annotations.Nullable;
  * @param group null: the one that has the service
  * @param node null: all nodes
  * @param restore null unless the verb is {@link Verb#RESTORE}
+ * @param drill null unless the verb is {@link Verb#DRILL}
  */
 public record Operation(
     Verb verb,
     @Nullable ServiceName service,
     @Nullable GroupName group,
     @Nullable NodeName node,
-    @Nullable Restore restore) {
+    @Nullable Restore restore,
+    @Nullable Drill drill) {
 
-  /** What is done. Each but {@code RESTART} is the name of a script. */
+  public Operation {
+    if ((verb == Verb.DRILL) != (drill != null) || (drill != null && restore != null)) {
+      throw new IllegalArgumentException("only the verb DRILL has a drill, and it must have one");
+    }
+  }
+
+  /** What is done. Most are the name of a script. */
   public enum Verb {
     RESTART,
     RELOAD,
@@ -37,7 +46,9 @@ public record Operation(
     /** The whole group returns to a point in time. */
     RESTORE,
     /** The service leaves koi on all nodes. The operation's node is the master, which keeps it. */
-    HAND_BACK;
+    HAND_BACK,
+    /** Failovers and the restore of a backup are rehearsed. */
+    DRILL;
 
     public String word() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -99,7 +110,17 @@ public record Operation(
   /** A rolling restart or reload. */
   public static Operation of(
       Verb verb, ServiceName service, @Nullable GroupName group, @Nullable NodeName node) {
-    return new Operation(verb, service, group, node, null);
+    return new Operation(verb, service, group, node, null, null);
+  }
+
+  /** A drill of all standbys, or only of this node. */
+  public static Operation ofDrill(@Nullable GroupName group, @Nullable NodeName node, Drill drill) {
+    return new Operation(Verb.DRILL, null, group, node, null, drill);
+  }
+
+  /** The same drill in another state. */
+  public Operation with(Drill next) {
+    return ofDrill(group, node, next);
   }
 
   /** What a node that it concerns has to do with the service; null if nothing. */
@@ -111,6 +132,7 @@ public record Operation(
       case PRUNE -> ServiceChange.Kind.PRUNE;
       case BACKUP -> ServiceChange.Kind.BACKUP;
       case HAND_BACK -> ServiceChange.Kind.HAND_BACK;
+      case DRILL -> null;
       case RESTORE ->
           switch (Objects.requireNonNull(restore).stage()) {
             case PREPARE -> ServiceChange.Kind.PREPARE;
@@ -143,6 +165,6 @@ public record Operation(
 
   Operation in(Stage next) {
     Restore was = Objects.requireNonNull(restore);
-    return new Operation(verb, service, group, node, was.in(was.epoch(), next));
+    return new Operation(verb, service, group, node, was.in(was.epoch(), next), null);
   }
 }

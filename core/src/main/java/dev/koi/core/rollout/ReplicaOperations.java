@@ -133,7 +133,7 @@ public final class ReplicaOperations {
                   : on(node);
       case BACKUP -> master == null ? new Refused(noMaster) : on(master);
       case RESTORE -> restore(master);
-      case PRUNE, RESTART, RELOAD, HAND_BACK -> on(node);
+      case PRUNE, RESTART, RELOAD, HAND_BACK, DRILL -> on(node);
     };
   }
 
@@ -167,7 +167,8 @@ public final class ReplicaOperations {
                   null,
                   group,
                   replica.name(),
-                  restore.in(state.epoch(), Operation.Stage.PREPARE)));
+                  restore.in(state.epoch(), Operation.Stage.PREPARE),
+                  null));
         }
       }
     }
@@ -193,7 +194,7 @@ public final class ReplicaOperations {
   }
 
   private Outcome on(@Nullable NodeName node) {
-    return new Accepted(new Operation(asked.verb(), null, group, node, null));
+    return new Accepted(new Operation(asked.verb(), null, group, node, null, null));
   }
 
   /** Continues "it was stopped" by what that means for the data; empty unless it is a restore. */
@@ -252,7 +253,7 @@ public final class ReplicaOperations {
                   "service %s is stopped, leaves koi, and no longer fails over from %s"
                       .formatted(operation.service(), node))
               : List.of();
-      case RESTART, RELOAD, BACKUP -> List.of();
+      case RESTART, RELOAD, BACKUP, DRILL -> List.of();
     };
   }
 }

@@ -1,5 +1,6 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.drill.DrillResult;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import java.time.Duration;
@@ -47,10 +48,18 @@ public sealed interface RolloutFailure {
   /** The node that was to keep a service is no longer the last master of its group. */
   record MasterChanged(GroupName group) implements RolloutFailure {}
 
+  /** A step of a drill has shown a fault. */
+  record DrillFailed(DrillResult result) implements RolloutFailure {}
+
+  /** A drill cannot go on, and no node is to blame; {@code returns}: it moves the group back. */
+  record DrillStopped(String why, boolean returns) implements RolloutFailure {}
+
   /** For people. */
   default String words() {
     return switch (this) {
       case Refused r -> r.node() + ": " + r.why();
+      case DrillFailed d -> d.result().words();
+      case DrillStopped d -> d.why();
       case NoAnswer n -> n.node() + " does not answer";
       case ServiceFailed f -> "%s failed on %s: %s".formatted(f.group(), f.node(), f.why());
       case NotHealthy n ->

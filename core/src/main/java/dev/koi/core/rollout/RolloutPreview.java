@@ -57,6 +57,10 @@ public record RolloutPreview(
       return new RolloutPreview(List.of(), List.of(), List.of(), missing);
     }
     Operation operation = target.operation();
+    if (operation != null && operation.drill() != null) {
+      return new RolloutPreview(
+          DrillSteps.of(operation), DrillSteps.interruptions(operation), List.of(), null);
+    }
     RolloutPreview played =
         operation != null && target.restores()
             ? new RolloutPreview(RestoreRollout.plan(operation), List.of(), List.of(), null)

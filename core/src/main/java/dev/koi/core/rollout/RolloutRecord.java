@@ -53,15 +53,19 @@ final class RolloutRecord {
   }
 
   void move(RolloutTurn turn, GroupName group, RolloutTurn.Node from, RolloutTurn.Node to) {
-    moves
-        .computeIfAbsent(group, _ -> new LinkedHashSet<>())
-        .add(turn.at.agreed().group(group).epoch());
     steps.keySet().removeIf(key -> key.move() && group.equals(key.group()));
-    turn.steer(group, false, to.id());
+    move(turn, group, to.id());
     String action = "take over as master from " + from.name();
     steps.put(
         new Key(to.name(), group, true),
         new RolloutStep(to.name(), group, action, RolloutStep.State.RUNNING));
+  }
+
+  void move(RolloutTurn turn, GroupName group, NodeId to) {
+    moves
+        .computeIfAbsent(group, _ -> new LinkedHashSet<>())
+        .add(turn.at.agreed().group(group).epoch());
+    turn.steer(group, false, to);
   }
 
   boolean wasMoved(GroupName group) {

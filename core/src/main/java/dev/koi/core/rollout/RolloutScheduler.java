@@ -1,5 +1,6 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.drill.Drill;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>the services of each group ({@link GroupRollout}), all groups side by side.
  * </ol>
  *
- * A restore has its own order ({@link RestoreRollout}).
+ * A restore and a drill have their own order ({@link RestoreRollout}, {@link DrillRollout}).
  */
 public final class RolloutScheduler {
 
@@ -67,13 +68,17 @@ public final class RolloutScheduler {
     RolloutTurn turn = new RolloutTurn(at, target, holds, progress);
     latest = turn;
     new ManualHolds(turn, record, health).advance();
+    Drill drill = target.drill();
     for (RolloutTurn.Node node : turn.nodes) {
       String obstacle = node.progress().obstacle();
-      if (obstacle != null) {
+      if (obstacle != null && (drill == null || drill.stage() != Drill.Stage.BACK)) {
         turn.fail(new RolloutFailure.Refused(node.name(), obstacle));
       }
     }
-    if (turn.actions.isEmpty() && hasAllPlans(turn) && advance(turn) && mayFinish(turn)) {
+    if (turn.actions.isEmpty()
+        && (drill != null
+            ? new DrillRollout(turn, record, health).advance()
+            : hasAllPlans(turn) && advance(turn) && mayFinish(turn))) {
       finished = true;
       Operation operation = target.operation();
       if (operation != null && operation.isRolling()) {

@@ -1,5 +1,6 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.drill.Drill;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,11 @@ public record Target(
 
   public boolean handsBack() {
     return operation != null && operation.verb() == Operation.Verb.HAND_BACK;
+  }
+
+  /** Null unless the operation is a drill. */
+  public @Nullable Drill drill() {
+    return operation == null ? null : operation.drill();
   }
 
   boolean restores() {

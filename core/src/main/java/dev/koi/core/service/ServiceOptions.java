@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings of the program that it runs; its scripts apply them
  * @param standbyOf null unless it may only run beside a standby of another group
  * @param ranksOnly {@code on_failure rank}: a failing status only ranks the node lower
+ * @param probing how other nodes use it as a client does
  */
 public record ServiceOptions(
     ServiceType type,
@@ -38,7 +39,8 @@ public record ServiceOptions(
     List<Leftover> leftovers,
     Map<String, String> settings,
     @Nullable StandbyOf standbyOf,
-    boolean ranksOnly) {
+    boolean ranksOnly,
+    Probing probing) {
 
   /** Of a service without a service.conf. */
   public static final ServiceOptions DEFAULT =
@@ -137,7 +139,8 @@ public record ServiceOptions(
         leftovers,
         Map.of(),
         null,
-        false);
+        false,
+        Probing.DEFAULT);
   }
 
   /**
@@ -184,6 +187,7 @@ public record ServiceOptions(
         leftovers,
         settings,
         standbyOf,
-        ranksOnly);
+        ranksOnly,
+        probing);
   }
 }

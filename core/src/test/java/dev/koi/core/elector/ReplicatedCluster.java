@@ -200,7 +200,12 @@ final class ReplicatedCluster {
         new Operation.Restore("record " + w[1], Epoch.NONE, Operation.Stage.PREPARE, null, null);
     var asked =
         new Operation(
-            Operation.Verb.RESTORE, null, null, w.length > 2 ? new NodeName(w[2]) : null, restore);
+            Operation.Verb.RESTORE,
+            null,
+            null,
+            w.length > 2 ? new NodeName(w[2]) : null,
+            restore,
+            null);
     switch (ReplicaOperations.resolve(asked, situation())) {
       case ReplicaOperations.Accepted(Operation operation) ->
           restoring = new PlayedRestore(operation, Integer.parseInt(w[1]));

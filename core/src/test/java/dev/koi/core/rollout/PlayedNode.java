@@ -143,7 +143,8 @@ final class PlayedNode {
     if (flags.contains("planning")) {
       return NodeProgress.UNKNOWN;
     }
-    NodeProgress progress = new NodeProgress(plan, false, List.of(), changed, failure, 0, null);
+    NodeProgress progress =
+        new NodeProgress(plan, false, List.of(), changed, failure, 0, null, null);
     for (GroupName group : running.keySet()) {
       progress = progress.started(group);
     }

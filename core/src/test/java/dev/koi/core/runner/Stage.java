@@ -3,6 +3,7 @@ package dev.koi.core.runner;
 import dev.koi.core.message.Action;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.service.Probing;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
@@ -85,7 +86,7 @@ final class Stage {
   static ServiceOptions ranking(int fall, int rise) {
     return new ServiceOptions(
         new ServiceType.Scripts(), null, Map.of(), null, Map.of(), null, fall, rise, null, List.of(),
-        Map.of(), null, true);
+        Map.of(), null, true, Probing.DEFAULT);
   }
 
   static ServiceSpec spec(

@@ -30,6 +30,7 @@ public final class Post {
   private final Queue<Message> toSelf = new ArrayDeque<>();
   private final RenewalBatcher batcher = new RenewalBatcher();
   private final PulseCarrier carrier = new PulseCarrier();
+  private boolean muted;
   private @Nullable Message lastEncoded;
   private byte[] lastBytes = new byte[0];
 
@@ -119,7 +120,19 @@ public final class Post {
     }
   }
 
+  /** While it is muted, as in a drill, the daemon neither sends datagrams nor takes any. */
+  public void mute(boolean on) {
+    muted = on;
+  }
+
+  public boolean isMuted() {
+    return muted;
+  }
+
   public void send(List<Packet> packets) {
+    if (muted) {
+      return;
+    }
     for (Packet packet : packets) {
       datagrams.send(packet.to(), packet.datagram(), packet.priority());
     }

@@ -80,7 +80,9 @@ public final class Daemon implements Handler {
   }
 
   @Override
-  public void handle(Event event, BooleanSupplier more) {
+  public void handle(Event posted, BooleanSupplier more) {
+    Event event =
+        node.post.isMuted() && posted instanceof Event.Arrived ? new Event.Tick() : posted;
     Moment now = now();
     node.watchmen.invalidate();
     node.runner.noteGap(now); // before anything is concluded from the event (SAFETY R4)
@@ -153,6 +155,7 @@ public final class Daemon implements Handler {
       node.declarer.step(now);
       node.configuration.step(now);
       stepController(now);
+      node.drills.causeFault(now);
       stepRunner(now);
     } while ((changeCount() != changes || node.post.hasMailForSelf() != hadOwnMessages)
         && ++iterations < MAX_ITERATIONS);
@@ -163,6 +166,8 @@ public final class Daemon implements Handler {
     node.watchmen.step();
     node.router.step(now);
     node.pairLead.followMasters(node.router::needsLeadership, now);
+    node.probes.step(now);
+    node.drillTimer.step(now);
     node.joins.step(now);
     node.reloading.step(now);
   }
@@ -176,7 +181,7 @@ public final class Daemon implements Handler {
   }
 
   private void stepRunner(Moment now) {
-    if (node.heartbeats.hasCurrentState(now)) {
+    if (node.heartbeats.hasCurrentState(now) && !node.post.isMuted()) {
       node.runner.told(node.state.agreed(), node.state.followsQuorum(now), now);
     } else {
       node.runner.leaderLost();

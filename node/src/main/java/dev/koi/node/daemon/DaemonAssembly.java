@@ -74,6 +74,10 @@ import dev.koi.node.quorum.etcd.EtcdBackend;
 import dev.koi.node.quorum.raft.StoreSide;
 import dev.koi.node.rollout.DefinitionAgent;
 import dev.koi.node.rollout.DefinitionHandler;
+import dev.koi.node.rollout.DrillAgent;
+import dev.koi.node.rollout.DrillTimer;
+import dev.koi.node.rollout.GroupProbes;
+import dev.koi.node.rollout.ProbeMonitor;
 import dev.koi.node.runner.GroupSupervisor;
 import dev.koi.node.runner.Reporting;
 import dev.koi.node.runner.ServiceUpdates;
@@ -142,6 +146,9 @@ final class DaemonAssembly {
   final Startup startup;
   final Reloading reloading;
   final ConfigurationUpdates configuration;
+  final DrillAgent drills;
+  final ProbeMonitor probes;
+  final DrillTimer drillTimer;
   final DefinitionAgent definitionAgent;
   final DefinitionHandler definitions;
   final HandoverHandler handover;
@@ -285,14 +292,16 @@ final class DaemonAssembly {
     configuration = new ConfigurationUpdates(ports.files(), links, runner, reloading, departure);
     keys = new KeyUpdateHandler(self, ports, links, diary, reloading::hasReadingUnderWay);
     backups = new BackupHandler(self, store::replica, ports);
+    ServiceUpdates updates = new ServiceUpdates(runner);
+    GroupProbes groupProbes = new GroupProbes(cluster, ports, updates, post);
+    drills = new DrillAgent(cluster, groupProbes, post, diary);
+    probes = new ProbeMonitor(cluster, groupProbes);
+    drillTimer = new DrillTimer(cluster, groupProbes, post, ports.clock());
+    health.monitor(_ -> probes.findings());
+    health.monitor(_ -> drillTimer.findings());
     definitionAgent =
         new DefinitionAgent(
-            cluster,
-            ports,
-            new ServiceUpdates(runner),
-            reloading::order,
-            reporting::sequence,
-            diary);
+            cluster, ports, updates, drills, reloading::order, reporting::sequence, diary);
     definitions =
         new DefinitionHandler(
             cluster,
@@ -324,7 +333,7 @@ final class DaemonAssembly {
     router =
         new RequestRouter(
             cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store, diary);
-    StatusBuilder status = new StatusBuilder(cluster, ports.clock(), health);
+    StatusBuilder status = new StatusBuilder(cluster, ports.clock(), health, definitions::proofs);
     router.register(new StatusHandler(status, new FailureList(cluster)));
     router.register(new LocalHandler(cluster, status, runner::leaseView, post, ports.entropy()));
     router.register(

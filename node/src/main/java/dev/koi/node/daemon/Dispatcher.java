@@ -74,6 +74,10 @@ final class Dispatcher {
       case Event.Reload r -> node.reloading.signalled(r.why());
       case Event.Reread r -> node.configuration.reread(r, now);
       case Event.Copied c -> node.definitionAgent.copied(c, now);
+      case Event.Probed p -> {
+        node.drills.probed(p, now);
+        node.probes.probed(p, now);
+      }
       case Event.PackageRead r -> node.declarer.scriptRead(r);
       case Event.Successor s -> node.handover.heard(s, now);
       case Event.Stop s -> {
@@ -302,7 +306,7 @@ final class Dispatcher {
 
       case Message.Ask a -> due = node.router.ask(from, a, now);
       case Message.Answer a -> {
-        if (!node.declarer.answered(a)) {
+        if (!node.declarer.answered(a) && !node.drillTimer.answered(a, now)) {
           node.router.answer(a, now);
         }
       }

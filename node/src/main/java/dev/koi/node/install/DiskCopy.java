@@ -63,6 +63,9 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
     submit(
         ticket,
         node -> {
+          if (target.drill() != null) {
+            return new Planned(DrillPlan.of(node, target, check), List.of(), null);
+          }
           if (target.handsBack()) {
             return new Planned(HandBack.plan(node, target, check), List.of(), null);
           }

@@ -5,6 +5,7 @@ import dev.koi.wire.api.LeaseView;
 import dev.koi.wire.api.LossView;
 import dev.koi.wire.api.Phase;
 import dev.koi.wire.api.Program;
+import dev.koi.wire.api.ProofView;
 import dev.koi.wire.api.ReplicationView;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
@@ -112,6 +113,9 @@ final class StateGauges {
         "For how long it has had no master.",
         Math.max(0, vacant),
         name);
+    for (ProofView proof : Objects.requireNonNullElse(group.proofs(), List.<ProofView>of())) {
+      addProof(group.name(), proof, now);
+    }
     ReplicationView replication = group.replication();
     if (replication == null) {
       return;
@@ -161,6 +165,33 @@ final class StateGauges {
             "How far a replica is behind, in the unit of its position: bytes for the templates.";
         set("replica_lag", help, replica.lag(), labels);
       }
+    }
+  }
+
+  private void addProof(String group, ProofView proof, Instant now) {
+    String subject =
+        proof.subject().equals(ProofView.BACKUP) ? ProofView.BACKUP : "failover to " + proof.node();
+    String[] labels = {"group", group, "subject", subject};
+    double age = Math.max(0, Duration.between(proof.time(), now).toMillis() / 1e3);
+    set("drill_age_seconds", "Time since a drill last tried this.", age, labels);
+    set(
+        "drill_failed",
+        "Whether it failed there, and is not repaired.",
+        of(proof.hasFailed()),
+        labels);
+    boolean outdated = !proof.hasFailed() && !proof.state().equals("proven");
+    set(
+        "drill_outdated",
+        "Whether the proof is old, or the services have changed.",
+        of(outdated),
+        labels);
+    Long millis = proof.millis();
+    if (millis != null) {
+      set(
+          "drill_duration_seconds",
+          "The outage that it measured, or the time of the restore.",
+          millis / 1e3,
+          labels);
     }
   }
 

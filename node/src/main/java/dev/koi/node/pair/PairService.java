@@ -127,6 +127,9 @@ public final class PairService {
     if (peer == null) {
       return ServingAbility.FULL;
     }
+    if (post.isMuted()) {
+      return ServingAbility.NONE; // in a drill, this is the node to be fenced
+    }
     boolean linked =
         state.heard().named(peer.text()).map(node -> post.hasLinkTo(node.id(), now)).orElse(true);
     return ServingAbility.of(

@@ -1,5 +1,6 @@
 package dev.koi.node.port;
 
+import dev.koi.core.drill.ProbeCall;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.message.ServiceProblem;
@@ -192,6 +193,9 @@ public sealed interface Event {
 
   /** What came of a call of {@link DefinitionCopy}. */
   record Copied(long ticket, DefinitionCopy.Result result) implements Event {}
+
+  /** What came of a call of the {@link Prober}. */
+  record Probed(long ticket, ProbeCall.Result result) implements Event {}
 
   /** The successor of {@link Handovers#start} is ready, or else {@code failure} says why not. */
   record Successor(long ticket, @Nullable String failure) implements Event {}

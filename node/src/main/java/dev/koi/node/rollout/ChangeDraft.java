@@ -2,12 +2,15 @@ package dev.koi.node.rollout;
 
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.declare.DeclarationPlan;
+import dev.koi.core.drill.Drill;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.message.Message;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.DrillAdmission;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.ReplicaOperations;
@@ -49,9 +52,11 @@ final class ChangeDraft {
   /** What a draft needs of the leader. */
   record Leader(
       DefinitionStore store,
+      DrillArchive archive,
       NodeChannels.Sender sender,
       Supplier<Set<NodeName>> members,
       Function<Target, @Nullable DeclarationPlan> declarations,
+      Function<Moment, DrillAdmission.Facts> drillFacts,
       Diary diary) {}
 
   private record Waiting(ChangeRequest request, Request envelope, Reply reply, Moment until) {}
@@ -151,16 +156,33 @@ final class ChangeDraft {
     if (asked == null || (known != null && known.id() == target.token())) {
       return true;
     }
+    if (hasHadItsDrill(asked, known)) {
+      close(response(ChangeAnswer.of(ChangeAnswer.State.UNCHANGED, -1, List.of(), 0)));
+      return false;
+    }
     if (known != null && known.isUnderWay()) {
       close(Response.refused(Refusal.FAILED, underWay(known)));
       return false;
     }
-    switch (ReplicaOperations.resolve(asked, at)) {
+    switch (asked.drill() == null
+        ? ReplicaOperations.resolve(asked, at)
+        : DrillAdmission.resolve(asked, at, leader.drillFacts().apply(at.now()))) {
       case ReplicaOperations.Accepted(Operation operation) ->
           target = Target.of(target.token(), operation, target.options());
       case ReplicaOperations.Refused(String why) -> close(Response.refused(Refusal.FAILED, why));
     }
     return waiting != null;
+  }
+
+  /** Whether it is a scheduled drill, and another has begun in its window. */
+  private boolean hasHadItsDrill(Operation asked, @Nullable Rollout latest) {
+    Drill.Schedule window = asked.drill() == null ? null : asked.drill().schedule();
+    GroupName group = asked.group();
+    Operation other = latest == null || !latest.isUnderWay() ? null : latest.operation();
+    return window != null
+        && group != null
+        && (leader.archive().proofs(group).lastMillis() >= window.opensMillis()
+            || (other != null && other.drill() != null && group.equals(other.group())));
   }
 
   /** The answer; null while there is none. */
@@ -274,7 +296,7 @@ final class ChangeDraft {
     String order =
         operation == null
             ? "apply, revision %d (%s)".formatted(number, request.summary())
-            : (operation.service() == null ? "replica " : "")
+            : (operation.service() == null && operation.drill() == null ? "replica " : "")
                 + operation.verb().word()
                 + " "
                 + operation.subject()

@@ -92,7 +92,7 @@ final class ChangeReview {
           plan.errors().forEach(error -> note(errors, node, error.place(), error.text()));
           plan.warnings().forEach(warning -> note(warnings, node, "", warning));
         });
-    boolean empty = plans.values().stream().allMatch(NodePlan::isEmpty);
+    boolean empty = target.drill() == null && plans.values().stream().allMatch(NodePlan::isEmpty);
     if (declarations != null) {
       declarations.errors().forEach(this::error);
     }

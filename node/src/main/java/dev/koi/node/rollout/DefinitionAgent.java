@@ -1,6 +1,7 @@
 package dev.koi.node.rollout;
 
 import dev.koi.config.GroupsConfig;
+import dev.koi.core.drill.Drill;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.NodeProgress;
@@ -63,6 +64,7 @@ public final class DefinitionAgent implements RequestHandler {
   private final ClusterView cluster;
   private final @Nullable DefinitionCopy copy;
   private final ServiceUpdates services;
+  private final DrillAgent drills;
   private final ConfigReloader reloader;
   private final LongSupplier reportNumber;
   private final Entropy entropy;
@@ -83,12 +85,14 @@ public final class DefinitionAgent implements RequestHandler {
       ClusterView cluster,
       Ports ports,
       ServiceUpdates services,
+      DrillAgent drills,
       ConfigReloader reloader,
       LongSupplier reportNumber,
       Diary diary) {
     this.cluster = cluster;
     this.copy = ports.files().definition();
     this.services = services;
+    this.drills = drills;
     this.reloader = reloader;
     this.reportNumber = reportNumber;
     this.entropy = ports.entropy();
@@ -142,13 +146,16 @@ public final class DefinitionAgent implements RequestHandler {
       answer(reply, new NodeAnswer(pieces.need(), NodeProgress.UNKNOWN, null));
       return;
     }
-    if (request.kind() == NodeRequest.Kind.CHECK) {
+    if (isRecheck(target)) {
+      drills.recheck(target, now);
+    } else if (request.kind() == NodeRequest.Kind.CHECK) {
       if (check(target) == null) {
         keep(checks, new Check(target, entropy.draw()));
         files.plan(checks.getFirst().ticket, target, pieces.bundle(), true);
       }
     } else {
       latest = request;
+      drills.follow(target, now);
       follow();
       if (rollout != null && rollout.target.equals(target)) {
         if (request.replan()) {
@@ -162,6 +169,11 @@ public final class DefinitionAgent implements RequestHandler {
       }
     }
     waiting.add(new Waiting(request, reply, now.plus(LONGEST_ANSWER), progress(request)));
+  }
+
+  private static boolean isRecheck(Target target) {
+    Drill drill = target.drill();
+    return drill != null && drill.leg() != null && drill.leg().isRecheck();
   }
 
   private Pieces pieces(Target target) {
@@ -209,6 +221,9 @@ public final class DefinitionAgent implements RequestHandler {
 
   private NodeProgress progress(NodeRequest request) {
     Target target = Objects.requireNonNull(request.target());
+    if (isRecheck(target)) {
+      return NodeProgress.of(NodePlan.of(0, List.of())).with(drills.progress(target));
+    }
     if (request.kind() == NodeRequest.Kind.CHECK) {
       Check check = check(target);
       return check == null || check.result == null
@@ -217,7 +232,7 @@ public final class DefinitionAgent implements RequestHandler {
     }
     return rollout == null || !rollout.target.equals(target) || rollout.isPlanning()
         ? NodeProgress.UNKNOWN
-        : rollout.progress(0);
+        : rollout.progress(0).with(drills.progress(target));
   }
 
   /** A call of the {@link DefinitionCopy} has ended. */
@@ -249,6 +264,7 @@ public final class DefinitionAgent implements RequestHandler {
       runnerDue |= rollout.step();
     }
     follow();
+    drills.step(now);
     for (Waiting one : waiting.isEmpty() ? List.<Waiting>of() : List.copyOf(waiting)) {
       NodeProgress progress = progress(one.request());
       if (!progress.isBusy() || !progress.equals(one.known()) || !now.isBefore(one.until())) {
@@ -260,7 +276,7 @@ public final class DefinitionAgent implements RequestHandler {
 
   @Override
   public Moment nextWake(Moment now, Moment atLatest) {
-    Moment next = runnerDue ? now : atLatest;
+    Moment next = runnerDue ? now : drills.nextWake(atLatest);
     for (Waiting one : waiting) {
       next = next.min(one.until());
     }
@@ -274,6 +290,7 @@ public final class DefinitionAgent implements RequestHandler {
     waiting.clear();
     export.close(stopping);
     backups.close(stopping);
+    drills.close();
   }
 
   static void answer(Reply reply, NodeAnswer answer) {
@@ -282,7 +299,7 @@ public final class DefinitionAgent implements RequestHandler {
 
   /** Whether a step is under way, which a successor could not continue. */
   public boolean isBusy() {
-    return rollout != null && rollout.hasSteps();
+    return (rollout != null && rollout.hasSteps()) || drills.isBusy();
   }
 
   /** The groups that this node would have after a change that it has checked; null if they stay. */

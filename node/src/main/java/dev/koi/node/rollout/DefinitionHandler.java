@@ -3,10 +3,13 @@ package dev.koi.node.rollout;
 import dev.koi.config.GroupsConfig;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.declare.DeclarationPlan;
+import dev.koi.core.drill.DrillProofs;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.NodeHealth;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.DrillAdmission;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
@@ -22,6 +25,7 @@ import dev.koi.node.port.Entropy;
 import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.DefinitionFindings;
+import dev.koi.node.status.ElectorCount;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.Bundle;
 import dev.koi.wire.api.ChangeAnswer;
@@ -29,11 +33,13 @@ import dev.koi.wire.api.ChangeRequest;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DefinitionJson;
 import dev.koi.wire.api.MalformedResponse;
+import dev.koi.wire.api.ProofView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -81,7 +87,12 @@ public final class DefinitionHandler implements RequestHandler {
 
   /** What lasts as long as this node leads. */
   private record Term(
-      long number, KeyValueStore member, RolloutDriver driver, ChangeDraft.Leader leader) {}
+      long number,
+      KeyValueStore member,
+      RolloutDriver driver,
+      ChangeDraft.Leader leader,
+      DrillRechecks rechecks,
+      ProbeMoves moves) {}
 
   private record Text(String bundle, List<String> lines) {}
 
@@ -217,17 +228,34 @@ public final class DefinitionHandler implements RequestHandler {
     }
     if (term == null && member != null && leads) {
       DefinitionStore store = new DefinitionStore(member);
+      DrillArchive archive = new DrillArchive(store, diary);
       var sender =
           new NodeChannels.Sender(cluster.self(), post, entropy, state.term(), () -> ++sequence);
       term =
           new Term(
               state.term(),
               member,
-              new RolloutDriver(state, controller, store, sender, diary),
-              new ChangeDraft.Leader(store, sender, member::nodeNames, this::declarations, diary));
+              new RolloutDriver(state, controller, store, archive, sender, diary),
+              new ChangeDraft.Leader(
+                  store,
+                  archive,
+                  sender,
+                  member::nodeNames,
+                  this::declarations,
+                  this::drillFacts,
+                  diary),
+              new DrillRechecks(store, archive, sender),
+              new ProbeMoves(controller, diary));
       due = null;
     }
     return term;
+  }
+
+  private DrillAdmission.Facts drillFacts(Moment now) {
+    return new DrillAdmission.Facts(
+        ElectorCount.of(cluster, now),
+        cluster.usesEtcd(),
+        node -> DrillViews.fenceObstacle(cluster.self().configuration().fence(), node));
   }
 
   /** What this node's own reload would declare; every node's has the definition's groups. */
@@ -239,7 +267,7 @@ public final class DefinitionHandler implements RequestHandler {
   @Override
   public boolean answered(Message.Answer answer, Moment now) {
     boolean ours =
-        (term != null && term.driver().answered(answer))
+        (term != null && (term.driver().answered(answer) || term.rechecks().answered(answer)))
             || drafts.values().stream().anyMatch(draft -> draft.answered(answer));
     due = ours ? now : due;
     busy |= ours;
@@ -264,6 +292,9 @@ public final class DefinitionHandler implements RequestHandler {
 
       boolean drafting = drafts.values().stream().anyMatch(ChangeDraft::isActive);
       busy = current.driver().step(at) || drafting;
+      boolean rolling = store.log().isRollingOut();
+      busy |= !rolling && current.rechecks().step(at);
+      current.moves().step(at, rolling);
       if (drafts.isEmpty() && store.isFree(now)) {
         store.collectGarbage();
       }
@@ -308,8 +339,26 @@ public final class DefinitionHandler implements RequestHandler {
     return rollout != null && rollout.isUnderWay();
   }
 
+  /** What drills have found about the group; empty unless this node leads. */
+  public List<ProofView> proofs(GroupName group, Moment now) {
+    DrillProofs proofs = term == null ? DrillProofs.NONE : term.leader().archive().proofs(group);
+    Situation at = proofs.equals(DrillProofs.NONE) ? null : cluster.situation(now);
+    return at == null ? List.of() : DrillViews.proofs(proofs, at, group);
+  }
+
   /** What the leader says in {@code koi status}. */
   public List<NodeHealth.Finding> findings() {
+    List<NodeHealth.Finding> all = new ArrayList<>(rolloutFindings());
+    DrillArchive archive = term == null ? null : term.leader().archive();
+    List<GroupName> drilled = archive == null ? List.of() : archive.groups();
+    Situation at = drilled.isEmpty() ? null : cluster.situation(stepped);
+    if (archive != null && at != null) {
+      drilled.forEach(group -> all.addAll(DrillViews.findings(archive.proofs(group), at, group)));
+    }
+    return all;
+  }
+
+  private List<NodeHealth.Finding> rolloutFindings() {
     if (term == null) {
       return List.of();
     }

@@ -138,7 +138,16 @@ final class DefinitionStore {
     }
   }
 
-  private void write(Command command, Runnable done, Consumer<String> rejected) {
+  Store.@Nullable Item item(Key key) {
+    return keys().get(key);
+  }
+
+  /** In their order; empty if there is no such folder. */
+  List<String> namesBelow(Key folder) {
+    return Objects.requireNonNullElse(keys().list(folder), List.of());
+  }
+
+  void write(Command command, Runnable done, Consumer<String> rejected) {
     writing = true;
     collected = false;
     Proposal proposal = new Proposal.OfStore(new Store.Request(store.drawn(), 1, command));

@@ -130,9 +130,15 @@ final class DefinitionViews {
         + switch (rollout.phase()) {
           case RUNNING -> " is under way";
           case DONE -> " is done";
-          case TAKING_BACK -> " has failed, and is being taken back: " + rollout.failure();
+          case TAKING_BACK ->
+              (log.drill() == null ? " has failed, and is being taken back: " : " is ending: ")
+                  + rollout.failure();
           case TAKEN_BACK -> " was taken back, and revision " + log.current() + " counts";
-          case FAILED -> " has failed: " + rollout.failure();
+          case FAILED ->
+              (log.drill() != null && log.drill().failure() == null
+                      ? " has stopped: "
+                      : " has failed: ")
+                  + rollout.failure();
         };
   }
 }

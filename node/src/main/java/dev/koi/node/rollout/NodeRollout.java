@@ -256,6 +256,7 @@ final class NodeRollout {
         running.keySet().stream()
             .flatMap(group -> Stream.ofNullable(services.progress(group).note()))
             .findFirst()
-            .orElse(null));
+            .orElse(null),
+        null);
   }
 }

@@ -8,6 +8,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.DrillSteps;
 import dev.koi.core.rollout.Holds;
 import dev.koi.core.rollout.NodeProgress;
 import dev.koi.core.rollout.Operation;
@@ -42,6 +43,7 @@ final class RolloutDriver {
   private final DefinitionStore store;
   private final NodeChannels.Sender sender;
   private final Diary diary;
+  private final DrillArchive archive;
   private final Set<GroupName> steered = new TreeSet<>();
 
   private @Nullable Work work;
@@ -70,8 +72,10 @@ final class RolloutDriver {
       ClusterState state,
       Controller controller,
       DefinitionStore store,
+      DrillArchive archive,
       NodeChannels.Sender sender,
       Diary diary) {
+    this.archive = archive;
     this.state = state;
     this.controller = controller;
     this.store = store;
@@ -104,7 +108,7 @@ final class RolloutDriver {
       for (RolloutAction action :
           current.scheduler.decide(at, log.holds(), current.channels.progress())) {
         finished |= action instanceof RolloutAction.Finish;
-        act(current, log, action, at.now());
+        act(current, log, action, at);
       }
       if (target.mode() != Target.Mode.CATCH_UP) {
         steps = current.scheduler.steps();
@@ -142,16 +146,19 @@ final class RolloutDriver {
     steered.add(change.group());
   }
 
-  private void act(Work current, DefinitionLog log, RolloutAction action, Moment now) {
+  private void act(Work current, DefinitionLog log, RolloutAction action, Situation at) {
+    Moment now = at.now();
     switch (action) {
       case RolloutAction.Install install -> current.channels.start(install);
       case RolloutAction.Steer(Change.Steered change) -> steer(change, now);
       case RolloutAction.Outdate(Change.ReplicasChanged change) -> steer(change, now);
       case RolloutAction.Advance(Operation next) -> replace(log.with(next), () -> {});
       case RolloutAction.Hold(Holds holds) -> replace(log.with(holds), () -> {});
-      case RolloutAction.Fail(RolloutFailure why) -> fail(log, why.words());
+      case RolloutAction.Fail(RolloutFailure why) -> fail(log, why);
       case RolloutAction.Finish _ -> {
-        if (log.isRollingOut()) {
+        if (log.isRollingOut() && log.drill() != null) {
+          endDrill(log, at);
+        } else if (log.isRollingOut()) {
           DefinitionLog next = log.finished();
           replace(next, () -> note(next));
         } else {
@@ -186,7 +193,17 @@ final class RolloutDriver {
     return true;
   }
 
-  private void fail(DefinitionLog log, String why) {
+  /** Its results are stored first, since the next roll-out replaces them in the log. */
+  private void endDrill(DefinitionLog log, Situation at) {
+    Rollout rollout = Objects.requireNonNull(log.rollout());
+    String whereabouts = DrillSteps.whereabouts(at, Objects.requireNonNull(rollout.operation()));
+    if (!archive.writeNext(rollout, whereabouts, at.wallMillis())) {
+      DefinitionLog next = log.drilled(whereabouts);
+      replace(next, () -> note(next));
+    }
+  }
+
+  private void fail(DefinitionLog log, RolloutFailure why) {
     DefinitionLog next = log.failed(why);
     replace(next, () -> note(next));
   }
@@ -227,6 +244,10 @@ final class RolloutDriver {
 
   /** Of a roll-out that has stopped, only those that have ended: the others never will. */
   List<RolloutStep> steps(Rollout rollout) {
+    Operation operation = rollout.operation();
+    if (operation != null && operation.drill() != null) {
+      return DrillSteps.of(operation);
+    }
     if (rollout.id() != stepsOf) {
       return List.of();
     }

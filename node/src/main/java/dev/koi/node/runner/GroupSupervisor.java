@@ -637,6 +637,10 @@ public final class GroupSupervisor {
     return workers.get(group);
   }
 
+  Iterable<GroupWorker> workers() {
+    return workers.values();
+  }
+
   /** An event may outlive its worker; it means nothing then. */
   void deliver(@Nullable GroupWorker worker, Consumer<GroupWorker> event) {
     if (worker != null) {

@@ -2,8 +2,12 @@ package dev.koi.node.runner;
 
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.GroupChange;
+import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.time.Moment;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +43,29 @@ public final class ServiceUpdates {
   public boolean hasServices(GroupName group) {
     GroupWorker worker = supervisor.worker(group);
     return worker != null && !worker.inFolder().isEmpty();
+  }
+
+  /** The services in the group's folder. */
+  public List<ServiceSpec> services(GroupName group) {
+    GroupWorker worker = supervisor.worker(group);
+    return worker == null || worker.isWithdrawn() ? List.of() : worker.inFolder();
+  }
+
+  /** The groups of this node that have such a service. */
+  public List<GroupName> groups(Predicate<ServiceSpec> wanted) {
+    List<GroupName> groups = new ArrayList<>();
+    for (GroupWorker worker : supervisor.workers()) {
+      if (!worker.isWithdrawn() && worker.inFolder().stream().anyMatch(wanted)) {
+        groups.add(worker.group());
+      }
+    }
+    return groups;
+  }
+
+  /** Whether the group is promoted here. */
+  public boolean isMaster(GroupName group) {
+    GroupWorker worker = supervisor.worker(group);
+    return worker != null && worker.services().isMaster();
   }
 
   /** Stops what the change needs to have stopped. */

@@ -10,12 +10,14 @@ import dev.koi.config.file.DurableFiles;
 import dev.koi.config.keys.KeyFile;
 import dev.koi.config.recovery.RecoveryRequest;
 import dev.koi.node.install.DiskCopy;
+import dev.koi.node.install.ServiceProber;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.KeyFiles;
+import dev.koi.node.port.Prober;
 import dev.koi.node.port.Reread;
 import dev.koi.wire.seal.KeyRing;
 import java.io.IOException;
@@ -48,6 +50,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   private final List<Consumer<Reread.Fresh>> observers = new ArrayList<>();
   private final CredentialReload credentials;
   private final DiskCopy definition;
+  private final ServiceProber prober;
   private volatile Reread.Fresh current;
   private volatile @Nullable PeersFile savedPeers;
   private volatile boolean peerLostInMaintenance;
@@ -61,6 +64,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
     this.current = first;
     this.credentials = new CredentialReload(first.configuration());
     this.definition = new DiskCopy(reader.files(), this::current, inbox);
+    this.prober = new ServiceProber(() -> current().name(), inbox);
     this.inbox = inbox;
     this.journal = journal;
     this.log = log;
@@ -94,6 +98,11 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   @Override
   public DefinitionCopy definition() {
     return definition;
+  }
+
+  @Override
+  public Prober prober() {
+    return prober;
   }
 
   @Override
@@ -291,5 +300,6 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   public void close() {
     thread.shutdownNow();
     definition.close();
+    prober.close();
   }
 }

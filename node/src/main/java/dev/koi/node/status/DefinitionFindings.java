@@ -50,7 +50,11 @@ public final class DefinitionFindings {
               + " back; if it will not return, run `koi cancel`, then `koi replica restore` again",
           true);
     }
-    String next = "wait, the nodes differ until it ends; `koi config history` shows its steps";
+    String next =
+        (operation != null && operation.drill() != null
+                ? "wait"
+                : "wait, the nodes differ until it ends")
+            + "; `koi config history` shows its steps";
     return new NodeHealth.Finding(
         state,
         rollout.phase() == Rollout.Phase.RUNNING ? next + ", and `koi cancel` stops it" : next,

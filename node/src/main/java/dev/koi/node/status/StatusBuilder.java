@@ -26,6 +26,7 @@ import dev.koi.wire.api.GroupsView;
 import dev.koi.wire.api.LocalView;
 import dev.koi.wire.api.PathKind;
 import dev.koi.wire.api.Phase;
+import dev.koi.wire.api.ProofView;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
@@ -39,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -53,8 +55,13 @@ public final class StatusBuilder {
   private final ProblemList problems;
   private final HealthMonitor health;
   private final PhaseTracker phases;
+  private final BiFunction<GroupName, Moment, List<ProofView>> proofs;
 
-  public StatusBuilder(ClusterView cluster, Clock clock, HealthMonitor health) {
+  /** With what drills have found about a group. */
+  public StatusBuilder(
+      ClusterView cluster, Clock clock, HealthMonitor health,
+      BiFunction<GroupName, Moment, List<ProofView>> proofs) {
+    this.proofs = proofs;
     this.health = health;
     this.cluster = cluster;
     this.clock = clock;
@@ -89,7 +96,8 @@ public final class StatusBuilder {
       }
     }
     nodes.sort((a, b) -> a.name().compareTo(b.name()));
-    List<StatusView.Group> groups = names.stream().map(g -> views.status(g, !summary)).toList();
+    List<StatusView.Group> groups =
+        names.stream().map(g -> views.status(g, !summary).withProofs(proofs.apply(g, now))).toList();
     NodeId leader = cluster.leader();
     Assessment.Facts facts = facts(names, now);
     Assessment assessment = Assessment.of(facts);

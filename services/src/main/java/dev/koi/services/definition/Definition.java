@@ -7,6 +7,8 @@ import dev.koi.config.info.Parsed;
 import dev.koi.config.info.Position;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.service.Probing;
+import dev.koi.services.ServiceConf;
 import dev.koi.wire.api.Bundle;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -108,6 +110,18 @@ public final class Definition {
         .filter(DefinitionTree::isNodeValues)
         .forEach(entry -> nodes.putIfAbsent(Entries.text(entry), entry.at()));
     return nodes;
+  }
+
+  /** Whether a service has a key for probes or drills. */
+  public boolean hasProbes() {
+    List<Entry> keys = new ArrayList<>();
+    forEachService((_, service) -> keys.addAll(service.children()));
+    List.copyOf(keys).stream()
+        .filter(DefinitionTree::isNodeValues)
+        .forEach(node -> keys.addAll(node.children()));
+    return keys.stream()
+        .map(Entry::key)
+        .anyMatch(key -> Probing.hasKey(key) && ServiceConf.keys().contains(key));
   }
 
   void forEachService(BiConsumer<GroupName, Entry> action) {

@@ -6,6 +6,7 @@ import dev.koi.config.info.Entry;
 import dev.koi.config.info.Mistake;
 import dev.koi.config.info.Position;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.service.Probing;
 import dev.koi.services.ServiceConf;
 import dev.koi.services.ServiceFile;
 import dev.koi.services.template.Parameter;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the sections {@code service NAME}, and checks what does not depend on a machine. */
 final class ServiceParser {
@@ -188,6 +190,7 @@ final class ServiceParser {
       }
     }
     checkLinks(Entries.all(entries, DefinitionTree.LINK));
+    checkProbe(keys, template, files, complete);
     Entry misspelt =
         keys.stream().filter(ServiceParser::resemblesTemplate).findFirst().orElse(null);
     if (template != null) {
@@ -202,6 +205,41 @@ final class ServiceParser {
           .forEach(mistakes::add);
     } else if (files.isEmpty() && complete) {
       error(service.at(), "it would run nothing: give it a template, a type or scripts");
+    }
+  }
+
+  /** A template's other keys are checked on the nodes, which cannot name the line. */
+  private void checkProbe(
+      List<Entry> keys, @Nullable Entry template, Set<String> files, boolean complete) {
+    List<Entry> own =
+        keys.stream()
+            .filter(key -> Probing.hasKey(key.key()) && ServiceConf.keys().contains(key.key()))
+            .toList();
+    if (own.isEmpty() || !complete) {
+      return;
+    }
+    if (template != null) {
+      ServiceConf conf = ServiceConf.of(own);
+      Stream.concat(conf.errors().stream(), conf.slips().stream())
+          .filter(mistake -> !Secrets.REFERENCE.matcher(mistake.text()).find())
+          .forEach(mistakes::add);
+    }
+    boolean hasProbe =
+        Entries.find(own, "probe") != null
+            || files.contains(Probing.SCRIPT)
+            || (template != null && hasProbe(Entries.text(template)));
+    for (Entry interval : hasProbe ? List.<Entry>of() : Entries.all(own, "probe_interval")) {
+      error(
+          interval.at(),
+          "probe_interval: the service has no probe; add one such as probe \"tcp 8080\"");
+    }
+  }
+
+  private static boolean hasProbe(String template) {
+    try {
+      return TemplateCatalog.named(template).fileNames().contains(Probing.SCRIPT);
+    } catch (TemplateException _) {
+      return true; // the unknown name is an error of its own
     }
   }
 

@@ -64,11 +64,13 @@ public record ServiceScript(@Nullable Path guard, ServiceOptions options) {
     return process.onExit().join().exitValue() == 0;
   }
 
-  private Redaction secrets(Path folder) throws IOException {
+  /** Hides the service's secrets in its output. */
+  public Redaction secrets(Path folder) throws IOException {
     return Redaction.of(options).and(Redaction.ofFilesIn(folder));
   }
 
-  private ProcessBuilder process(
+  /** The process, not yet started; {@code paths} as for {@link #run}. */
+  public ProcessBuilder process(
       Path folder, String script, Map<String, String> variables, UnaryOperator<String> paths)
       throws IOException {
     Map<String, String> all = new HashMap<>(variables);

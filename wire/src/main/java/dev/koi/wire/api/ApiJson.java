@@ -136,6 +136,11 @@ public final class ApiJson {
     return toJson(STATUS, view);
   }
 
+  /** What {@code koi drill report -o json} prints. */
+  public static String write(DrillsView view) {
+    return toJson(JSON.type(DrillsView.class), view);
+  }
+
   /** What {@code koi replica backups -o json} prints. */
   public static String write(BackupsView view) {
     return toJson(JSON.type(BackupsView.class), view);

@@ -1,5 +1,10 @@
 package dev.koi.wire.api;
 
+import dev.koi.core.drill.Drill;
+import dev.koi.core.drill.DrillProgress;
+import dev.koi.core.drill.DrillProofs;
+import dev.koi.core.drill.DrillRecord;
+import dev.koi.core.drill.DrillResult;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
@@ -35,6 +40,15 @@ import org.jspecify.annotations.Nullable;
   PriorFault.class,
   Operation.class,
   Operation.Restore.class,
+  Drill.class,
+  Drill.Schedule.class,
+  Drill.Leg.class,
+  DrillProgress.class,
+  DrillResult.class,
+  DrillResult.Measure.class,
+  DrillResult.Failure.class,
+  DrillRecord.class,
+  DrillProofs.class,
   RolloutOptions.class,
   Holds.class,
   Holds.Manual.class,

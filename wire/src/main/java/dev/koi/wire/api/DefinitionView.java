@@ -61,7 +61,7 @@ public record DefinitionView(
   /**
    * A roll-out.
    *
-   * @param kind apply, restart, reload, reinit, prune, backup or restore
+   * @param kind apply, restart, reload, reinit, prune, backup, restore, hand-back or drill
    * @param state running, taking-back, done, taken-back or failed
    * @param service of a restart or reload; with the later kinds, the group
    * @param steps those of its present direction that the present leader knows of

@@ -176,6 +176,7 @@ public record StatusView(
    * @param replication null unless it has a replicated service
    * @param lastHolder the node of the last grant until its epoch has ended, even if its lease is no
    *     longer valid. A node that is too old to say names it as {@code master}
+   * @param proofs the latest result of a drill for each node and for the backup; null before the first
    */
   @Json
   public record Group(
@@ -191,31 +192,33 @@ public record StatusView(
       long failures,
       int standbys,
       @Nullable ReplicationView replication,
-      @Nullable String lastHolder) {
+      @Nullable String lastHolder,
+      @Nullable List<ProofView> proofs) {
 
     public Group {
       Checks.present(name, "groups.name");
       Checks.present(phase, "groups.phase");
       candidates = Checks.list(candidates, "groups.candidates");
       lastHolder = lastHolder == null ? master : lastHolder;
+      proofs = proofs == null || proofs.isEmpty() ? null : Checks.list(proofs, "groups.proofs");
     }
 
-    /** One that is not replicated, and whose last holder is its master. */
+    /** One that was never drilled. A constructor of 11 parameters would mislead the JSON generator. */
     public Group(
-        String name,
-        @Nullable String master,
-        @Nullable Long epoch,
-        Phase phase,
-        @Nullable Long untilMillis,
-        boolean manual,
-        @Nullable Instant since,
-        List<Candidate> candidates,
-        @Nullable Maintenance maintenance,
-        long failures,
-        int standbys) {
+        String name, @Nullable String master, @Nullable Long epoch, Phase phase, @Nullable Long untilMillis,
+        boolean manual, @Nullable Instant since, List<Candidate> candidates,
+        @Nullable Maintenance maintenance, long failures, int standbys,
+        @Nullable ReplicationView replication, @Nullable String lastHolder) {
       this(
           name, master, epoch, phase, untilMillis, manual, since, candidates, maintenance, failures, standbys,
-          null, master);
+          replication, lastHolder, null);
+    }
+
+    /** The same with what drills have found. */
+    public Group withProofs(@Nullable List<ProofView> found) {
+      return new Group(
+          name, master, epoch, phase, untilMillis, manual, since, candidates, maintenance, failures, standbys,
+          replication, lastHolder, found);
     }
 
     /** One without maintenance or failures. */
@@ -228,7 +231,7 @@ public record StatusView(
         boolean manual,
         @Nullable Instant since,
         List<Candidate> candidates) {
-      this(name, master, epoch, phase, untilMillis, manual, since, candidates, null, 0, 0);
+      this(name, master, epoch, phase, untilMillis, manual, since, candidates, null, 0, 0, null, master);
     }
   }
 

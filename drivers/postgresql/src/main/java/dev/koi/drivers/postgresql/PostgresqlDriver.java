@@ -13,6 +13,7 @@ import dev.koi.drivers.postgresql.action.Copy;
 import dev.koi.drivers.postgresql.action.Follow;
 import dev.koi.drivers.postgresql.action.HandBack;
 import dev.koi.drivers.postgresql.action.ListBackups;
+import dev.koi.drivers.postgresql.action.Probe;
 import dev.koi.drivers.postgresql.action.Promote;
 import dev.koi.drivers.postgresql.action.Reload;
 import dev.koi.drivers.postgresql.action.ReportPosition;
@@ -57,6 +58,7 @@ public final class PostgresqlDriver implements Driver {
       case "restore" -> new Restore(pg).run();
       case "list-backups" -> new ListBackups(pg).run();
       case "copy" -> new Copy(pg).run();
+      case "probe" -> new Probe(pg).run();
       case "hand-back" -> new HandBack(pg).run();
       case "reinit" -> {
         Disk.makeFolder(pg.state());

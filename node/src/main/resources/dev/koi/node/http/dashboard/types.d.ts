@@ -34,6 +34,7 @@ interface Group {
   maintenance: object | null;
   standbys: number;
   replication: { replicas: Replica[] } | null;
+  proofs?: { subject: string; node: string; state: string; time: string; text: string }[] | null;
 }
 interface ClusterNode {
   name: string;

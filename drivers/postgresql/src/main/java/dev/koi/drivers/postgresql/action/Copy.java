@@ -9,6 +9,7 @@ import dev.koi.drivers.kit.io.Locks;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.postgresql.facts.BackupSet;
 import dev.koi.drivers.postgresql.facts.Postmaster;
+import dev.koi.drivers.postgresql.io.CopyCheck;
 import dev.koi.drivers.postgresql.io.CopyFolder;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Recovery;
@@ -22,7 +23,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Restores a copy that runs beside the service's server, and removes it. It only reads the
@@ -46,9 +50,11 @@ public final class Copy {
     String step = pg.call().require("KOI_COPY");
     Runnable work =
         switch (step) {
-          case "check" -> () -> create(true);
-          case "create" -> () -> create(false);
+          case "check" -> () -> create(null);
+          case "create" -> () -> create(this::announce);
           case "remove" -> this::remove;
+          case "verify" -> this::verify;
+          case "discard" -> this::discard;
           default -> throw Failure.unparsable("the variable KOI_COPY", step);
         };
     Disk.makeFolder(pg.state());
@@ -67,12 +73,30 @@ public final class Copy {
     }
   }
 
-  private void create(boolean onlyCheck) {
+  /** A drill's copy is never complete, so the next call removes what it may leave. */
+  private void verify() {
+    create(
+        (server, lastCommit) -> {
+          new CopyCheck(pg, server).run();
+          lastCommit.ifPresent(
+              at -> pg.out().line("KOI_NEWEST_COMMIT " + at.replaceFirst("\\.\\d+", "")));
+          copy.remove();
+        });
+  }
+
+  private void discard() {
+    if (!copy.isComplete()) {
+      copy.remove();
+    }
+  }
+
+  /** With null, it only checks. Otherwise that gets the running server, and its last commit. */
+  private void create(@Nullable BiConsumer<Postmaster, Optional<String>> started) {
     if (copy.isComplete()) {
       throw new Failure(
           "There is a copy in %s already. Remove it first, with --remove.".formatted(copy.path()));
     }
-    if (!onlyCheck) {
+    if (started != null) {
       copy.remove(); // what an interrupted call has left
     }
     Path parent = parent();
@@ -83,11 +107,11 @@ public final class Copy {
     source.tablespaces(plan.backup());
     requireRoom(parent, plan.backup());
     pg.out().line(source.explain(plan));
-    if (onlyCheck) {
+    if (started == null) {
       return;
     }
     try {
-      restore(source, plan, parent, sockets, port);
+      restore(source, plan, parent, sockets, port, started);
     } catch (RuntimeException e) {
       copy.remove();
       throw e;
@@ -129,7 +153,12 @@ public final class Copy {
   }
 
   private void restore(
-      RestoreSource source, RestorePlan wanted, Path parent, String sockets, long port) {
+      RestoreSource source,
+      RestorePlan wanted,
+      Path parent,
+      String sockets,
+      long port,
+      BiConsumer<Postmaster, Optional<String>> started) {
     copy.create(parent);
     RestorePlan plan =
         source.restoreFiles(
@@ -146,16 +175,18 @@ public final class Copy {
     List<String> settings =
         new ArrayList<>(CopyRules.settings(copy.path().toString(), port, sockets));
     settings.add(prepared);
-    Postmaster server = copy.start(settings);
+    started.accept(copy.start(settings), recovery.lastCommit());
+  }
+
+  private void announce(Postmaster server, Optional<String> lastCommit) {
+    copy.markComplete();
+    long port = Text.number("the copy's port", server.port());
     pg.out()
         .line(
             "The copy runs in %s.%s"
                 .formatted(
                     copy.path(),
-                    recovery
-                        .lastCommit()
-                        .map(at -> " Its last commit is of " + at + ".")
-                        .orElse("")));
+                    lastCommit.map(at -> " Its last commit is of " + at + ".").orElse("")));
     pg.out()
         .line(
             "KOI_CONNECT host=%s port=%d user=%s"

@@ -118,7 +118,6 @@ public record CopyFolder(Instance pg) {
     Postmaster postmaster = Server.lockFileIn(data());
     detachSubscriptions(
         "host=%s port=%s".formatted(SettingsText.quote(postmaster.socket()), postmaster.port()));
-    Disk.write(path().resolve("complete"), "");
     return postmaster;
   }
 
@@ -137,5 +136,10 @@ public record CopyFolder(Instance pg) {
           .runScript("detach-subscriptions")
           .orFail(failure);
     }
+  }
+
+  /** From now on, only an order removes it. */
+  public void markComplete() {
+    Disk.write(path().resolve("complete"), "");
   }
 }

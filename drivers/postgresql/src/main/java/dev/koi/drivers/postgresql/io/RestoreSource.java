@@ -142,7 +142,8 @@ public final class RestoreSource {
             backup.repository(),
             "Cannot restore the backup " + backup.label() + ": " + error.get());
     backups.removeIf(each -> each.repository() == backup.repository());
-    if (backups.isEmpty() || pg.call().has("KOI_RESTORE_BACKUP")) {
+    boolean drills = pg.call().get("KOI_COPY").equals("verify");
+    if (backups.isEmpty() || drills || pg.call().has("KOI_RESTORE_BACKUP")) {
       throw new Failure(text);
     }
     pg.out().line(text);

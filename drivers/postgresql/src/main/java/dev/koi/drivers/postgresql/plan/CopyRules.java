@@ -59,6 +59,11 @@ public final class CopyRules {
     return wanted;
   }
 
+  /** Whether the first row that a drill's query returns says that the data is right. */
+  public static boolean confirms(String row) {
+    return !List.of("", "f", "0").contains(row);
+  }
+
   /** Whether production's disk would not be nearly full after so much more. */
   public static boolean fits(long megabytes, long freeMegabytes, long totalBytes) {
     return freeMegabytes > megabytes

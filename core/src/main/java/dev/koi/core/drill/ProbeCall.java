@@ -1,0 +1,97 @@
+package dev.koi.core.drill;
+
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.ServiceName;
+import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.ServiceType;
+import dev.koi.core.service.VipAddress;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One step of the probes of a group's services, as docs/reference/probes.md describes it.
+ *
+ * @param address empty for a step that uses none
+ * @param subject the fault for {@code ALLOW}, the standby for {@code REACH}; else empty
+ */
+public record ProbeCall(
+    GroupName group,
+    List<Service> services,
+    Step step,
+    String address,
+    String series,
+    long number,
+    String subject) {
+
+  /** A service, which may have no probe. */
+  public record Service(ServiceName name, String folder, ServiceOptions options) {}
+
+  /** What is asked. */
+  public enum Step {
+    USE,
+    SETUP,
+    ALLOW,
+    INSPECT,
+    REACH,
+    COUNT,
+    /** The script {@code copy} checks that it could restore the latest backup. */
+    CHECK,
+    /** It does so, and checks the result. */
+    VERIFY;
+
+    /** As a script is told. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * What came of a call.
+   *
+   * @param failure null if it has succeeded
+   * @param probed whether any service had something to run
+   * @param written whether a test write was acknowledged
+   * @param found the least number of entries that a service has counted; null if none has
+   */
+  public record Result(
+      @Nullable String failure,
+      boolean probed,
+      boolean written,
+      @Nullable Long found,
+      @Nullable String newestCommit) {
+
+    public static Result failed(String why) {
+      return new Result(why, true, false, null, null);
+    }
+  }
+
+  public ProbeCall {
+    services = List.copyOf(services);
+  }
+
+  /**
+   * For a step on the service of this node. It gets the clients' address if that is a fixed one.
+   */
+  public static ProbeCall local(
+      GroupName group, List<Service> services, Step step, String series, String subject) {
+    String address = Objects.requireNonNullElse(addressOf(services), "");
+    return new ProbeCall(group, services, step, address, series, 0, subject);
+  }
+
+  /** The address that clients use; null if that is the master's own. */
+  public static @Nullable String addressOf(List<Service> services) {
+    Stream<String> named =
+        services.stream().flatMap(each -> Stream.ofNullable(each.options().probing().address()));
+    Stream<String> virtual =
+        services.stream()
+            .flatMap(
+                each ->
+                    each.options().type() instanceof ServiceType.Vip vip
+                        ? vip.addresses().stream().map(VipAddress::address)
+                        : Stream.empty());
+    return Stream.concat(named, virtual).findFirst().orElse(null);
+  }
+}

@@ -1,0 +1,83 @@
+package dev.koi.core.drill;
+
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.elector.Forecast;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Held;
+import dev.koi.core.message.Message;
+import dev.koi.core.message.NodeHealth;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether a master that its peers cannot use is moved. The nodes report that as a finding, which
+ * the leader recognizes again.
+ */
+public final class ProbeVotes {
+
+  /** Longer than a node takes to notice that the master works again. */
+  public static final Duration CONFIRMATION = Duration.ofSeconds(15);
+
+  private static final String MOVES = "koi moves the group if the other nodes fail too";
+
+  private ProbeVotes() {}
+
+  /** What a node reports; {@code votes}: it asks for another master. */
+  public static NodeHealth.Finding finding(
+      GroupName group, NodeName master, String why, boolean votes) {
+    String next =
+        "check the firewalls and the service; `koi move " + group + " NODE` tries another master";
+    return new NodeHealth.Finding(subject(group, master) + why, votes ? MOVES : next, true);
+  }
+
+  private static String subject(GroupName group, NodeName master) {
+    return "cannot use the master %s of %s: ".formatted(master, group);
+  }
+
+  /** Whether any node asks for a move. It is cheap enough to be asked all the time. */
+  public static boolean hasAny(Situation at) {
+    return at.heard().peers().values().stream().anyMatch(peer -> votes(peer, ""));
+  }
+
+  /** The standby that should take over; null if the group stays. */
+  public static @Nullable Peer successor(Situation at, GroupName group) {
+    GroupState state = at.agreed().group(group);
+    Peer master = state.holder() == null ? null : at.heard().peer(state.holder().node());
+    GroupReport report = master == null ? null : master.group(group);
+    Held held = report == null ? null : report.held();
+    if (master == null
+        || held == null
+        || held.phase() != Held.Phase.PROMOTED
+        || state.manual()
+        || state.target() != null
+        || at.agreed().maintenance(group)) {
+      return null;
+    }
+    String subject = subject(group, master.card().name());
+    List<Peer> standbys =
+        Forecast.successors(at, group).stream()
+            .filter(peer -> !peer.id().equals(master.id()))
+            .toList();
+    long voters =
+        at.heard().freshReporting(group, at.now(), at.settings().patience()).stream()
+            .filter(peer -> votes(peer, subject))
+            .count();
+    return voters >= 2
+            && !standbys.isEmpty()
+            && standbys.stream().allMatch(peer -> votes(peer, subject))
+        ? standbys.getFirst()
+        : null;
+  }
+
+  private static boolean votes(Peer peer, String subject) {
+    Message.Report report = peer.report();
+    return report != null
+        && report.health().findings().stream()
+            .anyMatch(each -> each.next().equals(MOVES) && each.text().startsWith(subject));
+  }
+}

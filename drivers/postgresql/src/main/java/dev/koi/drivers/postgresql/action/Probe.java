@@ -1,0 +1,131 @@
+package dev.koi.drivers.postgresql.action;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.postgresql.facts.RepositoryNote;
+import dev.koi.drivers.postgresql.io.DataDirectory;
+import dev.koi.drivers.postgresql.io.Instance;
+import dev.koi.drivers.postgresql.io.Psql;
+import dev.koi.drivers.postgresql.io.Repository;
+import dev.koi.drivers.postgresql.io.Server;
+import dev.koi.drivers.postgresql.plan.Parameters;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.List;
+
+/** The steps of the probe that concern this node's own server. The script does a client's steps. */
+public final class Probe {
+
+  private static final long REPLAY_MILLIS = 30_000;
+  private static final int SECONDS = 50;
+
+  private final Instance pg;
+
+  public Probe(Instance pg) {
+    this.pg = pg;
+  }
+
+  public void run() {
+    String step = pg.call().require("KOI_PROBE");
+    switch (step) {
+      case "allow" -> allow();
+      case "setup" -> setUp();
+      case "inspect" -> inspect();
+      default -> throw Failure.unparsable("the variable KOI_PROBE", step);
+    }
+  }
+
+  private void allow() {
+    if (new DataDirectory(pg).hasUnloggedRows()) {
+      throw new Failure(
+          "Unlogged tables have rows, which every failover empties. Make them logged with ALTER"
+              + " TABLE ... SET LOGGED, or TRUNCATE them.");
+    }
+    if (!pg.call().get("KOI_DRILL_FAULT").equals("move")
+        && ask(Psql.script("probe-async"), "Cannot read the settings").equals("t")) {
+      throw new Failure(
+          "synchronous_commit is lowered, so this fault could lose commits. Leave out --fault.");
+    }
+  }
+
+  /** It forgets the clients that this master turns away itself. */
+  private void setUp() {
+    if (mayAwaitRestore()) {
+      throw new Failure("The database is empty, and may be about to be restored from its stanza.");
+    }
+    ask(
+        Psql.script("probe-setup")
+            + Psql.script("probe-rejected")
+            + "DELETE FROM koi_probe.clients WHERE (role, database, address, ssl)"
+            + " IN (SELECT role, database, address, ssl FROM rejected); COMMIT;",
+        "Cannot create the tables in the schema koi_probe");
+  }
+
+  /**
+   * The probe's tables would make such a database look used, and status would advise no restore.
+   */
+  private boolean mayAwaitRestore() {
+    if (!pg.parameters().writesToStanza() || DataDirectory.hasUserData(pg.data())) {
+      return false;
+    }
+    RepositoryNote.State state = new Repository(pg).note().state();
+    return state != RepositoryNote.State.OK;
+  }
+
+  private void inspect() {
+    long end = Time.millis() + REPLAY_MILLIS;
+    while (!ask(Psql.script("probe-arrived"), "Cannot query the standby").equals("t")) {
+      if (Time.millis() > end) {
+        throw new Failure("The standby has not replayed a commit of 30 s ago.");
+      }
+      Time.sleep(100);
+    }
+    String rejected =
+        ask(
+            Psql.script("probe-rejected")
+                + "SELECT format('%I to the database %I from %s', role, database, host(address))"
+                + " FROM rejected ORDER BY role, database, address DESC LIMIT 1;",
+            "Cannot read the access rules");
+    if (!rejected.isEmpty()) {
+      throw new Failure(
+          "pg_hba.conf does not admit the user %s, as that of the master does."
+              .formatted(rejected.replace('\n', ' ')));
+    }
+  }
+
+  private String ask(String sql, String what) {
+    Command.Result result =
+        new Server(pg)
+            .sql()
+            .asClientOf("postgres")
+            .within(SECONDS)
+            .set("role", Parameters.REPLICATION_ROLE)
+            .set("series", pg.call().get("KOI_PROBE_SERIES"))
+            .set("address", pg.call().get("KOI_PROBE_ADDRESS"))
+            .set("subnets", String.join(" ", subnets()))
+            .run(sql);
+    if (!result.ok()) {
+      throw new Failure(
+          what + ": " + (result.timedOut() ? "no answer" : Text.before(result.errors(), "\n")));
+    }
+    return result.out();
+  }
+
+  /** What {@code samenet} means on this node. */
+  private static List<String> subnets() {
+    try {
+      return NetworkInterface.networkInterfaces()
+          .flatMap(device -> device.getInterfaceAddresses().stream())
+          .map(
+              each ->
+                  Text.before(each.getAddress().getHostAddress(), "%")
+                      + "/"
+                      + each.getNetworkPrefixLength())
+          .toList();
+    } catch (SocketException e) {
+      throw new Failure("Cannot list the network interfaces: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package dev.koi.drivers.postgresql.io;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.postgresql.facts.Postmaster;
+import dev.koi.drivers.postgresql.plan.CopyRules;
+import dev.koi.drivers.postgresql.plan.SettingsText;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks the tables and indexes of a restored copy, and asks it the user's query. */
+public record CopyCheck(Instance pg, Postmaster server) {
+
+  private static final String NO_TIME_LIMITS = "-c statement_timeout=0 -c lock_timeout=0";
+
+  public void run() {
+    Path program = pg.postgres().resolveSibling("pg_amcheck");
+    if (!Files.isExecutable(program)) {
+      throw new Failure(program + " is missing. Install PostgreSQL's package contrib.");
+    }
+    List<String> first = new ArrayList<>();
+    boolean sound =
+        pg.tool("pg_amcheck", "--all", "--install-missing", "--no-password")
+            .add("--host", server.socket(), "--port", server.port())
+            .with("PGOPTIONS", Psql.writableOptions(pg))
+            .relay(
+                line -> {
+                  if (first.size() < 2) {
+                    first.add(line.strip());
+                  }
+                });
+    if (!sound) {
+      throw new Failure("pg_amcheck rejects the restored data: " + String.join(" ", first));
+    }
+    if (pg.call().has("KOI_DRILL_QUERY")) {
+      query(pg.call().get("KOI_DRILL_DATABASE", "postgres"));
+    }
+  }
+
+  /** The query travels as a variable, so psql reads no command of its own in it. */
+  private void query(String database) {
+    Command.Result result =
+        new Psql(pg, "host=" + SettingsText.quote(server.socket()) + " port=" + server.port())
+            .asClientOf(database)
+            .withEnvironment("PGOPTIONS", NO_TIME_LIMITS)
+            .run("\\getenv query KOI_DRILL_QUERY\nSELECT :'query' \\gexec\n");
+    if (!result.ok()) {
+      throw new Failure(
+          "drill_query fails in the database %s: %s"
+              .formatted(database, Text.before(result.errors(), "\n")));
+    }
+    String answer = Text.before(result.out(), "\n").strip();
+    if (!CopyRules.confirms(answer)) {
+      throw new Failure(
+          "drill_query returns %s in the restored data."
+              .formatted(answer.isEmpty() ? "nothing" : answer.equals("f") ? "false" : answer));
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package dev.koi.node.install;
+
+import dev.koi.core.drill.Drill;
+import dev.koi.core.drill.ProbeCall;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.rollout.NodePlan;
+import dev.koi.core.rollout.Target;
+import dev.koi.core.service.DrillFault;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** What this node has against a drill, before that begins. */
+final class DrillPlan {
+
+  private final LocalNode node;
+  private final Target target;
+  private final Drill drill;
+  private final GroupName group;
+  private final List<ProbeCall.Service> services = new ArrayList<>();
+  private final List<NodePlan.Finding> errors = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+
+  private DrillPlan(LocalNode node, Target target) {
+    this.node = node;
+    this.target = target;
+    this.drill = Objects.requireNonNull(target.drill());
+    this.group = Objects.requireNonNull(Objects.requireNonNull(target.operation()).group());
+  }
+
+  static NodePlan of(LocalNode node, Target target, boolean check) throws IOException {
+    DrillPlan plan = new DrillPlan(node, target);
+    if (check && plan.drill.stage() == Drill.Stage.SETUP) {
+      plan.check();
+    }
+    return new NodePlan(0, NodePlan.Reload.NONE, List.of(), List.of(), plan.errors, plan.warnings);
+  }
+
+  private void check() throws IOException {
+    Path folder = node.folders(node.running().configuration()).get(group);
+    if (folder == null) {
+      return;
+    }
+    for (InstalledService each : InstalledService.in(group, folder).values()) {
+      services.add(new ProbeCall.Service(each.name(), each.path().toString(), each.options()));
+    }
+    if (node.name().equals(drill.home())) {
+      ProbeCall.Result allowed = ask(ProbeCall.Step.ALLOW);
+      refuse(allowed.failure());
+      if (!allowed.probed()) {
+        warnings.add(
+            "no service of %s has a probe, so the drill shows only that each standby is promoted"
+                    .formatted(group)
+                + " (docs/reference/probes.md)");
+      }
+    }
+    if (drill.home() != null
+        && (drill.fault() == DrillFault.DAEMON || drill.fault() == DrillFault.FENCE)) {
+      refuse(Supervision.obstacle(node.environment(), drill.fault() == DrillFault.FENCE));
+    }
+    // Nobody would see the refusal of a scheduled drill, so there the restore itself fails.
+    if (node.name().equals(drill.restorer()) && drill.schedule() == null) {
+      checkRestore();
+    }
+  }
+
+  private void checkRestore() {
+    ProbeCall.Result result = ask(ProbeCall.Step.CHECK);
+    boolean alone = drill.scope() == Drill.Scope.BACKUP;
+    if (result.failure() != null) {
+      refuse(result.failure() + (alone ? "" : " To leave the backup out, add `--only failover`."));
+    } else if (!result.probed()) {
+      String text = "the backup cannot be proven: its service has no script `copy`";
+      if (alone) {
+        refuse(text);
+      } else {
+        warnings.add(text);
+      }
+    }
+  }
+
+  private ProbeCall.Result ask(ProbeCall.Step step) {
+    try (ServiceProber prober = new ServiceProber(node::name, _ -> {})) {
+      String series = Long.toString(target.token());
+      return prober.perform(ProbeCall.local(group, services, step, series, drill.fault().word()));
+    }
+  }
+
+  private void refuse(@Nullable String why) {
+    if (why != null) {
+      errors.add(new NodePlan.Finding("", why));
+    }
+  }
+}

@@ -1,0 +1,208 @@
+package dev.koi.node.install;
+
+import dev.koi.core.drill.ProbeCall;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.service.Probing;
+import dev.koi.node.log.Words;
+import dev.koi.node.port.Event;
+import dev.koi.node.port.Prober;
+import dev.koi.node.real.BackgroundThreads;
+import dev.koi.node.real.ImmediateExit;
+import dev.koi.services.ServiceUser;
+import dev.koi.services.template.ServiceScript;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Carries out a {@link ProbeCall} with the services' built-in probes and scripts. */
+public final class ServiceProber implements Prober, AutoCloseable {
+
+  private static final String COPY = "copy";
+  private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration RESTORE_TIMEOUT = Duration.ofHours(24);
+  private static final int KILLED = 137;
+
+  private static final ProbeCall.Result NOTHING =
+      new ProbeCall.Result(null, false, false, null, null);
+
+  private final Supplier<NodeName> node;
+  private final @Nullable Path guard;
+  private final Consumer<Event> inbox;
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(new BackgroundThreads("koi-probe"));
+  private final Map<Long, Future<?>> running = new ConcurrentHashMap<>();
+
+  public ServiceProber(Supplier<NodeName> node, Consumer<Event> inbox) {
+    this.node = node;
+    this.guard = ServiceUser.named(null).guard();
+    this.inbox = inbox;
+  }
+
+  @Override
+  public void run(long ticket, ProbeCall call) {
+    FutureTask<?> task =
+        new FutureTask<>(
+            () -> {
+              ProbeCall.Result result = perform(call);
+              running.remove(ticket);
+              inbox.accept(new Event.Probed(ticket, result));
+              return result;
+            });
+    running.put(ticket, task);
+    threads.execute(task);
+  }
+
+  @Override
+  public void cancel(long ticket) {
+    Future<?> task = running.remove(ticket);
+    if (task != null) {
+      task.cancel(true);
+    }
+  }
+
+  @Override
+  public void crash() {
+    new ImmediateExit().exit(KILLED);
+  }
+
+  /** Asks the services in turn, until one fails. It blocks. */
+  ProbeCall.Result perform(ProbeCall call) {
+    ProbeCall.Result all = NOTHING;
+    for (ProbeCall.Service service : call.services()) {
+      ProbeCall.Result one;
+      try {
+        one = perform(call, service);
+      } catch (IOException e) {
+        one = ProbeCall.Result.failed(Words.of(e));
+      } catch (RuntimeException e) { // the caller waits for an answer to each ticket
+        one = ProbeCall.Result.failed("internal error, please report it: " + e);
+      }
+      all =
+          new ProbeCall.Result(
+              one.failure() == null ? null : service.name() + ": " + one.failure(),
+              all.probed() || one.probed(),
+              all.written() || one.written(),
+              Stream.of(all, one)
+                  .flatMap(each -> Stream.ofNullable(each.found()))
+                  .min(Long::compare)
+                  .orElse(null),
+              one.newestCommit() == null ? all.newestCommit() : one.newestCommit());
+      if (all.failure() != null) {
+        break;
+      }
+    }
+    return all;
+  }
+
+  private ProbeCall.Result perform(ProbeCall call, ProbeCall.Service service) throws IOException {
+    ProbeCall.Step step = call.step();
+    Probing probing = service.options().probing();
+    boolean replicated = service.options().replication() != null;
+    if (step == ProbeCall.Step.CHECK || step == ProbeCall.Step.VERIFY) {
+      return replicated && has(service, COPY) ? restore(call, service) : NOTHING;
+    }
+    boolean connects = step == ProbeCall.Step.USE || (step == ProbeCall.Step.REACH && replicated);
+    Integer port = probing.port();
+    if (port != null) {
+      String path = step == ProbeCall.Step.USE ? probing.path() : null;
+      String failure =
+          connects ? PortProbe.failure(call.address(), port, path, probing.timeout()) : null;
+      return new ProbeCall.Result(failure, true, false, null, null);
+    }
+    if (!has(service, Probing.SCRIPT) || (step == ProbeCall.Step.REACH && !replicated)) {
+      return NOTHING;
+    }
+    Map<String, String> variables = new HashMap<>();
+    variables.put("KOI_PROBE", step.word());
+    variables.put("KOI_PROBE_ADDRESS", call.address());
+    variables.put("KOI_PROBE_SERIES", call.series());
+    variables.put("KOI_PROBE_NUMBER", Long.toString(call.number()));
+    variables.put(
+        step == ProbeCall.Step.ALLOW ? "KOI_DRILL_FAULT" : "KOI_PROBE_NODE", call.subject());
+    return script(
+        call, service, Probing.SCRIPT, variables, connects ? probing.timeout() : STEP_TIMEOUT);
+  }
+
+  private ProbeCall.Result restore(ProbeCall call, ProbeCall.Service service) throws IOException {
+    Probing.Drills drills = service.options().probing().drills();
+    Map<String, String> variables = new HashMap<>();
+    variables.put("KOI_COPY", call.step().word());
+    variables.put("KOI_RESTORE_TO", "latest");
+    variables.put("KOI_RESTORE_ID", call.series());
+    putIfSet(variables, "KOI_COPY_FOLDER", drills.folder());
+    putIfSet(variables, "KOI_DRILL_QUERY", drills.query());
+    putIfSet(variables, "KOI_DRILL_DATABASE", drills.database());
+    if (call.step() == ProbeCall.Step.CHECK) {
+      return script(call, service, COPY, variables, STEP_TIMEOUT);
+    }
+    Duration limit = service.options().timeout("restore", RESTORE_TIMEOUT);
+    ProbeCall.Result result = script(call, service, COPY, variables, limit);
+    if (result.failure() == null) {
+      return result;
+    }
+    variables.put("KOI_COPY", "discard");
+    String left = script(call, service, COPY, variables, limit).failure();
+    return left == null
+        ? result
+        : ProbeCall.Result.failed(result.failure() + "; its copy may be left: " + left);
+  }
+
+  private static void putIfSet(Map<String, String> variables, String name, @Nullable String value) {
+    if (value != null) {
+      variables.put(name, value);
+    }
+  }
+
+  private static boolean has(ProbeCall.Service service, String script) {
+    Path file = Path.of(service.folder(), script);
+    return Files.isExecutable(file) && Files.isRegularFile(file);
+  }
+
+  private ProbeCall.Result script(
+      ProbeCall call,
+      ProbeCall.Service service,
+      String script,
+      Map<String, String> own,
+      Duration limit)
+      throws IOException {
+    Map<String, String> variables = new HashMap<>(own);
+    variables.put("KOI_NODE", node.get().text());
+    variables.put("KOI_GROUP", call.group().text());
+    variables.put("KOI_SERVICE", service.name().text());
+    variables.put("KOI_ACTION", script);
+    variables.put("KOI_TIMEOUT_MS", Long.toString(limit.toMillis()));
+    ServiceScript runner = new ServiceScript(guard, service.options());
+    Path folder = Path.of(service.folder());
+    ProbeOutput output = new ProbeOutput();
+    String ending =
+        ProbeProcess.run(
+            runner
+                .process(folder, script, variables, UnaryOperator.identity())
+                .directory(folder.toFile()),
+            limit,
+            script.equals(COPY),
+            output::add,
+            threads);
+    return ending == null
+        ? output.result(null, UnaryOperator.identity())
+        : output.result("its script " + script + " " + ending, runner.secrets(folder));
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+  }
+}

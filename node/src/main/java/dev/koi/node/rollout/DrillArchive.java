@@ -1,0 +1,134 @@
+package dev.koi.node.rollout;
+
+import dev.koi.core.drill.Drill;
+import dev.koi.core.drill.DrillProofs;
+import dev.koi.core.drill.DrillRecord;
+import dev.koi.core.drill.DrillResult;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.Rollout;
+import dev.koi.core.store.Command;
+import dev.koi.core.store.Key;
+import dev.koi.core.store.Store;
+import dev.koi.node.events.Diary;
+import dev.koi.services.definition.DrillKeys;
+import dev.koi.wire.api.DefinitionJson;
+import dev.koi.wire.api.MalformedResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** The leader's access to the stored results of drills. */
+final class DrillArchive {
+
+  /** Of each group. */
+  private static final int MAX_RECORDS = 200;
+
+  private record Parsed(Store.Item item, DrillProofs proofs) {}
+
+  private final DefinitionStore store;
+  private final Diary diary;
+  private final Map<GroupName, Parsed> parsed = new HashMap<>();
+
+  /** The drill whose results the store has refused. */
+  private long refused;
+
+  DrillArchive(DefinitionStore store, Diary diary) {
+    this.store = store;
+    this.diary = diary;
+  }
+
+  /** The groups that were ever drilled. */
+  List<GroupName> groups() {
+    return store.namesBelow(DrillKeys.PROOFS).stream()
+        .filter(GroupName::isLegal)
+        .map(GroupName::new)
+        .toList();
+  }
+
+  DrillProofs proofs(GroupName group) {
+    Store.Item item = store.item(DrillKeys.proofs(group));
+    if (item == null) {
+      return DrillProofs.NONE;
+    }
+    Parsed known = parsed.get(group);
+    if (known == null || !known.item().equals(item)) {
+      known = new Parsed(item, read(group, item));
+      parsed.put(group, known);
+    }
+    return known.proofs();
+  }
+
+  private DrillProofs read(GroupName group, Store.Item item) {
+    try {
+      return DefinitionJson.read(DrillProofs.class, item.value());
+    } catch (MalformedResponse e) {
+      diary.warn(
+          "The key %s cannot be read, and the next drill replaces it: %s"
+              .formatted(DrillKeys.proofs(group), e.getMessage()));
+      return DrillProofs.NONE;
+    }
+  }
+
+  /**
+   * Makes the next write for a drill that is over, and returns false if none is left. The proofs
+   * come last, so they tell a new leader that all is stored.
+   */
+  boolean writeNext(Rollout rollout, String whereabouts, long wallMillis) {
+    Operation operation = Objects.requireNonNull(rollout.operation());
+    GroupName group = Objects.requireNonNull(operation.group());
+    Drill drill = Objects.requireNonNull(operation.drill());
+    if (refused == rollout.id() || proofs(group).lastId() == rollout.id()) {
+      return false;
+    }
+    DrillRecord record =
+        new DrillRecord(
+            rollout.id(),
+            group,
+            rollout.startedMillis(),
+            wallMillis,
+            drill.schedule() == null ? rollout.by() : null,
+            drill.schedule() != null,
+            rollout.failure() == null
+                ? DrillRecord.Outcome.PASSED
+                : drill.failure() == null
+                    ? DrillRecord.Outcome.STOPPED
+                    : DrillRecord.Outcome.FAILED,
+            rollout.failure() == null ? null : rollout.failure() + whereabouts,
+            drill.results());
+    Consumer<String> rejected =
+        why -> {
+          refused = rollout.id();
+          diary.error("The results of the drill cannot be stored: " + why);
+        };
+    Key key = DrillKeys.record(group, rollout.startedMillis());
+    List<String> kept = store.namesBelow(DrillKeys.history(group));
+    if (store.item(key) != null) {
+      boolean all = operation.node() == null && drill.scope() != Drill.Scope.BACKUP;
+      write(group, proofs(group).after(record, all, drill.schedule()), rejected);
+    } else if (kept.size() >= MAX_RECORDS) {
+      Key oldest = new Key(DrillKeys.history(group).path() + "/" + kept.getFirst());
+      store.write(new Command.Unset(oldest), () -> {}, rejected);
+    } else {
+      String value = DefinitionJson.write(DrillRecord.class, record);
+      store.write(new Command.Set(key, value), () -> {}, rejected);
+    }
+    return true;
+  }
+
+  /** The cause of this failure is gone. */
+  void resolve(GroupName group, DrillResult failure) {
+    diary.info("Resolved, as to the drill of %s: %s".formatted(group, failure.words()));
+    write(
+        group,
+        proofs(group).without(failure),
+        why -> diary.warn("The proofs of " + group + " cannot be stored: " + why));
+  }
+
+  private void write(GroupName group, DrillProofs next, Consumer<String> rejected) {
+    String value = DefinitionJson.write(DrillProofs.class, next);
+    store.write(new Command.Set(DrillKeys.proofs(group), value), () -> {}, rejected);
+  }
+}

@@ -1,0 +1,260 @@
+package dev.koi.node.rollout;
+
+import dev.koi.core.drill.Drill;
+import dev.koi.core.drill.DrillProgress;
+import dev.koi.core.drill.DrillResult;
+import dev.koi.core.drill.DrillStep;
+import dev.koi.core.drill.ProbeCall;
+import dev.koi.core.drill.ProbeCall.Step;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.rollout.Target;
+import dev.koi.core.time.Moment;
+import dev.koi.node.port.Event;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** This node's part in one stage of a drill: some calls in turn, and the watch of an observer. */
+final class DrillPart {
+
+  final Target target;
+
+  private final GroupProbes probes;
+  private final NodeName self;
+  private final Drill drill;
+  private final GroupName group;
+  private final Deque<Step> steps = new ArrayDeque<>();
+  private final Moment began;
+
+  /** Null unless this node observes the present failover. */
+  private @Nullable DrillObserver observer;
+
+  /** What has failed if no probe succeeds in this stage; null unless one is awaited. */
+  private @Nullable DrillStep awaited;
+
+  private @Nullable Long ticket;
+  private DrillResult.@Nullable Measure measure;
+  private DrillResult.@Nullable Failure failure;
+  private boolean forgotten;
+
+  /** Takes over the observer of the stage before, or stops that. */
+  DrillPart(
+      Target target, GroupProbes probes, NodeName self, @Nullable DrillPart before, Moment now) {
+    this.target = target;
+    this.probes = probes;
+    this.self = self;
+    this.drill = Objects.requireNonNull(target.drill());
+    this.group = Objects.requireNonNull(Objects.requireNonNull(target.operation()).group());
+    this.began = now;
+    switch (drill.stage()) {
+      case SETUP -> addIf(drill.home(), Step.SETUP);
+      case INSPECT -> {
+        addIf(leg().to(), Step.INSPECT);
+        addIf(leg().from(), Step.REACH);
+        if (!isRecheck()) {
+          observeIf(leg().observer(), DrillStep.PROBE, now);
+        }
+      }
+      case FAILOVER, VERIFY -> inherit(before);
+      case CONFIRM -> observeIf(leg().from(), DrillStep.USE, now);
+      case RESTORE -> addIf(drill.restorer(), Step.VERIFY);
+      case NEXT, RECOVER, BACK -> {}
+    }
+    if (before != null) {
+      before.abandon();
+    }
+  }
+
+  private Drill.Leg leg() {
+    return Objects.requireNonNull(drill.leg());
+  }
+
+  private boolean isRecheck() {
+    return drill.leg() != null && leg().isRecheck();
+  }
+
+  private void addIf(@Nullable NodeName node, Step step) {
+    if (self.equals(node)) {
+      steps.add(step);
+    }
+  }
+
+  private void observeIf(NodeName node, DrillStep step, Moment now) {
+    if (self.equals(node)) {
+      observer = new DrillObserver(probes, group, seriesName(), now);
+      awaited = step;
+    }
+  }
+
+  private String seriesName() {
+    boolean confirms = drill.stage() == Drill.Stage.CONFIRM;
+    return target.token() + "-" + leg().number() + (confirms ? "-confirm" : "");
+  }
+
+  private void inherit(@Nullable DrillPart before) {
+    if (!self.equals(leg().observer())) {
+      return;
+    }
+    DrillObserver earlier = before == null ? null : before.observer;
+    if (before == null
+        || earlier == null
+        || earlier.isStopped()
+        || !earlier.name.equals(seriesName())) {
+      forgotten = true;
+      return;
+    }
+    before.observer = null;
+    observer = earlier;
+    if (drill.stage() == Drill.Stage.VERIFY) {
+      awaited = DrillStep.USE;
+    } else {
+      earlier.series.startMeasuring();
+    }
+  }
+
+  void step(Moment now) {
+    DrillObserver watch = observer;
+    if (watch != null) {
+      judge(watch, now);
+      watch.step(now);
+    }
+    if (ticket == null && failure == null && !steps.isEmpty() && probes.knowsServices(group)) {
+      launch(steps.getFirst(), now);
+    }
+  }
+
+  private void judge(DrillObserver watch, Moment now) {
+    DrillStep step = awaited;
+    if (step == null) {
+      return;
+    }
+    if (watch.series.hasSucceededSince(began)) {
+      awaited = null;
+      if (step == DrillStep.USE) {
+        watch.stop();
+      }
+      if (drill.stage() == Drill.Stage.VERIFY) {
+        measure = watch.series.measure();
+        addIf(measure.writes() > 0 ? self : null, Step.COUNT);
+      }
+    } else if (now.since(began).compareTo(watch.patience()) > 0) {
+      fail(step, "from " + self + ", " + watch.series.lastFailure());
+    }
+  }
+
+  private void launch(Step step, Moment now) {
+    boolean reaches = step == Step.REACH;
+    boolean counts = step == Step.COUNT;
+    List<ProbeCall.Service> services = probes.services(group);
+    String address =
+        reaches
+            ? probes.addressOf(leg().toId(), now)
+            : counts
+                ? probes.address(group, now)
+                : Objects.requireNonNullElse(ProbeCall.addressOf(services), "");
+    if (address == null
+        && services.stream().allMatch(s -> s.options().replication() == null)
+        && reaches) {
+      steps.removeFirst(); // only replicas must reach each other
+    } else if (address == null) {
+      fail(drillStep(step), self + " knows no address of " + leg().to());
+    } else {
+      ticket = probes.ticket();
+      probes.run(
+          ticket,
+          new ProbeCall(
+              group,
+              services,
+              step,
+              address,
+              counts ? seriesName() : isRecheck() ? "" : Long.toString(target.token()),
+              counts ? Objects.requireNonNull(measure).writes() : 0,
+              reaches ? leg().to().text() : ""));
+    }
+  }
+
+  private static DrillStep drillStep(Step step) {
+    return switch (step) {
+      case SETUP, ALLOW -> DrillStep.SETUP;
+      case INSPECT -> DrillStep.INSPECT;
+      case REACH -> DrillStep.REACH;
+      case USE -> DrillStep.USE;
+      case COUNT -> DrillStep.COUNT;
+      case CHECK, VERIFY -> DrillStep.RESTORE;
+    };
+  }
+
+  void probed(Event.Probed event, Moment now) {
+    if (observer != null) {
+      observer.probed(event, now);
+    }
+    if (ticket == null || ticket != event.ticket()) {
+      return;
+    }
+    ticket = null;
+    Step step = steps.removeFirst();
+    ProbeCall.Result result = event.result();
+    String why = result.failure();
+    if (why == null && step == Step.COUNT) {
+      why = loss(result.found(), Objects.requireNonNull(measure).writes());
+    }
+    if (why != null) {
+      fail(drillStep(step), (step == Step.REACH ? "from " + self + ", " : "") + why);
+    } else if (step == Step.VERIFY) {
+      long millis = now.since(began).toMillis();
+      measure = new DrillResult.Measure(millis, result.probed(), 0, result.newestCommit());
+    }
+  }
+
+  private static @Nullable String loss(@Nullable Long found, long written) {
+    if (found == null) {
+      return "the probe has printed KOI_WRITTEN, but no KOI_FOUND";
+    }
+    return found >= written
+        ? null
+        : "%d of %d acknowledged test writes are lost".formatted(written - found, written);
+  }
+
+  private void fail(DrillStep step, String why) {
+    failure = failure == null ? new DrillResult.Failure(step, why) : failure;
+    abandon();
+  }
+
+  /** Ends what runs. */
+  void abandon() {
+    if (ticket != null) {
+      probes.cancel(ticket);
+    }
+    if (observer != null) {
+      observer.stop();
+    }
+    forgotten |= failure == null && (awaited != null || !steps.isEmpty() || observer != null);
+    ticket = null;
+    awaited = null;
+    steps.clear();
+  }
+
+  boolean isObserving() {
+    return observer != null && !observer.isStopped();
+  }
+
+  @Nullable Moment nextWake() {
+    return observer == null ? null : observer.nextWake();
+  }
+
+  DrillProgress progress(boolean armed) {
+    DrillProgress.State state;
+    if (failure != null) {
+      state = DrillProgress.State.FAILED;
+    } else if (forgotten) {
+      state = DrillProgress.State.FORGOTTEN;
+    } else {
+      boolean working = awaited != null || !steps.isEmpty();
+      state = working ? DrillProgress.State.WORKING : DrillProgress.State.DONE;
+    }
+    return new DrillProgress(state, armed || isObserving(), measure, failure);
+  }
+}

@@ -1,0 +1,70 @@
+package dev.koi.node.rollout;
+
+import dev.koi.config.Configuration;
+import dev.koi.config.FenceAgent;
+import dev.koi.core.drill.DrillProofs;
+import dev.koi.core.drill.DrillResult;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.message.NodeHealth;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.wire.api.ProofView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Words what drills have proven, for status. */
+final class DrillViews {
+
+  private DrillViews() {}
+
+  static List<ProofView> proofs(DrillProofs proofs, Situation at, GroupName group) {
+    return proofs.standings(at, group).stream()
+        .map(each -> ProofView.of(each.result(), each.state()))
+        .toList();
+  }
+
+  static List<NodeHealth.Finding> findings(DrillProofs proofs, Situation at, GroupName group) {
+    List<NodeHealth.Finding> findings = new ArrayList<>();
+    List<DrillProofs.Standing> standings = proofs.standings(at, group);
+    for (DrillProofs.Standing each : standings) {
+      DrillResult result = each.result();
+      DrillResult.Failure failure = result.failure();
+      if (failure != null) {
+        String next =
+            failure.step().isHarmless()
+                ? "correct that; koi checks it again every 30 s"
+                : "correct that, and run `koi drill %s%s`"
+                    .formatted(group, result.isOfBackup() ? " --only backup" : "");
+        findings.add(
+            new NodeHealth.Finding("in a drill of " + group + ", " + result.words(), next, true));
+      }
+    }
+    String next = "run `koi drill " + group + "`";
+    if (standings.stream().anyMatch(each -> each.state() == DrillProofs.State.OLD)) {
+      long days = Duration.ofMillis(proofs.maxAgeMillis()).toDays();
+      String text = "a proof of %s is older than %d days".formatted(group, days);
+      findings.add(new NodeHealth.Finding(text, next, false));
+    }
+    if (standings.stream().anyMatch(each -> each.state() == DrillProofs.State.CHANGED)) {
+      String text = "the services of " + group + " have changed since a drill proved them";
+      findings.add(new NodeHealth.Finding(text, next, false));
+    }
+    return findings;
+  }
+
+  /** Why the node would not come back by itself after it was fenced; null if it would. */
+  static @Nullable String fenceObstacle(Configuration.@Nullable Fence fence, NodeName node) {
+    FenceAgent agent = fence == null ? null : fence.agents().get(node);
+    if (fence == null || !fence.covers(node)) {
+      return "the leader has no fence agent for " + node;
+    }
+    if (agent == null) {
+      return "koi cannot know whether fence.command switches %s on again".formatted(node);
+    }
+    return agent.action().equals("reboot") || fence.disk(node) != null
+        ? null
+        : "with `action off`, a person would have to switch %s on again".formatted(node);
+  }
+}

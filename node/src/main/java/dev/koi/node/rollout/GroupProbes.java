@@ -1,0 +1,84 @@
+package dev.koi.node.rollout;
+
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.drill.ProbeCall;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.service.Probing;
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Post;
+import dev.koi.node.port.Entropy;
+import dev.koi.node.port.Ports;
+import dev.koi.node.port.Prober;
+import dev.koi.node.runner.ServiceUpdates;
+import dev.koi.node.status.ClusterView;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the calls with which this node probes a group, and hands them to the {@link Prober}. */
+public final class GroupProbes {
+
+  private final ClusterView cluster;
+  private final @Nullable Prober prober;
+  private final ServiceUpdates services;
+  private final Post post;
+  private final Entropy entropy;
+
+  public GroupProbes(ClusterView cluster, Ports ports, ServiceUpdates services, Post post) {
+    this.cluster = cluster;
+    this.prober = ports.files().prober();
+    this.services = services;
+    this.post = post;
+    this.entropy = ports.entropy();
+  }
+
+  /** The groups of this node that have a service with such settings. */
+  List<GroupName> groups(Predicate<Probing> wanted) {
+    return prober == null ? List.of() : services.groups(s -> wanted.test(s.options().probing()));
+  }
+
+  List<ProbeCall.Service> services(GroupName group) {
+    return services.services(group).stream()
+        .filter(service -> !service.single())
+        .map(service -> new ProbeCall.Service(service.name(), service.folder(), service.options()))
+        .toList();
+  }
+
+  /** False while a daemon that has just started has not read them. */
+  boolean knowsServices(GroupName group) {
+    return services.hasServices(group);
+  }
+
+  boolean isMaster(GroupName group) {
+    return services.isMaster(group);
+  }
+
+  /** Where clients find the group's master; null if that is not known. */
+  @Nullable String address(GroupName group, Moment now) {
+    String named = ProbeCall.addressOf(services(group));
+    Holder holder = cluster.agreed().group(group).holder();
+    return named != null || holder == null ? named : addressOf(holder.node(), now);
+  }
+
+  @Nullable String addressOf(NodeId node, Moment now) {
+    return node.equals(cluster.self().id()) ? "127.0.0.1" : post.hostOf(node, now);
+  }
+
+  long ticket() {
+    return entropy.draw();
+  }
+
+  void run(long ticket, ProbeCall call) {
+    Objects.requireNonNull(prober).run(ticket, call);
+  }
+
+  void cancel(long ticket) {
+    Objects.requireNonNull(prober).cancel(ticket);
+  }
+
+  void crash() {
+    Objects.requireNonNull(prober).crash();
+  }
+}

@@ -1,0 +1,198 @@
+package dev.koi.node.rollout;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.Holder;
+import dev.koi.core.drill.ProbeCall;
+import dev.koi.core.drill.ProbeVotes;
+import dev.koi.core.drill.ProbeWatch;
+import dev.koi.core.message.NodeHealth;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.rollout.DrillAdmission;
+import dev.koi.core.service.Probing;
+import dev.koi.core.time.Moment;
+import dev.koi.node.port.Event;
+import dev.koi.node.status.ClusterView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Probes the masters of the groups whose services have {@code probe_interval}. */
+public final class ProbeMonitor {
+
+  private static final Duration PERIOD = Duration.ofMillis(250);
+
+  /** A new master has more urgent work than the setup of a probe. */
+  private static final Duration SETUP_DELAY = Duration.ofSeconds(1);
+
+  private static final Duration SETUP_RETRY = Duration.ofSeconds(30);
+
+  private static final class Watched {
+    private final ProbeWatch watch;
+    private Duration interval = Duration.ZERO;
+    private boolean moves;
+    private @Nullable NodeName master;
+    private @Nullable Long use;
+    private @Nullable Long setup;
+
+    /** Null once the setup has succeeded in this epoch. */
+    private @Nullable Moment setupDue;
+
+    private @Nullable String setupFailure;
+    private boolean lacksProbe;
+
+    Watched(Moment now) {
+      watch = new ProbeWatch(now);
+    }
+  }
+
+  private final ClusterView cluster;
+  private final GroupProbes probes;
+  private final SortedMap<GroupName, Watched> groups = new TreeMap<>();
+  private @Nullable Moment due;
+  private boolean belowLevel;
+
+  public ProbeMonitor(ClusterView cluster, GroupProbes probes) {
+    this.cluster = cluster;
+    this.probes = probes;
+  }
+
+  public void step(Moment now) {
+    if (due != null && now.isBefore(due)) {
+      return;
+    }
+    due = now.plus(PERIOD);
+    List<GroupName> wanted = probes.groups(probing -> probing.interval() != null);
+    boolean allowed = cluster.agreed().level() >= FeatureLevel.DRILLS;
+    belowLevel = !allowed && !wanted.isEmpty() && cluster.hearsLeader(now);
+    for (GroupName group : List.copyOf(groups.keySet())) {
+      if (!wanted.contains(group) || !isServed(group)) {
+        pause(group, !wanted.contains(group), now);
+      }
+    }
+    for (GroupName group : allowed ? wanted : List.<GroupName>of()) {
+      if (isServed(group)) {
+        step(group, groups.computeIfAbsent(group, _ -> new Watched(now)), now);
+      }
+    }
+  }
+
+  /** In maintenance no script runs. */
+  private boolean isServed(GroupName group) {
+    Agreed agreed = cluster.agreed();
+    GroupState state = agreed.group(group);
+    return state.holder() != null
+        && state.recall() == null
+        && (state.replicas() == null || state.replicas().promoted())
+        && !agreed.maintenance(group)
+        && !agreed.maintenance(group, cluster.self().id());
+  }
+
+  private void pause(GroupName group, boolean forGood, Moment now) {
+    Watched one = Objects.requireNonNull(forGood ? groups.remove(group) : groups.get(group));
+    cancel(one);
+    one.master = null;
+    one.watch.pause(now.plus(one.interval));
+  }
+
+  private void cancel(Watched one) {
+    Stream.of(one.use, one.setup).filter(Objects::nonNull).forEach(probes::cancel);
+    one.use = null;
+    one.setup = null;
+  }
+
+  private void step(GroupName group, Watched one, Moment now) {
+    List<ProbeCall.Service> services =
+        probes.services(group).stream()
+            .filter(service -> service.options().probing().interval() != null)
+            .toList();
+    List<Probing> settings = services.stream().map(each -> each.options().probing()).toList();
+    one.interval =
+        settings.stream()
+            .flatMap(probing -> Stream.ofNullable(probing.interval()))
+            .min(Comparator.naturalOrder())
+            .orElse(SETUP_RETRY);
+    one.moves = settings.stream().allMatch(Probing::moves);
+    GroupState state = cluster.agreed().group(group);
+    Holder holder = Objects.requireNonNull(state.holder());
+    one.master = cluster.nameOf(holder.node());
+    if (one.watch.follow(state.epoch(), one.interval, now)) {
+      cancel(one);
+      one.setupDue = now.plus(SETUP_DELAY);
+      one.setupFailure = null;
+    }
+    String series = cluster.self().settings().name().text();
+    boolean master = probes.isMaster(group);
+    if (master && one.setup == null && one.setupDue != null && !now.isBefore(one.setupDue)) {
+      one.setup = probes.ticket();
+      probes.run(one.setup, ProbeCall.local(group, services, ProbeCall.Step.SETUP, series, ""));
+    }
+    boolean observes = !state.isHeldBy(cluster.self().id()) || (master && one.moves);
+    String address =
+        observes && one.use == null && !now.isBefore(one.watch.due())
+            ? probes.address(group, now)
+            : null;
+    if (address != null) {
+      one.use = probes.ticket();
+      probes.run(
+          one.use, new ProbeCall(group, services, ProbeCall.Step.USE, address, series, 1, ""));
+    }
+  }
+
+  public void probed(Event.Probed event, Moment now) {
+    ProbeCall.Result result = event.result();
+    for (Watched one : groups.values()) {
+      if (one.use != null && one.use == event.ticket()) {
+        one.use = null;
+        one.lacksProbe = !result.probed();
+        one.watch.ended(result.failure(), one.interval, now);
+      } else if (one.setup != null && one.setup == event.ticket()) {
+        one.setup = null;
+        one.setupFailure = result.failure();
+        one.setupDue = result.failure() == null ? null : now.plus(SETUP_RETRY);
+      }
+    }
+  }
+
+  /** What this node says in {@code koi status}. */
+  public List<NodeHealth.Finding> findings() {
+    List<NodeHealth.Finding> findings = new ArrayList<>();
+    if (belowLevel) {
+      findings.add(
+          new NodeHealth.Finding(
+              "probe_interval has no effect", DrillAdmission.NEEDS_UPGRADE, false));
+    }
+    groups.forEach(
+        (group, one) -> {
+          String why = one.watch.failure();
+          if (why != null && one.master != null) {
+            boolean votes = one.moves && one.watch.isTrusted();
+            findings.add(ProbeVotes.finding(group, one.master, why, votes));
+          }
+          if (one.setupFailure != null) {
+            findings.add(
+                new NodeHealth.Finding(
+                    "cannot set up the probe of %s: %s".formatted(group, one.setupFailure),
+                    "correct that; koi tries again every 30 s",
+                    false));
+          }
+          if (one.lacksProbe) {
+            findings.add(
+                new NodeHealth.Finding(
+                    "a service of " + group + " has probe_interval, but no probe",
+                    "add the key or the script `probe`; a template gets its own by `koi service"
+                        + " refresh`",
+                    false));
+          }
+        });
+    return findings;
+  }
+}

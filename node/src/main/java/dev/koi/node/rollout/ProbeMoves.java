@@ -1,0 +1,54 @@
+package dev.koi.node.rollout;
+
+import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.drill.ProbeVotes;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.reason.NodeReason;
+import dev.koi.core.time.Moment;
+import dev.koi.node.controller.Controller;
+import dev.koi.node.events.Diary;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** On the leader: moves a group whose master its peers cannot use, if its services ask for that. */
+final class ProbeMoves {
+
+  private record Suspicion(Epoch epoch, Moment since) {}
+
+  private final Controller controller;
+  private final Diary diary;
+  private final SortedMap<GroupName, Suspicion> suspected = new TreeMap<>();
+
+  ProbeMoves(Controller controller, Diary diary) {
+    this.controller = controller;
+    this.diary = diary;
+  }
+
+  /** With {@code paused}, as during a roll-out, nothing moves and the time begins anew. */
+  void step(Situation at, boolean paused) {
+    if (paused || at.agreed().level() < FeatureLevel.DRILLS || !ProbeVotes.hasAny(at)) {
+      suspected.clear();
+      return;
+    }
+    at.agreed().groups().forEach((group, state) -> step(at, group, state.epoch()));
+  }
+
+  private void step(Situation at, GroupName group, Epoch epoch) {
+    Peer successor = ProbeVotes.successor(at, group);
+    Suspicion known = suspected.get(group);
+    if (successor == null) {
+      suspected.remove(group);
+    } else if (known == null || !known.epoch().equals(epoch)) {
+      suspected.put(group, new Suspicion(epoch, at.now()));
+    } else if (at.now().since(known.since()).compareTo(ProbeVotes.CONFIRMATION) >= 0) {
+      suspected.remove(group);
+      String order = "move " + group + " " + successor.card().name();
+      diary.note(new NodeReason.Ordered(order, "probe_failure", "its peers cannot use the master"));
+      controller.propose(new Change.Steered(group, false, successor.id()), at.now());
+    }
+  }
+}

@@ -1,0 +1,45 @@
+// What drills have proven.
+
+import { byId, element, syncChildren } from "./dom.js";
+
+const RELATIVE = new Intl.RelativeTimeFormat("en");
+
+/** @type {Record<string, string>} */
+const DOUBTS = { old: "This proof is old.", changed: "The services have changed since." };
+
+/** @param {string} time */
+function age(time) {
+  const minutes = Math.floor((Date.now() - Date.parse(time)) / 60_000);
+  if (minutes < 1) return "just now";
+  if (minutes < 60) return RELATIVE.format(-minutes, "minute");
+  const hours = Math.floor(minutes / 60);
+  return hours < 48 ? RELATIVE.format(-hours, "hour") : RELATIVE.format(-Math.floor(hours / 24), "day");
+}
+
+/** Failures come first, then the proofs that are in doubt. @param {Status} status */
+export function showProofs(status) {
+  const items = status.groups
+    .flatMap((group) =>
+      (group.proofs ?? []).map((proof) => {
+        const subject = proof.subject === "backup" ? "backup" : `failover to ${proof.node}`;
+        const failed = proof.state === "failed";
+        return {
+          group: group.name,
+          text: `${subject} ${failed ? "failed" : "proven"} ${age(proof.time)}: ${proof.text}`,
+          doubt: DOUBTS[proof.state] ?? "",
+          failed,
+        };
+      }),
+    )
+    .sort((a, b) => Number(b.failed) - Number(a.failed) || Number(b.doubt !== "") - Number(a.doubt !== ""));
+  byId("proofs-section").hidden = items.length === 0;
+  syncChildren(byId("proofs"), items, (item) =>
+    element(
+      "li",
+      {},
+      element("strong", {}, item.group),
+      element("span", item.failed ? { class: "bad" } : {}, item.text),
+      item.doubt !== "" && element("small", {}, item.doubt),
+    ),
+  );
+}

@@ -1,0 +1,144 @@
+package dev.koi.sim;
+
+import dev.koi.core.drill.ProbeCall;
+import dev.koi.core.service.Probing;
+import dev.koi.node.port.Event;
+import dev.koi.node.port.Prober;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The probes of all machines. With a replicated service a test write is one of its writes, and
+ * counts when that is acknowledged.
+ */
+final class SimProbes {
+
+  private static final long TIMEOUT = Probing.DEFAULT.timeout().toNanos();
+  private static final long LOOK = 25 * Stage.MILLI;
+  private static final long RESTART = Duration.ofSeconds(2).toNanos();
+  private static final String FIREWALL = "simulated: a firewall rejects it";
+
+  private static final ProbeCall.Result WELL = new ProbeCall.Result(null, true, false, null, null);
+
+  /** A write, and the length of the log that ends with it. */
+  private record Entry(int length, SimReplica.Write write) {}
+
+  /** The nodes that the master cannot connect to. */
+  final Set<String> unreachable = new TreeSet<>();
+
+  /** The nodes that clients cannot use as master. */
+  final Set<String> unusable = new TreeSet<>();
+
+  /** The nodes that count one test write too few. */
+  final Set<String> forgetful = new TreeSet<>();
+
+  int crashes;
+
+  private final Scene scene;
+  private final Stage stage;
+  private final @Nullable SimReplication data;
+  private final Chance chance;
+  private final Map<String, Map<Long, Entry>> series = new TreeMap<>();
+  private final Set<Long> running = new TreeSet<>();
+
+  SimProbes(Scene scene, Stage stage, @Nullable SimReplication data, Chance chance) {
+    this.scene = scene;
+    this.stage = stage;
+    this.data = data;
+    this.chance = chance;
+  }
+
+  /** How many calls have not ended. */
+  int running() {
+    return running.size();
+  }
+
+  /** For one run of a daemon. */
+  Prober door(SimNode node, Life daemon) {
+    return new Prober() {
+      @Override
+      public void run(long ticket, ProbeCall call) {
+        running.add(ticket);
+        Consumer<ProbeCall.Result> end =
+            result -> {
+              if (running.remove(ticket) && node.runs(daemon)) {
+                daemon.deliver(new Event.Probed(ticket, result));
+              }
+            };
+        stage.after(chance.millis(10, 80), () -> perform(ticket, node, call, end));
+      }
+
+      @Override
+      public void cancel(long ticket) {
+        running.remove(ticket);
+      }
+
+      @Override
+      public void crash() {
+        crashes++;
+        stage.after(0, node::killDaemon);
+        stage.after(RESTART, node::startDaemon);
+      }
+    };
+  }
+
+  private void perform(long ticket, SimNode node, ProbeCall call, Consumer<ProbeCall.Result> end) {
+    if (!running.contains(ticket)) {
+      return;
+    }
+    switch (call.step()) {
+      case USE, COUNT -> connect(node, call, end);
+      case REACH ->
+          end.accept(
+              unreachable.contains(call.subject()) ? ProbeCall.Result.failed(FIREWALL) : WELL);
+      case SETUP, ALLOW, INSPECT, CHECK, VERIFY -> end.accept(WELL);
+    }
+  }
+
+  private void connect(SimNode node, ProbeCall call, Consumer<ProbeCall.Result> end) {
+    SimNode master = stage.master(call.group());
+    SimReplica replica = master == null ? null : master.scripts().replica();
+    if (master == null
+        || (master != node && !stage.network().connects(node.index(), master.index()))
+        || (replica != null && !replica.isWritable())) {
+      end.accept(ProbeCall.Result.failed("simulated: nobody answers"));
+    } else if (unusable.contains(master.name())) {
+      end.accept(ProbeCall.Result.failed(FIREWALL));
+    } else if (replica == null || data == null) {
+      end.accept(WELL);
+    } else if (call.step() == ProbeCall.Step.COUNT) {
+      long found =
+          entries(call).entrySet().stream()
+              .filter(each -> each.getKey() <= call.number())
+              .filter(each -> replica.holds(each.getValue().length(), each.getValue().write()))
+              .count();
+      long counted = found - (forgetful.contains(master.name()) ? 1 : 0);
+      end.accept(new ProbeCall.Result(null, true, false, counted, null));
+    } else {
+      SimReplica.Write write = data.write(replica);
+      await(data, call, new Entry(replica.log().size(), write), scene.now() + TIMEOUT, end);
+    }
+  }
+
+  private Map<Long, Entry> entries(ProbeCall call) {
+    return series.computeIfAbsent(call.series(), _ -> new TreeMap<>());
+  }
+
+  private void await(
+      SimReplication all, ProbeCall call, Entry entry, long limit, Consumer<ProbeCall.Result> end) {
+    SimReplica master = all.master();
+    if (master == null || !master.holds(entry.length(), entry.write()) || scene.now() > limit) {
+      end.accept(ProbeCall.Result.failed("simulated: the write is not acknowledged"));
+    } else if (all.acknowledged() >= entry.length()) {
+      entries(call).put(call.number(), entry);
+      end.accept(new ProbeCall.Result(null, true, true, null, null));
+    } else {
+      stage.after(LOOK, () -> await(all, call, entry, limit, end));
+    }
+  }
+}
