@@ -46,13 +46,24 @@ await_exit() {
   done
 }
 
-# shut_primary_down FAST_SHUTDOWN: a shutdown tells waiting clients that their commits succeeded, so it begins
-# only when none waits and no other can (SAFETY Q6). The session holds its lock until the server ends it.
+# A standby that was just named is about to log in again. If the server ended meanwhile, that standby would
+# lack the last commits, and koi would undo the move. Clients go on writing during this wait of up to 3 s.
+AWAIT_STANDBYS="SET sql_mode = '', @attempts = 0;
+DELIMITER //
+WHILE (@attempts := @attempts + 1) <= 100 AND EXISTS (
+  SELECT 1 FROM mysql.global_priv WHERE LEFT(User, 12) = 'koi_standby_' AND BINARY RTRIM(User) NOT IN
+    (SELECT BINARY user FROM information_schema.processlist WHERE command = 'Binlog Dump'))
+DO DO SLEEP(0.03); END WHILE //
+DELIMITER ;"
+
+# shut_primary_down FAST_SHUTDOWN [SQL]: a shutdown tells waiting clients that their commits succeeded, so it
+# begins only when none waits and no other can (SAFETY Q6). The session keeps its lock until it is ended.
 shut_primary_down() {
   read -r socket <"$STATE/socket" || return 1
   client=${MARIADBD%/*}/../bin/mariadb
   [ -x "$client" ] || client=mariadb
-  timeout 10 "$client" --no-defaults --socket="$socket" --user="$(id -un)" --skip-ssl --skip-reconnect -NBne "
+  timeout 15 "$client" --no-defaults --socket="$socket" --user="$(id -un)" --skip-ssl --skip-reconnect -NBne "
+${2:-}
     SET lock_wait_timeout = 2, max_statement_time = 0; SET GLOBAL innodb_fast_shutdown = $1;
     BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT; SHUTDOWN WAIT FOR ALL SLAVES;
     SELECT 'begun'; DO SLEEP(5)" 2>&1 | grep -qE '^begun|^ERROR (1053|1927|2006|2013) '
@@ -66,7 +77,7 @@ stop_server() {
     find_server && kill -TERM "$pid" 2>/dev/null && await_exit $(($2 * 3 / 4)) || :
   elif [ "$1" = move ]; then
     # It starts again at once, so the next master need not wait until InnoDB has written its pages.
-    shut_primary_down 2 && await_exit $(($2 / 2 < 5000 ? $2 / 2 : 5000)) || :
+    shut_primary_down 2 "$AWAIT_STANDBYS" && await_exit $(($2 / 2 < 5000 ? $2 / 2 : 5000)) || :
   else
     shut_primary_down 1 && await_exit $(($2 * 3 / 4)) || :
   fi

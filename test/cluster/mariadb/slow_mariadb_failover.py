@@ -267,3 +267,15 @@ class FailoverTest(ScriptsCase):
             writer.stop()
         checksum = "CHECKSUM TABLE app.written"
         standby.await_answer(checksum, master.sql(checksum))
+
+    def test_planned_move_waits_for_a_standby_that_logs_in_again(self):
+        a, b = self.a, self.b
+        self.form(b)
+        a.sync(b, KOI_SYNC_REPLICAS=0)
+        b.sql("STOP SLAVE IO_THREAD")
+        a.insert(*range(2, 100))
+        demotion = a.spawn("./demote", KOI_REASON="move", KOI_DEADLINE_MS=120000)
+        time.sleep(1)
+        b.sql("START SLAVE IO_THREAD")
+        self.assertEqual("", a.finish(demotion))
+        self.assertEqual(b.position(), a.position())

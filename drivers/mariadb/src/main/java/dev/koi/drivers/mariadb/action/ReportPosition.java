@@ -20,7 +20,9 @@ public record ReportPosition(Instance db, KeptConnection local) {
     boolean isFinal = db.call().get("KOI_POSITION").equals("final");
     if (isFinal && server.isReady()) {
       try (Connection session = server.connect()) {
-        new Replication(db, session).endReceiver();
+        Replication replication = new Replication(db, session);
+        replication.letReceiverFinish();
+        replication.endReceiver();
       }
     }
     if (db.has(Marker.INSTALLING) || db.has(Marker.KOI_BEHIND)) {

@@ -24,6 +24,10 @@ public record Session(long id, String user, String command, String state, String
     return command.equals("Slave_IO");
   }
 
+  public boolean writesRelayLog() {
+    return receivesLog() && state.startsWith("Queueing");
+  }
+
   public boolean awaitsAcknowledgement() {
     return state.startsWith("Waiting for semi-sync ACK");
   }

@@ -29,6 +29,21 @@ public record Replication(Instance db, Connection session) {
     session.sessions().stream().filter(Session::receivesLog).forEach(session::end);
   }
 
+  /** A master that has shut down may have sent more than the receiver has read from its socket. */
+  public void letReceiverFinish() {
+    long end = Time.millis() + 20_000;
+    Optional<Link> before = link();
+    while (before.filter(Link::isReceiving).isPresent() && Time.millis() < end) {
+      Time.sleep(10);
+      boolean isWriting = session.sessions().stream().anyMatch(Session::writesRelayLog);
+      Optional<Link> now = link();
+      if (!isWriting && now.map(Link::offset).equals(before.map(Link::offset))) {
+        return;
+      }
+      before = now;
+    }
+  }
+
   /** Applies every whole transaction of the relay log, and stops the applier. */
   public void applyRelayLog(Path data) {
     endReceiver();
