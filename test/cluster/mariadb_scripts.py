@@ -16,8 +16,7 @@ from harness.mariadb_client import Connection, application, server_program
 
 TEMPLATE = ROOT / "templates/mariadb"
 LIB = Path(os.environ.get("KOI_TEST_LIB") or (ROOT / "build/drivers").resolve().parent)
-ACTIONS = """start promote position follow sync reload validate reinit prune backup list-backups restore copy
-    probe"""
+ACTIONS = "start promote position follow sync reload validate reinit prune backup list-backups restore copy"
 PATIENCE = 180
 SERVER = server_program()
 SMALL = """\

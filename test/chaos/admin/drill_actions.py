@@ -11,6 +11,7 @@ from .run import NotApplied, Run
 
 # The template for Redis refuses the others, since its clients need not confirm their writes.
 DRILL_FAULTS = {"redis": ["move"], "postgresql": ["move", "daemon", "silence"]}
+DRILL_FAULTS["mariadb"] = DRILL_FAULTS["postgresql"]
 
 
 def latest_drill(run: Run) -> dict[str, Any]:

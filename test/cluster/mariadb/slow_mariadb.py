@@ -138,9 +138,18 @@ class BackedUpTest(AppliedCase):
     def first_definition(self):
         return definition(f"backup_folder {self.backup_folder()}")
 
-    def test_a_table_is_fetched_from_a_copy_and_the_service_is_handed_back(self):
+    def test_a_drill_passes_a_table_is_fetched_from_a_copy_and_the_service_is_handed_back(self):
         site, standby = self.site, self.standby()
         site.execute("a", "koi", "replica", "backup")
+
+        def drill():
+            words = "drill", "--yes", "--fault", "silence", "--ready", "5m"
+            done = site[self.primary].run("koi", *words, seconds=1200)
+            print(done.stdout, file=sys.stderr)
+            self.assertEqual(0, done.returncode, done.stdout)
+            self.assertNotIn("not probed", done.stdout)
+
+        self.survive("drill", drill)
         self.assertIn("Connect with", site.execute(standby, "koi", "replica", "copy", "--to", "latest"))
         socket = "--socket=/var/lib/mysql/.koi/copy/private.sock"
         self.assertIn(
