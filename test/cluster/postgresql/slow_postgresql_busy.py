@@ -50,7 +50,7 @@ class FailoverTest(BusyCase):
             segment.write(b"damage")
         final = a.position()
         self.assertEqual((final, final), (b.position(), c.position()))
-        self.assertRegex(b.run("./position", KOI_POSITION="final"), r"(?m)^KOI_READABLE 1 \d+$")
+        self.assertRegex(b.run("./position", KOI_POSITION="final"), r"(?m)^KOI_READABLE \d+ \d+$")
         for standby in (b, c):
             standby.sql("SELECT pg_wal_replay_resume()")
         self.assertIn("is damaged before", c.promote(2, code=1))
@@ -167,6 +167,9 @@ class FindingsTest(BusyCase):
         os.unlink(library)
         self.await_rows(b, "1 2")
         b.await_problem(a, f"lacks the library {library}(?!,)", KOI_FEATURE_LEVEL=4)
+        a.demote("move")
+        b.promote(2)
+        b.await_problem(b, "does not work on .*, which lacks the library", KOI_FEATURE_LEVEL=4)
 
 
 class ResidentTest(BusyCase):

@@ -1,6 +1,7 @@
 """pgBackRest under koi: the archive, backups, clones from them, and recovery to a point in time."""
 
 import contextlib
+import fcntl
 import os
 import re
 import shutil
@@ -96,6 +97,16 @@ class ArchiveTest(BackupCase):
         self.assertRegex(metrics, r'\nkoi_group_backup_age_seconds\{group="default"\} \d')
         self.assertIn('\nkoi_group_archiver_failing{group="default"} 0', metrics)
         self.assertIn('\nkoi_replica_restart_pending{group="default",replica="a"} 0', metrics)
+
+    def test_ordered_backup_waits_for_one_that_runs(self):
+        before = self.backups()
+        with open(self.site.data(self.primary).with_name("main.koi") / "backup.lock", "a") as lock:
+            fcntl.lockf(lock, fcntl.LOCK_EX)
+            self.operate("backup", "--no-wait")
+            self.eventually(lambda: "waiting for the backup" in str(self.rollout()), "it says that it waits")
+            self.assertEqual(before, self.backups())
+        self.eventually(lambda: not self.is_rolling(), "the backup ends", 120)
+        self.assertEqual(("done", None), (self.rollout()["state"], self.rollout()["failure"]))
 
     def test_new_master_takes_no_backup_on_what_it_saw_as_a_standby(self):
         before, node = self.backups(), self.standbys[0]

@@ -17,7 +17,9 @@ class CopyTest(RestoresCase):
             self.site.execute(name, "install", "-d", "-o", "postgres", "/var/lib/postgresql/space")
         self.write("CREATE TABLESPACE space LOCATION '/var/lib/postgresql/space'")
         self.assertIn("could overwrite it", self.copy(node, "--to", "latest", code=1)["message"])
+        self.await_problem("A tablespace is newer than the last backup", 150)
         self.operate("backup")
+        self.await_no_problem("A tablespace is newer")
         self.write("CREATE TABLE t_dropped TABLESPACE space AS SELECT 7 AS id")
         self.write("CREATE TABLE t_stays TABLESPACE space AS SELECT 1 AS id")
         self.write("CREATE SUBSCRIPTION feed CONNECTION 'host=/none' PUBLICATION p WITH (connect = false)")
@@ -98,6 +100,16 @@ class CopyTest(RestoresCase):
         self.copy(node, "--to", before)
         self.assertEqual({"t_before"}, self.tables(node, 15432) & {"t_before", "t_between"})
         self.copy(node, "--remove")
+
+        spare = self.site.folder / "no-node"
+        spare.mkdir()
+        shutil.chown(spare, "postgres")
+        (spare / "cluster.conf").write_text(self.definition(f"data {spare}/unused/data"))
+        words = ("--definition", str(spare / "cluster.conf"))
+        self.copy(node, *words, "--to", inside, "--folder", str(spare), "--port", "6001")
+        self.assertEqual("", self.site.execute(node, "ls", folder))
+        self.assertEqual("1", self.site.psql(node, "\\connect - - - 6001", "TABLE t_inside"))
+        self.copy(node, *words, "--remove")
 
         self.site.execute(node, "mkdir", f"{folder}/PG_{self.site.version}_of_another_server")
         refused = self.operate("restore", "--to", inside, "--yes", code=1)

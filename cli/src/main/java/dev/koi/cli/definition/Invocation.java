@@ -28,8 +28,7 @@ public record Invocation(CommandDefinition definition, List<String> words, Optio
     List<Argument> arguments = definition.arguments();
     List<String> words = withGroupOption(definition, typed, options.group);
     if (words.size() > arguments.size()) {
-      throw new IllegalArgumentException(
-          "takes no further argument '" + words.get(arguments.size()) + "'");
+      throw new IllegalArgumentException(surplus(words.get(arguments.size())));
     }
     if (words.size() < arguments.size() && arguments.get(words.size()).required()) {
       throw new IllegalArgumentException(missing(arguments.get(words.size()).label(), definition));
@@ -127,5 +126,13 @@ public record Invocation(CommandDefinition definition, List<String> words, Optio
         options.acceptDataLoss,
         /* argument= */ null,
         explain);
+  }
+
+  /** For a word that the command has no place for. */
+  public static String surplus(String word) {
+    return "takes no further argument '%s'%s"
+        .formatted(
+            word,
+            word.matches("\\d\\d?:\\d\\d.*") ? "; put quotes around a date with its time" : "");
   }
 }

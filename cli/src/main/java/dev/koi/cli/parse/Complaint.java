@@ -53,7 +53,7 @@ final class Complaint {
       List<String> verbs = new ArrayList<>(spec.subcommands().keySet());
       return "there is no command '" + word + "'" + meant(word, verbs) + " (" + help(spec) + ")";
     }
-    return "takes no further argument '" + word + "' (" + help(spec) + ")";
+    return Invocation.surplus(word) + " (" + help(spec) + ")";
   }
 
   static String noOption(String word, CommandSpec spec) {

@@ -14,6 +14,7 @@ import dev.koi.wire.api.StatusView;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -76,11 +77,26 @@ public final class Asking {
     if (options.acceptDataLoss) {
       return confirmDataLoss();
     }
+    if ((line.command() == Command.PROMOTE || line.command() == Command.MOVE)
+        && world.in().terminal().getAsBoolean()) {
+      return confirmTarget();
+    }
     CommandDefinition.Confirmation confirmation = line.definition().confirmation();
     return confirmation != null
             && (confirmation.ofScriptsToo() || world.in().terminal().getAsBoolean())
         ? Consent.refusal(confirmation.question().apply(line), options, world)
         : null;
+  }
+
+  /** A node may be ready for a move although its service would not work there. */
+  private @Nullable Response confirmTarget() {
+    StatusView status = quietStatus().status();
+    List<String> problems =
+        status == null ? List.of() : TargetProblems.of(status.problems(), line.node());
+    problems.forEach(text -> world.err().println("warning: " + text));
+    return problems.isEmpty()
+        ? null
+        : Consent.refusal("move to " + line.node() + " all the same?", options, world);
   }
 
   /** Without a status the order is sent all the same, and its own answer says what is wrong. */

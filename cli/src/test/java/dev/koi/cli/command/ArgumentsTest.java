@@ -28,6 +28,7 @@ class ArgumentsTest {
     wrong("needs NODE, such as: koi promote b", "promote");
     wrong("takes no further argument 'c'", "promote", "b", "c");
     wrong("takes no further argument 'now'", "demote", "now");
+    wrong("put quotes around", "replica", "restore", "--to", "2026-03-14", "09:30:00");
     wrong("node must be a name or a UUID", "promote", "a b");
     wrong("-t is a time from 1ms to 24h such as 6, 500ms, 30s or 2m, not 'soon'", "status", "-t", "soon");
     wrong("-t is a time", "status", "-t", "0");

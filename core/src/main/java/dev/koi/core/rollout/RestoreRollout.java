@@ -13,6 +13,7 @@ import dev.koi.core.replication.ReplicaSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -158,13 +159,25 @@ final class RestoreRollout {
     List<RolloutStep> steps = new ArrayList<>();
     for (RolloutStep step : plan(operation)) {
       int index = steps.size();
-      String note = node == null ? "waiting for " + name : node.progress().note();
+      String own = node == null ? "waiting for " + name : node.progress().note();
+      String note = current == 4 ? standbyProblem().orElse(own) : own;
       steps.add(
           finished || index < current
               ? step.in(RolloutStep.State.DONE)
               : index == current ? step.in(RolloutStep.State.RUNNING).noting(note) : step);
     }
     return steps;
+  }
+
+  private Optional<String> standbyProblem() {
+    return turn.nodes.stream()
+        .filter(each -> !each.name().equals(name))
+        .flatMap(
+            each ->
+                Stream.ofNullable(each.peer().group(group))
+                    .flatMap(report -> GroupHealth.problems(report).stream())
+                    .map(problem -> each.name() + ": " + problem))
+        .findFirst();
   }
 
   static List<RolloutStep> plan(Operation operation) {

@@ -2,7 +2,9 @@ package dev.koi.drivers.postgresql.action;
 
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Locks;
+import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.postgresql.facts.Repositories;
 import dev.koi.drivers.postgresql.facts.RepositoryFacts;
 import dev.koi.drivers.postgresql.io.Backrest;
@@ -37,6 +39,14 @@ public record Backup(Instance pg) {
       pg.out().line("Skipping the scheduled backup: this cluster is a rehearsal");
       return;
     }
+    Disk.makeFolder(pg.state());
+    while (!Locks.tryWith(pg.state("backup.lock"), () -> backUpAll(ordered))) {
+      pg.out().progress("waiting for the backup that is running");
+      Time.sleep(1000);
+    }
+  }
+
+  private void backUpAll(boolean ordered) {
     Server server = new Server(pg);
     if (!server.isReady()) {
       throw new Failure("PostgreSQL is not running.");

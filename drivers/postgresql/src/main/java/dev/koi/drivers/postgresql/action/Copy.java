@@ -9,6 +9,7 @@ import dev.koi.drivers.kit.io.Locks;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.postgresql.facts.BackupSet;
 import dev.koi.drivers.postgresql.facts.Postmaster;
+import dev.koi.drivers.postgresql.io.Configuration;
 import dev.koi.drivers.postgresql.io.CopyCheck;
 import dev.koi.drivers.postgresql.io.CopyFolder;
 import dev.koi.drivers.postgresql.io.Instance;
@@ -171,7 +172,15 @@ public final class Copy {
             (oid, _) -> copy.path().resolve("tablespace-" + oid));
     Recovery recovery = new Recovery(pg, copy.data(), "copy", source, plan);
     String prepared = recovery.preparedTransactions();
-    recovery.run(true, () -> keepRoom(parent.toFile()));
+    boolean isNode =
+        Files.exists(new Configuration(pg).mainFile()); // koi has started a server here
+    try {
+      recovery.run(isNode, () -> keepRoom(parent.toFile()));
+    } finally {
+      if (!isNode) {
+        copy.collectTablespaces();
+      }
+    }
     List<String> settings =
         new ArrayList<>(CopyRules.settings(copy.path().toString(), port, sockets));
     settings.add(prepared);

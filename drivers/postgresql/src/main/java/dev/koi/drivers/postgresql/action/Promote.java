@@ -67,6 +67,7 @@ public final class Promote {
     sign(endRecovery(standbys));
     sync.dropSlotsOfRemovedMembers();
     pg.clear(Marker.REINIT, Marker.FACTS, Marker.LACKS);
+    pg.conditions().clear("machine");
     pg.conditions().clear("configuration");
     pg.conditions().clear("repository");
     // pg_rewind needs a checkpoint on the new timeline, and the server's own is spread over

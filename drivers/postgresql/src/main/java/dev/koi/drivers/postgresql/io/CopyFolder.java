@@ -62,6 +62,24 @@ public record CopyFolder(Instance pg) {
     Disk.delete(entry());
   }
 
+  /** Moves in the tablespaces that a recovery has created in their original folders. */
+  public void collectTablespaces() {
+    String version = "PG_" + pg.programVersion() + "_";
+    for (Path link : Disk.list(data().resolve("pg_tblspc"))) {
+      Path folder = Disk.linkTarget(link).orElse(path());
+      if (!Disk.real(link.resolveSibling(folder)).startsWith(Disk.real(path()))) {
+        Path inside = path().resolve("new-tablespace-" + Disk.name(link));
+        Disk.makeFolder(inside);
+        for (Path files : Disk.list(folder)) {
+          if (Disk.name(files).startsWith(version)) {
+            new Command(pg.call(), "mv", files, inside).run().orFail("Cannot move " + files);
+          }
+        }
+        Disk.link(link, inside);
+      }
+    }
+  }
+
   /** The setting unix_socket_directories of the service. */
   public String sockets() {
     if (pg.call().has("SOCKET_DIR")) {

@@ -47,15 +47,15 @@ public record Recovery(
   /**
    * The watcher is called several times a second, and may end the recovery by failing.
    *
-   * @param isCopy whether the result must stay in a folder of its own
+   * @param besideService whether it must leave the folders of tablespaces to the service
    */
-  public void run(boolean isCopy, Runnable watcher) {
+  public void run(boolean besideService, Runnable watcher) {
     ControlData control = new DataDirectory(pg).controlOf(directory);
     Disk.delete(Marker.STANDBY_SIGNAL.in(directory));
     Disk.write(directory.resolve("recovery.signal"), "");
     Disk.write(log(), "");
     long redo = Position.ofBackupLabel(Disk.read(directory.resolve("backup_label")), 0).lsn();
-    try (WalFilter filter = new WalFilter(pg, directory, control.segments(), redo, isCopy);
+    try (WalFilter filter = new WalFilter(pg, directory, control.segments(), redo, besideService);
         SideServer server = new SideServer(pg, directory, log(), prepareSettings(filter))) {
       boolean ended = awaitEnd(server, filter, watcher) && server.stopCleanly();
       Optional<String> objection = filter.objection();

@@ -109,7 +109,8 @@ public final class RestoreSource {
         throw new Failure(
             "The tablespace in %s is newer than the backup %s, and a recovery could overwrite it."
                     .formatted(folder.get(), backup.label())
-                + " Choose a time after a backup that has it, or move its tables and drop it.");
+                + "\nFor later targets, take a backup with `koi replica backup`. For this one,"
+                + " run `koi replica copy --definition FILE` on a machine that is no node.");
       }
     }
     return folders;

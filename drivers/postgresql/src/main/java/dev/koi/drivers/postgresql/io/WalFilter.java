@@ -32,18 +32,18 @@ final class WalFilter implements AutoCloseable {
   private final Path folder;
   private final Segments segments;
   private final long redo;
-  private final boolean isCopy;
+  private final boolean besideService;
   private final Set<NewTablespace> allowed = new HashSet<>();
   private String previous = "";
   private long end = Long.MAX_VALUE;
   private Optional<String> objection = Optional.empty();
 
   /** Records before {@code redo} are not replayed. */
-  WalFilter(Instance pg, Path directory, Segments segments, long redo, boolean isCopy) {
+  WalFilter(Instance pg, Path directory, Segments segments, long redo, boolean besideService) {
     this.pg = pg;
     this.segments = segments;
     this.redo = redo;
-    this.isCopy = isCopy;
+    this.besideService = besideService;
     wal = directory.resolve("pg_wal");
     folder = directory.resolve(FOLDER);
     Disk.deleteTree(folder);
@@ -101,17 +101,24 @@ final class WalFilter implements AutoCloseable {
     if (record.lsn() < redo || record.lsn() >= end || allowed.contains(record)) {
       return;
     }
-    String version = "PG_" + pg.programVersion() + "_";
-    boolean isInUse =
-        !record.folder().isEmpty()
-            && Disk.anyName(Path.of(record.folder()), name -> name.startsWith(version));
-    Optional<String> found = TablespaceRules.objection(record, isCopy, isInUse);
+    Optional<String> found =
+        TablespaceRules.objection(record, besideService, look(Path.of(record.folder())));
     if (found.isPresent()) {
       objection = found;
       end = record.lsn();
     } else {
       allowed.add(record);
     }
+  }
+
+  private TablespaceRules.Folder look(Path place) {
+    if (!place.isAbsolute() || !Files.isDirectory(place)) {
+      return TablespaceRules.Folder.MISSING;
+    }
+    String version = "PG_" + pg.programVersion() + "_";
+    return Disk.anyName(place, name -> name.startsWith(version))
+        ? TablespaceRules.Folder.IN_USE
+        : TablespaceRules.Folder.UNUSED;
   }
 
   /** The records that end in this segment. One may begin in the segment before. */

@@ -158,16 +158,16 @@ public record HealthRules(Invocation call, ServerFacts server) {
           case "lacks" ->
               Finding.level4Problem(
                   call,
-                  "A database would not work on " + node + ", which lacks " + value,
-                  "give it the same packages, locales and folders as the master, or drop what uses"
-                      + " them");
+                  "A database %s not work on %s, which lacks %s"
+                      .formatted(server.isPrimary() ? "does" : "would", node, value),
+                  "give all nodes the same packages, locales and folders, or drop what uses them");
           case "extensions" ->
               Finding.notice(
                   "These extensions are not installed on "
                       + node
                       + ", or in an older version: "
                       + value,
-                  "install the same packages as on the master");
+                  "install the same packages on all nodes");
           case "collations" ->
               Finding.notice(
                   "Indexes may be wrong on "

@@ -11,22 +11,40 @@ import java.util.Optional;
 public final class TablespaceRules {
   private TablespaceRules() {}
 
+  /** What this machine has in the place that a record names. */
+  public enum Folder {
+    MISSING,
+    UNUSED,
+    /** It has files of this major version. */
+    IN_USE
+  }
+
   /**
    * Why it may not; empty if it may.
    *
-   * @param isCopy whether the result must stay in a folder of its own
-   * @param isInUse whether the tablespace's folder has files of this major version
+   * @param besideService whether this is a copy on a machine where the service may need that folder
    */
-  public static Optional<String> objection(NewTablespace record, boolean isCopy, boolean isInUse) {
-    if (record.folder().isEmpty() || !(isCopy || isInUse)) {
+  public static Optional<String> objection(
+      NewTablespace record, boolean besideService, Folder folder) {
+    String creation =
+        "The archive creates a tablespace in %s at the position %s"
+            .formatted(record.folder(), Lsn.format(record.lsn()));
+    if (record.folder().isEmpty() || (folder == Folder.UNUSED && !besideService)) {
       return Optional.empty();
     }
+    if (folder == Folder.MISSING && !besideService) {
+      return Optional.of(
+          creation
+              + ", and that folder is missing.\nCreate it for the service's user; a restored"
+              + " group needs it on every node.");
+    }
     return Optional.of(
-        "The archive creates a tablespace in %s at the position %s, and the recovery would %s.\n"
-                .formatted(
-                    record.folder(),
-                    Lsn.format(record.lsn()),
-                    isInUse ? "overwrite the files there" : "write outside the copy's folder")
-            + "Choose an earlier target, or a backup that began later.");
+        creation
+            + ", and the recovery would "
+            + (folder == Folder.IN_USE
+                ? "overwrite the files there"
+                : "write outside the copy's folder")
+            + ".\nChoose an earlier target or a later backup,"
+            + " or make a copy on a machine that is no node.");
   }
 }

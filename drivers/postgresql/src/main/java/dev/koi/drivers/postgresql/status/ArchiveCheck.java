@@ -62,6 +62,11 @@ final class ArchiveCheck {
     boolean failing = rules.server().archiver() == ServerFacts.Archiver.FAILING;
     if (parameters.writesToStanza()) {
       RepositoryNote note = checkBackups();
+      if (note.state() == State.FOREIGN
+          && rules.server().state() == ServerFacts.State.IDLE
+          && pg.call().hasOtherMaster()) {
+        return; // this data is about to be replaced, and the master judges the stanza
+      }
       boolean awaitsRestore =
           note.state() == State.FOREIGN && !DataDirectory.hasUserData(pg.data());
       rules.repository(note, awaitsRestore).ifPresent(out::finding);
@@ -104,6 +109,13 @@ final class ArchiveCheck {
                 "stop that server; then run `koi restart %s` and `koi replica backup`"
                     .formatted(pg.call().service())));
       }
+      if (current && note.cause().endsWith(RepositoryNote.LACKS_TABLESPACE)) {
+        out.finding(
+            Finding.notice(
+                "A tablespace is newer than the last backup%s, so no node can restore later writes"
+                    .formatted(note.place()),
+                "run `koi replica backup`"));
+      }
       if (current && note.lastBackup().equals("0")) {
         out.finding(
             Finding.notice(
@@ -143,7 +155,9 @@ final class ArchiveCheck {
       out.finding(
           Finding.problem(
               "WAL archiving fails or hangs on " + node + ", and pg_wal grows",
-              "check archive_command, and see " + new ServerLog(pg).file()));
+              (parameters.hasStanza() ? "check the repository" : "check archive_command")
+                  + ", and see "
+                  + new ServerLog(pg).file()));
       return false;
     } else if (behind && conditions.hasLasted("backlog", patience)) {
       out.finding(

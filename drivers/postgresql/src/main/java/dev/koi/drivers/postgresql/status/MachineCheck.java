@@ -18,15 +18,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds what the databases need and a standby's machine lacks. Replication works without it, so
- * nothing else shows it before a failover.
+ * Finds what the databases need and this machine lacks. Replication and koi's other checks work
+ * without it, so only the application would notice.
  */
 record MachineCheck(Instance pg) {
   private static final Duration PERIOD = Duration.ofMinutes(5);
   private static final Duration RETRY = Duration.ofSeconds(20);
 
   void run(HealthRules rules) {
-    if (rules.server().state() != ServerFacts.State.STREAMING) {
+    if (rules.server().state() != ServerFacts.State.STREAMING && !rules.server().isPrimary()) {
       return;
     }
     List<String> facts = Text.lines(Disk.read(pg.file(Marker.LACKS)));

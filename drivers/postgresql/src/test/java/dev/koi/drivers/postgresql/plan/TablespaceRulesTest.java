@@ -15,16 +15,17 @@ class TablespaceRulesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "/ssd, false, false, allowed",
-    "/ssd, false, true, overwrite the files there",
-    "/ssd, true, true, overwrite the files there",
-    "/ssd, true, false, write outside",
-    "'', true, false, allowed"
+    "/ssd, false, UNUSED, allowed",
+    "/ssd, false, IN_USE, overwrite the files there",
+    "/ssd, true, IN_USE, overwrite the files there",
+    "/ssd, true, UNUSED, write outside",
+    "/ssd, false, MISSING, on every node",
+    "'', true, MISSING, allowed"
   })
-  void onlyARestoreMayFillAnUnusedFolder(
-      String folder, boolean isCopy, boolean isInUse, String verdict) {
+  void onlyAFolderThatNobodyElseNeedsMayBeFilled(
+      String folder, boolean besideService, TablespaceRules.Folder state, String verdict) {
     assertThat(
-            TablespaceRules.objection(new NewTablespace(1, folder), isCopy, isInUse)
+            TablespaceRules.objection(new NewTablespace(1, folder), besideService, state)
                 .orElse("allowed"))
         .contains(verdict);
   }
