@@ -7,7 +7,7 @@ import unittest
 from typing import Any
 
 from definition_case import DefinitionCase, witness
-from template_case import VIP
+from template_case import ADDRESSES, VIP
 
 from harness.machines import demo
 from harness.network import run
@@ -61,8 +61,18 @@ class WebCase(DefinitionCase):
 
 
 class ProbesTest(WebCase):
+    def await_probes(self, master: str) -> None:
+        """Only a probe that has worked counts against a master. The web server logs each request."""
+        before = len(self.site[master].said())
+        clients = [f"{ADDRESSES[machine.name]} - - " for machine in self.site.others(master)]
+        self.eventually(
+            lambda: all(self.site[master].said()[before:].count(client) > 1 for client in clients),
+            "both peers use the master",
+        )
+
     def test_master_that_its_peers_cannot_use_is_degraded_and_moves_only_if_asked(self) -> None:
         master = self.begin_with(self.definition("probe_interval 1s"))
+        self.await_probes(master)
         self.block(master, "input")
         cause = f"cannot use the master {master} of default: web: {VIP} answers, but refuses"
         self.eventually(lambda: self.problems().count(cause) == 2, "both peers say so")
@@ -75,6 +85,7 @@ class ProbesTest(WebCase):
     def test_observer_with_its_own_fault_moves_nothing(self) -> None:
         master = self.begin_with(self.definition("probe_interval 1s", "probe_failure move"))
         observer = self.site.others(master)[0].name
+        self.await_probes(master)
         self.block(observer, "output")
         self.eventually(lambda: "cannot use the master" in self.problems(), "the observer says so")
         with self.assertRaises(demo.Failure):
@@ -125,7 +136,7 @@ class FenceTest(WebCase):
         nodes = "".join(
             f'  node {name} {{ status_file "{self.site.folder}/power-{name}" }}\n' for name in "abc"
         )
-        defaults = f"defaults {{ agent fence_dummy  action {action} }}"
+        defaults = f"defaults {{\n    agent fence_dummy\n    action {action}\n  }}"
         return f"group default {{ class fence }}\nfence {{\n  timeout 20s\n  {defaults}\n{nodes}}}\n"
 
     def test_fence_needs_a_device_that_switches_the_machine_on_again(self) -> None:

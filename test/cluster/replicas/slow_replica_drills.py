@@ -61,9 +61,10 @@ class ScheduleTest(DrillCase):
         status = self.site["a"].koi("status").stdout
         self.assertRegex(status, rf"failover to {self.standbys[0]} proven .* ago: .*s, nothing lost")
         self.assertEqual(1, len(self.report()))
+        self.assertIn("scheduled\n  failover to ", self.obeyed(self.site["a"], "drill", "report"))
 
 
-class PlantedFaultsTest(DrillCase):
+class FaultsTest(DrillCase):
     def test_firewall_that_blocks_the_port(self) -> None:
         node = self.standbys[0]
         nft = ("ip", "netns", "exec", self.site.network.machine(node), "nft")
@@ -92,13 +93,12 @@ class PlantedFaultsTest(DrillCase):
 
     def test_promote_that_fails(self) -> None:
         node = self.standbys[0]
-        blocked = self.site.data(node) / "promote"  # pg_promote() cannot create its file
-        blocked.mkdir()
+        blocked = self.site.data(node) / "promote"
+        blocked.symlink_to("missing/file")  # pg_promote() cannot create its file
         try:
             self.assert_found(node, "promote", "the promotion failed on " + node, "--only", "failover")
         finally:
-            if blocked.exists():
-                blocked.rmdir()
+            blocked.unlink(missing_ok=True)
         self.obeyed(self.site["a"], "recover")
         self.eventually(lambda: self.replicas()[node]["state"] == "following", f"{node} follows", 300)
         self.eventually(lambda: self.site["a"].koi("drill", "--dry-run").returncode == 0, "it may run", 300)
@@ -124,8 +124,6 @@ class PlantedFaultsTest(DrillCase):
         finally:
             self.site.psql(self.primary, "DROP TABLE cache", "CHECKPOINT")
 
-
-class FaultsTest(DrillCase):
     def test_silence_loses_no_row(self) -> None:
         self.drill("--fault", "silence", "--only", "failover", "--node", self.standbys[0])
         self.assertIn("silence", {proof["fault"] for proof in self.proofs().values()})

@@ -74,7 +74,9 @@ public final class DrillsText {
       lines.add("");
     }
     lines.removeLast();
-    return lines.stream().map(line -> Words.oneLine(line) + "\n").collect(Collectors.joining());
+    return lines.stream()
+        .map(line -> (line.startsWith(" ") ? "  " : "") + Words.oneLine(line) + "\n")
+        .collect(Collectors.joining());
   }
 
   private static String line(ProofView result) {

@@ -68,7 +68,8 @@ public record DrillResult(
   /** Such as {@code 2.4 s, nothing lost}, or the step that failed. */
   public String words() {
     if (failure != null) {
-      return "%s failed on %s: %s".formatted(failure.step().words(), node, failure.why());
+      String why = failure.why().replaceFirst("\\.$", ""); // the sentence may go on
+      return "%s failed on %s: %s".formatted(failure.step().words(), node, why);
     }
     Measure found = Objects.requireNonNull(measure);
     String time = time(found.millis());

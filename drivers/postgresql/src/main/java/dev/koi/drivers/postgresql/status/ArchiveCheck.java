@@ -53,11 +53,16 @@ final class ArchiveCheck {
               "to keep its data, remove the parameter rehearsal and give it a stanza of its own"));
     }
     CopyFolder copy = new CopyFolder(pg);
-    if (copy.exists()) {
+    if (copy.isComplete()) {
       out.finding(
           Finding.notice(
               node + " has a restored copy in " + copy.path(),
               "when you are done with it, run `koi replica copy --remove` on " + node));
+    } else if (copy.exists()) {
+      out.finding(
+          Finding.notice(
+              node + " has an unfinished copy in " + copy.path(),
+              "unless a drill or a command works on it, run `koi replica copy --remove` there"));
     }
     boolean failing = rules.server().archiver() == ServerFacts.Archiver.FAILING;
     if (parameters.writesToStanza()) {
