@@ -170,14 +170,14 @@ final class RestoreRollout {
   }
 
   private Optional<String> standbyProblem() {
-    return turn.nodes.stream()
-        .filter(each -> !each.name().equals(name))
-        .flatMap(
-            each ->
-                Stream.ofNullable(each.peer().group(group))
-                    .flatMap(report -> GroupHealth.problems(report).stream())
-                    .map(problem -> each.name() + ": " + problem))
-        .findFirst();
+    for (RolloutTurn.Node each : turn.nodes) {
+      GroupReport report = each.peer().group(group);
+      List<String> problems = report == null ? List.of() : GroupHealth.problems(report);
+      if (!each.name().equals(name) && !problems.isEmpty()) {
+        return Optional.of(each.name() + ": " + problems.getFirst());
+      }
+    }
+    return Optional.empty();
   }
 
   static List<RolloutStep> plan(Operation operation) {

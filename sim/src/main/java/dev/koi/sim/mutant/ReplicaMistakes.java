@@ -20,10 +20,9 @@ final class ReplicaMistakes {
           of(
               "monitored-position-as-the-answer",
               RUNNER + "ReplicaRunner.java",
-              "case ReplicaTask.Final(Epoch vacancy) -> answered(name, vacancy, result.position(),"
-                  + " now);",
-              "case ReplicaTask.Final(Epoch vacancy) -> answered(name, vacancy, data.position() =="
-                  + " null ? result.position() : data.position(), now);"),
+              "data.read(position, true, now);",
+              "position = data.position() == null ? position : data.position();"
+                  + " data.read(position, true, now);"),
           of(
               "member-removed-before-others-caught-up",
               LEADER + "SetChanges.java",

@@ -69,8 +69,10 @@ class SettingsRulesTest {
   void optionsAndWarningsAreRead() {
     ServerOptions options =
         ServerOptions.parse(
-            "d would have been started with the following arguments:\n"
-                + "--loose-wsrep-on --socket=/a b --max_connections=1 --max-connections=2 \n");
+            """
+            d would have been started with the following arguments:
+            --loose-wsrep-on --socket=/a b --max_connections=1 --max-connections=2\s
+            """);
     assertThat(options.values())
         .isEqualTo(Map.of("wsrep_on", "ON", "socket", "/a b", "max_connections", "2"));
     String errors =
