@@ -79,7 +79,7 @@ class Replica:
             **variables,
         }
         done = subprocess.run(
-            ["bash", action if action == "hand-back" else "service"],
+            ["bash", action if action in ("hand-back", "probe") else "service"],
             cwd=self.service,
             env={key: str(value) for key, value in environment.items()},
             text=True,

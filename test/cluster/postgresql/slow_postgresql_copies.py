@@ -54,6 +54,13 @@ class CopyTest(ScriptsCase):
     def ask(self, made: Any, statement: str) -> str:
         return str(self.a.run(PROGRAMS / "psql", "-XAtq", made["connect"], "-c", statement)).strip()
 
+    def test_the_first_field_of_a_drills_query_decides(self) -> None:
+        self.a.run("./backup")
+        drill = {"KOI_COPY": "verify", "KOI_RESTORE_TO": "latest", "KOI_RESTORE_ID": "1"}
+        said = self.a.run("./copy", code=1, KOI_DRILL_QUERY="SELECT 0.00, 7", **drill)
+        self.assertIn("drill_query returns 0.00 in", said)
+        self.a.run("./copy", KOI_DRILL_QUERY="SELECT count(*), 0 FROM t", **drill)
+
     def test_each_target_has_its_rows_and_the_copy_affects_nothing(self) -> None:
         a, rows = self.a, "SELECT string_agg(id::text, ' ' ORDER BY id) FROM t"
         a.sql(f"CREATE TABLESPACE space LOCATION '{self.scratch}/space'")

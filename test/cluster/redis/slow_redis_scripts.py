@@ -532,3 +532,21 @@ class FullDiskTest(ScriptsCase):
         self.assertEqual(self.b.position(), self.a.position())
         self.a.promote(2)
         self.assertEqual(10, self.a.admin("DBSIZE"))
+
+
+class ProbeTest(ScriptsCase):
+    def use(self, code: int) -> str:
+        variables = {"KOI_PROBE_SERIES": "s", "KOI_PROBE_NUMBER": 1, "KOI_TIMEOUT_MS": 60000}
+        return str(self.a.run("probe", code, KOI_PROBE="use", KOI_PROBE_ADDRESS=self.a.address, **variables))
+
+    def test_it_writes_to_the_database_15(self) -> None:
+        self.form()
+        self.use(0)
+        self.assertIn("db15:keys=1", self.a.admin("INFO", "keyspace"))
+
+    def test_it_writes_nothing_without_that_database(self) -> None:
+        self.a.configure("databases 4")
+        self.form()
+        said = self.use(1)
+        self.assertEqual([], self.a.admin("KEYS", "koi:probe:*"))
+        self.assertIn("Set databases to 16 or more", said)

@@ -37,6 +37,9 @@ final class SimProbes {
   /** The nodes that count one test write too few. */
   final Set<String> forgetful = new TreeSet<>();
 
+  /** The nodes that allow no failover while they are master. */
+  final Set<String> refusing = new TreeSet<>();
+
   int crashes;
 
   private final Scene scene;
@@ -96,7 +99,12 @@ final class SimProbes {
       case REACH ->
           end.accept(
               unreachable.contains(call.subject()) ? ProbeCall.Result.failed(FIREWALL) : WELL);
-      case SETUP, ALLOW, INSPECT, CHECK, VERIFY -> end.accept(WELL);
+      case ALLOW ->
+          end.accept(
+              refusing.contains(node.name())
+                  ? ProbeCall.Result.failed("simulated: it would lose rows")
+                  : WELL);
+      case SETUP, INSPECT, CHECK, VERIFY -> end.accept(WELL);
     }
   }
 

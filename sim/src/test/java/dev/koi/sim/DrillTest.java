@@ -42,7 +42,11 @@ class DrillTest {
   private long serial;
 
   private void begin(int dataNodes) {
-    cluster = new ReplicaCluster(dataNodes, new Shape.Replication(1, false, true, false));
+    begin(dataNodes, false);
+  }
+
+  private void begin(int dataNodes, boolean blocks) {
+    cluster = new ReplicaCluster(dataNodes, new Shape.Replication(1, blocks, true, false));
     client = new RolloutClient(cluster.stage, new Chance(1));
     probes = new SimProbes(cluster.scene, cluster.stage, cluster.data, new Chance(3));
     RolloutOperator operator = new RolloutOperator(cluster.scene, client);
@@ -256,6 +260,70 @@ class DrillTest {
     cluster.pass(Duration.ofSeconds(1));
     assertThat(refusal(DrillFault.SILENCE)).containsAnyOf("not every standby", "quorum");
     assertThat(log().rollout()).isNull();
+  }
+
+  @Test
+  @Tag("long")
+  void aFaultThatWouldBlockWritesIsRefused() {
+    begin(2, true);
+    assertThat(refusal(DrillFault.DAEMON)).contains("its writes would wait");
+    assertThat(refusal(DrillFault.SILENCE)).contains("its writes would wait");
+    start(DrillFault.MOVE);
+  }
+
+  @Test
+  @Tag("long")
+  void aMasterWhoseProbeRefusesKeepsTheGroupAndIsNotBlamed() {
+    begin(3);
+    probes.refusing.add(standbys.getFirst());
+    assertThat(drill(DrillFault.MOVE).failure()).contains("allows no failover", "lose rows");
+    assertThat(cluster.master()).isEqualTo(standbys.getFirst());
+    assertThat(proofs()).isNotEmpty().noneMatch(ProofView::hasFailed);
+  }
+
+  @Test
+  @Tag("long")
+  void aFailureOutlastsADrillWithoutItsNodeAndEndsItsProof() {
+    begin(3);
+    String first = standbys.getFirst();
+    assertAllProven(drill(DrillFault.MOVE));
+    probes.unreachable.add(first);
+    assertFound(first, "reach", "a firewall");
+    ask(Request.about(Command.DRAIN, first));
+    cluster.pass(Duration.ofSeconds(2));
+    Rollout without = drill(DrillFault.MOVE);
+    assertThat(without.phase()).as(without.failure()).isEqualTo(Rollout.Phase.DONE);
+    assertThat(proofs()).anyMatch(proof -> proof.node().equals(first) && proof.hasFailed());
+    probes.unreachable.clear();
+    ask(Request.about(Command.UNDRAIN, first));
+    cluster.pass(Duration.ofSeconds(35));
+    assertThat(proofs()).isNotEmpty().noneMatch(proof -> proof.node().equals(first));
+  }
+
+  @Test
+  @Tag("long")
+  void aFailedStandbyForbidsTheRebootOfTheOthersWhoeverLeads() {
+    begin(3);
+    String first = standbys.getFirst();
+    probes.unreachable.add(first);
+    assertFound(first, "reach", "a firewall");
+    String failed = first + " has failed a drill of default; see `koi status`.";
+    for (String leader : List.of(home, standbys.getLast())) {
+      ask(Request.about(Command.MEMBER_TRANSFER, leader));
+      cluster.pass(Duration.ofSeconds(3));
+      assertThat(status().leader()).isEqualTo(leader);
+      assertThat(obstacles(home))
+          .containsExactly("default may go to a node that has failed a drill.", failed);
+      assertThat(obstacles(standbys.getLast())).containsExactly(failed);
+      assertThat(obstacles(first)).isEmpty();
+      assertThat(LossForecastTest.losses(ask(LossForecastTest.ALL)))
+          .allMatch(loss -> loss.service().equals("stops") == loss.lost().equals(home));
+    }
+  }
+
+  private List<String> obstacles(String node) {
+    var view = Objects.requireNonNull(ask(LossForecastTest.kill(node)).simulate());
+    return Objects.requireNonNull(view.reboot()).obstacles();
   }
 
   /** The oracle judges the masters and the acknowledged writes meanwhile. */

@@ -22,6 +22,8 @@ public record DrillProgress(
     WORKING,
     DONE,
     FAILED,
+    /** Its probe does not allow the failover, for the reason in the failure. Nobody is to blame. */
+    REFUSED,
     /** Its daemon has restarted, and has lost what it had observed. */
     FORGOTTEN,
   }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lastId of the latest drill, which began at {@code lastMillis}
  * @param maxAgeMillis from which a proof is old
- * @param proofs the latest result that passed, for each node and for the backup
+ * @param proofs the latest result for each node and for the backup, if that has passed
  * @param failures those that no later drill has made up for
  */
 public record DrillProofs(
@@ -61,22 +61,14 @@ public record DrillProofs(
     failures = List.copyOf(failures);
   }
 
-  /**
-   * With one more drill.
-   *
-   * @param everyStandby it has aimed at all standbys, so its success ends every failure of a node
-   */
-  public DrillProofs after(
-      DrillRecord drill, boolean everyStandby, Drill.@Nullable Schedule schedule) {
+  /** With one more drill, each of whose results replaces what was known of its subject. */
+  public DrillProofs after(DrillRecord drill, Drill.@Nullable Schedule schedule) {
     List<DrillResult> passed = new ArrayList<>(proofs);
     List<DrillResult> failed = new ArrayList<>(failures);
-    if (everyStandby && drill.outcome() == DrillRecord.Outcome.PASSED) {
-      failed.removeIf(result -> !result.isOfBackup());
-    }
     for (DrillResult result : drill.results()) {
       List<DrillResult> into = result.failure() == null ? passed : failed;
       failed.removeIf(result::hasSubjectOf);
-      into.removeIf(result::hasSubjectOf);
+      passed.removeIf(result::hasSubjectOf);
       into.add(result);
     }
     return new DrillProofs(

@@ -17,12 +17,16 @@ import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.service.DrillFault;
 import dev.koi.core.status.Assessment;
 import dev.koi.core.status.Groups;
+import dev.koi.core.status.Loss;
+import dev.koi.core.status.LossForecast;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -165,7 +169,34 @@ public final class DrillAdmission {
       return "the cluster could lose its quorum without %s; see `koi status`".formatted(node);
     }
     String why = fences ? facts.fenceObstacle().apply(node) : null;
-    return why != null ? why : otherGroups(peer);
+    why = why != null ? why : otherGroups(peer);
+    return why != null ? why : stoppedGroups(peer, electors);
+  }
+
+  private @Nullable String stoppedGroups(Peer peer, Assessment.Electors electors) {
+    SortedSet<GroupName> groups = Groups.inUse(at.agreed(), at.heard());
+    // Only what the fault causes counts: no group that lacks a master anyway, and no failed drill,
+    // which this one may make up for. The time of an election stops no group.
+    Assessment.Facts facts =
+        new Assessment.Facts(
+            at.heard(),
+            at.agreed(),
+            electors,
+            groups,
+            groups,
+            Set.of(),
+            new TreeSet<>(),
+            at,
+            at.settings().patience(),
+            at.now());
+    List<GroupName> stopped =
+        new LossForecast(facts, at, Duration.ZERO, _ -> List.of())
+            .ofNode(peer, new LossForecast.Survivor(false, _ -> false))
+            .groups(Loss.Service.STOPS);
+    return stopped.isEmpty()
+        ? null
+        : "%s would stop, or its writes would wait, without %s; leave out --fault"
+            .formatted(stopped.getFirst(), peer.card().name());
   }
 
   private @Nullable String otherGroups(Peer peer) {

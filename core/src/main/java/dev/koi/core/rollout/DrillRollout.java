@@ -330,6 +330,13 @@ final class DrillRollout {
       }
       case WORKING -> {}
       case FORGOTTEN -> stop("the daemon of " + name + " has restarted", true);
+      case REFUSED -> {
+        // The move back would be a failover too, and lose the same.
+        String why = Objects.requireNonNull(progress.failure()).why();
+        stop(
+            "%s stays on %s, whose probe allows no failover: %s".formatted(group, name, why),
+            false);
+      }
       case FAILED -> {
         DrillResult.Failure failure = Objects.requireNonNull(progress.failure());
         fail(blamed(failure.step(), name), failure.step(), failure.why());

@@ -58,6 +58,8 @@ public record Loss(
     NO_GRANT(Service.STOPS),
     NO_SUCCESSOR(Service.STOPS),
     AWAITS_DATA(Service.STOPS),
+    /** The successor may be a node that has failed a drill. */
+    FAILED_DRILL(Service.STOPS),
     /** Its lease does not end by time, as in maintenance. */
     PINNED(Service.STOPS),
     /** The gateway could not replace the lost peer (SAFETY P9, P10). */

@@ -13,6 +13,7 @@ import dev.koi.core.lease.Outage;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.replication.LagLimit;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ public final class LossForecast {
   private final Situation at;
   private final Agreed agreed;
   private final Duration election;
+  private final Function<GroupName, List<NodeName>> failedDrills;
   private final SortedMap<GroupName, Effect> withoutMaster = new TreeMap<>();
 
   /**
@@ -55,8 +58,14 @@ public final class LossForecast {
    * Of a leader with a quorum.
    *
    * @param election the longest that the election of another leader takes
+   * @param failedDrills the nodes whose latest drill of a group has failed
    */
-  public LossForecast(Assessment.Facts facts, Situation at, Duration election) {
+  public LossForecast(
+      Assessment.Facts facts,
+      Situation at,
+      Duration election,
+      Function<GroupName, List<NodeName>> failedDrills) {
+    this.failedDrills = failedDrills;
     this.facts = facts;
     this.at = at;
     this.agreed = facts.agreed();
@@ -165,9 +174,20 @@ public final class LossForecast {
     if (blocksWithout(holder.node(), group)) {
       return Effect.WRITES_WAIT;
     }
+    if (mayGoToFailedNode(group, holder)) {
+      return Effect.FAILED_DRILL;
+    }
     return holder.timing().kind() == GroupClass.FENCE || isFencedPair(holder.node())
         ? Effect.AWAITS_FENCE
         : Effect.FAILS_OVER;
+  }
+
+  /** The elector knows nothing of drills, so it may choose any node that is not drained. */
+  private boolean mayGoToFailedNode(GroupName group, Holder holder) {
+    return failedDrills.apply(group).stream()
+        .flatMap(name -> at.heard().called(name).stream())
+        .map(Peer::id)
+        .anyMatch(id -> !id.equals(holder.node()) && !agreed.spec().drained().contains(id));
   }
 
   /** Of a group whose master is on another node; null if it would notice nothing. */

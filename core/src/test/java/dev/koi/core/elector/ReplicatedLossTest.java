@@ -61,7 +61,7 @@ class ReplicatedLossTest {
     Peer peer = requireNonNull(at.heard().peer(node(lost)));
 
     Loss loss =
-        new LossForecast(facts, at, Duration.ZERO)
+        new LossForecast(facts, at, Duration.ZERO, _ -> List.of())
             .ofNode(peer, new LossForecast.Survivor(false, _ -> false));
 
     assertThat(loss.effects().values()).hasToString(effects);

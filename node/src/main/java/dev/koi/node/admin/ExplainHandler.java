@@ -74,7 +74,13 @@ public final class ExplainHandler implements RequestHandler {
     }
     LossViews losses =
         new LossViews(
-            cluster, pair, status.facts(now), at, recorder.history(), rollingOut.getAsBoolean());
+            cluster,
+            pair,
+            status.factsWithoutDrills(now),
+            at,
+            recorder.history(),
+            group -> status.failedDrills(group, now),
+            rollingOut.getAsBoolean());
     return new Simulation(cluster, pair, at, losses).response(request);
   }
 

@@ -10,6 +10,7 @@ import dev.koi.core.failover.FailoverHistory;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.replication.Risk;
 import dev.koi.core.status.Assessment;
 import dev.koi.core.status.Assessment.Cause;
@@ -27,6 +28,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -38,6 +41,7 @@ final class LossViews {
   private final Assessment.Facts facts;
   private final LossForecast forecast;
   private final Map<GroupName, List<Failover>> history;
+  private final Map<GroupName, List<NodeName>> failedDrills = new TreeMap<>();
   private final boolean rollingOut;
 
   LossViews(
@@ -46,11 +50,18 @@ final class LossViews {
       Assessment.Facts facts,
       Situation at,
       FailoverHistory history,
+      Function<GroupName, List<NodeName>> failedDrills,
       boolean rollingOut) {
+    facts.groups().forEach(group -> this.failedDrills.put(group, failedDrills.apply(group)));
     this.cluster = cluster;
     this.pair = pair;
     this.facts = facts;
-    this.forecast = new LossForecast(facts, at, Bounds.election(cluster.self().configuration()));
+    this.forecast =
+        new LossForecast(
+            facts,
+            at,
+            Bounds.election(cluster.self().configuration()),
+            group -> this.failedDrills.getOrDefault(group, List.of()));
     this.history = history.entries().stream().collect(Collectors.groupingBy(Failover::group));
     this.rollingOut = rollingOut;
   }
@@ -85,6 +96,13 @@ final class LossViews {
     List<String> obstacles = sentences(loss, effect -> effect.service() == Loss.Service.STOPS);
     obstacles.addAll(writes(loss));
     forecast.troubleBeside(node).stream().map(this::text).distinct().forEach(obstacles::add);
+    failedDrills.forEach(
+        (group, failed) ->
+            failed.stream()
+                .filter(name -> !name.equals(node.card().name()))
+                .map(
+                    name -> "%s has failed a drill of %s; see `koi status`.".formatted(name, group))
+                .forEach(obstacles::add));
     if (rollingOut) {
       obstacles.add("A roll-out is under way; `koi config history` shows it.");
     }
@@ -181,6 +199,7 @@ final class LossViews {
       case NO_GRANT -> groups + " could not be given to another node.";
       case NO_SUCCESSOR -> "No other node could take " + groups + ".";
       case AWAITS_DATA -> groups + " would wait for a replica with the latest writes.";
+      case FAILED_DRILL -> groups + " may go to a node that has failed a drill.";
       case PINNED -> groups + " would not move: maintenance, or an unconfirmed demotion.";
       case NEEDS_PEER ->
           "The other node could not run " + groups + " alone; `koi status` says why.";

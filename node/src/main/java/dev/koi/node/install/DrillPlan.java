@@ -59,7 +59,8 @@ final class DrillPlan {
     }
     if (drill.home() != null
         && (drill.fault() == DrillFault.DAEMON || drill.fault() == DrillFault.FENCE)) {
-      refuse(Supervision.obstacle(node.environment(), drill.fault() == DrillFault.FENCE));
+      boolean guarded = node.running().configuration().node().guards().on();
+      refuse(Supervision.obstacle(node.environment(), guarded, drill.fault() == DrillFault.FENCE));
     }
     // Nobody would see the refusal of a scheduled drill, so there the restore itself fails.
     if (node.name().equals(drill.restorer()) && drill.schedule() == null) {
@@ -83,7 +84,8 @@ final class DrillPlan {
   }
 
   private ProbeCall.Result ask(ProbeCall.Step step) {
-    try (ServiceProber prober = new ServiceProber(node::name, _ -> {})) {
+    Path stateDir = Path.of(node.running().configuration().node().stateDir());
+    try (ServiceProber prober = new ServiceProber(node::name, stateDir, _ -> {})) {
       String series = Long.toString(target.token());
       return prober.perform(ProbeCall.local(group, services, step, series, drill.fault().word()));
     }

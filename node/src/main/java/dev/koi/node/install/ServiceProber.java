@@ -33,6 +33,7 @@ public final class ServiceProber implements Prober, AutoCloseable {
   private static final String COPY = "copy";
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration RESTORE_TIMEOUT = Duration.ofHours(24);
+  private static final Duration DISCARD_RETRY = Duration.ofMinutes(1);
   private static final int KILLED = 137;
 
   private static final ProbeCall.Result NOTHING =
@@ -41,11 +42,16 @@ public final class ServiceProber implements Prober, AutoCloseable {
   private final Supplier<NodeName> node;
   private final @Nullable Path guard;
   private final Consumer<Event> inbox;
+
+  /** Also the lock that keeps a late discard away from the next restore. */
+  private final UnfinishedRestores unfinished;
+
   private final ExecutorService threads =
       Executors.newCachedThreadPool(new BackgroundThreads("koi-probe"));
   private final Map<Long, Future<?>> running = new ConcurrentHashMap<>();
 
-  public ServiceProber(Supplier<NodeName> node, Consumer<Event> inbox) {
+  public ServiceProber(Supplier<NodeName> node, Path stateDir, Consumer<Event> inbox) {
+    this.unfinished = new UnfinishedRestores(stateDir);
     this.node = node;
     this.guard = ServiceUser.named(null).guard();
     this.inbox = inbox;
@@ -76,6 +82,46 @@ public final class ServiceProber implements Prober, AutoCloseable {
   @Override
   public void crash() {
     new ImmediateExit().exit(KILLED);
+  }
+
+  /** Removes in the background the copies of the drills that the last daemon could not finish. */
+  public void discardLeftovers(Consumer<String> warnings) {
+    threads.execute(
+        () -> {
+          try {
+            // The script of a daemon that was killed may still be at work.
+            for (Consumer<String> log = warnings; !tryDiscardLeftovers(log); log = _ -> {}) {
+              Thread.sleep(DISCARD_RETRY);
+            }
+          } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+          } catch (IOException e) {
+            warnings.accept("Cannot look for the copies of unfinished drills: " + Words.of(e));
+          }
+        });
+  }
+
+  /** Returns whether none is left. It blocks. */
+  boolean tryDiscardLeftovers(Consumer<String> warnings) throws IOException {
+    synchronized (unfinished) {
+      for (Path file : unfinished.files()) {
+        String why;
+        try {
+          ProbeCall call = UnfinishedRestores.read(file);
+          why = discard(call, call.services().getFirst(), file);
+        } catch (IOException e) {
+          why = Words.of(e);
+        } catch (RuntimeException e) { // a wrong service.conf, or the daemon stops
+          why = e.toString();
+        }
+        if (why != null) {
+          warnings.accept(
+              "The copy of an unfinished drill may be left, and koi tries every minute to remove it (%s): %s"
+                  .formatted(file, why));
+        }
+      }
+      return unfinished.files().isEmpty();
+    }
   }
 
   /** Asks the services in turn, until one fails. It blocks. */
@@ -137,27 +183,48 @@ public final class ServiceProber implements Prober, AutoCloseable {
   }
 
   private ProbeCall.Result restore(ProbeCall call, ProbeCall.Service service) throws IOException {
+    if (call.step() == ProbeCall.Step.CHECK) {
+      return copy(call, service, "check", STEP_TIMEOUT);
+    }
+    synchronized (unfinished) {
+      Path file = unfinished.add(call.group(), service);
+      ProbeCall.Result result = copy(call, service, "verify", restoreTimeout(service));
+      if (result.failure() == null) {
+        Files.deleteIfExists(file);
+        return result;
+      }
+      String left = discard(call, service, file);
+      return left == null
+          ? result
+          : ProbeCall.Result.failed(result.failure() + "; its copy may be left: " + left);
+    }
+  }
+
+  /** Returns why it has failed; null if the copy and its file are gone. */
+  private @Nullable String discard(ProbeCall call, ProbeCall.Service service, Path file)
+      throws IOException {
+    String failure = copy(call, service, "discard", restoreTimeout(service)).failure();
+    if (failure == null) {
+      Files.deleteIfExists(file);
+    }
+    return failure;
+  }
+
+  private static Duration restoreTimeout(ProbeCall.Service service) {
+    return service.options().timeout("restore", RESTORE_TIMEOUT);
+  }
+
+  private ProbeCall.Result copy(
+      ProbeCall call, ProbeCall.Service service, String step, Duration limit) throws IOException {
     Probing.Drills drills = service.options().probing().drills();
     Map<String, String> variables = new HashMap<>();
-    variables.put("KOI_COPY", call.step().word());
+    variables.put("KOI_COPY", step);
     variables.put("KOI_RESTORE_TO", "latest");
     variables.put("KOI_RESTORE_ID", call.series());
     putIfSet(variables, "KOI_COPY_FOLDER", drills.folder());
     putIfSet(variables, "KOI_DRILL_QUERY", drills.query());
     putIfSet(variables, "KOI_DRILL_DATABASE", drills.database());
-    if (call.step() == ProbeCall.Step.CHECK) {
-      return script(call, service, COPY, variables, STEP_TIMEOUT);
-    }
-    Duration limit = service.options().timeout("restore", RESTORE_TIMEOUT);
-    ProbeCall.Result result = script(call, service, COPY, variables, limit);
-    if (result.failure() == null) {
-      return result;
-    }
-    variables.put("KOI_COPY", "discard");
-    String left = script(call, service, COPY, variables, limit).failure();
-    return left == null
-        ? result
-        : ProbeCall.Result.failed(result.failure() + "; its copy may be left: " + left);
+    return script(call, service, COPY, variables, limit);
   }
 
   private static void putIfSet(Map<String, String> variables, String name, @Nullable String value) {

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Whether something starts this daemon again after a crash or a reboot. */
+/** Whether something demotes for this daemon after a crash, and starts it again. */
 final class Supervision {
 
   /** Set to 1 by an administrator whose supervisor is not systemd. */
@@ -21,9 +21,13 @@ final class Supervision {
 
   private Supervision() {}
 
-  /** Why a person would have to start it; null if nobody would. It blocks. */
-  static @Nullable String obstacle(Map<String, String> environment, boolean afterReboot)
-      throws IOException {
+  /** Why this daemon must not crash, or be fenced; null if it may. It blocks. */
+  static @Nullable String obstacle(
+      Map<String, String> environment, boolean guarded, boolean afterReboot) throws IOException {
+    if (!guarded && !afterReboot) {
+      return "node.guard is off, so nothing would demote the master when its daemon crashes; leave"
+          + " out --fault";
+    }
     if ("1".equals(environment.get(VARIABLE))) {
       return null;
     }

@@ -106,8 +106,7 @@ final class DrillArchive {
     Key key = DrillKeys.record(group, rollout.startedMillis());
     List<String> kept = store.namesBelow(DrillKeys.history(group));
     if (store.item(key) != null) {
-      boolean all = operation.node() == null && drill.scope() != Drill.Scope.BACKUP;
-      write(group, proofs(group).after(record, all, drill.schedule()), rejected);
+      write(group, proofs(group).after(record, drill.schedule()), rejected);
     } else if (kept.size() >= MAX_RECORDS) {
       Key oldest = new Key(DrillKeys.history(group).path() + "/" + kept.getFirst());
       store.write(new Command.Unset(oldest), () -> {}, rejected);

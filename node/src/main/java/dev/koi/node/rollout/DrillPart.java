@@ -38,6 +38,7 @@ final class DrillPart {
   private @Nullable Long ticket;
   private DrillResult.@Nullable Measure measure;
   private DrillResult.@Nullable Failure failure;
+  private boolean refused;
   private boolean forgotten;
 
   /** Takes over the observer of the stage before, or stops that. */
@@ -53,10 +54,11 @@ final class DrillPart {
       case SETUP -> addIf(drill.home(), Step.SETUP);
       case INSPECT -> {
         addIf(leg().to(), Step.INSPECT);
-        addIf(leg().from(), Step.REACH);
         if (!isRecheck()) {
+          addIf(leg().from(), Step.ALLOW);
           observeIf(leg().observer(), DrillStep.PROBE, now);
         }
+        addIf(leg().from(), Step.REACH);
       }
       case FAILOVER, VERIFY -> inherit(before);
       case CONFIRM -> observeIf(leg().from(), DrillStep.USE, now);
@@ -172,7 +174,7 @@ final class DrillPart {
               address,
               counts ? seriesName() : isRecheck() ? "" : Long.toString(target.token()),
               counts ? Objects.requireNonNull(measure).writes() : 0,
-              reaches ? leg().to().text() : ""));
+              reaches ? leg().to().text() : step == Step.ALLOW ? leg().fault().word() : ""));
     }
   }
 
@@ -202,6 +204,7 @@ final class DrillPart {
       why = loss(result.found(), Objects.requireNonNull(measure).writes());
     }
     if (why != null) {
+      refused = step == Step.ALLOW;
       fail(drillStep(step), (step == Step.REACH ? "from " + self + ", " : "") + why);
     } else if (step == Step.VERIFY) {
       long millis = now.since(began).toMillis();
@@ -248,7 +251,7 @@ final class DrillPart {
   DrillProgress progress(boolean armed) {
     DrillProgress.State state;
     if (failure != null) {
-      state = DrillProgress.State.FAILED;
+      state = refused ? DrillProgress.State.REFUSED : DrillProgress.State.FAILED;
     } else if (forgotten) {
       state = DrillProgress.State.FORGOTTEN;
     } else {

@@ -8,6 +8,7 @@ import dev.koi.core.elector.Situation;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.node.status.DefinitionFindings;
 import dev.koi.wire.api.ProofView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,8 +38,7 @@ final class DrillViews {
                 ? "correct that; koi checks it again every 30 s"
                 : "correct that, and run `koi drill %s%s`"
                     .formatted(group, result.isOfBackup() ? " --only backup" : "");
-        findings.add(
-            new NodeHealth.Finding("in a drill of " + group + ", " + result.words(), next, true));
+        findings.add(DefinitionFindings.failedDrill(group, result.words(), next));
       }
     }
     String next = "run `koi drill " + group + "`";

@@ -64,7 +64,9 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
     this.current = first;
     this.credentials = new CredentialReload(first.configuration());
     this.definition = new DiskCopy(reader.files(), this::current, inbox);
-    this.prober = new ServiceProber(() -> current().name(), inbox);
+    Path stateDir = Path.of(first.configuration().node().stateDir());
+    this.prober = new ServiceProber(() -> current().name(), stateDir, inbox);
+    prober.discardLeftovers(text -> journal.say(Journal.Level.WARN, text));
     this.inbox = inbox;
     this.journal = journal;
     this.log = log;

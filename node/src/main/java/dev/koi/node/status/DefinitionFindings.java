@@ -20,7 +20,20 @@ public final class DefinitionFindings {
   private static final String BEHIND = "the cluster definition: ";
   private static final String RESTORE_WAITS = " has no master: its restore waits for ";
 
+  private static final String FAILED_DRILL = "in a drill of ";
+
   private DefinitionFindings() {}
+
+  /** The leader reports it, whichever node has failed. */
+  public static NodeHealth.Finding failedDrill(GroupName group, String what, String next) {
+    return new NodeHealth.Finding(FAILED_DRILL + group + ", " + what, next, true);
+  }
+
+  /** Whether the node that reports this has a fault of its own. */
+  static boolean hasOwnFault(NodeHealth health) {
+    return health.findings().stream()
+        .anyMatch(each -> each.endangersFailover() && !each.text().startsWith(FAILED_DRILL));
+  }
 
   /** Of a node that does not have the current revision. */
   public static NodeHealth.Finding behind(String why, String next) {

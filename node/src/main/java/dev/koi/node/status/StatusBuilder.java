@@ -8,11 +8,13 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.RankingCheck;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
 import dev.koi.core.status.Assessment;
 import dev.koi.core.status.Groups;
@@ -41,6 +43,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -188,12 +191,24 @@ public final class StatusBuilder {
     return HealthProblems.addedTo(answer, self().settings().name().text(), health.health(now), troubled);
   }
 
-  /** What the verdict on the whole cluster is derived from. */
-  public Assessment.Facts facts(Moment now) {
-    return facts(Groups.inUse(cluster.agreed(), heard()), now);
+  /** Of the whole cluster. A failed drill does not count against the leader that reports it. */
+  public Assessment.Facts factsWithoutDrills(Moment now) {
+    return facts(Groups.inUse(cluster.agreed(), heard()), DefinitionFindings::hasOwnFault, now);
+  }
+
+  /** The nodes whose latest drill of this group has failed. */
+  public List<NodeName> failedDrills(GroupName group, Moment now) {
+    return proofs.apply(group, now).stream()
+        .filter(proof -> proof.hasFailed() && !proof.subject().equals(ProofView.BACKUP))
+        .map(proof -> new NodeName(proof.node()))
+        .toList();
   }
 
   private Assessment.Facts facts(SortedSet<GroupName> groups, Moment now) {
+    return facts(groups, NodeHealth::endangersFailover, now);
+  }
+
+  private Assessment.Facts facts(SortedSet<GroupName> groups, Predicate<NodeHealth> isFaulty, Moment now) {
     Situation at = cluster.situation(now);
     SortedSet<GroupName> promoted = new TreeSet<>(groups);
     promoted.removeIf(group -> phases.phase(group, at, now) != Phase.PROMOTED);
@@ -202,7 +217,7 @@ public final class StatusBuilder {
     for (Peer peer : heard().peers().values()) {
       if (FormerNodes.includes(cluster, peer, now)) {
         replaced.add(peer.id());
-      } else if (health.of(peer, now).endangersFailover()) {
+      } else if (isFaulty.test(health.of(peer, now))) {
         faulty.add(peer.id());
       }
     }

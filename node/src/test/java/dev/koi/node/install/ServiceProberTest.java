@@ -19,7 +19,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -41,7 +43,7 @@ class ServiceProberTest {
   }
 
   private ProbeCall.Result run(ProbeCall call) throws InterruptedException {
-    try (ServiceProber prober = new ServiceProber(() -> new NodeName("a"), events::add)) {
+    try (ServiceProber prober = new ServiceProber(() -> new NodeName("a"), folder, events::add)) {
       prober.run(1, call);
       return ((Event.Probed) events.take()).result();
     }
@@ -126,5 +128,29 @@ class ServiceProberTest {
     assertThat(Supervision.judge("ssh.service", unit, 8, false)).contains("KOI_SUPERVISED=1");
     assertThat(Supervision.judge("koinode.service", List.of("MainPID=7", "Restart=no"), 7, false))
         .contains("Restart=on-failure");
+  }
+
+  @Test
+  void aDaemonWithoutGuardsMustNotCrash() throws IOException {
+    Map<String, String> supervised = Map.of("KOI_SUPERVISED", "1");
+    assertThat(Supervision.obstacle(supervised, false, false)).contains("node.guard is off");
+    assertThat(Supervision.obstacle(supervised, true, false)).isNull();
+  }
+
+  @Test
+  void theNextDaemonDiscardsTheCopyOfAnUnfinishedRestore() throws Exception {
+    script("copy", "echo $KOI_COPY >>steps; [ -e works ] || { echo busy; exit 1; }");
+    assertThat(run(call(ProbeCall.Step.VERIFY, "replicated true")).failure()).contains("be left");
+    List<String> warnings = new ArrayList<>();
+    try (ServiceProber next = new ServiceProber(() -> new NodeName("a"), folder, events::add)) {
+      assertThat(next.tryDiscardLeftovers(warnings::add)).isFalse();
+      Files.createFile(folder.resolve("works"));
+      assertThat(next.tryDiscardLeftovers(warnings::add)).isTrue();
+      assertThat(run(call(ProbeCall.Step.VERIFY, "replicated true")).failure()).isNull();
+      assertThat(next.tryDiscardLeftovers(warnings::add)).isTrue();
+    }
+    assertThat(warnings).singleElement().asString().endsWith("busy");
+    assertThat(Files.readAllLines(folder.resolve("steps")))
+        .containsExactly("verify", "discard", "discard", "discard", "verify");
   }
 }

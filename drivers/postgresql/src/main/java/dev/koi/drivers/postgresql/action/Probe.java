@@ -43,10 +43,32 @@ public final class Probe {
           "Unlogged tables have rows, which every failover empties. Make them logged with ALTER"
               + " TABLE ... SET LOGGED, or TRUNCATE them.");
     }
+    String slots = unsafeSlots();
+    if (!slots.isEmpty()) {
+      throw new Failure(
+          "A failover would lose these logical slots: %s. `koi status` says how to keep them."
+              .formatted(slots));
+    }
+    requireUnpublished();
     if (!pg.call().get("KOI_DRILL_FAULT").equals("move")
         && ask(Psql.script("probe-async"), "Cannot read the settings").equals("t")) {
       throw new Failure(
           "synchronous_commit is lowered, so this fault could lose commits. Leave out --fault.");
+    }
+  }
+
+  private String unsafeSlots() {
+    return ask(Psql.script("unsafe-slots") + "SELECT :'unsafe_slots';", "Cannot read the slots");
+  }
+
+  private void requireUnpublished() {
+    String publication =
+        ask(Psql.script("probe-published") + "SELECT :'publication';", "Cannot read publications");
+    if (!publication.isEmpty()) {
+      throw new Failure(
+          "The publication %s is FOR ALL TABLES of the database postgres, so the probe's writes"
+                  .formatted(publication.replace('\n', ' '))
+              + " would stop its subscribers. Publish only your own tables.");
     }
   }
 
@@ -55,6 +77,7 @@ public final class Probe {
     if (mayAwaitRestore()) {
       throw new Failure("The database is empty, and may be about to be restored from its stanza.");
     }
+    requireUnpublished();
     ask(
         Psql.script("probe-setup")
             + Psql.script("probe-rejected")
@@ -82,6 +105,10 @@ public final class Probe {
       }
       Time.sleep(100);
     }
+    String slots = unsafeSlots();
+    if (!slots.isEmpty()) {
+      throw new Failure("The standby has not synchronized these logical slots yet: " + slots + ".");
+    }
     String rejected =
         ask(
             Psql.script("probe-rejected")
@@ -102,6 +129,7 @@ public final class Probe {
             .asClientOf("postgres")
             .within(SECONDS)
             .set("role", Parameters.REPLICATION_ROLE)
+            .set("logical_slots", pg.parameters().keepsLogicalSlots())
             .set("series", pg.call().get("KOI_PROBE_SERIES"))
             .set("address", pg.call().get("KOI_PROBE_ADDRESS"))
             .set("subnets", String.join(" ", subnets()))

@@ -46,13 +46,13 @@ public record CopyCheck(Instance pg, Postmaster server) {
         new Psql(pg, "host=" + SettingsText.quote(server.socket()) + " port=" + server.port())
             .asClientOf(database)
             .withEnvironment("PGOPTIONS", NO_TIME_LIMITS)
-            .run("\\getenv query KOI_DRILL_QUERY\nSELECT :'query' \\gexec\n");
+            .run("\\pset fieldsep_zero\n\\getenv query KOI_DRILL_QUERY\nSELECT :'query' \\gexec\n");
     if (!result.ok()) {
       throw new Failure(
           "drill_query fails in the database %s: %s"
               .formatted(database, Text.before(result.errors(), "\n")));
     }
-    String answer = Text.before(result.out(), "\n").strip();
+    String answer = CopyRules.firstField(result.out());
     if (!CopyRules.confirms(answer)) {
       throw new Failure(
           "drill_query returns %s in the restored data."

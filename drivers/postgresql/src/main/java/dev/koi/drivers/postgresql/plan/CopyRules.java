@@ -59,9 +59,14 @@ public final class CopyRules {
     return wanted;
   }
 
-  /** Whether the first row that a drill's query returns says that the data is right. */
-  public static boolean confirms(String row) {
-    return !List.of("", "f", "0").contains(row);
+  /** The first field of the first row, from an answer with NUL between its fields. */
+  public static String firstField(String answer) {
+    return Text.before(Text.before(answer, "\n"), "\0").strip();
+  }
+
+  /** Whether that field of a drill's query is neither null, nor false, nor a number that is 0. */
+  public static boolean confirms(String field) {
+    return !field.matches("|f|false|[-+]?(0+\\.?0*|\\.0+)([eE][-+]?\\d+)?");
   }
 
   /** Whether production's disk would not be nearly full after so much more. */

@@ -123,6 +123,13 @@ public record HealthRules(Invocation call, ServerFacts server) {
               Finding.notice(
                   "These settings are ignored, because koi manages them: " + value, "remove them");
           case "logical" -> unsafeSlots(value);
+          case "published" ->
+              Finding.notice(
+                  "The probe writes nothing, because the publication "
+                      + value
+                      + " includes its tables",
+                  "run DROP SCHEMA koi_probe CASCADE in the database postgres, or publish only"
+                      + " your own tables");
           case "slots_lost" ->
               Finding.level4Problem(
                   call,

@@ -88,7 +88,11 @@ record ConfigurationCheck(Instance pg, Monitor monitor) {
         .set("shared", String.join(",", shared))
         .set("logical_slots", parameters.keepsLogicalSlots())
         .set("local_setting", parameters.hasStanza() ? "archive_command" : "")
-        .run(Psql.script("facts") + Psql.script("patroni"));
+        .run(
+            Psql.script("unsafe-slots")
+                + Psql.script("probe-published")
+                + Psql.script("facts")
+                + Psql.script("patroni"));
   }
 
   private static String valueOf(String name, String facts) {

@@ -28,11 +28,11 @@ SELECT concat_ws(E'\n',
     WHERE sourcefile LIKE '%/postgresql.auto.conf' AND name = ANY (string_to_array(lower(:'shared'), ','))))
   FROM settings;
 
-SELECT 'logical ' || string_agg(slot_name, ', ' ORDER BY slot_name) FROM pg_replication_slots slot
-  WHERE slot_type = 'logical' AND wal_status IS DISTINCT FROM 'lost' AND CASE WHEN pg_is_in_recovery()
-    THEN temporary AND to_jsonb(slot) ->> 'synced' = 'true'
-    ELSE NOT temporary AND slot_name !~ '^pg_\d+_sync_'
-      AND NOT (:logical_slots AND to_jsonb(slot) ->> 'failover' = 'true') END;
+-- These two variables come from unsafe-slots.sql and probe-published.sql.
+SELECT 'logical ' || :'unsafe_slots' WHERE :'unsafe_slots' <> '';
+
+SELECT 'published ' || translate(:'publication', E'\r\n', '  ')
+  WHERE :'publication' <> '' AND to_regnamespace('koi_probe') IS NOT NULL AND NOT pg_is_in_recovery();
 
 SELECT 'collation ' || string_agg(translate(quote_ident(datname), E'\r\n', '  '), ', ' ORDER BY datname)
   FROM (SELECT datname FROM pg_database WHERE datallowconn AND datcollversion IS NOT NULL

@@ -30,4 +30,22 @@ class CopyRulesTest {
     assertThatThrownBy(() -> CopyRules.port(6000, 5432, _ -> true))
         .hasMessageContaining("another server");
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0|0, false",
+    "0.00, false",
+    "f|f, false",
+    "-0, false",
+    "|5, false",
+    "'', false",
+    "t|f, true",
+    "0.01, true",
+    "10, true",
+    "0 errors, true"
+  })
+  void theFirstFieldOfADrillsQueryDecides(String row, boolean confirms) {
+    String field = CopyRules.firstField(row.replace('|', '\0') + "\n1");
+    assertThat(CopyRules.confirms(field)).isEqualTo(confirms);
+  }
 }

@@ -1,0 +1,41 @@
+"""The probe of the PostgreSQL template beside logical replication, with a real server and no daemon."""
+
+from postgresql_scripts import BusyCase
+
+
+class ProbeTest(BusyCase):
+    def probe(self, step: str, number: int = 1, code: int = 0) -> str:
+        variables = {"KOI_PROBE_ADDRESS": self.a.address, "KOI_PROBE_SERIES": "s", "KOI_TIMEOUT_MS": 60000}
+        return str(
+            self.a.run(
+                "./probe",
+                code=code,
+                KOI_PROBE=step,
+                KOI_PROBE_NUMBER=number,
+                KOI_DRILL_FAULT="move",
+                **variables,
+            )
+        )
+
+    def test_it_stays_out_of_a_publication_of_all_tables(self) -> None:
+        self.form()
+        self.a.sql("CREATE PUBLICATION feed FOR ALL TABLES")
+        for step in ("allow", "setup"):
+            self.assertIn("The publication feed is FOR ALL TABLES", self.probe(step, code=1))
+        self.assertEqual("", self.a.sql("SELECT to_regnamespace('koi_probe')"))
+
+        self.a.sql("DROP PUBLICATION feed; CREATE PUBLICATION own FOR TABLE t")
+        self.probe("setup")
+        self.assertIn("KOI_WRITTEN", self.probe("use"))
+
+        self.a.sql("CREATE PUBLICATION later FOR ALL TABLES")
+        self.assertNotIn("KOI_WRITTEN", self.probe("use", 2))
+        self.assertEqual("1", self.a.sql("SELECT max(number) FROM koi_probe.writes"))
+        self.assertIn("the publication later includes its tables", self.a.status(self.a))
+
+    def test_it_allows_no_failover_that_would_lose_a_logical_slot(self) -> None:
+        self.form_with("wal_level = logical")
+        self.probe("allow")
+        self.a.sql("SELECT pg_create_logical_replication_slot('feed', 'pgoutput')")
+        self.assertIn("would lose these logical slots: feed", self.probe("allow", code=1))
+        self.assertIn("would lose these logical slots: feed", self.a.status(self.a))
