@@ -62,9 +62,13 @@ shut_primary_down() {
   read -r socket <"$STATE/socket" || return 1
   client=${MARIADBD%/*}/../bin/mariadb
   [ -x "$client" ] || client=mariadb
-  timeout 15 "$client" --no-defaults --socket="$socket" --user="$(id -un)" --skip-ssl --skip-reconnect -NBne "
-${2:-}
-    SET lock_wait_timeout = 2, max_statement_time = 0; SET GLOBAL innodb_fast_shutdown = $1;
+  fast=$1 before=${2:-}
+  set -- "$client" --no-defaults --socket="$socket" --user="$(id -un)" --skip-ssl --skip-reconnect -NBne
+  # Another server may have taken the socket.
+  [ "$(timeout 5 "$@" 'SELECT @@datadir' 2>/dev/null)" -ef "$MARIADB_DATA" ] || return 1
+  timeout 15 "$@" "
+$before
+    SET lock_wait_timeout = 2, max_statement_time = 0; SET GLOBAL innodb_fast_shutdown = $fast;
     BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT; SHUTDOWN WAIT FOR ALL SLAVES;
     SELECT 'begun'; DO SLEEP(5)" 2>&1 | grep -qE '^begun|^ERROR (1053|1927|2006|2013) '
 }

@@ -35,6 +35,25 @@ class BackupTest(ScriptsCase):
         self.assertIn("Removed", node.run("./copy", KOI_COPY="remove"))
         return rows
 
+    def test_copy_leaves_the_logs_of_the_running_server_alone(self):
+        a = self.a
+        folders = "innodb_data_home_dir innodb_log_group_home_dir innodb_undo_directory aria_log_dir_path"
+        with (self.folder / "my.cnf").open("a") as file:
+            file.writelines(f"{name} = {a.data}\n" for name in folders.split())
+            file.write(f"tmpdir = {self.b.data}\n")
+        self.form()
+        a.status(a)
+        a.run("./backup")
+        a.insert(2)
+        a.run("./restore", KOI_RESTORE="check", KOI_RESTORE_TO="latest")
+        (table := self.b.data / "#sql-temptable-1.MAI").touch()
+        self.assertEqual("1 2", self.rows_of_copy(a, "latest"))
+        self.assertTrue(table.exists())
+        a.insert(3)
+        a.kill()
+        a.promote()
+        a.await_rows("1 2 3")
+
     def test_restore_crosses_a_failover_and_can_be_undone(self):
         a, b = self.a, self.b
         self.form(b)

@@ -61,6 +61,42 @@ class FailoverTest(ScriptsCase):
         b.await_rows("1 2 3")
         self.assertEqual("1", b.sql("SELECT n FROM app.later"))
 
+    def test_commits_without_checksums_are_counted_and_survive_in_the_relay_log(self):
+        a, b = self.a, self.b
+        self.form(b)
+        b.await_rows("1")
+        b.sql("STOP SLAVE SQL_THREAD")
+        a.sql("SET GLOBAL binlog_checksum = NONE")
+        a.insert(2, 3)
+        self.assertEqual(a.position("monitor"), b.position())
+        a.status(a)
+        a.await_answer("SELECT @@binlog_checksum", "CRC32")
+        a.kill()
+        b.kill()
+        self.assertEqual(a.position(), b.position())
+        b.promote()
+        b.await_rows("1 2 3")
+
+    def test_privileged_write_during_a_promotion_is_reported_as_a_lapse(self):
+        a, b = self.a, self.b
+        self.form(b)
+        a.demote("move")
+        b.position()
+        # The promotion reads the secret before commits wait, and a pipe holds it up there.
+        secret = self.folder / "service/secrets/replication"
+        kept = secret.rename(self.folder / "secret")
+        os.mkfifo(secret)
+        promotion = b.spawn("./promote", KOI_MASTER=b.name, KOI_SYNC_STANDBYS=a.name, KOI_SYNC_REPLICAS=1)
+        with secret.open("w") as pipe:
+            b.insert(2)
+            pipe.write(kept.read_text())
+            kept.replace(secret)
+        b.finish(promotion)
+        self.assertIn("KOI_UNPROTECTED", b.run("./position", KOI_POSITION="monitor"))
+        b.sql("SET GLOBAL gtid_domain_id = 7, GLOBAL read_only = ON")  # as after an interruption
+        b.promote(a)
+        self.assertEqual("0", b.sql("SELECT @@gtid_domain_id"))
+
     def test_unacknowledged_commit_is_rolled_back_or_kept_as_koi_says(self):
         a, b = self.a, self.b
         self.form(b)

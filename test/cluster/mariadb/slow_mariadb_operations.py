@@ -121,6 +121,13 @@ class SettingsTest(ScriptsCase):
         self.form()
         self.assertNotIn("KOI_RUN", self.b.run("./hand-back", KOI_HAND_BACK="apply", KOI_MASTER=a.name))
         a.run("./stop")
+        self.run_standalone(a)
+        with a.client() as session:
+            session.query("INSERT INTO written VALUES (2)")
+            self.assertEqual([["77", "0"]], session.query("SELECT @@max_connections, @@read_only + 0"))
+        a.await_rows("1 2")
+
+    def run_standalone(self, a):
         lines = a.run("./hand-back", KOI_HAND_BACK="apply", KOI_MASTER=a.name).splitlines()
         words = [line.removeprefix("KOI_RUN ") for line in lines if line.startswith("KOI_RUN ")]
         self.assertEqual(str(SERVER), words[0])
@@ -132,7 +139,45 @@ class SettingsTest(ScriptsCase):
             "sh",
             *words,
         )
-        with a.client() as session:
-            session.query("INSERT INTO written VALUES (2)")
-            self.assertEqual([["77", "0"]], session.query("SELECT @@max_connections, @@read_only + 0"))
-        a.await_rows("1 2")
+
+    def test_return_after_a_hand_back_keeps_what_was_written_meanwhile(self):
+        a, b = self.a, self.b
+        self.form(b)
+        before = a.position()
+        for node in (a, b):
+            node.run("./stop")
+        b.run("./hand-back", KOI_HAND_BACK="apply", KOI_MASTER=a.name)
+        self.run_standalone(a)
+        a.insert(2, 3)
+        a.kill()
+        for node in (a, b):
+            node.run("./start")
+        self.assertEqual(before + 2, a.position())
+        self.assertEqual(1, b.position())
+        a.promote()
+        self.assertIn("before the service returned", b.follow(a))
+        b.await_rows("1 2 3")
+        self.assertEqual(a.position(), b.position())
+        self.assertFalse((a.data / "koi_handed_back").exists())
+
+    def test_other_server_that_has_taken_the_socket_is_left_alone(self):
+        a = self.a
+        self.form()
+        other = self.enterContext(self.b.start_by_hand())
+        other.query("GRANT ALL ON *.* TO mysql@localhost IDENTIFIED VIA unix_socket")
+        (a.state / "socket").write_text(f"{self.b.data}/hand.sock\n")
+        self.assertIn(f"has its data in {self.b.data}", a.run("./sync", code=1, KOI_SYNC_REPLICAS=0))
+        self.assertIn("killing it", a.demote("stop"))
+        self.assertEqual([["1"]], other.query("SELECT 1"))
+
+    def test_replication_password_is_in_no_log_also_where_a_plugin_judges_it(self):
+        a, b = self.a, self.b
+        logs = "general_log=ON\ngeneral_log_file=all.log\nslow_query_log=ON\nslow_query_log_file=slow.log"
+        a.variables["KOI_SETTINGS"] = b.variables["KOI_SETTINGS"] = logs + "\nlong_query_time=0"
+        self.form(b)
+        a.sql("SET sql_log_bin = 0", "INSTALL SONAME 'simple_password_check'")
+        a.run("./sync", KOI_SYNC_REPLICAS=0, KOI_SYNC_STANDBYS="new")
+        self.assertEqual("1", a.sql("SELECT COUNT(*) FROM mysql.user WHERE user = 'koi_standby_new'"))
+        self.assertIn("INSERT INTO app.written", (a.data / "all.log").read_text())
+        for file in (node.data / name for node in (a, b) for name in ("all.log", "slow.log")):
+            self.assertNotIn("'Ko-", file.read_text())

@@ -99,6 +99,8 @@ public final class Follow {
             LocalData.Trait.WAS_REPLICA, db.has(Marker.KOI_WAS_REPLICA),
             LocalData.Trait.UNRECOVERED, db.has(Marker.KOI_PRIMARY),
             LocalData.Trait.ERRANT, data.ownWrites(state).isPresent(),
+            LocalData.Trait.HANDED_BACK,
+                db.has(Marker.KOI_HANDED_BACK) || db.has(Marker.KOI_OUTDATED),
             LocalData.Trait.REINIT, db.has(Marker.REINIT))
         .forEach(
             (trait, applies) -> {

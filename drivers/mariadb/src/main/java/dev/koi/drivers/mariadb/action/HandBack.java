@@ -4,7 +4,9 @@ import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.mariadb.io.Configuration;
+import dev.koi.drivers.mariadb.io.DataDirectory;
 import dev.koi.drivers.mariadb.io.Instance;
+import dev.koi.drivers.mariadb.io.Logs;
 import dev.koi.drivers.mariadb.io.Marker;
 import dev.koi.drivers.mariadb.io.Repository;
 import dev.koi.drivers.mariadb.plan.Identities;
@@ -19,6 +21,9 @@ public record HandBack(Instance db) {
   public void run() {
     boolean applies = db.call().get("KOI_HAND_BACK").equals("apply");
     if (!db.call().isMaster()) {
+      if (applies && new DataDirectory(db).isUsed()) {
+        db.set(Marker.KOI_OUTDATED);
+      }
       db.out().line("leave the copy in " + db.data() + " stopped");
       db.out().line("KOI_TODO do not start MariaDB here: its copy of the data is outdated");
       return;
@@ -26,7 +31,11 @@ public record HandBack(Instance db) {
     Path file = db.state("standalone.cnf");
     if (applies) {
       write(file);
+      if (db.has(Marker.KOI_PRIMARY)) {
+        new Logs(db.data()).deleteRelayLog();
+      }
       db.clear(Marker.KOI_MEMBER, Marker.KOI_PRIMARY, Marker.KOI_SEED);
+      db.set(Marker.KOI_HANDED_BACK);
     }
     db.out().line("keep its settings in " + file + ", writable and without standbys");
     db.out().line("KOI_RUN " + db.program());
@@ -43,10 +52,9 @@ public record HandBack(Instance db) {
     Invocation call = db.call();
     Configuration configuration = new Configuration(db);
     List<String> lines = new ArrayList<>(configuration.serviceLines(configuration.options()));
+    lines.addAll(OptionFile.binaryLog());
     lines.addAll(
         List.of(
-            "log_bin=" + OptionFile.BINARY_LOG,
-            "log_bin_index=" + OptionFile.BINARY_LOG + ".index",
             "sync_binlog=1",
             "read_only=OFF",
             "skip_slave_start=ON",

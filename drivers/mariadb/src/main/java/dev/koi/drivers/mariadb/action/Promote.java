@@ -1,6 +1,7 @@
 package dev.koi.drivers.mariadb.action;
 
 import dev.koi.drivers.mariadb.facts.GtidState;
+import dev.koi.drivers.mariadb.facts.Row;
 import dev.koi.drivers.mariadb.io.Acknowledgements;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.DataDirectory;
@@ -13,6 +14,7 @@ import dev.koi.drivers.mariadb.plan.Assignment;
 import dev.koi.drivers.mariadb.plan.Identities;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.List;
 
 /** Makes the server writable, after its commits wait as koi asks. Creates the first database. */
 public record Promote(Instance db) {
@@ -23,6 +25,9 @@ public record Promote(Instance db) {
     if (server.isPrimary() && db.has(Marker.ASSIGNMENT)) {
       new Sync(db).run();
       try (Connection session = server.connect()) {
+        if (!isOpen(session)) { // as after an interruption
+          beginHistory(session, Server.applied(session));
+        }
         open(session);
       }
       return;
@@ -34,19 +39,30 @@ public record Promote(Instance db) {
       new Replication(db, session).applyRelayLog(db.data());
       GtidState history = Server.applied(session);
       long id = Identities.primaryId(history, new SecureRandom()::nextLong);
-      session.run("SET GLOBAL server_id = " + id + ", GLOBAL gtid_domain_id = 0");
+      session.run("SET GLOBAL server_id = " + id);
       Acknowledgements acknowledgements = new Acknowledgements(db, session);
       acknowledgements.admitStandbys();
       db.note(Marker.PROMOTION, id + " " + Instant.now().getEpochSecond());
       db.set(Marker.KOI_PRIMARY);
       if (isFirst || history.isEmpty()) {
-        Acknowledgements.writeMark(server); // from here on, no other database has this history
+        Acknowledgements.writeFirstMark(server); // now no other database has this history
       }
       acknowledgements.assign(wanted, 0);
-      endClients(session); // SAFETY Q6: a session keeps the server id and the domain it began with
-      acceptOwnWrites(acknowledgements, history);
+      beginHistory(session, history);
       open(session);
     }
+  }
+
+  private static boolean isOpen(Connection session) {
+    Row row = session.row("SELECT @@global.gtid_domain_id AS domain, @@read_only AS closed");
+    return row.number("domain") == 0 && List.of("0", "OFF").contains(row.text("closed"));
+  }
+
+  /** Commits must wait by now. Until here, a privileged user's are the standby's own. SAFETY Q7. */
+  private void beginHistory(Connection session, GtidState history) {
+    session.run("SET GLOBAL gtid_domain_id = 0");
+    endClients(session); // SAFETY Q6: a session keeps the server id and the domain it began with
+    acceptOwnWrites(new Acknowledgements(db, session), history);
   }
 
   private static void endClients(Connection session) {
@@ -87,6 +103,7 @@ public record Promote(Instance db) {
                   .formatted(before.tips().text()));
     }
     db.clear(Marker.KOI_OUTSIDE, Marker.KOI_BEHIND, Marker.REINIT);
+    db.clear(Marker.KOI_HANDED_BACK, Marker.KOI_OUTDATED);
   }
 
   private void open(Connection session) {

@@ -28,6 +28,11 @@ public record ReportPosition(Instance db, KeptConnection local) {
     if (db.has(Marker.INSTALLING) || db.has(Marker.KOI_BEHIND)) {
       throw new Failure("No position: it was copied or recovered, and has not caught up");
     }
+    if (db.has(Marker.KOI_OUTDATED)) {
+      // None of its transactions count. A failure would keep koi from choosing a first master.
+      db.out().line(String.valueOf(GtidState.EMPTY.position()));
+      return;
+    }
     if (!data.isUsed()) {
       db.out().line("0");
       return;
@@ -44,6 +49,8 @@ public record ReportPosition(Instance db, KeptConnection local) {
     if (server.isPrimary() && db.has(Marker.UNPROTECTED)) {
       db.out().line("KOI_UNPROTECTED");
     }
-    db.out().line(String.valueOf(state.position()));
+    // A former master outranks its outdated standbys, also if it has begun an empty log.
+    long least = db.has(Marker.KOI_HANDED_BACK) ? GtidState.EMPTY.position() + 1 : 0;
+    db.out().line(String.valueOf(Math.max(least, state.position())));
   }
 }

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One event of a binary log or a relay log, with its header and its checksum. */
+/** One event of a binary log or a relay log, with its header and any checksum. */
 public final class LogEvent {
   public static final int HEADER_BYTES = 19;
 
@@ -21,9 +21,11 @@ public final class LogEvent {
   private static final int CHECKSUM_BYTES = 4;
 
   private final ByteBuffer bytes;
+  private final int checksumBytes;
 
   /** Takes the whole event, or of a long one its beginning. */
-  public LogEvent(byte[] start) {
+  public LogEvent(byte[] start, boolean hasChecksum) {
+    checksumBytes = hasChecksum ? CHECKSUM_BYTES : 0;
     bytes = ByteBuffer.wrap(start).order(ByteOrder.LITTLE_ENDIAN);
   }
 
@@ -47,6 +49,11 @@ public final class LogEvent {
   /** Its checksum ignores a flag that changes when the file is closed. */
   public boolean describesFormat() {
     return type() == FORMAT_DESCRIPTION;
+  }
+
+  /** Of an event that describes the format: how the following ones are checked. 0 is not at all. */
+  public int checksumAlgorithm() {
+    return bytes.get(bytes.limit() - CHECKSUM_BYTES - 1) & 0xff;
   }
 
   public boolean beginsTransaction() {
@@ -75,7 +82,7 @@ public final class LogEvent {
     int database = bytes.get(HEADER_BYTES + 8) & 0xff;
     int variables = bytes.getShort(HEADER_BYTES + 11) & 0xffff;
     int start = HEADER_BYTES + 13 + variables + database + 1;
-    return start + text.length() + CHECKSUM_BYTES == length()
+    return start + text.length() + checksumBytes == length()
         && length() == bytes.limit()
         && bytes.slice(start, text.length()).equals(ByteBuffer.wrap(text.getBytes(UTF_8)));
   }

@@ -16,6 +16,8 @@ import java.util.Optional;
 
 /** Controls whose acknowledgement a primary's commits wait for. SAFETY Q1, Q2 and Q8. */
 public record Acknowledgements(Instance db, Connection session) {
+  private static final String MARK = "DROP TABLE IF EXISTS mysql.koi_mark";
+  private static final int PREVENTED_BY_OPTION = 1290;
 
   /** {@code sync} and {@code status} both change the settings and their record. */
   public static Path lock(Instance db) {
@@ -127,19 +129,37 @@ public record Acknowledgements(Instance db, Connection session) {
         "GRANT SELECT, INSERT, DELETE ON `koi\\_probe`.* TO " + shared);
   }
 
+  /** A server with a plugin that judges passwords takes no hash. */
   private void admit(String account) {
+    try {
+      admit(account, "PASSWORD " + Sql.text(Identities.passwordHash(db.password())));
+    } catch (Failure e) {
+      if (Connection.codeOf(e) != PREVENTED_BY_OPTION) {
+        throw e;
+      }
+      admit(account, Sql.text(db.password()));
+    }
+  }
+
+  private void admit(String account, String credential) {
     session.run(
         "GRANT REPLICATION SLAVE ON *.* TO %s IDENTIFIED BY %s REQUIRE %s"
             .formatted(
-                Sql.account(account),
-                Sql.text(db.password()),
-                db.authority().isPresent() ? "SSL" : "NONE"));
+                Sql.account(account), credential, db.authority().isPresent() ? "SSL" : "NONE"));
   }
 
   /** Commits a transaction that changes nothing. It waits for a standby like any other. */
   public static void writeMark(Server server) {
     try (Connection session = server.connectForWrites()) {
-      session.query("DROP TABLE IF EXISTS mysql.koi_mark", Connection.PATIENT);
+      session.query(MARK, Connection.PATIENT);
+    }
+  }
+
+  /** The same during a promotion, while other sessions still write in the standby's domain. */
+  public static void writeFirstMark(Server server) {
+    try (Connection session = server.connect()) {
+      session.run("SET SESSION gtid_domain_id = 0, sql_log_bin = 1");
+      session.query(MARK, Connection.PATIENT);
     }
   }
 }

@@ -17,6 +17,7 @@ public record BackupTool(Instance db) {
 
   /** The command that copies the running server. */
   public Command backup(Path folder) {
+    new Server(db).connect().close(); // the tool would lock whichever server has the socket
     return db.tool(
         "mariadb-backup",
         "--defaults-file=" + new Configuration(db).file(),

@@ -52,12 +52,22 @@ public record Configuration(Instance db) {
     return new ServerOptions(values);
   }
 
-  /** Where local clients expect it, if its folder exists. */
+  /** Where local clients expect it, if its folder exists and it is not another server's. */
   public Path socket(ServerOptions options) {
     Path named = db.data().resolve(options.get("socket"));
-    return !options.get("socket").isEmpty() && Files.isWritable(Disk.parent(named))
+    boolean isOwn =
+        SettingsRules.settings(db.call()).values().containsKey("socket")
+            || named.startsWith(db.data())
+            || describesThisData(options);
+    return isOwn && !options.get("socket").isEmpty() && Files.isWritable(Disk.parent(named))
         ? named
         : db.state("mysqld.sock");
+  }
+
+  /** Debian's file names no data directory, and so means the server's default. */
+  private boolean describesThisData(ServerOptions options) {
+    Path named = Path.of(options.values().getOrDefault("datadir", "/var/lib/mysql"));
+    return named.equals(db.data()) || Disk.isSame(named, db.data());
   }
 
   public List<String> serviceLines(ServerOptions options) {

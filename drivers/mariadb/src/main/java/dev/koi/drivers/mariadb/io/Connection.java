@@ -41,6 +41,7 @@ public final class Connection implements AutoCloseable {
   private static final int QUIT = 1;
   private static final int QUERY = 3;
   private static final int BINLOG_DUMP = 18;
+  private static final String UNLOGGED = "sql_log_bin = 0, sql_log_off = 1, slow_query_log = 0, ";
   private static final String PLUGIN = "mysql_native_password";
   private static final ScheduledThreadPoolExecutor TIMER =
       new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().factory());
@@ -79,14 +80,14 @@ public final class Connection implements AutoCloseable {
     this.localAddress = localAddress;
   }
 
-  /** Logs in as the service's user. Nothing that the session does goes into the binary log. */
+  /** Logs in as the service's user. The session stays out of the binary, general and slow logs. */
   public static Connection local(Path socket, int seconds) {
     try {
       SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
       Packets packets =
           new Packets(channel, Channels.newInputStream(channel), Channels.newOutputStream(channel));
       return new Connection(packets, "MariaDB", "", false)
-          .begin(Processes.user(), "", Optional.empty(), "sql_log_bin = 0, ", seconds);
+          .begin(Processes.user(), "", Optional.empty(), UNLOGGED, seconds);
     } catch (IOException e) {
       throw new Failure("Cannot connect to " + socket + ": " + e.getMessage(), e);
     }

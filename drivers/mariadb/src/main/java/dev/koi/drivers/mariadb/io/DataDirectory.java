@@ -8,16 +8,25 @@ import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.mariadb.facts.Gtid;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.Row;
+import dev.koi.drivers.mariadb.facts.ServerOptions;
+import dev.koi.drivers.mariadb.plan.OptionFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** What the data directory holds, and how a complete copy takes its place. */
 public record DataDirectory(Instance db) {
   private static final List<String> SYSTEM_FOLDERS =
       List.of("mysql", "sys", "performance_schema", "lost+found");
+  private static final Pattern SERVER_FILE =
+      Pattern.compile(
+          "ibdata\\d+|ib_logfile\\d+|ibtmp1|ib_buffer_pool|undo\\d{3}|aria_log(_control|\\.\\d+)"
+              + "|ddl_recovery(-backup)?\\.log|tc\\.log|multi-master\\.info"
+              + "|(mysql|mariadb)_upgrade_info");
 
   public boolean hasDatabase() {
     return Files.isDirectory(db.data().resolve("mysql"));
@@ -91,14 +100,18 @@ public record DataDirectory(Instance db) {
   }
 
   /**
-   * Reads the GTID state of data that koi has not used yet. Its server starts with the
-   * administrator's options, since crash recovery needs the binary log that they name.
+   * Reads the GTID state of data that koi has not used yet, or has handed back. Its server starts
+   * with the binary log that it had last, since that has the state and crash recovery needs it.
    */
   public void examine() {
     new Server(db).stop();
     db.clear(Marker.KOI_SEED, Marker.KOI_WAS_REPLICA);
     Configuration configuration = new Configuration(db);
-    List<String> lines = configuration.serviceLines(configuration.options());
+    ServerOptions options = configuration.options();
+    List<String> lines = new ArrayList<>(configuration.serviceLines(options));
+    if (new Logs(db.data()).isOwnLogLatest(options)) {
+      lines.addAll(OptionFile.binaryLog());
+    }
     Row row;
     try (PrivateServer server = new PrivateServer(db, lines, db.data(), db.state());
         Connection session = server.connect()) {
@@ -118,6 +131,7 @@ public record DataDirectory(Instance db) {
     Configuration configuration = new Configuration(db);
     List<String> lines = new ArrayList<>(configuration.serviceLines(configuration.options()));
     lines.add("skip_log_bin");
+    lines.add(OptionFile.option("tmpdir", fresh.toString())); // other servers clear a shared one
     Path file = db.state("new.cnf");
     Disk.write(file, Text.ofLines(lines));
     Command.Result result =
@@ -178,8 +192,12 @@ public record DataDirectory(Instance db) {
       Path former = db.state(folders.get(1));
       Disk.makeFolder(former);
       moveDatabase(db.data(), former);
+      boolean isUnused = !Files.exists(Marker.KOI_MEMBER.in(former)) && !hasUserSchema(former);
+      if (isUnused) {
+        Disk.delete(Marker.KOI_EXPIRES.in(former)); // the master has none of its files
+      }
       db.store(Marker.INSTALLING, folders.getFirst());
-      if (!Files.exists(Marker.KOI_MEMBER.in(former)) && isDisposable(former)) {
+      if (isUnused && hasOnlyKnownFiles(former)) {
         Disk.deleteTree(former);
       } else {
         db.out().line("The former data is in " + former);
@@ -190,11 +208,18 @@ public record DataDirectory(Instance db) {
     Disk.deleteTree(copy);
   }
 
-  /** It is empty, or a database without a schema. Files of unknown origin are kept. */
-  private static boolean isDisposable(Path former) {
-    return !hasUserSchema(former)
-        && (Files.isDirectory(former.resolve("mysql"))
-            || !Disk.anyName(former, name -> !name.startsWith("koi_")));
+  /** Of a folder without a user's schema: all that it holds is the server's or the driver's. */
+  private static boolean hasOnlyKnownFiles(Path former) {
+    boolean isDatabase = Files.isDirectory(former.resolve("mysql"));
+    return Disk.list(former).stream()
+        .allMatch(
+            file ->
+                Stream.of(Marker.values())
+                        .anyMatch(
+                            marker -> marker.movesWithData() && marker.in(former).equals(file))
+                    || (isDatabase
+                        && (Files.isDirectory(file)
+                            || SERVER_FILE.matcher(Disk.name(file)).matches())));
   }
 
   private static void moveDatabase(Path from, Path to) {

@@ -19,7 +19,7 @@ public final class LogFile {
   static final int MAGIC_BYTES = 4;
   private static final int KEPT_BYTES = 1 << 20;
 
-  /** Takes each event whose checksum is right. */
+  /** Takes each event that is whole, and has no wrong checksum. */
   @FunctionalInterface
   public interface Visitor {
     void visit(long offset, LogEvent event);
@@ -33,7 +33,14 @@ public final class LogFile {
    */
   public record Extent(long intact, boolean continues) {}
 
-  private LogFile() {}
+  private final InputStream in;
+
+  /** As the last description of the format says. A relay log has one from each server. */
+  private boolean hasChecksums = true;
+
+  private LogFile(InputStream in) {
+    this.in = in;
+  }
 
   /** A file that does not exist is empty: the server deletes a relay log that it has applied. */
   public static Extent read(Path file, Visitor visitor) {
@@ -42,11 +49,12 @@ public final class LogFile {
         return new Extent(0, false);
       }
       long offset = MAGIC_BYTES;
-      for (LogEvent event = next(in); event != null; event = next(in)) {
+      LogFile log = new LogFile(in);
+      for (LogEvent event = log.next(); event != null; event = log.next()) {
         visitor.visit(offset, event);
         offset += event.length();
       }
-      return new Extent(offset, next(in) != null);
+      return new Extent(offset, log.next() != null);
     } catch (NoSuchFileException _) {
       return new Extent(0, false);
     } catch (IOException e) {
@@ -58,8 +66,9 @@ public final class LogFile {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
       List<LogEvent> events = new ArrayList<>();
       boolean isLog = in.readNBytes(MAGIC_BYTES).length == MAGIC_BYTES;
+      LogFile log = new LogFile(in);
       while (isLog && events.size() < count) {
-        LogEvent event = next(in);
+        LogEvent event = log.next();
         if (event == null) {
           break;
         }
@@ -71,10 +80,10 @@ public final class LogFile {
     }
   }
 
-  private static @Nullable LogEvent next(InputStream in) throws IOException {
+  private @Nullable LogEvent next() throws IOException {
     byte[] header = in.readNBytes(LogEvent.HEADER_BYTES);
-    long length = header.length < LogEvent.HEADER_BYTES ? 0 : new LogEvent(header).length();
-    if (length < LogEvent.HEADER_BYTES + 4) {
+    long length = header.length < LogEvent.HEADER_BYTES ? 0 : new LogEvent(header, false).length();
+    if (length < LogEvent.HEADER_BYTES + (hasChecksums ? 4 : 0)) {
       return null;
     }
     byte[] start = Arrays.copyOf(header, (int) Math.min(length, KEPT_BYTES));
@@ -92,10 +101,15 @@ public final class LogFile {
       }
       checksum.update(more);
     }
-    LogEvent event = new LogEvent(start);
+    LogEvent event = new LogEvent(start, hasChecksums);
+    if (event.describesFormat()) {
+      if (event.checksumAlgorithm() > 1) {
+        throw new IOException("it has the unknown checksum algorithm " + event.checksumAlgorithm());
+      }
+      hasChecksums = event.checksumAlgorithm() == 1;
+      return event;
+    }
     long ofBytesWithTheirOwnChecksum = 0x2144df1cL;
-    return event.describesFormat() || checksum.getValue() == ofBytesWithTheirOwnChecksum
-        ? event
-        : null;
+    return !hasChecksums || checksum.getValue() == ofBytesWithTheirOwnChecksum ? event : null;
   }
 }

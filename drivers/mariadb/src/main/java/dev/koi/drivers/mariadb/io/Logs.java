@@ -5,6 +5,7 @@ import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.LogEvent;
+import dev.koi.drivers.mariadb.facts.ServerOptions;
 import dev.koi.drivers.mariadb.facts.Transactions;
 import dev.koi.drivers.mariadb.plan.OptionFile;
 import java.io.EOFException;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The binary logs and relay logs in a data directory. They say what a stopped server holds. */
 public record Logs(Path data) {
@@ -31,6 +33,25 @@ public record Logs(Path data) {
         .sorted(Comparator.comparingLong(file -> Long.parseLong(Text.after(file, "."))))
         .map(data::resolve)
         .toList();
+  }
+
+  /**
+   * Whether koi's binary log is the last one that a server has opened on this data. A server
+   * extends the index of its log at each start.
+   *
+   * @param options may name a log in another folder
+   */
+  public boolean isOwnLogLatest(ServerOptions options) {
+    Path own = data.resolve(OptionFile.BINARY_LOG + ".index");
+    Stream<String> named =
+        Stream.of(options.get("log_bin"), options.get("log_bin_index"))
+            .map(name -> name.replaceFirst("\\.[^./]*$", "") + ".index");
+    Stream<String> found =
+        Disk.names(data).stream()
+            .filter(name -> name.endsWith(".index") && !name.contains("relay"));
+    return Files.exists(own)
+        && Stream.concat(named, found)
+            .allMatch(name -> Disk.modified(data.resolve(name)) <= Disk.modified(own));
   }
 
   /** What crash recovery will commit. SAFETY Q5. */

@@ -50,6 +50,10 @@ public enum Marker {
   KOI_OUTSIDE,
   /** It was recovered or cloned, and may lack commits that this node had before. */
   KOI_BEHIND,
+  /** It was handed back as the master, so its GTIDs may not tell what was written since. */
+  KOI_HANDED_BACK,
+  /** It was a standby when the service was handed back, and the master went on without it. */
+  KOI_OUTDATED,
   /** The id of the restore that made it. */
   KOI_RESTORED,
   /** It is set aside, and the master had all its acknowledged commits. */

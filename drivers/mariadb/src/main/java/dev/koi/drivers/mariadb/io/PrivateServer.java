@@ -30,6 +30,8 @@ public final class PrivateServer implements AutoCloseable {
     all.addAll(
         List.of(
             OptionFile.option("datadir", data.toString()),
+            // A server that starts deletes the temporary tables that it finds there.
+            OptionFile.option("tmpdir", data.toString()),
             OptionFile.option("socket", socket.toString()),
             OptionFile.option("pid_file", pidFile.toString()),
             OptionFile.option("init_file", init.toString()),

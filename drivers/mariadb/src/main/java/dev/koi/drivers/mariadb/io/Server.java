@@ -46,7 +46,25 @@ public record Server(Instance db) {
   }
 
   public Connection connect() {
-    return Connection.local(Path.of(db.read(Marker.SOCKET)), 20);
+    return connect(20);
+  }
+
+  /** It fails if another server has taken the socket. */
+  Connection connect(int seconds) {
+    Path socket = Path.of(db.read(Marker.SOCKET));
+    Connection session = Connection.local(socket, seconds);
+    try {
+      String data = session.row("SELECT @@datadir AS data").text("data");
+      if (!Disk.isSame(Path.of(data), db.data())) {
+        throw new Failure(
+            "The server on %s has its data in %s, not in %s. Name another socket in `settings`."
+                .formatted(socket, data, db.data()));
+      }
+      return session;
+    } catch (Failure e) {
+      session.close();
+      throw e;
+    }
   }
 
   /** A session whose writes are replicated. It fails on a standby, where they would be its own. */

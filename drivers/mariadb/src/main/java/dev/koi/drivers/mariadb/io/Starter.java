@@ -40,7 +40,7 @@ public record Starter(Instance db) {
     }
     long pid = Text.number("the server's pid", db.read(Marker.PID));
     await(pid, server::isReady, server.log());
-    try (Connection session = Connection.local(Path.of(db.read(Marker.SOCKET)), 600)) {
+    try (Connection session = server.connect(600)) {
       if (db.has(Marker.KOI_SEED)) {
         if (!Server.applied(session).includes(GtidState.parse(db.read(Marker.KOI_SEED)))) {
           throw new Failure(

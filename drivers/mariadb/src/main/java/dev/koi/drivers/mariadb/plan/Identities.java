@@ -2,9 +2,12 @@ package dev.koi.drivers.mariadb.plan;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.policy.Checksums;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
@@ -45,6 +48,17 @@ public final class Identities {
   /** It fits the length that CHANGE MASTER allows, and the rules of simple_password_check. */
   public static String password(String secret) {
     return "Ko-" + HexFormat.of().formatHex(digest("login " + secret), 0, 14);
+  }
+
+  /** What the server stores for mysql_native_password. */
+  public static String passwordHash(String password) {
+    try {
+      MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
+      byte[] twice = sha1.digest(sha1.digest(password.getBytes(UTF_8)));
+      return "*" + HexFormat.of().withUpperCase().formatHex(twice);
+    } catch (NoSuchAlgorithmException e) {
+      throw new Failure("This Java runtime has no SHA-1.", e);
+    }
   }
 
   public static byte[] digest(String text) {

@@ -27,14 +27,20 @@ public final class OptionFile {
       List.of(
           "sync_binlog", "sync_relay_log", "innodb_flush_log_at_trx_commit", "gtid_strict_mode");
 
+  /** They stay relative, so that a server on a copy never opens the files of the service's own. */
+  static final List<String> FOLDERS =
+      List.of(
+          "innodb_data_home_dir",
+          "innodb_log_group_home_dir",
+          "innodb_undo_directory",
+          "aria_log_dir_path");
+
   private static final List<String> REPLICATION =
       List.of(
           "read_only=ON",
           "skip_slave_start=ON",
           "event_scheduler=OFF",
           "init_rpl_role=MASTER",
-          "log_bin=" + BINARY_LOG,
-          "log_bin_index=" + BINARY_LOG + ".index",
           "log_slave_updates=ON",
           "binlog_format=ROW",
           "binlog_checksum=CRC32",
@@ -64,6 +70,7 @@ public final class OptionFile {
     }
     call.settings().forEach((name, value) -> lines.add(option(name, value)));
     lines.add(option("datadir", call.require("MARIADB_DATA")));
+    FOLDERS.forEach(name -> lines.add(option(name, "./")));
     lines.add(option("socket", socket));
     lines.add(option("port", call.require("MARIADB_PORT")));
     lines.add(option("bind_address", call.get("LISTEN", "*")));
@@ -77,9 +84,15 @@ public final class OptionFile {
     return lines;
   }
 
+  /** What makes a server use the binary log that koi has begun. */
+  public static List<String> binaryLog() {
+    return List.of("log_bin=" + BINARY_LOG, "log_bin_index=" + BINARY_LOG + ".index");
+  }
+
   /** What makes a server a standby without a source. SAFETY Q6. */
   public static List<String> standby(String state, long id) {
     List<String> lines = new ArrayList<>(REPLICATION);
+    lines.addAll(binaryLog());
     DURABILITY.forEach(name -> lines.add(name + "=1"));
     lines.add("server_id=" + id);
     lines.add("gtid_domain_id=" + id);

@@ -12,6 +12,7 @@ public enum RejoinPlan {
   ORDERED_WITH_WRITES(Step.PRESERVE, "a new copy was ordered"),
   GIVEN_UP(Step.PRESERVE, "it has commits that the master lacks"),
   UNRELATED(Step.PRESERVE, "its data is not known to be the master's"),
+  HANDED_BACK(Step.PRESERVE, "its data is from before the service returned to koi"),
   ERRANT(Step.REFUSE, "it has transactions of its own");
 
   /** What happens to the data. */

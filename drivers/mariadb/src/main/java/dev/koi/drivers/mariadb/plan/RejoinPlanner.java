@@ -18,6 +18,9 @@ public final class RejoinPlanner {
     if (!local.is(LocalData.Trait.USED)) {
       return RejoinPlan.NO_DATA;
     }
+    if (local.is(LocalData.Trait.HANDED_BACK)) {
+      return RejoinPlan.HANDED_BACK;
+    }
     RejoinPlan plan =
         local.is(LocalData.Trait.MEMBER)
             ? ofMember(local, master, keepData)

@@ -24,12 +24,8 @@ public final class SettingsRules {
           "ssl_cert", "tls_cert",
           "ssl_key", "tls_key",
           "ssl_ca", "tls_ca");
-  private static final List<String> FOLDERS =
-      List.of(
-          "innodb_data_home_dir",
-          "innodb_log_group_home_dir",
-          "innodb_undo_directory",
-          "aria_log_dir_path");
+  private static final List<String> TABLESPACES =
+      List.of("innodb_data_file_path", "innodb_temp_data_file_path");
   private static final Pattern FILTER =
       Pattern.compile("(binlog|replicate)_(wild_)?(do|ignore|rewrite)_(db|table)");
   private static final Pattern VERSION = Pattern.compile(" Ver (\\d{1,4})\\.(\\d{1,4})\\.");
@@ -82,13 +78,22 @@ public final class SettingsRules {
             (name, value) -> {
               if (FILTER.matcher(name).matches() && !value.isEmpty()) {
                 refusals.add(name + " would keep commits from the standbys");
-              } else if (FOLDERS.contains(name) && !isDataDirectory(value, data)) {
+              } else if (OptionFile.FOLDERS.contains(name) && !isDataDirectory(value, data)) {
                 refusals.add(name + " is not the data directory, so a copy could not replace it");
+              } else if (TABLESPACES.contains(name) && namesFolder(value)) {
+                refusals.add(
+                    name
+                        + " names a folder, so a copy would use the same files. Give only file"
+                        + " names");
               } else if (name.equals("init_file")) {
                 refusals.add("koi needs init_file for itself");
               }
             });
     return refusals.stream().map(text -> place + ": " + text + ".").toList();
+  }
+
+  private static boolean namesFolder(String files) {
+    return files.replaceAll("(^|;)\\./", "").contains("/");
   }
 
   public static boolean isDataDirectory(String value, String data) {

@@ -68,7 +68,10 @@ public final class Status {
   private static boolean restoreSettings(Instance db, Connection session, boolean isPrimary) {
     List<String> names = new ArrayList<>(OptionFile.DURABILITY);
     names.add("read_only");
-    Row values = session.row("SELECT @@" + String.join(", @@", names));
+    Row values = session.row("SELECT @@binlog_checksum, @@" + String.join(", @@", names));
+    if (!values.text("@@binlog_checksum").equals("CRC32")) {
+      db.inBackground("Restoring binlog_checksum", Status::restoreChecksum);
+    }
     for (String name : isPrimary ? OptionFile.DURABILITY : names) {
       if (!List.of("1", "ON").contains(values.text("@@" + name))) {
         session.run("SET GLOBAL " + name + " = 1");
@@ -76,6 +79,14 @@ public final class Status {
       }
     }
     return !List.of("0", "OFF").contains(values.text("@@read_only"));
+  }
+
+  /** This begins a new binary log, which must wait for commits that wait for a standby. */
+  private static void restoreChecksum(Instance db) {
+    try (Connection session = new Server(db).connect()) {
+      session.query("SET GLOBAL binlog_checksum = CRC32", Connection.PATIENT);
+      db.out().line("Set binlog_checksum back to CRC32");
+    }
   }
 
   private static StatusAnswer withoutServer(Instance db, Server server) {

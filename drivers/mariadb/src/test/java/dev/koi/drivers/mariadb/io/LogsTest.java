@@ -8,6 +8,7 @@ import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.LogEvent;
+import dev.koi.drivers.mariadb.facts.ServerOptions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,17 @@ class LogsTest {
     return event(type, Packets.buffer(bytes).position(bytes));
   }
 
+  private static byte[] format(int algorithm) {
+    return event(15, Packets.buffer(20).position(19).put((byte) algorithm));
+  }
+
+  private static byte[] unchecked(byte[] event) {
+    byte[] shorter = Arrays.copyOf(event, event.length - 4);
+    return Packets.take(
+        Packets.buffer(shorter.length).put(shorter).putInt(9, shorter.length).flip(),
+        shorter.length);
+  }
+
   private static byte[] begin(long sequence, int flags) {
     return event(162, Packets.buffer(19).putLong(sequence).putInt(0).put((byte) flags));
   }
@@ -57,7 +70,7 @@ class LogsTest {
   private Path write(String name, byte[]... events) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     bytes.writeBytes(new byte[4]);
-    bytes.writeBytes(event(15, 20));
+    bytes.writeBytes(format(1));
     Arrays.stream(events).forEach(bytes::writeBytes);
     return Files.write(data.resolve(name), bytes.toByteArray());
   }
@@ -107,6 +120,41 @@ class LogsTest {
     write("koi-relay.000001", begin(1, 0), wrong);
     write("koi-relay.000002", begin(2, 0), event(XID, 8));
     assertThatThrownBy(() -> received("")).hasMessageContaining("damaged");
+  }
+
+  @Test
+  void eachDescriptionOfTheFormatSaysWhetherEventsHaveChecksums() throws IOException {
+    byte[] stop = unchecked(event(3, 0));
+    Path file =
+        write(
+            "koi-relay.000001",
+            format(0),
+            unchecked(begin(1, 0)),
+            unchecked(query("COMMIT")),
+            stop);
+    long size = Files.size(file);
+    new Logs(data).repairRelayLog();
+    assertThat(file).hasSize(size);
+    assertThat(received("").state().text()).isEqualTo("0-7-1");
+    write("koi-relay.000002", format(0), stop, format(1), begin(2, 0), query("COMMIT"));
+    assertThat(received("").state().text()).isEqualTo("0-7-2");
+    write("koi-relay.000003", format(2));
+    assertThatThrownBy(() -> received("")).hasMessageContaining("checksum algorithm 2");
+  }
+
+  @Test
+  void theLogThatWasOpenedLastIsTheOneToRecoverWith() throws IOException {
+    Logs logs = new Logs(data);
+    ServerOptions options = new ServerOptions(Map.of("log_bin", data + "/logs/old.log"));
+    assertThat(logs.isOwnLogLatest(options)).isFalse();
+    Files.createDirectory(data.resolve("logs"));
+    long time = 0;
+    for (String name : List.of("koi-bin", "logs/old", "koi-bin", "host-bin", "koi-bin")) {
+      time += 1000;
+      Path index = Files.writeString(data.resolve(name + ".index"), "");
+      Files.setLastModifiedTime(index, FileTime.fromMillis(time));
+      assertThat(logs.isOwnLogLatest(options)).isEqualTo(name.equals("koi-bin"));
+    }
   }
 
   @Test

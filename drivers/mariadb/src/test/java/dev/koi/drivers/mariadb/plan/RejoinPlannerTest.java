@@ -48,6 +48,8 @@ class RejoinPlannerTest {
             new Case(RejoinPlan.ORDERED_WITH_WRITES, "0-7-121", true, "USED MEMBER REINIT"),
             new Case(RejoinPlan.ORDERED_WITH_WRITES, "", false, "USED MEMBER REINIT"),
             new Case(RejoinPlan.EXISTING_REPLICA, "0-1-100", true, "USED WAS_REPLICA"),
+            new Case(RejoinPlan.HANDED_BACK, "0-1-100", true, "USED WAS_REPLICA HANDED_BACK"),
+            new Case(RejoinPlan.HANDED_BACK, "0-7-120", false, "USED MEMBER HANDED_BACK"),
             new Case(RejoinPlan.UNRELATED, "0-1-99", false, "USED WAS_REPLICA"),
             new Case(RejoinPlan.UNRELATED, "0-2-90,0-1-100", false, "USED WAS_REPLICA"),
             new Case(RejoinPlan.UNRELATED, "0-1-100", false, "USED"),

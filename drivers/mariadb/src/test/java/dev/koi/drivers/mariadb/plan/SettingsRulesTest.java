@@ -45,6 +45,7 @@ class SettingsRulesTest {
             "wsrep_on=on", "Galera",
             "binlog_ignore_db=x", "keep commits from the standbys",
             "innodb_undo_directory=/undo", "not the data directory",
+            "innodb_data_file_path=ibdata1:12M;/data/ibdata2:12M", "only file names",
             "require_secure_transport=1", "tls_ca")
         .forEach(
             (setting, cause) ->
@@ -63,6 +64,18 @@ class SettingsRulesTest {
             "max_binlog_size=64M", "!include /etc/my.cnf", "init_connect=\"DO \\\"\\\\\\\" # x\"");
     assertThat(SettingsRules.assignment("a", "it's \\")).isEqualTo("SET GLOBAL a = 'it''s \\\\'");
     assertThat(SettingsRules.assignment("a", "0.5")).isEqualTo("SET GLOBAL a = 0.5");
+  }
+
+  @Test
+  void aServerOnACopyOpensNoFileOfTheServicesData() {
+    for (String name : OptionFile.FOLDERS) {
+      assertThat(OptionFile.service(call(name + "=/data"), "/etc/my.cnf", "/s"))
+          .containsSubsequence("!include /etc/my.cnf", name + "=\"/data\"", name + "=\"./\"");
+    }
+    assertThat(SettingsRules.settingRefusals(call("innodb_temp_data_file_path=../tmp:12M")))
+        .hasSize(1);
+    assertThat(SettingsRules.settingRefusals(call("innodb_data_file_path=./a:12M;./b:12M")))
+        .isEmpty();
   }
 
   @Test
