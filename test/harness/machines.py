@@ -42,7 +42,12 @@ def only_late(view):
 
 def but_for_a_witness(view):
     """The view of a cluster of two electors as if it had a third; they are DEGRADED however well they are."""
-    others = [problem for problem in view["problems"] if not problem["text"].startswith(TWO_ELECTORS)]
+    return but_for(view, TWO_ELECTORS)
+
+
+def but_for(view, beginnings):
+    """The view without the problems that begin with one of these texts."""
+    others = [problem for problem in view["problems"] if not problem["text"].startswith(beginnings)]
     alone = view["verdict"] == "DEGRADED" and view["problems"] and not others
     return {**view, "problems": others, "verdict": "OK" if alone else view["verdict"]}
 
@@ -138,6 +143,8 @@ class Machine(demo.Node):
 class Site:
     """Machines, their network, and the log that their scripts write. Removed at exit whatever happens."""
 
+    known_problems = ()  # how those begin that the arrangement has however well its machines are
+
     def __init__(self, names, network=None):
         self.folder = Path(tempfile.mkdtemp(prefix="koi-cluster-", dir="/tmp"))  # short: sockets lie below
         self.environment = {"KOI_DEMO": str(self.folder)}
@@ -188,7 +195,8 @@ class Site:
         """
         machines = among or self.running()
         views = [machine.status() for machine in machines]
-        views = [but_for_a_witness(view) if view and pair else view for view in views]
+        known = self.known_problems + (TWO_ELECTORS if pair else ())
+        views = [but_for(view, known) if view else view for view in views]
         if None in views or not all(view["verdict"] == "OK" or (late and only_late(view)) for view in views):
             return None
         leaders = {view["leader"] for view in views}

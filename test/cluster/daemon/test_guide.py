@@ -33,6 +33,7 @@ class GuideTest(ClusterCase):
 
     @classmethod
     def build(cls):
+        cls.site.known_problems = ("two masters are possible during a network partition",)
         for name, address in (("a", "192.168.1.2/24"), ("b", "192.168.1.3/24")):
             cls.site.network.connect(name, "lan", address)
             cls.site[name].configure(GUIDE)

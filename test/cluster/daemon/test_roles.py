@@ -11,6 +11,12 @@ BOTH = "runner true\n  elector true"
 
 
 class RolesCase(ClusterCase):
+    @classmethod
+    def build(cls):
+        super().build()
+        if cls.nodes:  # these have fewer than three electors
+            cls.site.known_problems = ("The quorum needs",)
+
     def scripts_of(self, *names):
         return [line for line in self.site.log.lines() if line.node in names]
 
