@@ -130,6 +130,7 @@ public final class Cloner {
                 "pg_basebackup",
                 "-d",
                 master.conninfo(),
+                "--create-slot",
                 "--slot",
                 master.slot(),
                 "-D",
@@ -148,6 +149,8 @@ public final class Cloner {
               + "="
               + here.replace("=", "\\="));
     }
+    // The backup's checkpoint would give up a slot that is far behind. A new one begins with it.
+    master.dropSlot();
     Optional<String> error = CopyTool.run(pg, copy);
     if (error.isPresent()) {
       wal.ifPresent(Disk::deleteTree);

@@ -98,6 +98,10 @@ public record Master(Instance pg, String host, String conninfo) {
     return require(sql().set("evict", false).set("lsn", Lsn.format(lsn)).run(script)).equals("t");
   }
 
+  void dropSlot() {
+    require(sql().runScript("master-drop-slot"));
+  }
+
   String require(Command.Result result) {
     if (!result.ok()) {
       throw new Failure(explain(result.errors()));
