@@ -51,7 +51,14 @@ final class Complaint {
     }
     if (!spec.subcommands().isEmpty()) {
       List<String> verbs = new ArrayList<>(spec.subcommands().keySet());
-      return "there is no command '" + word + "'" + meant(word, verbs) + " (" + help(spec) + ")";
+      List<String> nested =
+          verbs.stream()
+              .filter(verb -> spec.subcommands().get(verb).getSubcommands().containsKey(word))
+              .map(verb -> verb + " " + word)
+              .toList();
+      String hint =
+          nested.isEmpty() ? meant(word, verbs) : "; did you mean " + String.join(" or ", nested) + "?";
+      return "there is no command '" + word + "'" + hint + " (" + help(spec) + ")";
     }
     return Invocation.surplus(word) + " (" + help(spec) + ")";
   }

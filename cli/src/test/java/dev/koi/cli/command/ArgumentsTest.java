@@ -21,6 +21,7 @@ class ArgumentsTest {
   @Test
   void wrongArgumentsAreOneSentenceAndExitCode2() {
     wrong("there is no command 'stauts'; did you mean status?", "stauts");
+    wrong("there is no command 'backups'; did you mean replica backups?", "backups");
     wrong("there is no command 'xyzzy' (koi --help shows all)", "xyzzy");
     wrong("there is no command 'chekc'; did you mean check?", "config", "chekc");
     wrong("needs a word behind it: check or list or get or set", "config");
