@@ -205,6 +205,7 @@ public final class LocalServices {
         if (service.definition().perNode()) {
           markNodeSpecific(service);
         }
+        DurableFiles.syncTree(staged);
         Files.move(staged, service.folder());
       } finally {
         DurableFiles.deleteTree(staged);

@@ -148,6 +148,29 @@ public final class DurableFiles {
     }
   }
 
+  /** Writes a new file that may be thrown away. Only {@link #syncTree} makes it durable. */
+  public static void stage(Path file, ByteBuffer bytes, String mode) throws IOException {
+    try (FileChannel channel = openPrivate(file, StandardOpenOption.CREATE_NEW)) {
+      fill(channel, bytes);
+      setMode(file, mode);
+    }
+  }
+
+  public static void stage(Path file, String text, String mode) throws IOException {
+    stage(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), mode);
+  }
+
+  /** Makes a folder and all below it durable. Links are not followed. */
+  public static void syncTree(Path folder) throws IOException {
+    try (Stream<Path> paths = Files.walk(folder)) {
+      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+        if (!Files.isSymbolicLink(path)) {
+          sync(path);
+        }
+      }
+    }
+  }
+
   /** Gives a file whose content is durable another name in its folder. */
   public static void rename(Path aside, Path target) throws IOException {
     Files.move(aside, target, StandardCopyOption.ATOMIC_MOVE);

@@ -142,7 +142,7 @@ final class PlanWriter {
       }
     }
     DurableFiles.create(marker, marker(service, wanted).text(), DurableFiles.PRIVATE);
-    DurableFiles.sync(staged);
+    DurableFiles.syncTree(staged);
     if (files != null) {
       replaceFiles(files, staged, wanted.folder());
     } else if (installed == null) {

@@ -16,11 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -78,24 +76,18 @@ public record RenderedService(
         && Arrays.equals(Files.readAllBytes(file), bytes);
   }
 
-  /** Makes this folder and writes all its files there. */
+  /** Makes this folder and writes all its files there. The caller flushes it, if it is kept. */
   public void stage(Path staging) throws IOException {
     DurableFiles.makeFolders(staging);
     if (templated != null) {
       // The template's service.conf is open to all, so the text with its secrets comes later.
       templated.with("", templated.user(), List.of()).fill(staging);
     }
-    Set<Path> folders = new HashSet<>(Set.of(staging));
     for (Map.Entry<String, ServiceFile> entry : files.entrySet()) {
       Path path = staging.resolve(entry.getKey());
-      Path parent = path.resolveSibling("");
-      DurableFiles.makeFolders(parent);
-      folders.add(parent);
+      DurableFiles.makeFolders(path.resolveSibling(""));
       Files.deleteIfExists(path);
       write(entry.getKey(), entry.getValue(), path);
-    }
-    for (Path made : folders) {
-      DurableFiles.sync(made);
     }
   }
 
@@ -108,7 +100,7 @@ public record RenderedService(
     boolean script = file.type() == ServiceFile.Type.SCRIPT;
     String open = script ? DurableFiles.PUBLIC_EXECUTABLE : DurableFiles.PUBLIC;
     String closed = script ? "rwx------" : DurableFiles.PRIVATE;
-    DurableFiles.create(path, file.content().view(), file.secret() ? closed : open);
+    DurableFiles.stage(path, file.content().view(), file.secret() ? closed : open);
     // The daemon reads service.conf, so the service's user must not be able to change it.
     if (file.secret() && !name.equals(ServiceConf.FILE_NAME)) {
       FileOwner.giveTo(conf.options().user(), path);

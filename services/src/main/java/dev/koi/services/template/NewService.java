@@ -53,6 +53,7 @@ public record NewService(
       DurableFiles.makeFolders(parent, made);
       staging = Files.createTempDirectory(parent, FolderScan.STAGING_PREFIX);
       fill(staging);
+      DurableFiles.syncTree(staging);
       makeDataFolders(made);
       Files.move(staging, folder); // one rename, and refused if the target exists
     } catch (IOException e) {
@@ -82,34 +83,32 @@ public record NewService(
     }
   }
 
-  /** Writes its files into an empty folder. */
+  /** Writes its files into an empty folder. The caller flushes it, if it is kept. */
   public void fill(Path staging) throws IOException {
     for (Template.File file : template.files()) {
-      file.createIn(staging);
+      file.stageIn(staging);
       for (String action : file.actions()) {
         Files.createSymbolicLink(staging.resolve(action), Path.of(file.name()));
       }
     }
     // An agent's parameters may be passwords.
     boolean closed = template.otherParameters() != null && user == null;
-    DurableFiles.create(
+    DurableFiles.stage(
         staging.resolve("service.conf"),
         serviceConf,
         closed ? DurableFiles.PRIVATE : DurableFiles.PUBLIC);
-    DurableFiles.create(
+    DurableFiles.stage(
         staging.resolve(TemplateStamp.FILE_NAME), template.stamp().text(), DurableFiles.PUBLIC);
     if (!secrets.isEmpty()) {
       Path secretsFolder = Files.createDirectory(staging.resolve("secrets"));
       for (Map.Entry<String, String> secret : secrets.entrySet()) {
         Path file = secretsFolder.resolve(secret.getKey());
-        DurableFiles.create(file, secret.getValue() + "\n", DurableFiles.PRIVATE);
+        DurableFiles.stage(file, secret.getValue() + "\n", DurableFiles.PRIVATE);
         FileOwner.giveTo(user, file);
       }
       DurableFiles.setMode(secretsFolder, DurableFiles.PUBLIC_EXECUTABLE);
-      DurableFiles.sync(secretsFolder);
     }
     DurableFiles.setMode(staging, DurableFiles.PUBLIC_EXECUTABLE);
-    DurableFiles.sync(staging);
   }
 
   /** Without the secrets. */

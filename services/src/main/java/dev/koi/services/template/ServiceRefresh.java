@@ -70,13 +70,14 @@ public final class ServiceRefresh {
   /** Everything is on the disk before anything is replaced, so a full disk changes nothing. */
   private static void stage(Template template, Path staging) throws IOException {
     for (Template.File file : template.files()) {
-      file.createIn(staging);
+      file.stageIn(staging);
       for (String action : file.actions()) {
         Files.createSymbolicLink(staging.resolve(action), Path.of(file.name()));
       }
     }
-    DurableFiles.create(
+    DurableFiles.stage(
         staging.resolve(TemplateStamp.FILE_NAME), template.stamp().text(), DurableFiles.PUBLIC);
+    DurableFiles.syncTree(staging);
   }
 
   /** The stamp comes last, so that the next refresh completes one that was interrupted. */

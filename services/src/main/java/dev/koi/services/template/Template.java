@@ -78,8 +78,8 @@ public record Template(
    */
   public record File(String name, String text, boolean executable, List<String> actions) {
 
-    void createIn(Path folder) throws IOException {
-      DurableFiles.create(
+    void stageIn(Path folder) throws IOException {
+      DurableFiles.stage(
           folder.resolve(name),
           text,
           executable ? DurableFiles.PUBLIC_EXECUTABLE : DurableFiles.PUBLIC);
