@@ -104,7 +104,8 @@ class SlowReplay(threading.Thread):
 
     def run(self) -> None:
         while not self._stopping.wait(self.free):
-            pids = self.find()
+            # The child for a restore_command has the same title until its exec, and must go on too.
+            pids = startup_processes(self.find())
             self._signal(pids, signal.SIGSTOP)
             while not self._stopping.wait(self.held) and self.standing_still:
                 pass
@@ -112,7 +113,7 @@ class SlowReplay(threading.Thread):
 
     @staticmethod
     def _signal(pids: list[int], number: int) -> None:
-        for pid in startup_processes(pids):
+        for pid in pids:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, number)
 

@@ -60,7 +60,8 @@ max_slot_wal_keep_size = {self.slot_megabytes}MB
 class BusyPostgreSQL(PostgreSQL):
     """It has no WAL archive, so what the master has removed is gone."""
 
-    # The daemons have no priority here, and share the processors with a thousand sessions.
+    # The daemons share the processors with a thousand sessions, and need the package's priority.
+    real_time = True
     lease = "time {\n  profile relaxed\n}"
     watch: CloneWatch
 

@@ -33,6 +33,7 @@ class Database(ABC):
     listen_parameter: str  # of the template, for the addresses to listen on
     listen_values: tuple[str, str]  # its default, and another one that works
     extra_seconds = 0  # what the size of its data and its clients may add to a wait
+    real_time = False  # with that priority, the daemons of several runs would starve the databases
     lease = LEASE  # for koi.conf
 
     def __init__(self, site: Site) -> None:

@@ -33,10 +33,10 @@ def install_software(machine: Machine, database: Database, package: Path) -> Non
     database.prepare(machine)
     # No mirror is reachable, and apt would read its lists at each call.
     machine.path("/etc/apt/sources.list").write_text("")
-    # With real-time priority, the daemons of several runs would starve the databases.
-    drop_in = machine.path("/etc/systemd/system/koinode.service.d")
-    drop_in.mkdir()
-    (drop_in / "priority.conf").write_text("[Service]\nEnvironment=KOI_PRIORITY=normal\n")
+    if not database.real_time:
+        drop_in = machine.path("/etc/systemd/system/koinode.service.d")
+        drop_in.mkdir()
+        (drop_in / "priority.conf").write_text("[Service]\nEnvironment=KOI_PRIORITY=normal\n")
     copy_package(machine, package)
     machine.run(f"apt-get install -y ./{PACKAGE}")
 
