@@ -20,6 +20,7 @@ class TrialTest(ScriptsCase):
             ("autovacuum=perhaps", 'parameter "autovacuum" requires a Boolean value'),
             ("min_wal_size=2MB", "must be at least twice"),
             ("shared_preload_libraries=missing", 'could not access file "missing"'),
+            ("max_wal_senders=2", "max_wal_senders of 3 or more"),
             ("ssl=on", "server.crt"),
         ):
             self.assertIn(cause, self.validate(setting, code=1))

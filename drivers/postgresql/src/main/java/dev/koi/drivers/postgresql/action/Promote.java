@@ -97,8 +97,14 @@ public final class Promote {
     // stays fast.
     boolean due = pg.has(Marker.LOWER_LIMITS) || pg.has(Marker.LOWER_LIMITS_DUE);
     pg.clear(Marker.LOWER_LIMITS, Marker.LOWER_LIMITS_DUE, Marker.FROM_BACKUP, Marker.REDUNDANT);
-    switch (PromotionPlanner.limits(due, pg.dataVersion(), due && !data.slots(true).isEmpty())) {
+    boolean hasSlot = due && !data.slots(true).isEmpty();
+    switch (PromotionPlanner.limits(due, pg.dataVersion(), hasSlot, due && awaitsSummaries())) {
       case UNCHANGED -> {}
+      case KEPT_FOR_SUMMARIZER ->
+          pg.out()
+              .line(
+                  "PostgreSQL keeps its higher limits: with summarize_wal and an archive, it cannot"
+                      + " be promoted with the lower ones");
       case KEPT_FOR_LOGICAL_SLOT ->
           pg.out()
               .line(
@@ -113,6 +119,14 @@ public final class Promote {
       throw new Failure(
           "Cannot promote: " + pg.data() + " is a restored backup that waits for WAL");
     }
+  }
+
+  /** Whether the promotion waits for the WAL summarizer, which runs only with hot_standby. */
+  private boolean awaitsSummaries() {
+    Configuration configuration = new Configuration(pg);
+    return pg.dataVersion() >= 17
+        && configuration.value("summarize_wal").equals("on")
+        && !configuration.value("archive_mode").equals("off");
   }
 
   /**
@@ -187,7 +201,11 @@ public final class Promote {
             .set("sync_setting", standbys.setting())
             .set("names", String.join(",", Standbys.wantedSlots(pg.call())))
             .set("role", Parameters.REPLICATION_ROLE)
-            .eachSecond(recovery::advances)
+            .eachSecond(
+                () -> {
+                  recovery.advances();
+                  server.wakeSummarizer();
+                })
             .run(Psql.script("require-sync") + Psql.script("promote"));
     return Text.number("the new timeline", log.require(result, "PostgreSQL was not promoted."));
   }

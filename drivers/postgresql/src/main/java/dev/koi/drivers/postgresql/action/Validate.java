@@ -4,11 +4,13 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.postgresql.facts.Repositories;
 import dev.koi.drivers.postgresql.facts.RepositoryNote;
 import dev.koi.drivers.postgresql.io.Backrest;
 import dev.koi.drivers.postgresql.io.Configuration;
+import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
 import dev.koi.drivers.postgresql.io.Repository;
@@ -17,6 +19,7 @@ import dev.koi.drivers.postgresql.io.Trial;
 import dev.koi.drivers.postgresql.plan.RepositoryRules;
 import dev.koi.drivers.postgresql.plan.SettingsRules;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -53,6 +56,9 @@ public record Validate(Instance pg) {
         trial.run();
       }
     }
+    if (!call.catchesUp() && SettingsRules.mayChange(call, "wal_level")) {
+      checkLogicalSlots();
+    }
     // This comes last, so that a preview can make all other checks while Patroni runs.
     if (server.isManagedByPatroni()) {
       refuse(
@@ -64,6 +70,14 @@ public record Validate(Instance pg) {
 
   private static void refuse(String reason) {
     throw new Failure(reason);
+  }
+
+  private void checkLogicalSlots() {
+    List<String> slots = new DataDirectory(pg).slots(true).stream().map(Disk::name).toList();
+    if (!slots.isEmpty()) {
+      SettingsRules.unusableSlots(slots, new Configuration(pg).plannedValue("wal_level"))
+          .ifPresent(Validate::refuse);
+    }
   }
 
   private void checkLogin(Server server) {

@@ -182,6 +182,18 @@ public record Configuration(Instance pg) {
     return result.out();
   }
 
+  /** The value with this call's settings, which need not be written yet. */
+  public String plannedValue(String name) {
+    Path folder = Disk.makeUniqueFolder(Path.of(pg.call().get("TMPDIR", "/tmp")), "koi-");
+    try {
+      Path file = folder.resolve("settings");
+      Disk.write(file, text().includeOwn() + "\n" + Text.ofLines(text().shared()));
+      return value(name, file);
+    } finally {
+      Disk.deleteTree(folder);
+    }
+  }
+
   public void requireValid(Path file) {
     value("port", file);
   }

@@ -14,8 +14,6 @@ import java.util.List;
 /** Checks the tables and indexes of a restored copy, and asks it the user's query. */
 public record CopyCheck(Instance pg, Postmaster server) {
 
-  private static final String NO_TIME_LIMITS = "-c statement_timeout=0 -c lock_timeout=0";
-
   public void run() {
     Path program = pg.postgres().resolveSibling("pg_amcheck");
     if (!Files.isExecutable(program)) {
@@ -45,7 +43,7 @@ public record CopyCheck(Instance pg, Postmaster server) {
     Command.Result result =
         new Psql(pg, "host=" + SettingsText.quote(server.socket()) + " port=" + server.port())
             .asClientOf(database)
-            .withEnvironment("PGOPTIONS", NO_TIME_LIMITS)
+            .withEnvironment("PGOPTIONS", Psql.withoutTimeLimits(pg.programVersion()))
             .run("\\pset fieldsep_zero\n\\getenv query KOI_DRILL_QUERY\nSELECT :'query' \\gexec\n");
     if (!result.ok()) {
       throw new Failure(

@@ -21,8 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Psql {
   /** The checks do not depend on what is set for the role or the database. */
   private static final String OPTIONS =
-      "-c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0"
-          + " -c client_min_messages=warning -c jit=off -c role=none"
+      "-c search_path=pg_catalog -c client_min_messages=warning -c jit=off -c role=none"
           + " -c default_transaction_isolation=read\\ committed"
           + " -c idle_session_timeout=0 -c idle_in_transaction_session_timeout=0"
           + " -c standard_conforming_strings=on";
@@ -45,7 +44,12 @@ public final class Psql {
   }
 
   private static String options(Instance pg) {
-    return pg.dataVersion() >= 17 ? OPTIONS + " -c transaction_timeout=0" : OPTIONS;
+    return OPTIONS + " " + withoutTimeLimits(pg.dataVersion());
+  }
+
+  static String withoutTimeLimits(long version) {
+    return "-c statement_timeout=0 -c lock_timeout=0"
+        + (version >= 17 ? " -c transaction_timeout=0" : "");
   }
 
   static String writableOptions(Instance pg) {

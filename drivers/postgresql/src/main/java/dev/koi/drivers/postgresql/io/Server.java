@@ -120,6 +120,11 @@ public record Server(Instance pg) {
     find("archiver").forEach(pid -> Processes.signal(pg.call(), pid, "USR1"));
   }
 
+  /** On a quiet standby it sleeps for up to 30 s, also while a promotion waits for it. */
+  public void wakeSummarizer() {
+    find("walsummarizer").forEach(pid -> Processes.signal(pg.call(), pid, "USR1"));
+  }
+
   /** Shuts down cleanly if that ends in time. No process is left on return. */
   public void stopFast(Duration limit) {
     stop("fast", limit);

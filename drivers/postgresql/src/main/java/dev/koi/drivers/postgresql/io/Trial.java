@@ -9,10 +9,12 @@ import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.Segments;
+import dev.koi.drivers.postgresql.plan.SettingsRules;
 import dev.koi.drivers.postgresql.plan.SettingsText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -52,14 +54,19 @@ public final class Trial implements AutoCloseable {
         !data.isUsable() || pg.call().changes("LOCALE", "ENCODING", "CHECKSUMS", "POSTGRES");
     if (testsInitdb || !startsWithoutCatalogs(segments)) {
       initdb(segments);
-      start(folder.resolve("log"), List.of());
+      requireReplication(_ -> true);
+      start(folder.resolve("log"), relativeTlsFiles());
     }
   }
 
-  /** The lack of catalogs may be why it does not, so only a whole database can refuse a change. */
+  /**
+   * The lack of catalogs or of the data directory's TLS files may be why it does not, so only a
+   * whole database can refuse a change.
+   */
   private boolean startsWithoutCatalogs(Segments segments) {
     try {
       BareDirectory.create(pg, directory, segments);
+      requireReplication(name -> SettingsRules.mayChange(pg.call(), name));
       start(folder.resolve("bare.log"), List.of("autovacuum=off", "restart_after_crash=off"));
       return true;
     } catch (Failure _) {
@@ -68,16 +75,19 @@ public final class Trial implements AutoCloseable {
     }
   }
 
-  private void start(Path log, List<String> overrides) {
-    if (ask("wal_level").equals("minimal")) {
+  private void requireReplication(Predicate<String> inQuestion) {
+    if (inQuestion.test("wal_level") && ask("wal_level").equals("minimal")) {
       throw new Failure("settings: replication needs wal_level replica or logical.");
     }
     for (String name : List.of("max_wal_senders", "max_replication_slots")) {
-      if (Text.number(name, ask(name)) < 3) {
+      if (inQuestion.test(name) && Text.number(name, ask(name)) < 3) {
         throw new Failure("settings: replication and koi's checks need " + name + " of 3 or more.");
       }
     }
-    List<String> settings = settings();
+  }
+
+  private void start(Path log, List<String> overrides) {
+    List<String> settings = new ArrayList<>(settings());
     settings.addAll(overrides);
     try (SideServer server = new SideServer(pg, directory, log, settings)) {
       // A library that was loaded only warns of a misspelt setting of its own.
@@ -102,17 +112,19 @@ public final class Trial implements AutoCloseable {
   }
 
   private List<String> settings() {
-    List<String> settings =
-        new ArrayList<>(
-            List.of(
-                "config_file=" + settingsFile,
-                "hba_file=" + folder.resolve("pg_hba.conf"),
-                "ident_file=" + directory.resolve("pg_ident.conf"),
-                "external_pid_file=" + folder.resolve("pid"),
-                "unix_socket_directories=" + folder,
-                "shared_buffers=16MB",
-                "archive_mode=off",
-                "fsync=off"));
+    return List.of(
+        "config_file=" + settingsFile,
+        "hba_file=" + folder.resolve("pg_hba.conf"),
+        "ident_file=" + directory.resolve("pg_ident.conf"),
+        "external_pid_file=" + folder.resolve("pid"),
+        "unix_socket_directories=" + folder,
+        "shared_buffers=16MB",
+        "archive_mode=off",
+        "fsync=off");
+  }
+
+  private List<String> relativeTlsFiles() {
+    List<String> settings = new ArrayList<>();
     for (String kind : List.of("cert", "key", "ca", "crl", "dh_params")) {
       String name = "ssl_" + kind + "_file";
       String file = ask(name);

@@ -123,6 +123,11 @@ public record HealthRules(Invocation call, ServerFacts server) {
               Finding.notice(
                   "These settings are ignored, because koi manages them: " + value, "remove them");
           case "logical" -> unsafeSlots(value);
+          case "unsynchronized" ->
+              Finding.notice(
+                  node + " does not copy the master's logical slots, so a failover could lose them",
+                  "leave sync_replication_slots and hot_standby_feedback on, and let each slot's"
+                      + " consumer read on; the server's log there has the cause");
           case "published" ->
               Finding.notice(
                   "The probe writes nothing, because the publication "

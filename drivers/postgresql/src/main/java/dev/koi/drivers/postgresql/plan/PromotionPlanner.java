@@ -11,12 +11,17 @@ public final class PromotionPlanner {
   public enum Limits {
     UNCHANGED,
     KEPT_FOR_LOGICAL_SLOT,
+    KEPT_FOR_SUMMARIZER,
     LOWERED_BY_RESTART
   }
 
-  public static Limits limits(boolean loweringIsDue, long version, boolean hasLogicalSlot) {
+  public static Limits limits(
+      boolean loweringIsDue, long version, boolean hasLogicalSlot, boolean awaitsSummaries) {
     if (!loweringIsDue) {
       return Limits.UNCHANGED;
+    }
+    if (awaitsSummaries) {
+      return Limits.KEPT_FOR_SUMMARIZER;
     }
     return version >= 16 && hasLogicalSlot
         ? Limits.KEPT_FOR_LOGICAL_SLOT

@@ -72,10 +72,26 @@ public final class SettingsRules {
 
   private static boolean introduces(
       Invocation call, String name, String values, UnaryOperator<String> current) {
-    return has(call, name, values)
-        && Text.lines(call.get("KOI_CHANGED")).stream()
-            .anyMatch(("settings." + name)::equalsIgnoreCase)
-        && !current.apply(name).matches(values);
+    return has(call, name, values) && mayChange(call, name) && !current.apply(name).matches(values);
+  }
+
+  /** Whether the change that is validated can give this setting another value. */
+  public static boolean mayChange(Invocation call, String name) {
+    return call.changes("CONFIG_DIR")
+        || (name.equals("wal_level") && call.changes("LOGICAL_SLOTS"))
+        || Text.lines(call.get("KOI_CHANGED")).stream()
+            .anyMatch(("settings." + name)::equalsIgnoreCase);
+  }
+
+  /** A server with a logical slot does not start with a lower wal_level. */
+  public static Optional<String> unusableSlots(List<String> logicalSlots, String walLevel) {
+    return logicalSlots.isEmpty() || walLevel.equals("logical")
+        ? Optional.empty()
+        : Optional.of(
+            "With wal_level %s the server would not start again, because it has the logical slots %s."
+                    .formatted(walLevel, String.join(", ", logicalSlots))
+                + " Drop them first with pg_drop_replication_slot; the standbys then drop their"
+                + " copies.");
   }
 
   /** Refuses what does not fit together, or does not suit this version of the server. */

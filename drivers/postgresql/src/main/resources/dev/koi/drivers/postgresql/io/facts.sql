@@ -31,6 +31,13 @@ SELECT concat_ws(E'\n',
 -- These two variables come from unsafe-slots.sql and probe-published.sql.
 SELECT 'logical ' || :'unsafe_slots' WHERE :'unsafe_slots' <> '';
 
+-- The worker needs some time after the receiver has started.
+SELECT 'unsynchronized' FROM pg_stat_activity
+  WHERE :logical_slots AND backend_type = 'walreceiver'
+    AND ('off' IN (current_setting('sync_replication_slots', true), current_setting('hot_standby_feedback'))
+      OR backend_start < now() - interval '1 minute'
+        AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'slotsync worker'));
+
 SELECT 'published ' || translate(:'publication', E'\r\n', '  ')
   WHERE :'publication' <> '' AND to_regnamespace('koi_probe') IS NOT NULL AND NOT pg_is_in_recovery();
 

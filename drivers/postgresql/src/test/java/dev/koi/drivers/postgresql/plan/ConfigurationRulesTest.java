@@ -35,6 +35,31 @@ class ConfigurationRulesTest {
     assertThat(SettingsRules.unhealthy(call, _ -> now).orElse("accepted")).contains(answer);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "settings.WAL_level, true",
+    "LOGICAL_SLOTS, true",
+    "CONFIG_DIR, true",
+    "settings.work_mem, false"
+  })
+  void whatCanChangeTheWalLevel(String changed, boolean can) {
+    assertThat(
+            SettingsRules.mayChange(
+                Examples.call("validate", "KOI_CHANGED=" + changed), "wal_level"))
+        .isEqualTo(can);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "audit, replica, logical slots audit",
+    "audit, logical, accepted",
+    "'', replica, accepted"
+  })
+  void aLogicalSlotNeedsItsWalLevel(String slots, String level, String answer) {
+    assertThat(SettingsRules.unusableSlots(Text.words(slots), level).orElse("accepted"))
+        .contains(answer);
+  }
+
   @Test
   void theArchiveCommandWaitsForAStandbyAndCannotBeReplaced() {
     Parameters parameters =

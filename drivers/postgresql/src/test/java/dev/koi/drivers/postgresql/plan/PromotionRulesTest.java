@@ -31,12 +31,14 @@ class PromotionRulesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "false, 17, false, UNCHANGED",
-    "true, 15, true, LOWERED_BY_RESTART",
-    "true, 16, true, KEPT_FOR_LOGICAL_SLOT"
+    "false, 17, false, true, UNCHANGED",
+    "true, 17, false, true, KEPT_FOR_SUMMARIZER",
+    "true, 15, true, false, LOWERED_BY_RESTART",
+    "true, 16, true, false, KEPT_FOR_LOGICAL_SLOT"
   })
-  void limits(boolean due, long version, boolean slot, PromotionPlanner.Limits limits) {
-    assertThat(PromotionPlanner.limits(due, version, slot)).isEqualTo(limits);
+  void limits(
+      boolean due, long version, boolean slot, boolean summaries, PromotionPlanner.Limits limits) {
+    assertThat(PromotionPlanner.limits(due, version, slot, summaries)).isEqualTo(limits);
   }
 
   @ParameterizedTest

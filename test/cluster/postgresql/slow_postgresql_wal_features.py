@@ -1,0 +1,40 @@
+"""Logical slots and WAL summaries must not keep a server from starting or from being promoted."""
+
+from postgresql_scripts import PROGRAMS, BusyCase
+
+
+class WalFeaturesTest(BusyCase):
+    def require_17(self) -> None:
+        if not (PROGRAMS / "pg_walsummary").exists():
+            self.skipTest("needs PostgreSQL 17 or newer")
+
+    def test_wal_level_stays_while_a_logical_slot_exists(self) -> None:
+        a = self.a
+        a.variables["KOI_SETTINGS"] = "wal_level=logical"
+        self.form()
+        a.sql("SELECT pg_create_logical_replication_slot('audit', 'pgoutput')")
+        removal = {"KOI_SETTINGS": "", "KOI_CHANGED": "settings.wal_level"}
+        self.assertIn("it has the logical slots audit", a.run("./validate", code=1, **removal))
+        a.sql("SELECT pg_drop_replication_slot('audit')")
+        self.assertEqual("", a.run("./validate", **removal))
+
+    def test_standby_that_copies_no_slots_is_named(self) -> None:
+        self.require_17()
+        a, b = self.a, self.b
+        a.variables["LOGICAL_SLOTS"] = b.variables["LOGICAL_SLOTS"] = "true"
+        self.form(b)
+        self.assertNotIn("does not copy", b.status(a))
+        b.variables["KOI_SETTINGS"] = "hot_standby_feedback=off"
+        b.run("./reload")
+        self.assertIn("does not copy the master's logical slots", b.status(a))
+
+    def test_limits_stay_if_the_promotion_needs_the_summarizer(self) -> None:
+        self.require_17()
+        a, b = self.a, self.b
+        self.form_with("summarize_wal = on; archive_mode = on; archive_command = 'true'", b)
+        b.run("touch", b.state / "lower_limits")
+        a.demote("move")
+        b.position()
+        self.assertIn("keeps its higher limits", b.promote(2))
+        b.sql("INSERT INTO t VALUES (2)")
+        self.assertEqual("1 2", b.rows())
