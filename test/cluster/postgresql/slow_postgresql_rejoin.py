@@ -59,6 +59,18 @@ class RewindTest(RejoinCase):
         progress = [line for line in output.splitlines() if line.startswith("KOI_PROGRESS")]
         self.assertEqual([], [line for line in progress if "(This node has WAL that" not in line])
 
+    def test_rewound_node_streams_the_last_wal_of_a_quiet_master(self) -> None:
+        a, b = self.a, self.b
+        self.form_with("", b)
+        self.diverge()
+        write_wal(b, 6)
+        b.sql("SELECT pg_switch_wal(); INSERT INTO t VALUES (2)")
+        # pg_rewind reads the master's position after it has copied the files.
+        current = b.sql("SELECT pg_walfile_name(pg_current_wal_lsn())")
+        a.follow(b, POSTGRES=a.wrapped(pg_rewind=f'pg_rewind "$@" && rm "$PGDATA/pg_wal/{current}"'))
+        self.await_rows(a, "1 2")
+        self.assertEqual([], a.set_aside())
+
     def test_slot_moves_on_while_a_rewound_node_replays(self) -> None:
         a, b = self.a, self.b
         self.form_with(LIMITS, b)

@@ -200,7 +200,7 @@ public final class Follow {
     boolean restarted = false;
     long replayed = 0;
     while (true) {
-      awaitConnections();
+      awaitConnections(supply);
       data.markComplete();
       supply.handOverWhenReplayed(replayed);
       List<String> answer =
@@ -237,10 +237,11 @@ public final class Follow {
   }
 
   /** Until the first connection, only the control file tells that a copy has become consistent. */
-  private void awaitConnections() {
+  private void awaitConnections(WalSupply supply) {
     ServerLog log = new ServerLog(pg);
     RecoveryWatch recovery = new RecoveryWatch(pg);
     while (server.isRecovering()) {
+      supply.handOverWhenReached(recovery);
       if (!recovery.advances()) {
         if (!data.isUnfinishedBackup(data.control())) {
           data.markComplete();

@@ -4,7 +4,9 @@ import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.kit.policy.StallWatch;
+import dev.koi.drivers.postgresql.facts.Segments;
 import java.util.List;
+import java.util.Optional;
 
 /** Watches the server's recovery, also while it accepts no connections. */
 public final class RecoveryWatch {
@@ -42,11 +44,16 @@ public final class RecoveryWatch {
     if (title("walreceiver").contains(" streaming ")) {
       bytes += Processes.ioBytes(startup, "rchar");
     }
-    return "WAL segment "
-        + Text.afterLast(title.replaceFirst(" waiting$", ""), " ")
-        + ", "
-        + (bytes >> 20)
-        + " MB of I/O";
+    return "WAL segment " + lastName(title) + ", " + (bytes >> 20) + " MB of I/O";
+  }
+
+  /** The segment that the server replays or waits for. */
+  public Optional<String> segment() {
+    return Optional.of(lastName(title("startup"))).filter(Segments::isSegment);
+  }
+
+  private static String lastName(String title) {
+    return Text.afterLast(title.replaceFirst(" waiting$", ""), " ");
   }
 
   public boolean hasBegunReplay() {

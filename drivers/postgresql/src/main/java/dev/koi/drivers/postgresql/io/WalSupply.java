@@ -152,6 +152,19 @@ public final class WalSupply implements AutoCloseable {
     }
   }
 
+  /**
+   * The same before the server is consistent. The WAL that it needs for that may end in a segment
+   * which a quiet master does not complete.
+   */
+  public void handOverWhenReached(RecoveryWatch recovery) {
+    if (receiver != null) {
+      recovery
+          .segment()
+          .filter(name -> WalRules.reachesReceiver(name, Disk.names(folder()), facts.segments()))
+          .ifPresent(_ -> close());
+    }
+  }
+
   /** Whether the driver's own receiver holds the slot. */
   public boolean isReceiving() {
     return receiver != null;

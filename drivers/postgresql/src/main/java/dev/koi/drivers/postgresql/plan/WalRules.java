@@ -108,6 +108,15 @@ public final class WalRules {
         || received.contains(segments.name(end.timeline(), end.lsn() + segments.size() - 1));
   }
 
+  /**
+   * Whether replay has reached the segment that pg_receivewal is still writing among these files.
+   */
+  public static boolean reachesReceiver(String replaying, List<String> files, Segments segments) {
+    return files.stream()
+        .filter(file -> file.endsWith(".partial"))
+        .anyMatch(file -> segments.start(Text.before(file, ".")) == segments.start(replaying));
+  }
+
   /** Replaces %p, %f and %% as the server does. */
   public static String expand(String command, String path) {
     return Pattern.compile("%[pf%]")

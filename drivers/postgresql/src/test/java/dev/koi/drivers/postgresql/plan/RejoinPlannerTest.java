@@ -167,4 +167,15 @@ class RejoinPlannerTest {
                 Examples.files(received), new Position(2, Lsn.parse(end)), Examples.SEGMENTS))
         .isEqualTo(continues);
   }
+
+  @ParameterizedTest
+  @CsvSource({"3:5, false", "3:6, true", "2:6, true"})
+  void theServerTakesTheSlotAtTheUnfinishedSegment(String replaying, boolean takes) {
+    List<String> received = Examples.files("3:5 3:6");
+    List<String> files = List.of("epoch", received.getFirst(), received.getLast() + ".partial");
+    assertThat(
+            WalRules.reachesReceiver(
+                Examples.files(replaying).getFirst(), files, Examples.SEGMENTS))
+        .isEqualTo(takes);
+  }
 }
