@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import pwd
 import shutil
 import signal
 import socket
@@ -11,11 +10,12 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from driver_scripts import NODE_NAMES, install_service, spawn_script, sync_variables
+
 from harness.machines import ROOT, demo
 from harness.mariadb_client import Connection, application, server_program
 
 TEMPLATE = ROOT / "templates/mariadb"
-LIB = Path(os.environ.get("KOI_TEST_LIB") or (ROOT / "build/drivers").resolve().parent)
 ACTIONS = "start promote position follow sync reload validate reinit prune backup list-backups restore copy"
 PATIENCE = 180
 SERVER = server_program()
@@ -31,38 +31,20 @@ class Node:
     def __init__(self, folder, name, number, port):
         self.name, self.address, self.port = name, f"127.0.0.{10 + number}", port
         self.root, self.data, self.variables = folder, folder / f"data{number}", {}
-        self.state = self.data / ".koi"
+        self.state, self.service = self.data / ".koi", folder / "service"
         self.data.mkdir()
         shutil.chown(self.data, "mysql")
 
     def spawn(self, *command, **variables):
         environment = {
-            "PATH": os.environ["PATH"],
-            "KOI_DEMO": str(self.root),
-            "KOI_DEMO_NODE": self.name,
-            "KOI_NODE": self.name,
             "KOI_USER": "mysql",
-            "KOI_LIB": str(self.root / "lib"),
             "KOI_SERVICE": "mariadb",
             "MARIADBD": str(SERVER),
             "MARIADB_DATA": str(self.data),
             "MARIADB_CONFIG": str(self.root / "my.cnf"),
             "MARIADB_PORT": str(self.port),
-            "LISTEN": self.address,
-            **{key: str(value) for key, value in (self.variables | variables).items()},
         }
-        user = pwd.getpwnam("mysql")
-        return subprocess.Popen(
-            command,
-            cwd=self.root / "service",
-            env=environment,
-            user=user.pw_uid,
-            group=user.pw_gid,
-            text=True,
-            start_new_session=True,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-        )
+        return spawn_script(self, "mysql", command, environment | self.variables | variables)
 
     def finish(self, process, code=0):
         output = process.communicate(timeout=PATIENCE)[0]
@@ -113,6 +95,12 @@ class Node:
             return (text in self.status(master, **variables)) == present
 
         demo.await_that(found, PATIENCE, f"{self.name} reports {text}: {present}", 0.3)
+
+    def await_unfit(self, master):
+        def is_unfit():
+            return self.spawn("./status", KOI_MASTER=master.name).wait() == 93
+
+        demo.await_that(is_unfit, PATIENCE, f"{self.name} reports 93", 0.5)
 
     def demote(self, reason):
         output = self.run("./demote", KOI_REASON=reason, KOI_DEADLINE_MS=120000)
@@ -170,31 +158,18 @@ class Node:
         return Connection(str(socket_file), 60)
 
 
-def sync_variables(standbys):
-    names = " ".join(each.name for each in standbys)
-    return {"KOI_SYNC_STANDBYS": names, "KOI_SYNC_REPLICAS": min(1, len(standbys))}
-
-
 @unittest.skipIf(os.geteuid() != 0 or SERVER is None, "needs root, mariadb-server and mariadb-backup")
 class ScriptsCase(unittest.TestCase):
     def setUp(self):
         self.folder = folder = Path(tempfile.mkdtemp(prefix="koi-maria-", dir="/tmp"))
         self.addCleanup(shutil.rmtree, folder)
         self.addCleanup(demo.kill_marked, folder)
-        folder.chmod(0o755)
-        shutil.copytree(TEMPLATE, folder / "service")
-        for shared in ("common.sh", "driver.sh"):
-            shutil.copy(TEMPLATE.parent / shared, folder / "service")
+        install_service(folder, TEMPLATE)
         for action in ACTIONS.split():
             (folder / "service" / action).symlink_to("service")
-        shutil.copytree(LIB / "drivers", folder / "lib/drivers")  # the checkout may be private
-        shutil.copy(LIB / "koi-guard", folder / "lib")
-        (folder / "service/secrets").mkdir()
-        (folder / "service/secrets/replication").write_text("5ecre7" * 10 + "\n")
         (folder / "my.cnf").write_text(SMALL + f"basedir = {SERVER.parents[1]}\n")
         port = demo.free_ports(socket.SOCK_STREAM, 1)[0]
-        names = ("db-1", "Db.2", "c'\"),*")
-        self.a, self.b, self.c = (Node(folder, name, n, port) for n, name in enumerate(names, 1))
+        self.a, self.b, self.c = (Node(folder, name, n, port) for n, name in enumerate(NODE_NAMES, 1))
 
     def form(self, *standbys):
         """Makes a the primary of these standbys, with row 1 and a user who has all privileges."""

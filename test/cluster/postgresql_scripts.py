@@ -1,21 +1,19 @@
 """Runs the scripts of the PostgreSQL template as koi would, with real servers on loopback."""
 
 import os
-import pwd
 import re
 import shutil
 import socket
-import subprocess
 import tempfile
 import unittest
 from pathlib import Path
+
+from driver_scripts import NODE_NAMES, install_service, spawn_script, sync_variables
 
 from harness.machines import ROOT, demo
 from harness.pgclient import server_programs
 
 TEMPLATE = ROOT / "templates/postgresql"
-LIB = (ROOT / "build/drivers").resolve().parent
-PASSWORD = "5ecre7" * 10
 PATIENCE = 180
 PROGRAMS = server_programs()
 MEGABYTE = "SELECT pg_logical_emit_message(true, 'test', repeat('x', 8000)) FROM generate_series(1, 128);"
@@ -33,32 +31,14 @@ class Replica:
 
     def spawn(self, *command, **variables):
         environment = {
-            "PATH": os.environ["PATH"],
-            "KOI_DEMO": str(self.root),
-            "KOI_DEMO_NODE": self.name,
-            "KOI_NODE": self.name,
             "KOI_EPOCH": "1",
-            "KOI_LIB": str(self.root / "lib"),
             "KOI_SERVICE": "postgresql",
             "POSTGRES": str(PROGRAMS / "postgres"),
             "PGDATA": str(self.data),
             "PGPORT": str(self.port),
-            "LISTEN": self.address,
             "SOCKET_DIR": str(self.folder),
-            **{key: str(value) for key, value in (self.variables | variables).items()},
         }
-        user = pwd.getpwnam("postgres")
-        return subprocess.Popen(
-            command,
-            cwd=self.service,
-            env=environment,
-            user=user.pw_uid,
-            group=user.pw_gid,
-            text=True,
-            start_new_session=True,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-        )
+        return spawn_script(self, "postgres", command, environment | self.variables | variables)
 
     def run(self, *command, code=0, **variables):
         process = self.spawn(*command, **variables)
@@ -148,30 +128,17 @@ def children_of(pid):
     return [int(word) for word in Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]
 
 
-def sync_variables(standbys):
-    names = " ".join(each.name for each in standbys)
-    return {"KOI_SYNC_STANDBYS": names, "KOI_SYNC_REPLICAS": min(1, len(standbys))}
-
-
 @unittest.skipIf(os.geteuid() != 0 or PROGRAMS is None, "needs root and the package postgresql")
 class ScriptsCase(unittest.TestCase):
     def setUp(self):
         folder = Path(tempfile.mkdtemp(prefix="koi-pg-", dir="/tmp"))
         self.addCleanup(shutil.rmtree, folder)
-        folder.chmod(0o755)
-        shutil.copytree(TEMPLATE, folder / "service")
-        for shared in ("certificates.sh", "common.sh", "driver.sh"):
-            shutil.copy(TEMPLATE.parent / shared, folder / "service")
-        shutil.copytree(LIB / "drivers", folder / "lib/drivers")  # the checkout may be private
-        shutil.copy(LIB / "koi-guard", folder / "lib")
+        install_service(folder, TEMPLATE)
         self.addCleanup(demo.kill_marked, folder)
         (folder / "scratch").mkdir()
         shutil.chown(folder / "scratch", "postgres")
-        (folder / "service/secrets").mkdir()
-        (folder / "service/secrets/replication").write_text(PASSWORD + "\n")
         port = demo.free_ports(socket.SOCK_STREAM, 1)[0]
-        names = ("db-1", "Db.2", "c'\"),*")
-        self.a, self.b, self.c = (Replica(folder, name, n, port) for n, name in enumerate(names, 1))
+        self.a, self.b, self.c = (Replica(folder, name, n, port) for n, name in enumerate(NODE_NAMES, 1))
         for replica in (self.a, self.b, self.c):
             self.addCleanup(replica.run, "./stop", KOI_REASON="emergency")
 

@@ -7,7 +7,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from postgresql_scripts import LIB, TEMPLATE
+from driver_scripts import LIB
+from postgresql_scripts import TEMPLATE
 
 
 class CopiesInUseTest(unittest.TestCase):

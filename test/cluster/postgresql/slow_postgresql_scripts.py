@@ -6,7 +6,8 @@ from contextlib import ExitStack
 
 from harness.machines import demo
 from harness.pgclient import Connection, DatabaseError
-from postgresql_scripts import INSERT_POSITION, PASSWORD, PROGRAMS, ScriptsCase, sync_variables
+from driver_scripts import PASSWORD, sync_variables
+from postgresql_scripts import INSERT_POSITION, PROGRAMS, ScriptsCase
 
 
 class ScriptsTest(ScriptsCase):

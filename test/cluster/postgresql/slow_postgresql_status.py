@@ -6,7 +6,8 @@ import signal
 import subprocess
 
 from harness.machines import ROOT, demo
-from postgresql_scripts import PATIENCE, PROGRAMS, ScriptsCase, sync_variables
+from driver_scripts import sync_variables
+from postgresql_scripts import PATIENCE, PROGRAMS, ScriptsCase
 
 LAST_RELEASE = "2a4f82ef"
 SYNC_STATES = "SELECT string_agg(sync_state, ' ') FROM pg_stat_replication"
