@@ -32,3 +32,15 @@ read_clock() {
   read -r now _ </proc/uptime
   now=$((${now%.*} * 1000 + (1${now#*.} - 100) * 10))
 }
+
+# await_exit MILLISECONDS: whether the server `pid` ended in that time, by the template's is_server_process.
+# shellcheck disable=SC2154
+await_exit() {
+  read_clock
+  exit_end=$((now + $1))
+  while is_server_process "$pid"; do
+    read_clock
+    [ "$now" -lt "$exit_end" ] || return 1
+    sleep 0.003
+  done
+}

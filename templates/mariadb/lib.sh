@@ -15,14 +15,14 @@ STATE=$MARIADB_DATA/.koi
 DRIVER_NAME=mariadb DRIVER_KEY=$MARIADB_DATA
 
 # Only live processes have a working directory, so this is false for a zombie and for a reused pid.
-is_server() {
+is_server_process() {
   [ "/proc/$1/cwd" -ef "$MARIADB_DATA" ] && { read -r program <"/proc/$1/comm"; } 2>/dev/null &&
     { [ "$program" = mariadbd ] || [ "$program" = mysqld ]; }
 }
 
 # Sets `pid` to the server that koi has started, if that runs.
 find_own_server() {
-  { read -r pid <"$STATE/pid"; } 2>/dev/null && is_server "$pid"
+  { read -r pid <"$STATE/pid"; } 2>/dev/null && is_server_process "$pid"
 }
 
 # Sets `pid` to a server in the data directory, whoever has started it.
@@ -30,20 +30,9 @@ find_server() {
   find_own_server && return 0
   for process in /proc/[0-9]*; do
     pid=${process#/proc/}
-    if is_server "$pid"; then return 0; fi
+    if is_server_process "$pid"; then return 0; fi
   done
   return 1
-}
-
-# await_exit MILLISECONDS: whether the server ended in that time.
-await_exit() {
-  read_clock
-  exit_end=$((now + $1))
-  while is_server "$pid"; do
-    read_clock
-    [ "$now" -lt "$exit_end" ] || return 1
-    sleep 0.01
-  done
 }
 
 # A standby that was just named is about to log in again. If the server ended meanwhile, that standby would
@@ -75,6 +64,8 @@ $before
 
 # stop_server move|stop|kill MILLISECONDS: no server is left on return.
 stop_server() {
+  # A server that gets SIGTERM while it starts may never end.
+  if [ -e "$STATE/starting" ] && find_own_server; then set -- kill; fi
   if [ "$1" = kill ] || ! find_server; then
     :
   elif [ ! -e "$MARIADB_DATA/koi_primary" ] || ! find_own_server; then

@@ -45,17 +45,6 @@ control_says() {
   "$BIN/pg_controldata" -D "$PGDATA" | grep -qx "$1"
 }
 
-# await_exit MILLISECONDS: whether the postmaster ended in that time.
-await_exit() {
-  read_clock
-  exit_end=$((now + $1))
-  while is_server_process "$pid"; do
-    read_clock
-    [ "$now" -lt "$exit_end" ] || return 1
-    sleep 0.003
-  done
-}
-
 # Ends the sessions, writes a checkpoint and sends all WAL to the standbys. The server would wait long for
 # a standby that is unreachable, so it gets only two more seconds once the checkpoint is written.
 stop_fast() {

@@ -54,6 +54,24 @@ class BackupTest(ScriptsCase):
         a.promote()
         a.await_rows("1 2 3")
 
+    def test_copy_has_its_own_file_of_a_table_with_a_data_directory(self):
+        a, outside = self.a, self.b.data
+        self.form()
+        a.sql("DROP TABLE app.written", f"CREATE TABLE app.written (id int) DATA DIRECTORY '{outside}'")
+        a.insert(1)
+        a.run("./backup")
+        a.sql(f"CREATE TABLE app.later (id int) DATA DIRECTORY '{outside}'")
+        a.insert(2)
+        a.run("./restore", KOI_RESTORE="check", KOI_RESTORE_TO="latest")
+        self.assertEqual("1 2", self.rows_of_copy(a, "latest"))
+        self.assertEqual(["later.ibd", "written.ibd"], sorted(file.name for file in outside.glob("app/*")))
+
+    def test_standby_without_the_shared_folder_is_named(self):
+        a, b = self.a, self.b
+        self.form(b)
+        b.await_status(a, "does not see the master's backups", BACKUP_FOLDER=self.c.data)
+        b.await_status(a, "KOI_PROBLEM", present=False)
+
     def test_restore_crosses_a_failover_and_can_be_undone(self):
         a, b = self.a, self.b
         self.form(b)

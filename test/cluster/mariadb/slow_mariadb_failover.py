@@ -166,9 +166,7 @@ class FailoverTest(ScriptsCase):
         a, b, c = self.a, self.b, self.c
         self.form(b, c)
         a.sync(b)
-        demo.await_that(
-            lambda: c.spawn("./status", KOI_MASTER=a.name).wait() == 93, PATIENCE, "c sees it", 0.3
-        )
+        c.await_unfit(a)
         c.follow(a)
         b.position()
         first = self.begin_insert(a, 2)
@@ -206,7 +204,7 @@ class FailoverTest(ScriptsCase):
         (session,) = a.sql("SELECT id FROM information_schema.processlist WHERE user = 'app'").split()
         a.sql(f"KILL QUERY {session}")
         self.assertTrue(waiting.has_answer(60))
-        self.assertIn("a commit was interrupted", a.status(a))
+        self.assertIn("ended without an acknowledgement", a.status(a))
         self.assertIn("KOI_UNPROTECTED", a.run("./position", KOI_POSITION="monitor"))
         a.sql("SET GLOBAL rpl_semi_sync_master_enabled = OFF, GLOBAL sync_binlog = 0")
         self.assertIn("changed outside koi", a.status(a))

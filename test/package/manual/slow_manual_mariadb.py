@@ -16,7 +16,9 @@ KEEPALIVED = """vrrp_instance db {
   interface lan
   virtual_router_id 5
   priority PRIORITY
-  virtual_ipaddress { 192.0.2.10/24 }
+  virtual_ipaddress {
+    192.0.2.10/24
+  }
 }
 """
 
@@ -57,6 +59,7 @@ class MariadbTest(slow_manual.ManualCase):
             machine.run("systemctl enable --now keepalived")
         a.run('mariadb -e "CREATE DATABASE app; CREATE TABLE app.notes AS SELECT 1 AS n"')
         eventually(lambda: len(self.where("mariadb -e 'SELECT n FROM app.notes'")) == 2, "b has the table")
+        eventually(lambda: self.where("ip address | grep 192.0.2.10/") == ["a"], "a has the address")
         self.page("mariadb/existing.md").finish()
         self.assertEqual(["a", "b"], self.where("mariadb -e 'SELECT n FROM app.notes'"))
         self.assertEqual([], self.where("ls -d /var/lib/mysql/.koi/old-*"))

@@ -45,8 +45,8 @@ public final class MariadbDriver implements Driver {
       case "position" -> new ReportPosition(db, local).run();
       case "start" -> new Start(db).run();
       case "follow" -> new Follow(db).run();
-      case "promote" -> new Promote(db).run();
-      case "sync" -> new Sync(db).run();
+      case "promote" -> new Promote(db, local).run();
+      case "sync" -> new Sync(db, local).run();
       case "reload" -> new Reload(db).run();
       case "check" -> new Check(db).installation();
       case "validate" -> new Check(db).settings();

@@ -45,7 +45,7 @@ public record Backup(Instance db) {
       throw new Failure("The backup failed: " + BackupTool.cause(Text.lines(result.errors())));
     }
     long time = Instant.now().getEpochSecond() + 1;
-    GtidState tips = tool.prepare(folder);
+    GtidState tips = tool.prepare(folder, server::connect);
     new Command(db.call(), "sync", "-f", folder).run().orFail("Cannot flush " + folder);
     Time.sleep(Math.max(0, time * 1000 - Instant.now().toEpochMilli()));
     new Archiver(db).run();

@@ -56,6 +56,10 @@ public final class Follow {
     if (plan.step() == RejoinPlan.Step.RECOVER) {
       plan = recover(plan);
     }
+    if (plan == RejoinPlan.WITHIN_HISTORY && !server.isReady()) {
+      new Starter(db).start();
+      plan = plan(); // recovery may have finished DDL that the log did not have
+    }
     if (plan.step() == RejoinPlan.Step.REFUSE) {
       throw new Failure(
           "%s. Run `%s`, which sets its data aside."
@@ -94,14 +98,22 @@ public final class Follow {
     }
     GtidState state = held();
     Map.of(
-            LocalData.Trait.USED, true,
-            LocalData.Trait.MEMBER, data.isMember(),
-            LocalData.Trait.WAS_REPLICA, db.has(Marker.KOI_WAS_REPLICA),
-            LocalData.Trait.UNRECOVERED, db.has(Marker.KOI_PRIMARY),
-            LocalData.Trait.ERRANT, data.ownWrites(state).isPresent(),
+            LocalData.Trait.USED,
+            true,
+            LocalData.Trait.MEMBER,
+            data.isMember(),
+            LocalData.Trait.WAS_REPLICA,
+            db.has(Marker.KOI_WAS_REPLICA),
+            LocalData.Trait.UNRECOVERED,
+            db.has(Marker.KOI_PRIMARY),
+            LocalData.Trait.ERRANT,
+            data.ownWrites(state).isPresent(),
+            LocalData.Trait.ONLY_BY_RECOVERY,
+            data.hasOnlyRecoveryWrites(state),
             LocalData.Trait.HANDED_BACK,
-                db.has(Marker.KOI_HANDED_BACK) || db.has(Marker.KOI_OUTDATED),
-            LocalData.Trait.REINIT, db.has(Marker.REINIT))
+            db.has(Marker.KOI_HANDED_BACK) || db.has(Marker.KOI_OUTDATED),
+            LocalData.Trait.REINIT,
+            db.has(Marker.REINIT))
         .forEach(
             (trait, applies) -> {
               if (applies) {

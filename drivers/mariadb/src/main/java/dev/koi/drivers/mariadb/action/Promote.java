@@ -6,6 +6,7 @@ import dev.koi.drivers.mariadb.io.Acknowledgements;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.DataDirectory;
 import dev.koi.drivers.mariadb.io.Instance;
+import dev.koi.drivers.mariadb.io.KeptConnection;
 import dev.koi.drivers.mariadb.io.Marker;
 import dev.koi.drivers.mariadb.io.Replication;
 import dev.koi.drivers.mariadb.io.Server;
@@ -17,13 +18,13 @@ import java.time.Instant;
 import java.util.List;
 
 /** Makes the server writable, after its commits wait as koi asks. Creates the first database. */
-public record Promote(Instance db) {
+public record Promote(Instance db, KeptConnection local) {
 
   public void run() {
     Assignment wanted = Assignment.requested(db.call());
     Server server = new Server(db);
     if (server.isPrimary() && db.has(Marker.ASSIGNMENT)) {
-      new Sync(db).run();
+      new Sync(db, local).run();
       try (Connection session = server.connect()) {
         if (!isOpen(session)) { // as after an interruption
           beginHistory(session, Server.applied(session));

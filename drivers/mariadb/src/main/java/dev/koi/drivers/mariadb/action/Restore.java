@@ -21,7 +21,7 @@ public record Restore(Instance db) {
   public void run() {
     String stage = db.call().require("KOI_RESTORE");
     switch (stage) {
-      case "check" -> db.out().line(planned().explanation());
+      case "check" -> planned();
       case "prepare" -> prepare(planned());
       case "install" -> install(db.call().require("KOI_RESTORE_ID"));
       default -> throw Failure.unparsable("the variable KOI_RESTORE", stage);
@@ -35,6 +35,7 @@ public record Restore(Instance db) {
   }
 
   private void prepare(Restorer restorer) {
+    db.out().line(restorer.explanation());
     DataDirectory data = new DataDirectory(db);
     discard();
     Path copy = data.emptyFolder(FOLDER);

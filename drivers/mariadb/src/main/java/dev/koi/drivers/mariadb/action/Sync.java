@@ -5,11 +5,12 @@ import dev.koi.drivers.kit.io.Locks;
 import dev.koi.drivers.mariadb.io.Acknowledgements;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.Instance;
+import dev.koi.drivers.mariadb.io.KeptConnection;
 import dev.koi.drivers.mariadb.io.Server;
 import dev.koi.drivers.mariadb.plan.Assignment;
 
 /** Makes commits wait for the standbys that koi names, and returns when that is in force. */
-public record Sync(Instance db) {
+public record Sync(Instance db, KeptConnection local) {
   /** A standby sees within one status interval that it is named. */
   private static final long GRACE_MILLIS = 2500;
 
@@ -20,15 +21,24 @@ public record Sync(Instance db) {
       throw new Failure("MariaDB is not running as the primary.");
     }
     try (Connection session = server.connect()) {
-      Acknowledgements acknowledgements = new Acknowledgements(db, session);
-      Locks.with(
-          Acknowledgements.lock(db),
-          () -> {
-            // After maintenance this may run before `status`, and must not hide a lapse.
-            acknowledgements.repair(session.sessions());
-            acknowledgements.assign(wanted, GRACE_MILLIS);
-            return true;
-          });
+      assign(session, wanted);
+    } catch (Failure e) {
+      if (Connection.codeOf(e) != Connection.TOO_MANY_CONNECTIONS) {
+        throw e;
+      }
+      local.ask(server, session -> assign(session, wanted)); // `status` waits meanwhile
     }
+  }
+
+  private boolean assign(Connection session, Assignment wanted) {
+    Acknowledgements acknowledgements = new Acknowledgements(db, session);
+    return Locks.with(
+        Acknowledgements.lock(db),
+        () -> {
+          // After maintenance this may run before `status`, and must not hide a lapse.
+          acknowledgements.repair(session.sessions());
+          acknowledgements.assign(wanted, GRACE_MILLIS);
+          return true;
+        });
   }
 }

@@ -17,6 +17,8 @@ public record LocalData(GtidState state, Set<Trait> traits) {
     UNRECOVERED,
     /** It has been written to while it was no master. */
     ERRANT,
+    /** No client has done that. */
+    ONLY_BY_RECOVERY,
     /** It was handed back, and has not been master since. */
     HANDED_BACK,
     /** The administrator has ordered a new copy. */

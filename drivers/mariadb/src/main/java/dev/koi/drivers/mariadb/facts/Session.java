@@ -20,8 +20,10 @@ public record Session(long id, String user, String command, String state, String
     return command.startsWith("Binlog Dump");
   }
 
+  /** A receiver gets its own command only after its first connection. */
   public boolean receivesLog() {
-    return command.equals("Slave_IO");
+    return command.equals("Slave_IO")
+        || (!isClient() && command.equals("Connect") && state.contains("master"));
   }
 
   public boolean writesRelayLog() {
@@ -34,5 +36,14 @@ public record Session(long id, String user, String command, String state, String
 
   public boolean awaitsBackupLock() {
     return statement.startsWith("BACKUP STAGE") && state.equals("Waiting for backup lock");
+  }
+
+  /** A statement such as GRANT keeps the accounts locked while it waits for its acknowledgement. */
+  public boolean readsAccounts() {
+    return statement.startsWith("SELECT User FROM mysql.global_priv WHERE User");
+  }
+
+  public boolean isLoggedIn() {
+    return isClient() && !user.equals("unauthenticated user");
   }
 }

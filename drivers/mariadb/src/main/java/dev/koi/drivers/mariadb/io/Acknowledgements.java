@@ -143,7 +143,7 @@ public record Acknowledgements(Instance db, Connection session) {
 
   private void admit(String account, String credential) {
     session.run(
-        "GRANT REPLICATION SLAVE ON *.* TO %s IDENTIFIED BY %s REQUIRE %s"
+        "GRANT REPLICATION SLAVE, CONNECTION ADMIN ON *.* TO %s IDENTIFIED BY %s REQUIRE %s"
             .formatted(
                 Sql.account(account), credential, db.authority().isPresent() ? "SSL" : "NONE"));
   }

@@ -51,7 +51,7 @@ public record Cloner(Instance db, Master master) {
                   master.host(), e instanceof EOFException ? "it broke off" : e.getMessage()),
           e);
     }
-    GtidState tips = new BackupTool(db).prepare(copy);
+    GtidState tips = new BackupTool(db).prepare(copy, () -> master.connect(10));
     Disk.write(Marker.KOI_BEHIND.in(copy), "");
     data.enrol(copy, master.facts().state().upTo(tips));
     return copy;

@@ -81,6 +81,7 @@ public record Configuration(Instance db) {
   public void write(Path file, ServerOptions options) {
     List<String> lines = new ArrayList<>(serviceLines(options));
     lines.addAll(OptionFile.standby(db.state().toString(), db.standbyId()));
+    lines.addAll(new OwnCertificate(db).optionLines(options));
     Disk.publish(file, Text.ofLines(lines));
   }
 

@@ -32,6 +32,8 @@ public final class Connection implements AutoCloseable {
   /** For a statement that only the script's time-out may end. */
   public static final int PATIENT = 86_400;
 
+  public static final int TOO_MANY_CONNECTIONS = 1040;
+
   private static final int USUAL_SECONDS = 20;
   private static final int PROTOCOL_41_WITH_PLUGINS = 0x88201;
   private static final int WITH_TLS = 0x800;

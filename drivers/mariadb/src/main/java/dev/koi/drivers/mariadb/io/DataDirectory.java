@@ -9,6 +9,7 @@ import dev.koi.drivers.mariadb.facts.Gtid;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.Row;
 import dev.koi.drivers.mariadb.facts.ServerOptions;
+import dev.koi.drivers.mariadb.plan.Identities;
 import dev.koi.drivers.mariadb.plan.OptionFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,6 +89,14 @@ public record DataDirectory(Instance db) {
                     db.call().node(),
                     new Gtid(id, id, last - count + 1).text(),
                     count > 1 ? " and later ones" : ""));
+  }
+
+  /** Whether crash recovery has written all of those, when it finished interrupted DDL. */
+  public boolean hasOnlyRecoveryWrites(GtidState state) {
+    return !db.has(Marker.KOI_OUTSIDE)
+        && state.entries().stream()
+            .filter(gtid -> gtid.domain() == db.standbyId() && gtid.sequence() > accepted())
+            .allMatch(gtid -> gtid.server() == Identities.RECOVERY_ID);
   }
 
   public long accepted() {

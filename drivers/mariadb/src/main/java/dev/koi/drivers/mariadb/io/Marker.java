@@ -11,6 +11,10 @@ public enum Marker {
   SOCKET,
   /** The service is started, but its server is down until {@code promote} or {@code follow}. */
   WAITING,
+  /** The server has not answered yet. A shutdown could hang, so it is killed instead. */
+  STARTING,
+  /** A primary's own max_connections, and what {@code status} has raised it to. */
+  RAISED_LIMIT,
   /** The next {@code follow} must clone. */
   REINIT,
   /** A copy is replacing the data: its folder, and the one that takes the old data. */
@@ -21,6 +25,8 @@ public enum Marker {
   PROMOTION,
   /** Why the last attempt to archive failed; empty if it did not. */
   ARCHIVE_ERROR,
+  /** Whether a standby has last found the master's files in the backup folder. */
+  SEES_REPOSITORY,
   /** When the last backup of this history ended. */
   LAST_BACKUP,
   /** Commits may have been acknowledged without a standby. It has the time and the cause. */
@@ -38,7 +44,7 @@ public enum Marker {
 
   /** This and the following ones move with the data. It has been master, or has followed one. */
   KOI_MEMBER,
-  /** The GTID state of data whose binary log koi has not begun yet. */
+  /** The GTID state of data whose binary log koi has not begun yet, or must begin anew. */
   KOI_SEED,
   /** It was a replica before koi saw it. */
   KOI_WAS_REPLICA,

@@ -1,6 +1,7 @@
 package dev.koi.drivers.mariadb.io;
 
 import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.Link;
 import dev.koi.drivers.mariadb.facts.MasterFacts;
@@ -11,8 +12,19 @@ import dev.koi.drivers.mariadb.plan.Sql;
 /** What a standby asks of the master's server. */
 public record Master(Instance db, String host) {
 
+  /** A master that is out of connections makes room at its next check. */
   public Connection connect(int seconds) {
-    return Connection.remote(db, host, Identities.SHARED_ACCOUNT, seconds);
+    long end = Time.millis() + seconds * 1000L;
+    while (true) {
+      try {
+        return Connection.remote(db, host, Identities.SHARED_ACCOUNT, seconds);
+      } catch (Failure e) {
+        if (Connection.codeOf(e) != Connection.TOO_MANY_CONNECTIONS || Time.millis() > end) {
+          throw e;
+        }
+        Time.sleep(100);
+      }
+    }
   }
 
   public MasterFacts facts() {

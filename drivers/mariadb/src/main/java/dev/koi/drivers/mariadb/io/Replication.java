@@ -49,13 +49,24 @@ public record Replication(Instance db, Connection session) {
     endReceiver();
     Logs logs = new Logs(data);
     GtidState target = logs.received(GtidState.EMPTY, db.progress()).state();
-    if (!Server.applied(session).reaches(target) && !link().map(Link::isApplying).orElse(false)) {
-      session.query("STOP SLAVE", Connection.PATIENT);
-      logs.received(Server.applied(session), db.progress())
-          .firstUnapplied()
-          .ifPresent(this::applyFrom);
+    // Domains are applied independently, so the applier may stop at a transaction that it has.
+    for (GtidState before = Server.applied(session);
+        !before.reaches(target);
+        before = Server.applied(session)) {
+      if (!link().map(Link::isApplying).orElse(false)) {
+        session.query("STOP SLAVE", Connection.PATIENT);
+        logs.received(Server.applied(session), db.progress())
+            .firstUnapplied()
+            .ifPresent(this::applyFrom);
+      }
+      try {
+        awaitApplied(target, _ -> false);
+      } catch (Failure e) {
+        if (session.wasLate() || before.reaches(Server.applied(session))) {
+          throw e;
+        }
+      }
     }
-    awaitApplied(target, _ -> false);
     session.query("STOP SLAVE SQL_THREAD", Connection.PATIENT);
   }
 

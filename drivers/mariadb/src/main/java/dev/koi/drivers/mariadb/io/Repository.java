@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  */
 public record Repository(Instance db) {
   private static final String RECORD = "koi_record";
+  private static final String OWNER = "owner";
 
   public static boolean isConfigured(Instance db) {
     return db.call().has("BACKUP_FOLDER");
@@ -73,9 +74,13 @@ public record Repository(Instance db) {
     Instance.store(folder.resolve(RECORD), text + "\n");
   }
 
+  public boolean isClaimed() {
+    return Files.exists(Path.of(db.call().get("BACKUP_FOLDER"), OWNER));
+  }
+
   /** Only one service may write here. Another cluster may read, to restore. */
   public void claim() {
-    Path file = folder().resolve("owner");
+    Path file = folder().resolve(OWNER);
     String own = HexFormat.of().formatHex(Identities.digest("owner " + db.secret()), 0, 8);
     if (!Files.exists(file)) {
       Instance.store(file, own + "\n");

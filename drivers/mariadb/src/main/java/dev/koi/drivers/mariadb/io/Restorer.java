@@ -87,6 +87,7 @@ public record Restorer(Instance db, RestorePlan plan) {
     lines.addAll(
         List.of(
             "skip_log_bin",
+            "skip_symbolic_links", // so that DATA DIRECTORY is ignored
             "log_slave_updates=OFF",
             "general_log=OFF",
             "slow_query_log=OFF",

@@ -8,6 +8,7 @@ import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.ServerOptions;
+import dev.koi.drivers.mariadb.plan.Identities;
 import dev.koi.drivers.mariadb.plan.Sql;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +42,8 @@ public record Starter(Instance db) {
     long pid = Text.number("the server's pid", db.read(Marker.PID));
     await(pid, server::isReady, server.log());
     try (Connection session = server.connect(600)) {
+      Disk.delete(db.file(Marker.STARTING));
+      new OwnCertificate(db).createIfUseful(session);
       if (db.has(Marker.KOI_SEED)) {
         if (!Server.applied(session).includes(GtidState.parse(db.read(Marker.KOI_SEED)))) {
           throw new Failure(
@@ -61,10 +64,11 @@ public record Starter(Instance db) {
     configuration.noteScheduler(options);
     db.note(Marker.SOCKET, configuration.socket(options));
     db.clear(Marker.PENDING, Marker.SURVEY, Marker.ASSIGNMENT, Marker.UNPROTECTED);
-    db.clear(Marker.PROMOTION, Marker.ARCHIVE_ERROR, Marker.LAST_BACKUP);
+    db.clear(Marker.PROMOTION, Marker.ARCHIVE_ERROR, Marker.LAST_BACKUP, Marker.RAISED_LIMIT);
     db.conditions().clearAll();
 
     List<String> statements = ownLogin();
+    statements.add("SET GLOBAL server_id = " + db.standbyId() + ";");
     if (db.has(Marker.KOI_SEED)) {
       statements.add("RESET MASTER;");
       statements.add("SET GLOBAL gtid_binlog_state = " + Sql.text(db.read(Marker.KOI_SEED)) + ";");
@@ -82,6 +86,8 @@ public record Starter(Instance db) {
     db.clear(Marker.KOI_PRIMARY);
     List<String> arguments = new ArrayList<>(more);
     arguments.add("--skip-log-error");
+    arguments.add("--server-id=" + Identities.RECOVERY_ID);
+    Disk.write(db.file(Marker.STARTING), "");
     db.note(
         Marker.PID, spawn(configuration.file(), db.data(), arguments, new Server(db).log()).pid());
   }

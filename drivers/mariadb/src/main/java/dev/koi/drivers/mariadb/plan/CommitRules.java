@@ -12,7 +12,7 @@ public final class CommitRules {
   /** Why it may have. */
   public enum Lapse {
     SWITCHED_OFF("semi-synchronous replication was changed outside koi"),
-    INTERRUPTED("a commit was interrupted while it waited for a standby"),
+    INTERRUPTED("a commit has ended without an acknowledgement"),
     STRANGER("a replica that koi has not named acknowledges commits");
 
     private final String text;
@@ -46,18 +46,18 @@ public final class CommitRules {
   }
 
   /**
-   * The sessions to end, in this order, when a copy for the only standby waits for a commit that
+   * The sessions to end, in this order, when the return of the only standby waits for a commit that
    * waits for that standby. The waiting one goes last, since its end releases its whole group: the
    * others must have lost their connections by then.
    */
-  public static List<Session> blockingACopy(List<Session> sessions, String ownUser) {
-    if (sessions.stream().noneMatch(Session::awaitsBackupLock)
+  public static List<Session> blockingAStandby(List<Session> sessions, String ownUser) {
+    if (sessions.stream().noneMatch(one -> one.awaitsBackupLock() || one.readsAccounts())
         || sessions.stream().noneMatch(Session::awaitsAcknowledgement)
         || sessions.stream().anyMatch(one -> one.sendsLog() && isOwnAccount(one.user()))) {
       return List.of();
     }
     return sessions.stream()
-        .filter(one -> one.isClient() && !one.sendsLog())
+        .filter(one -> one.isClient() && !one.sendsLog() && !one.readsAccounts())
         .filter(one -> !one.user().equals(ownUser) || one.awaitsAcknowledgement())
         .sorted(Comparator.comparing(Session::awaitsAcknowledgement))
         .toList();

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.policy.Checksums;
+import dev.koi.drivers.mariadb.facts.Gtid;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
@@ -19,6 +21,11 @@ public final class Identities {
 
   public static final String OWN_ACCOUNT_PREFIX = "koi_standby_";
 
+  /** A server has this id until it admits clients, while it finishes interrupted DDL. SAFETY Q7. */
+  public static final long RECOVERY_ID = (1L << 29) + 1;
+
+  private static final long FIRST_GAP_ID = 3L << 28;
+  private static final long GAP_IDS = 1L << 28;
   private static final Pattern PLAIN = Pattern.compile("[a-z0-9][a-z0-9-]{0,48}");
 
   private Identities() {}
@@ -63,5 +70,17 @@ public final class Identities {
 
   public static byte[] digest(String text) {
     return Checksums.sha256().digest(text.getBytes(UTF_8));
+  }
+
+  /**
+   * The history with a GTID that stands for the commits that its primary did not log. SAFETY Q9.
+   */
+  public static GtidState withGap(GtidState history, long primaryId) {
+    long id = FIRST_GAP_ID + primaryId % GAP_IDS;
+    return history.plus(new GtidState(List.of(new Gtid(0, id, history.sequenceIn(0) + 1))));
+  }
+
+  static boolean isGap(Gtid gtid) {
+    return gtid.server() >= FIRST_GAP_ID && gtid.server() < FIRST_GAP_ID + GAP_IDS;
   }
 }

@@ -17,6 +17,7 @@ public final class OptionFile {
   private static final List<String> DEFAULTS =
       List.of(
           "binlog_expire_logs_seconds=864000",
+          "binlog_row_event_max_size=1M", // a standby flushes each event
           "max_binlog_size=64M",
           "max_relay_log_size=16M",
           "replicate_annotate_row_events=OFF",
@@ -48,6 +49,7 @@ public final class OptionFile {
           "relay_log_index=" + RELAY_LOG + ".index",
           "relay_log_purge=ON",
           "relay_log_recovery=OFF",
+          "replicate_events_marked_for_skip=REPLICATE",
           "slave_net_timeout=4",
           "slave_skip_errors=OFF",
           "slave_exec_mode=STRICT",

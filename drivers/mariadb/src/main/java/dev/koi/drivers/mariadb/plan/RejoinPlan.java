@@ -13,6 +13,7 @@ public enum RejoinPlan {
   GIVEN_UP(Step.PRESERVE, "it has commits that the master lacks"),
   UNRELATED(Step.PRESERVE, "its data is not known to be the master's"),
   HANDED_BACK(Step.PRESERVE, "its data is from before the service returned to koi"),
+  INTERRUPTED_DDL(Step.PRESERVE, "a crash has interrupted DDL on it"),
   ERRANT(Step.REFUSE, "it has transactions of its own");
 
   /** What happens to the data. */

@@ -36,7 +36,9 @@ public final class RejoinPlanner {
 
   private static RejoinPlan ofMember(LocalData local, MasterFacts master, boolean keepData) {
     if (local.is(LocalData.Trait.ERRANT)) {
-      return RejoinPlan.ERRANT;
+      return local.is(LocalData.Trait.ONLY_BY_RECOVERY)
+          ? RejoinPlan.INTERRUPTED_DDL
+          : RejoinPlan.ERRANT;
     }
     if (local.state().isEmpty()) {
       return RejoinPlan.UNRELATED; // its first promotion was interrupted

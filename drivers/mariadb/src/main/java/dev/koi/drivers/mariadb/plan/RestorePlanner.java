@@ -118,7 +118,7 @@ public final class RestorePlanner {
       long to = i + 1 < terms.size() ? terms.get(i + 1).begun() - 1 : term.archived();
       long from =
           backups.stream()
-              .filter(backup -> term.state().includes(backup.state()))
+              .filter(backup -> leadsTo(backup, term.state()))
               .mapToLong(backup -> Math.max(backup.time(), term.begun()))
               .min()
               .orElse(Long.MAX_VALUE);
@@ -138,5 +138,11 @@ public final class RestorePlanner {
                 term.archived() < backup.time()
                     && (backup.state().includes(term.state())
                         || !term.state().includes(backup.state())));
+  }
+
+  /** Whether the archived logs can bring this backup to the end of the history. */
+  public static boolean leadsTo(BackupSet backup, GtidState history) {
+    return history.includes(backup.state())
+        && history.entries().stream().filter(Identities::isGap).allMatch(backup.state()::has);
   }
 }

@@ -10,6 +10,7 @@ import dev.koi.drivers.mariadb.io.Archiver;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.Marker;
 import dev.koi.drivers.mariadb.io.Repository;
+import dev.koi.drivers.mariadb.plan.RestorePlanner;
 import java.time.Duration;
 
 /** Keeps the archive up to date, without ever waiting for the repository. */
@@ -42,6 +43,28 @@ record ArchiveCheck(Instance db) {
     }
   }
 
+  /** The master claims the folder within one period, so a standby that shares it sees that. */
+  void ofStandby() {
+    if (!Repository.isConfigured(db)) {
+      return;
+    }
+    if (db.conditions().isDue("repository", PERIOD)) {
+      db.inBackground(
+          "The check of the backup folder",
+          own -> own.note(Marker.SEES_REPOSITORY, new Repository(own).isClaimed()));
+    }
+    if (db.read(Marker.SEES_REPOSITORY).equals("true")) {
+      db.conditions().clear("unshared");
+    } else if (db.conditions().hasLasted("unshared", PERIOD.multipliedBy(3))) {
+      db.out()
+          .finding(
+              Finding.problem(
+                  "%s does not see the master's backups in %s"
+                      .formatted(db.call().node(), db.call().get("BACKUP_FOLDER")),
+                  "mount the same folder there on all data nodes"));
+    }
+  }
+
   private static void archive(Instance db) {
     if (!db.has(Marker.ARCHIVE_ERROR)) {
       db.note(Marker.ARCHIVE_ERROR, "");
@@ -54,7 +77,7 @@ record ArchiveCheck(Instance db) {
       db.note(
           Marker.LAST_BACKUP,
           repository.backups().stream()
-              .filter(backup -> history.includes(backup.state()))
+              .filter(backup -> RestorePlanner.leadsTo(backup, history))
               .mapToLong(BackupSet::time)
               .max()
               .orElse(0));

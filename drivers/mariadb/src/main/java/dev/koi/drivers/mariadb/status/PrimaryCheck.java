@@ -31,6 +31,7 @@ record PrimaryCheck(Instance db, Connection session) {
     if (isDiskFull && new Acknowledgements(db, session).assigned().connected(sessions) > 0) {
       return StatusAnswer.unfit("gives way, because its disk is full");
     }
+    new ConnectionCheck(db, session).run(sessions);
     Locks.tryWith(Acknowledgements.lock(db), () -> checkCommits(sessions));
     if (db.has(Marker.UNPROTECTED)) {
       db.out()
@@ -51,12 +52,11 @@ record PrimaryCheck(Instance db, Connection session) {
       session.run("STOP SLAVE", "RESET SLAVE ALL");
     }
     new Donor(db).serve(session, sessions);
-    if (CommitRules.blockingACopy(sessions, Processes.user()).isEmpty()) {
+    if (CommitRules.blockingAStandby(sessions, Processes.user()).isEmpty()) {
       db.conditions().clear("blocked");
-    } else if (db.conditions().hasLasted("blocked", Duration.ofSeconds(10))) {
-      db.out()
-          .line("Ending all sessions, since their commits and the standby's copy block each other");
-      CommitRules.blockingACopy(session.sessions(), Processes.user()).forEach(session::end);
+    } else if (db.conditions().hasLasted("blocked", Duration.ofSeconds(5))) {
+      db.out().line("Ending all sessions, since their commits and the standby block each other");
+      CommitRules.blockingAStandby(session.sessions(), Processes.user()).forEach(session::end);
     }
     new ArchiveCheck(db).run();
     new SchemaCheck(db).run();

@@ -17,7 +17,7 @@ public record SchemaCheck(Instance db) {
       SELECT CONCAT(table_schema, '.', table_name, ' (', engine, ')') AS name
       FROM information_schema.tables
       WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
-        AND engine IN ('MyISAM', 'Aria', 'MEMORY', 'CSV', 'ARCHIVE') AND temporary <> 'Y'
+        AND engine IN (ENGINES) AND temporary <> 'Y'
       ORDER BY 1 LIMIT 4\
       """;
   private static final String EVENTS =
@@ -33,7 +33,16 @@ public record SchemaCheck(Instance db) {
     }
     String found = Disk.read(db.file(Marker.SURVEY));
     String tables = Text.before(found, "\n");
-    String events = Text.after(found, "\n").strip();
+    String memory = Text.before(Text.after(found, "\n"), "\n");
+    String events = Text.after(Text.after(found, "\n"), "\n").strip();
+    if (!memory.isEmpty()) {
+      db.out()
+          .finding(
+              Finding.problem(
+                  "A standby that restarts empties its MEMORY tables, and then needs a new copy: "
+                      + memory,
+                  "run ALTER TABLE ... ENGINE=InnoDB"));
+    }
     if (!tables.isEmpty() && !db.call().flag("ALLOW_OTHER_ENGINES")) {
       db.out()
           .finding(
@@ -52,12 +61,15 @@ public record SchemaCheck(Instance db) {
 
   private static void survey(Instance db) {
     try (Connection session = new Server(db).connect()) {
-      db.note(Marker.SURVEY, otherEngines(session) + "\n" + names(session, EVENTS));
+      String tables = otherEngines(session);
+      String memory = tables.isEmpty() ? "" : names(session, TABLES.replace("ENGINES", "'MEMORY'"));
+      db.note(Marker.SURVEY, String.join("\n", tables, memory, names(session, EVENTS)));
     }
   }
 
   public static String otherEngines(Connection session) {
-    return names(session, TABLES);
+    return names(
+        session, TABLES.replace("ENGINES", "'MyISAM', 'Aria', 'MEMORY', 'CSV', 'ARCHIVE'"));
   }
 
   private static String names(Connection session, String query) {

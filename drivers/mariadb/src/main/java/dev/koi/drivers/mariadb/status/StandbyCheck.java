@@ -37,7 +37,7 @@ final class StandbyCheck {
               Finding.problem(
                   ownWrites.get() + ", so it is not promoted",
                   "run `" + data.reinitCommand() + "`, which sets its data aside"));
-      return Status.notFollowing(db, "was written to");
+      return Status.notFollowing(db, "was written to, and needs `" + data.reinitCommand() + "`");
     }
     Replication replication = new Replication(db, session);
     Optional<Link> link = replication.link();
@@ -45,6 +45,7 @@ final class StandbyCheck {
       toMaster.close();
       return Status.notFollowing(db, "standby without a source");
     }
+    new ArchiveCheck(db).ofStandby();
     return judge(db, replication, link.get());
   }
 

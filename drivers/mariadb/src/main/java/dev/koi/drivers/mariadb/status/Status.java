@@ -55,6 +55,10 @@ public final class Status {
         server,
         session -> {
           boolean isPrimary = server.isPrimary();
+          ClosedLogCheck log = new ClosedLogCheck(db, session);
+          if (log.isClosed()) {
+            return isPrimary ? log.ofPrimary() : log.ofStandby();
+          }
           boolean isReadOnly = restoreSettings(db, session, isPrimary);
           boolean isFull = disk.level() == DiskLevel.FULL;
           if (isPrimary) {

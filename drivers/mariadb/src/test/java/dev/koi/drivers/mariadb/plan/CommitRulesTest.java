@@ -56,12 +56,12 @@ class CommitRulesTest {
     Session waiting = new Session(3, "app", "Query", "Waiting for semi-sync ACK from slave", "");
     Session follower = new Session(4, "app", "Query", "Commit", "");
     Session backup = new Session(5, "mysql", "Query", "Waiting for backup lock", "BACKUP STAGE X");
-    assertThat(CommitRules.blockingACopy(List.of(SHARED, waiting, follower, backup), "mysql"))
+    assertThat(CommitRules.blockingAStandby(List.of(SHARED, waiting, follower, backup), "mysql"))
         .containsExactly(follower, waiting);
-    assertThat(CommitRules.blockingACopy(List.of(NAMED, waiting, follower, backup), "mysql"))
+    assertThat(CommitRules.blockingAStandby(List.of(NAMED, waiting, follower, backup), "mysql"))
         .isEmpty();
-    assertThat(CommitRules.blockingACopy(List.of(waiting, follower), "mysql")).isEmpty();
-    assertThat(CommitRules.blockingACopy(List.of(follower, backup), "mysql")).isEmpty();
+    assertThat(CommitRules.blockingAStandby(List.of(waiting, follower), "mysql")).isEmpty();
+    assertThat(CommitRules.blockingAStandby(List.of(follower, backup), "mysql")).isEmpty();
   }
 
   private static Link link(
@@ -91,5 +91,14 @@ class CommitRulesTest {
           .as(one.toString())
           .isEqualTo(one.need);
     }
+  }
+
+  @Test
+  void theLimitOfConnectionsRisesALittleAndReturns() {
+    ConnectionLimit raised = ConnectionLimit.of(100, "").next(101);
+    assertThat(raised).isEqualTo(new ConnectionLimit(100, 101));
+    assertThat(raised.next(500).present()).isEqualTo(120);
+    assertThat(ConnectionLimit.of(101, raised.text()).next(7).present()).isEqualTo(100);
+    assertThat(ConnectionLimit.of(300, raised.text()).next(7).present()).isEqualTo(300);
   }
 }

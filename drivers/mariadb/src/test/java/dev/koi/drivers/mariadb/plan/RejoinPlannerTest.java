@@ -43,6 +43,11 @@ class RejoinPlannerTest {
             new Case(RejoinPlan.GIVEN_UP, "0-7-110,5-7-1", true, "USED MEMBER"),
             new Case(RejoinPlan.UNRELATED, "", false, "USED MEMBER"),
             new Case(RejoinPlan.ERRANT, "0-7-110,5-5-1", false, "USED MEMBER ERRANT"),
+            new Case(
+                RejoinPlan.INTERRUPTED_DDL,
+                "0-7-110,5-6-1",
+                false,
+                "USED MEMBER ERRANT ONLY_BY_RECOVERY"),
             new Case(RejoinPlan.ORDERED, "0-7-110", false, "USED MEMBER REINIT"),
             new Case(RejoinPlan.ORDERED_WITH_WRITES, "0-7-110", false, "USED MEMBER ERRANT REINIT"),
             new Case(RejoinPlan.ORDERED_WITH_WRITES, "0-7-121", true, "USED MEMBER REINIT"),

@@ -95,4 +95,13 @@ class RestorePlannerTest {
         .filteredOn(term -> RestorePlanner.isObsolete(term, newest))
         .containsExactly(TERMS.getFirst());
   }
+
+  @Test
+  void aBackupFromBeforeUnloggedCommitsDoesNotLeadPastThem() {
+    GtidState before = GtidState.parse("0-7-100");
+    GtidState after = Identities.withGap(before, 7);
+    assertThat(RestorePlanner.leadsTo(new BackupSet("old", 1, 1, before), before)).isTrue();
+    assertThat(RestorePlanner.leadsTo(new BackupSet("old", 1, 1, before), after)).isFalse();
+    assertThat(RestorePlanner.leadsTo(new BackupSet("new", 2, 1, after), after)).isTrue();
+  }
 }
