@@ -14,10 +14,29 @@ MARIADB_DATA=${MARIADB_DATA%/}
 STATE=$MARIADB_DATA/.koi
 DRIVER_NAME=mariadb DRIVER_KEY=$MARIADB_DATA
 
-# Only live processes have a working directory, so this is false for a zombie and for a reused pid.
-is_server_process() {
-  [ "/proc/$1/cwd" -ef "$MARIADB_DATA" ] && { read -r program <"/proc/$1/comm"; } 2>/dev/null &&
+has_server_name() {
+  { read -r program <"/proc/$1/comm"; } 2>/dev/null &&
     { [ "$program" = mariadbd ] || [ "$program" = mysqld ]; }
+}
+
+# A server gives this lock up before it has ended, so its pid is remembered.
+locks_data() {
+  arguments=
+  { read -r arguments <"/proc/$1/cmdline"; } 2>/dev/null || [ -n "$arguments" ] || return 1 # a zombie
+  [ "$1" != "${lock_holder:-}" ] || return 0
+  inode=$(stat -c %i "$MARIADB_DATA/aria_log_control" 2>/dev/null) || return 1
+  device=$(findmnt -rno MAJ:MIN -T "$MARIADB_DATA" | tail -n 1)
+  grep -q " $1 $(printf %02x:%02x "${device%:*}" "${device#*:}"):$inode " /proc/locks && lock_holder=$1
+}
+
+# False for a zombie and for a reused pid. The working directory of a process with a capability is hidden,
+# and Debian's unit gives the server one.
+is_server_process() {
+  if [ -e "/proc/$1/cwd" ]; then
+    [ "/proc/$1/cwd" -ef "$MARIADB_DATA" ] && has_server_name "$1"
+  else
+    kill -0 "$1" 2>/dev/null && has_server_name "$1" && locks_data "$1"
+  fi
 }
 
 # Sets `pid` to the server that koi has started, if that runs.

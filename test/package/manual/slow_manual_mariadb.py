@@ -63,3 +63,6 @@ class MariadbTest(slow_manual.ManualCase):
         self.page("mariadb/existing.md").finish()
         self.assertEqual(["a", "b"], self.where("mariadb -e 'SELECT n FROM app.notes'"))
         self.assertEqual([], self.where("ls -d /var/lib/mysql/.koi/old-*"))
+
+        a.run("koi service hand-back mariadb --yes")
+        self.assertIn("mariadb-standalone", a.attempt("koi service add mariadb --cluster --dry-run").stdout)

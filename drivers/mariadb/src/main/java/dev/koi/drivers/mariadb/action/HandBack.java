@@ -45,6 +45,7 @@ public record HandBack(Instance db) {
     }
     db.out()
         .line("KOI_TODO drop koi's accounts: " + Identities.SHARED_ACCOUNT + " and koi_standby_*");
+    db.out().line("KOI_TODO drop the schema koi_probe, if it exists");
   }
 
   /** It keeps the binary log, which recovery needs if the server was killed. */

@@ -7,6 +7,7 @@ import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.Row;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -33,14 +34,27 @@ public record Server(Instance db) {
   }
 
   static boolean isServerIn(long pid, Path data) {
-    return Processes.worksIn(pid, data)
-        && List.of("mariadbd", "mysqld").contains(Processes.read(pid, "comm"));
+    return Processes.worksIn(pid, data) && hasServerName(pid);
+  }
+
+  static boolean hasServerName(long pid) {
+    return List.of("mariadbd", "mysqld").contains(Processes.read(pid, "comm"));
+  }
+
+  /** Also one whose working directory is hidden, which the scripts know by its lock. */
+  private boolean isAnyServer(long pid) {
+    return Files.exists(Processes.path(pid, "cwd"))
+        ? isServer(pid)
+        : hasServerName(pid)
+            && new Command(db.call(), "/bin/sh", "-c", ". ./lib.sh && is_server_process " + pid)
+                .run()
+                .ok();
   }
 
   /** Whether one runs in the data directory with an option file that is not koi's. */
   public boolean runsOutside() {
     return Processes.all().stream()
-        .filter(this::isServer)
+        .filter(this::isAnyServer)
         .map(pid -> Processes.read(pid, "cmdline"))
         .anyMatch(line -> !line.isEmpty() && !line.contains("--defaults-file=" + db.state() + "/"));
   }
@@ -91,7 +105,7 @@ public record Server(Instance db) {
     if (db.has(Marker.KOI_MEMBER) && runsOutside()) {
       db.set(Marker.KOI_OUTSIDE);
     }
-    if (Processes.all().stream().anyMatch(this::isServer)) {
+    if (Processes.all().stream().anyMatch(this::isAnyServer)) {
       new Command(db.call(), "/bin/sh", "-c", ". ./lib.sh && stop_server stop 400000")
           .run()
           .orFail("Cannot stop MariaDB.");

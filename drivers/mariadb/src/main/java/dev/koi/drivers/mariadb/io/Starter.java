@@ -112,8 +112,7 @@ public record Starter(Instance db) {
             .in(data)
             .without("LC_ALL")
             .startInto(log);
-    while (process.isAlive()
-        && !List.of("mariadbd", "mysqld").contains(Processes.read(process.pid(), "comm"))) {
+    while (process.isAlive() && !Server.hasServerName(process.pid())) {
       Time.sleep(1); // until then, no script would recognise it
     }
     return process;
