@@ -29,6 +29,7 @@ class MariaDB(Database):
     listen_parameter = "listen"
     listen_values = ("*", "0.0.0.0")
     settings, megabytes = SETTINGS, 2
+    real_time = True
 
     def sql(self, machine: Machine, *statements: str) -> str:
         return machine.run(f"mariadb -NBe {shlex.quote('; '.join(statements))}").strip()
