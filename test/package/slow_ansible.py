@@ -8,6 +8,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
 from harness import debian
@@ -25,6 +26,19 @@ while [[ $1 = -* ]]; do [ "$1" != -o ] || shift; shift; done
 init=$(cat "${0%/*}/$1.pid" 2>&-) || { echo "ssh: $1 is down" >&2; exit 255; }
 shift
 exec nsenter --all --target "$init" env -i HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin sh -c "cd && $*"
+"""
+
+# The package on the standard input becomes the only update. `shutdown` leaves the reboot to the test.
+PREPARE_PATCHING = r"""set -e
+mkdir /srv/updates && cd /srv/updates && cat >koi.deb
+dpkg-deb --field koi.deb >Packages
+echo "Filename: ./koi.deb
+Size: $(stat -c %s koi.deb)
+SHA256: $(sha256sum koi.deb | cut -c -64)" >>Packages
+echo 'deb [trusted=yes] file:/srv/updates ./' >/etc/apt/sources.list
+rm /sbin/shutdown
+printf '#!/bin/sh\necho "$@" >/root/shutdown\n' >/sbin/shutdown
+chmod +x /sbin/shutdown
 """
 
 INVENTORY = """[koi]
@@ -139,6 +153,44 @@ class AutomationTest(unittest.TestCase):
         self.check_shell_script()
         self.failed = False
 
+    def test_the_playbook_updates_and_reboots_every_machine(self):
+        self.play()
+        master = json.loads(self.nodes["a"].run("koi status --wait 5m -o json"))["groups"][0]["master"]
+        self.raise_version()
+        for node in self.nodes.values():
+            with open(self.folder / "koi.deb", "rb") as package:
+                run(*node.command(PREPARE_PATCHING), stdin=package, env=debian.ENVIRONMENT)
+        playbook = self.folder / "unpacked/usr/share/ansible/roles/koi/playbooks/patch.yml"
+        rebooted = []
+        with ThreadPoolExecutor() as pool:
+            playing = pool.submit(self.control, "ansible-playbook", "-i", "hosts", playbook)
+            while not wait([playing], 0.5).done:
+                rebooted += [name for name in self.nodes if self.reboot_if_asked(name)]
+        self.assertEqual(0, playing.result().returncode, playing.result().stdout)
+        self.assertEqual((["a", "b", "c"], master), (sorted(rebooted), rebooted[-1]))
+        for node in self.nodes.values():
+            self.assertIn("+next", node.run("dpkg-query -W koi"))
+        self.assert_one_cluster()
+        self.assertEqual({"10000"}, self.workers())
+        self.failed = False
+
+    def reboot_if_asked(self, name):
+        node = self.nodes[name]
+        if not (node.home / "shutdown").exists():
+            return False
+        self.assertIn("-r", node.run("systemctl stop koinode && cat shutdown && rm shutdown"))
+        (self.folder / f"{name}.pid").unlink()
+        node.cut_power()
+        node.boot()
+        self.connect(name)
+        return True
+
+    def raise_version(self):
+        tree = self.folder / "next"
+        run("dpkg-deb", "--raw-extract", self.folder / "koi.deb", tree)
+        run("sed", "-i", "s/^Version: .*/&+next/", tree / "DEBIAN/control")
+        run("dpkg-deb", "-Znone", "--build", tree, self.folder / "koi.deb")
+
     def check_empty_machines(self):
         expected = {"Copy the package": "abc", "Report a host that would be set up": "abc"}
         self.assertEqual(expected, self.changes("--check"))
@@ -183,10 +235,7 @@ class AutomationTest(unittest.TestCase):
         def upgraded():
             return [name for name, node in self.nodes.items() if "+next" in node.run("dpkg-query -W koi")]
 
-        tree = self.folder / "next"
-        run("dpkg-deb", "--raw-extract", self.folder / "koi.deb", tree)
-        run("sed", "-i", "s/^Version: .*/&+next/", tree / "DEBIAN/control")
-        run("dpkg-deb", "-Znone", "--build", tree, self.folder / "koi.deb")
+        self.raise_version()
         self.nodes["a"].run("cp /bin/false /usr/sbin/policy-rc.d")  # forbids the handover
         self.assertIn("the old koinode still runs", self.play(succeeds=False))
         self.assertEqual(["a"], upgraded())

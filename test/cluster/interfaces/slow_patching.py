@@ -9,9 +9,7 @@ import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 import unittest
-from pathlib import Path
 
 from harness.machines import ROOT
 from http_case import HttpCase, HttpNode
@@ -113,27 +111,6 @@ class PatchingTest(HttpCase):
         self.assertIn("b cannot be rebooted now", output)
         self.assertEqual(["b"], self.drained(a))
         self.assertEqual(0, a.koi("undrain", "b").returncode)
-
-
-@unittest.skipUnless(shutil.which("ansible-playbook"), "ansible-playbook is missing")
-class DefaultTasksTest(unittest.TestCase):
-    def test_ansible_accepts_the_tasks_that_the_other_tests_replace(self) -> None:
-        """Only their syntax is checked, and the play has no host."""
-        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        tasks = [
-            {"import_tasks": str(PLAYBOOK.parents[1] / "tasks" / f"{name}.yml")}
-            for name in ("update", "reboot")
-        ]
-        (folder / "play.yml").write_text(json.dumps([{"hosts": "none", "tasks": tasks}]))
-        done = subprocess.run(
-            ["ansible-playbook", "--syntax-check", folder / "play.yml"],
-            env=os.environ | {"HOME": str(folder), "LC_ALL": "C.UTF-8"},
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            check=False,
-        )
-        self.assertEqual(0, done.returncode, done.stderr)
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@ from postgresql_scripts import BusyCase
 
 
 class ProbeTest(BusyCase):
-    def probe(self, step: str, number: int = 1, code: int = 0) -> str:
+    def probe(self, step: str, number: int = 1, code: int = 0, **more: str) -> str:
         variables = {"KOI_PROBE_ADDRESS": self.a.address, "KOI_PROBE_SERIES": "s", "KOI_TIMEOUT_MS": 60000}
         return str(
             self.a.run(
@@ -14,6 +14,7 @@ class ProbeTest(BusyCase):
                 KOI_PROBE_NUMBER=number,
                 KOI_DRILL_FAULT="move",
                 **variables,
+                **more,
             )
         )
 
@@ -38,4 +39,13 @@ class ProbeTest(BusyCase):
         self.probe("allow")
         self.a.sql("SELECT pg_create_logical_replication_slot('feed', 'pgoutput')")
         self.assertIn("would lose these logical slots: feed", self.probe("allow", code=1))
+        self.assertIn("logical slots: feed", self.probe("allow", code=1, KOI_DRILL_RETURN="1"))
         self.assertIn("would lose these logical slots: feed", self.a.status(self.a))
+
+    def test_only_a_loss_forbids_the_move_back(self) -> None:
+        self.form()
+        self.a.sql("CREATE PUBLICATION feed FOR ALL TABLES; CREATE UNLOGGED TABLE cache AS SELECT 1")
+        self.assertIn("Unlogged tables have rows", self.probe("allow", code=1, KOI_DRILL_RETURN="1"))
+        self.a.sql("TRUNCATE cache")
+        self.probe("allow", KOI_DRILL_RETURN="1")
+        self.probe("allow", KOI_DRILL_RETURN="1", PGPORT="1")  # no server answers

@@ -7,14 +7,16 @@ import threading
 
 from definition_case import DefinitionCase
 from redis_client import Client, Refused
+from redis_site import KIND
 from template_case import ADDRESSES, VIP
 
 ADDRESS = f"service vip {{\n  template vip\n  address {VIP}/24\n}}\n"
 FOLDER = "services/50-redis"
+SERVER = f"{KIND}-server"
 
 
 class RedisDefinitionTest(DefinitionCase):
-    programs = ("redis-server",)
+    programs = (SERVER,)
     numbers = itertools.count()
     confirmed = set()
     port = 6379
@@ -26,7 +28,7 @@ class RedisDefinitionTest(DefinitionCase):
     def redis(self, memory=None, name="redis", keys=""):
         nodes = "".join(f'  node {node} {{ data "{self.data(node)}" }}\n' for node in self.names)
         return (
-            f"service {name} {{\n  template redis\n  user nobody\n  config extra.conf\n  {keys}\n"
+            f"service {name} {{\n  template {KIND}\n  user nobody\n  config extra.conf\n  {keys}\n"
             f'  file extra.conf {{ text "maxmemory {memory or self.memory}\\n" }}\n{nodes}}}\n'
         )
 
@@ -161,7 +163,7 @@ class RedisDefinitionTest(DefinitionCase):
         here, there = self.data(standby.name), standby.folder / "moved"
         for old, new in ((here, there), (there, here)):
             self.obeyed(standby, "stop", standby.name)
-            self.eventually(lambda: not self.pids(standby.name, "redis-server"), "its server has stopped")
+            self.eventually(lambda: not self.pids(standby.name, SERVER), "its server has stopped")
             old.rename(new)
             self.set_keys(f"data={new}", "--node", standby.name)
             self.obeyed(standby, "start", standby.name)
@@ -177,7 +179,7 @@ class RedisDefinitionTest(DefinitionCase):
         for folder in (late.folder / "etc" / FOLDER, self.data(late.name)):
             shutil.rmtree(folder)
         late.start()
-        self.eventually(lambda: self.pids(late.name, "redis-server"), "it runs a server")
+        self.eventually(lambda: self.pids(late.name, SERVER), "it runs a server")
         self.assertEqual((self.primary, epoch), (self.settle(), self.epoch()))
 
     def test_removal_keeps_the_data_and_a_stale_node_is_not_chosen(self):
@@ -188,7 +190,7 @@ class RedisDefinitionTest(DefinitionCase):
         self.eventually(lambda: not self.installed(stale.name, f"{FOLDER}/service.conf"), "it is removed")
         self.obeyed(stale, "start", stale.name)
         self.eventually(lambda: self.rollout().get("state") == "done", "the roll-out is done")
-        self.assertEqual([], [pid for name in self.names for pid in self.pids(name, "redis-server")])
+        self.assertEqual([], [pid for name in self.names for pid in self.pids(name, SERVER)])
         self.assertNotIn("is ignored", stale.said())
         self.settle()
         self.obeyed(stale, "promote", stale.name)
@@ -197,14 +199,14 @@ class RedisDefinitionTest(DefinitionCase):
 
 
 class AddedDatabaseTest(DefinitionCase):
-    programs = ("redis-server",)
+    programs = (SERVER,)
 
     def test_failure_of_the_change_that_adds_it_leaves_it_running(self):
         nodes = "".join(f'  node {name} {{ data "{self.site[name].folder}/redis" }}\n' for name in self.names)
-        redis = f"service redis {{\n  template redis\n  user nobody\n{nodes}}}\n"
+        redis = f"service redis {{\n  template {KIND}\n  user nobody\n{nodes}}}\n"
         failing = 'service app {\n  priority 90\n  script promote { text "#!/bin/sh\\nexit 1\\n" }\n}\n'
         self.begin_with("group default { }")
         self.assertEqual("failed", self.apply(redis + failing, "--ready", "20s", code=1)["state"])
         self.assert_everywhere(f"{FOLDER}/service.conf", "replicated")
         self.apply(redis, "--yes")
-        self.assertTrue(self.pids(self.settle(), "redis-server"))
+        self.assertTrue(self.pids(self.settle(), SERVER))

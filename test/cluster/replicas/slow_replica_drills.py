@@ -124,6 +124,19 @@ class FaultsTest(DrillCase):
         finally:
             self.site.psql(self.primary, "DROP TABLE cache", "CHECKPOINT")
 
+    def test_cancelled_drill_keeps_the_unlogged_rows_of_its_new_master(self) -> None:
+        node = self.standbys[0]
+        self.drill("--only", "failover", "--node", node, "--settle", "4m", "--no-wait")
+        self.eventually(lambda: "nothing lost" in json.dumps(self.rollout()), f"{node} is proven", 300)
+        self.site.psql(node, "CREATE UNLOGGED TABLE cache AS SELECT 1")
+        try:
+            self.site["a"].run("koi", "cancel", "--yes", seconds=600)
+            self.eventually(lambda: not self.is_rolling(), "the drill ends", 600)
+            self.assertRegex(self.report()[0]["message"], f"stays on {node}, .*Unlogged tables have rows")
+            self.assertEqual("1", self.site.psql(node, "SELECT count(*) FROM cache"))
+        finally:
+            self.site.psql(self.group()["master"], "DROP TABLE cache", "CHECKPOINT")
+
     def test_silence_loses_no_row(self) -> None:
         self.drill("--fault", "silence", "--only", "failover", "--node", self.standbys[0])
         self.assertIn("silence", {proof["fault"] for proof in self.proofs().values()})

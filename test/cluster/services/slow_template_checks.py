@@ -1,11 +1,12 @@
-"""What `status` of the templates filesystem, nginx, haproxy and cron finds, without a daemon.
+"""What `status` of the templates filesystem, nginx, haproxy and cron finds, and the probe of nfs.
 
-Each test has network, mount and pid namespaces of its own.
+No daemon runs. Each test has network, mount and pid namespaces of its own.
 """
 
+import shutil
 import subprocess
 
-from template_script_case import TemplateScriptCase
+from template_script_case import TEMPLATES, TemplateScriptCase
 
 # EXT4_IOC_SHUTDOWN, which leaves the file system as a failed journal does.
 SHUT_DOWN = "import fcntl, os; fcntl.ioctl(os.open('data', os.O_RDONLY), 0x8004587D, bytes(4))"
@@ -32,6 +33,17 @@ class TemplateChecksTest(TemplateScriptCase):
         said = self.inside("act promote; act status", f'python3 -c "{SHUT_DOWN}"', "act status; act demote")
         failure = f"{self.data} cannot be written (Input/output error); see dmesg."
         self.assertEqual(["promote 0", "status 90", "status 1", failure, "demote 0"], said)
+
+    def test_the_probe_of_nfs_connects_to_its_port(self):
+        self.prepare("nfs")
+        for file in (TEMPLATES / "nfs").glob("*.sh"):
+            shutil.copy(file, self.folder)
+        self.variables |= {"NFS_DIRECTORY": self.folder, "KOI_GROUP": "g", "KOI_SERVICE": "s"}
+        self.variables |= {"KOI_PROBE": "use", "KOI_PROBE_ADDRESS": "127.0.0.1", "KOI_TIMEOUT_MS": "30000"}
+        listen = "import os, socket; s = socket.create_server(('', 2049)); os.fork() or s.accept()"
+        said = self.inside("act probe; KOI_PROBE=allow act probe", f'python3 -c "{listen}"', "act probe")
+        refused = "port 2049 of 127.0.0.1: Connection refused"
+        self.assertEqual(["probe 1", refused, "probe 0", "probe 0"], said)
 
     def test_a_full_file_system_is_a_problem(self):
         self.prepare_disk()

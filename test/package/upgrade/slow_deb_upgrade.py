@@ -178,6 +178,40 @@ class PostgresqlCase(UpgradeCase):
         return writer
 
 
+class DrillUpgradeTest(PostgresqlCase):
+    def assert_refused(self, node, command, cause):
+        done = node.attempt(command)
+        self.assertEqual(1, done.returncode, done.stdout)
+        self.assertRegex(done.stdout, cause)
+
+    def test_drills_and_probes_wait_for_every_node_and_its_scripts(self):
+        nodes = self.set_up_cluster("true")
+        nodes[0].run(f"echo '{DEFINITION}' >cluster.conf && koi apply cluster.conf --yes")
+        nodes[0].run(RELEASED_LOOP)
+        before = self.master(nodes[0])
+        first, second, master = sorted(nodes, key=lambda node: node.name == before[0])
+        probing = "koi service set postgresql probe_interval=1s --cluster"
+        self.upgrade(first, nodes)
+        for leader in (second, first):
+            first.run(f"koi member transfer {leader.name}")
+            first.run(RELEASED_LOOP)
+            self.assert_refused(first, "koi drill --yes", "upgrade|older")
+            self.assert_refused(first, probing, "probe_interval")
+        self.assertEqual(before, self.master(first))
+
+        second.run("echo '# edited' >>/etc/koi/services/85-postgresql/lib.sh")
+        self.upgrade(second, nodes)
+        self.upgrade(master, nodes)
+        self.assert_refused(first, "koi drill --yes", "koi upgrade finalize")
+        master.run("koi upgrade finalize")
+        self.assert_refused(first, "koi drill --yes", f"`koi service refresh postgresql` on {second.name}")
+        second.run("koi service refresh postgresql")
+        first.run(probing)
+        first.run("koi status --wait 5m && koi drill --yes")
+        self.assertEqual(3, first.run("koi drill report").count("nothing lost of"))
+        self.passed = True
+
+
 class DefinitionUpgradeTest(PostgresqlCase):
     def test_new_findings_wait_for_finalize_and_the_definition_stays_usable(self):
         nodes = self.set_up_cluster("true")

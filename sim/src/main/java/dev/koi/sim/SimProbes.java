@@ -99,7 +99,7 @@ final class SimProbes {
       case REACH ->
           end.accept(
               unreachable.contains(call.subject()) ? ProbeCall.Result.failed(FIREWALL) : WELL);
-      case ALLOW ->
+      case ALLOW, ALLOW_RETURN ->
           end.accept(
               refusing.contains(node.name())
                   ? ProbeCall.Result.failed("simulated: it would lose rows")

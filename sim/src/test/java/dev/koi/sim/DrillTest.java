@@ -283,6 +283,34 @@ class DrillTest {
 
   @Test
   @Tag("long")
+  void aCancelledDrillMakesNoMoveBackThatWouldLoseData() {
+    begin(3);
+    String first = standbys.getFirst();
+    start(DrillFault.MOVE);
+    cluster.await("the group has moved", () -> first.equals(cluster.master()));
+    probes.refusing.add(first);
+    ask(Request.of(Command.CANCEL));
+    assertThat(end().failure())
+        .startsWith("it was stopped")
+        .contains("stays on " + first, "lose rows");
+    assertThat(cluster.master()).isEqualTo(first);
+  }
+
+  @Test
+  @Tag("long")
+  void aFailedDrillMakesNoMoveBackThatWouldLoseData() {
+    begin(3);
+    String first = standbys.getFirst();
+    probes.forgetful.add(first);
+    probes.refusing.add(first);
+    assertThat(drill(DrillFault.MOVE).failure())
+        .contains("failed on " + first, "stays on " + first, "lose rows");
+    assertThat(cluster.master()).isEqualTo(first);
+    assertThat(proofs()).anyMatch(ProofView::hasFailed);
+  }
+
+  @Test
+  @Tag("long")
   void aFailureOutlastsADrillWithoutItsNodeAndEndsItsProof() {
     begin(3);
     String first = standbys.getFirst();

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param standbys those that are still to be proven
  * @param restorer null unless the backup is still to be proven
  * @param epoch the group's, as the drill has last seen it
- * @param leg the latest failover; null before the first
+ * @param leg the latest failover; null before the first, and in {@code BACK} until the group can
+ *     return
  */
 public record Drill(
     DrillFault fault,
@@ -62,7 +63,7 @@ public record Drill(
     /** The former master uses the new one, if that has only been its own observer. */
     CONFIRM,
     RESTORE,
-    /** After a failure, the group returns to a node that worked. */
+    /** After a failure, the group returns to a node that worked, if its master's probe agrees. */
     BACK,
   }
 
@@ -177,7 +178,7 @@ public record Drill(
 
   private Drill returningTo(@Nullable NodeName node) {
     return new Drill(
-        fault, scope, schedule, Stage.BACK, node, standbys, restorer, epoch, leg, results);
+        fault, scope, schedule, Stage.BACK, node, standbys, restorer, epoch, null, results);
   }
 
   /** The result that has failed; null if none has. */

@@ -34,6 +34,8 @@ public record ProbeCall(
     USE,
     SETUP,
     ALLOW,
+    /** As {@code ALLOW}, for the move back after a failure or a stop. */
+    ALLOW_RETURN,
     INSPECT,
     REACH,
     COUNT,
@@ -44,7 +46,11 @@ public record ProbeCall(
 
     /** As a script is told. */
     public String word() {
-      return name().toLowerCase(Locale.ROOT);
+      return (asksConsent() ? ALLOW : this).name().toLowerCase(Locale.ROOT);
+    }
+
+    public boolean asksConsent() {
+      return this == ALLOW || this == ALLOW_RETURN;
     }
   }
 

@@ -136,9 +136,10 @@ public record DefinitionLog(
 
   private DefinitionLog takingBack(Drill next, String why) {
     Rollout was = Objects.requireNonNull(rollout);
+    String earlier = was.failure() == null ? "" : was.failure() + "; ";
     Rollout back =
         was.with(Objects.requireNonNull(was.operation()).with(next))
-            .in(Rollout.Phase.TAKING_BACK, cut(why, MAX_FAILURE));
+            .in(Rollout.Phase.TAKING_BACK, earlier + cut(why, MAX_FAILURE));
     return new DefinitionLog(current, revisions, back, holds);
   }
 

@@ -33,6 +33,9 @@ final class DrillRollout {
 
   private static final int MAX_MOVES_BACK = 2;
 
+  /** If the move back has not begun by then, the master's probe is asked again. */
+  private static final Duration ANSWER_HOLDS = Duration.ofSeconds(2);
+
   private final RolloutTurn turn;
   private final RolloutRecord record;
   private final HealthChecks health;
@@ -290,9 +293,16 @@ final class DrillRollout {
   /** Returns whether the group is on the node that worked, or cannot get there. */
   private boolean isBack() {
     NodeName home = drill.home();
-    if (home == null || state.manual() || turn.at.agreed().maintenance(group) || isLate("back")) {
+    if (home == null || state.manual() || turn.at.agreed().maintenance(group) || isReturnLate()) {
       return true;
     }
+    Drill.Leg last = drill.leg();
+    boolean asked = last != null && state.epoch().equals(drill.epoch());
+    DrillProgress answer = asked ? progress(leg().from()) : null;
+    boolean outdated =
+        answer != null
+            && !answer.isBusy()
+            && record.hasWaited("answer", ANSWER_HOLDS, turn.at.now());
     Peer peer = cluster.heard(home);
     Peer master = cluster.master();
     if (master == null || state.target() != null || state.recall() != null) {
@@ -301,23 +311,57 @@ final class DrillRollout {
     if (master.card().name().equals(home)) {
       return record.hasWaited("steady", STEADY, turn.at.now());
     }
-    if (record.movesBefore(group, state.epoch()) >= MAX_MOVES_BACK) {
+    if (last != null && !asked && last.attempt() >= MAX_MOVES_BACK) {
       return true;
     }
-    if (peer != null && cluster.standbys().contains(peer)) {
+    if (peer == null || !cluster.standbys().contains(peer)) {
+      return false;
+    }
+    if (!asked || outdated) {
+      askAboutReturn(master, peer, asked);
+    } else if (answer != null && answer.state() == DrillProgress.State.REFUSED) {
+      stay(master.card().name(), answer);
+    } else if (answer != null && answer.state() == DrillProgress.State.DONE) {
       record.move(turn, group, peer.id());
     }
     return false;
   }
 
+  /** Each question is a new target, which begins the waits anew; so the leg has the time. */
+  private void askAboutReturn(Peer master, Peer home, boolean again) {
+    Drill.Leg last = drill.leg();
+    NodeName from = master.card().name();
+    NodeName to = home.card().name();
+    int number = last == null ? 1 : last.number() + 1;
+    int attempt = last == null ? 1 : last.attempt() + (again ? 0 : 1);
+    long began = last == null ? turn.at.wallMillis() : last.beganMillis();
+    Drill.Leg leg =
+        new Drill.Leg(number, to, attempt, DrillFault.MOVE, from, to, home.id(), from, began);
+    store(drill.with(leg, state.epoch()));
+  }
+
+  private boolean isReturnLate() {
+    Drill.Leg leg = drill.leg();
+    long ready = turn.target.options().ready().toMillis();
+    return isLate("back") || (leg != null && turn.at.wallMillis() - leg.beganMillis() >= ready);
+  }
+
+  private void stay(NodeName master, DrillProgress refusal) {
+    String why = Objects.requireNonNull(refusal.failure()).why();
+    stop("%s stays on %s, whose probe allows no failover: %s".formatted(group, master, why), false);
+  }
+
+  private @Nullable DrillProgress progress(NodeName name) {
+    return turn.nodes.stream()
+        .filter(node -> node.name().equals(name))
+        .flatMap(node -> Stream.ofNullable(node.progress().drill()))
+        .findFirst()
+        .orElse(null);
+  }
+
   /** What a node has done in this stage; null unless it has succeeded. */
   private @Nullable DrillProgress part(NodeName name) {
-    DrillProgress progress =
-        turn.nodes.stream()
-            .filter(node -> node.name().equals(name))
-            .flatMap(node -> Stream.ofNullable(node.progress().drill()))
-            .findFirst()
-            .orElse(null);
+    DrillProgress progress = progress(name);
     if (progress == null) {
       if (isLate("answer " + name)) {
         stop(name + " does not answer", true);
@@ -330,13 +374,7 @@ final class DrillRollout {
       }
       case WORKING -> {}
       case FORGOTTEN -> stop("the daemon of " + name + " has restarted", true);
-      case REFUSED -> {
-        // The move back would be a failover too, and lose the same.
-        String why = Objects.requireNonNull(progress.failure()).why();
-        stop(
-            "%s stays on %s, whose probe allows no failover: %s".formatted(group, name, why),
-            false);
-      }
+      case REFUSED -> stay(name, progress); // the move back would lose the same
       case FAILED -> {
         DrillResult.Failure failure = Objects.requireNonNull(progress.failure());
         fail(blamed(failure.step(), name), failure.step(), failure.why());

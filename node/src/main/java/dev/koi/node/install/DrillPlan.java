@@ -6,7 +6,10 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.service.DrillFault;
+import dev.koi.core.service.Probing;
+import dev.koi.services.template.TemplateCatalog;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +49,11 @@ final class DrillPlan {
     }
     for (InstalledService each : InstalledService.in(group, folder).values()) {
       services.add(new ProbeCall.Service(each.name(), each.path().toString(), each.options()));
+      if (drill.home() != null && lacksItsProbe(each)) {
+        refuse(
+            "%s lacks the probe of its template, which says what a failover would lose; run `koi service refresh %1$s` on %s"
+                .formatted(each.name(), node.name()));
+      }
     }
     if (node.name().equals(drill.home())) {
       ProbeCall.Result allowed = ask(ProbeCall.Step.ALLOW);
@@ -66,6 +74,15 @@ final class DrillPlan {
     if (node.name().equals(drill.restorer()) && drill.schedule() == null) {
       checkRestore();
     }
+  }
+
+  /** An upgrade adds no script to a service in which one was edited. */
+  private static boolean lacksItsProbe(InstalledService service) throws IOException {
+    return service.options().replication() != null
+        && !Files.isExecutable(service.path().resolve(Probing.SCRIPT))
+        && TemplateCatalog.all().stream()
+            .filter(template -> template.name().equals(service.template()))
+            .anyMatch(template -> template.fileNames().contains(Probing.SCRIPT));
   }
 
   private void checkRestore() {

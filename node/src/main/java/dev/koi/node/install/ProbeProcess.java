@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -77,11 +78,12 @@ final class ProbeProcess {
     try {
       if (gently) {
         all.forEach(ProcessHandle::destroy);
-        long end = System.nanoTime() + GRACE.toNanos();
-        while (all.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() < end) {
-          Thread.sleep(50);
-        }
+        CompletableFuture.allOf(
+                all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
+            .get(GRACE.toMillis(), TimeUnit.MILLISECONDS);
       }
+    } catch (ExecutionException | TimeoutException _) {
+      // Those that are left are killed.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {

@@ -162,7 +162,8 @@ public final class ServiceProber implements Prober, AutoCloseable {
     }
     boolean connects = step == ProbeCall.Step.USE || (step == ProbeCall.Step.REACH && replicated);
     Integer port = probing.port();
-    if (port != null) {
+    // Only the script knows what a failover would lose.
+    if (port != null && !(step.asksConsent() && has(service, Probing.SCRIPT))) {
       String path = step == ProbeCall.Step.USE ? probing.path() : null;
       String failure =
           connects ? PortProbe.failure(call.address(), port, path, probing.timeout()) : null;
@@ -176,8 +177,8 @@ public final class ServiceProber implements Prober, AutoCloseable {
     variables.put("KOI_PROBE_ADDRESS", call.address());
     variables.put("KOI_PROBE_SERIES", call.series());
     variables.put("KOI_PROBE_NUMBER", Long.toString(call.number()));
-    variables.put(
-        step == ProbeCall.Step.ALLOW ? "KOI_DRILL_FAULT" : "KOI_PROBE_NODE", call.subject());
+    variables.put(step.asksConsent() ? "KOI_DRILL_FAULT" : "KOI_PROBE_NODE", call.subject());
+    putIfSet(variables, "KOI_DRILL_RETURN", step == ProbeCall.Step.ALLOW_RETURN ? "1" : null);
     return script(
         call, service, Probing.SCRIPT, variables, connects ? probing.timeout() : STEP_TIMEOUT);
   }

@@ -63,7 +63,8 @@ final class DrillPart {
       case FAILOVER, VERIFY -> inherit(before);
       case CONFIRM -> observeIf(leg().from(), DrillStep.USE, now);
       case RESTORE -> addIf(drill.restorer(), Step.VERIFY);
-      case NEXT, RECOVER, BACK -> {}
+      case BACK -> addIf(drill.leg() == null ? null : leg().from(), Step.ALLOW_RETURN);
+      case NEXT, RECOVER -> {}
     }
     if (before != null) {
       before.abandon();
@@ -174,13 +175,13 @@ final class DrillPart {
               address,
               counts ? seriesName() : isRecheck() ? "" : Long.toString(target.token()),
               counts ? Objects.requireNonNull(measure).writes() : 0,
-              reaches ? leg().to().text() : step == Step.ALLOW ? leg().fault().word() : ""));
+              reaches ? leg().to().text() : step.asksConsent() ? leg().fault().word() : ""));
     }
   }
 
   private static DrillStep drillStep(Step step) {
     return switch (step) {
-      case SETUP, ALLOW -> DrillStep.SETUP;
+      case SETUP, ALLOW, ALLOW_RETURN -> DrillStep.SETUP;
       case INSPECT -> DrillStep.INSPECT;
       case REACH -> DrillStep.REACH;
       case USE -> DrillStep.USE;
@@ -204,7 +205,7 @@ final class DrillPart {
       why = loss(result.found(), Objects.requireNonNull(measure).writes());
     }
     if (why != null) {
-      refused = step == Step.ALLOW;
+      refused = step.asksConsent();
       fail(drillStep(step), (step == Step.REACH ? "from " + self + ", " : "") + why);
     } else if (step == Step.VERIFY) {
       long millis = now.since(began).toMillis();

@@ -72,6 +72,14 @@ class ServiceProberTest {
   }
 
   @Test
+  void theScriptCanForbidAFailoverAlthoughAPortIsProbed() throws Exception {
+    script("probe", "echo $KOI_PROBE $KOI_DRILL_RETURN; exit 1");
+    String conf = "probe \"tcp 5432\"";
+    assertThat(run(call(ProbeCall.Step.ALLOW, conf)).failure()).isEqualTo("db: allow");
+    assertThat(run(call(ProbeCall.Step.ALLOW_RETURN, conf)).failure()).isEqualTo("db: allow 1");
+  }
+
+  @Test
   void aScriptThatHangsIsEnded() throws Exception {
     script("probe", "exec sleep 600");
     assertThat(run(call(ProbeCall.Step.USE, "probe_timeout 50ms")).failure())

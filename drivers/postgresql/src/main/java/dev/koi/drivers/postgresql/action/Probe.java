@@ -20,6 +20,7 @@ public final class Probe {
 
   private static final long REPLAY_MILLIS = 30_000;
   private static final int SECONDS = 50;
+  private static final int RETURN_SECONDS = 10;
 
   private final Instance pg;
 
@@ -43,12 +44,13 @@ public final class Probe {
           "Unlogged tables have rows, which every failover empties. Make them logged with ALTER"
               + " TABLE ... SET LOGGED, or TRUNCATE them.");
     }
-    String slots = unsafeSlots();
-    if (!slots.isEmpty()) {
-      throw new Failure(
-          "A failover would lose these logical slots: %s. `koi status` says how to keep them."
-              .formatted(slots));
+    if (!pg.call().get("KOI_DRILL_RETURN").isEmpty()) {
+      // A server that takes no query may be why the drill has failed, and must not keep the group.
+      Command.Result slots = query(unsafeSlotsQuery(), RETURN_SECONDS);
+      refuseLossOf(slots.ok() ? slots.out() : "");
+      return;
     }
+    refuseLossOf(unsafeSlots());
     requireUnpublished();
     if (!pg.call().get("KOI_DRILL_FAULT").equals("move")
         && ask(Psql.script("probe-async"), "Cannot read the settings").equals("t")) {
@@ -57,8 +59,20 @@ public final class Probe {
     }
   }
 
+  private static void refuseLossOf(String slots) {
+    if (!slots.isEmpty()) {
+      throw new Failure(
+          "A failover would lose these logical slots: %s. `koi status` says how to keep them."
+              .formatted(slots));
+    }
+  }
+
+  private static String unsafeSlotsQuery() {
+    return Psql.script("unsafe-slots") + "SELECT :'unsafe_slots';";
+  }
+
   private String unsafeSlots() {
-    return ask(Psql.script("unsafe-slots") + "SELECT :'unsafe_slots';", "Cannot read the slots");
+    return ask(unsafeSlotsQuery(), "Cannot read the slots");
   }
 
   private void requireUnpublished() {
@@ -122,18 +136,21 @@ public final class Probe {
     }
   }
 
+  private Command.Result query(String sql, int seconds) {
+    return new Server(pg)
+        .sql()
+        .asClientOf("postgres")
+        .within(seconds)
+        .set("role", Parameters.REPLICATION_ROLE)
+        .set("logical_slots", pg.parameters().keepsLogicalSlots())
+        .set("series", pg.call().get("KOI_PROBE_SERIES"))
+        .set("address", pg.call().get("KOI_PROBE_ADDRESS"))
+        .set("subnets", String.join(" ", subnets()))
+        .run(sql);
+  }
+
   private String ask(String sql, String what) {
-    Command.Result result =
-        new Server(pg)
-            .sql()
-            .asClientOf("postgres")
-            .within(SECONDS)
-            .set("role", Parameters.REPLICATION_ROLE)
-            .set("logical_slots", pg.parameters().keepsLogicalSlots())
-            .set("series", pg.call().get("KOI_PROBE_SERIES"))
-            .set("address", pg.call().get("KOI_PROBE_ADDRESS"))
-            .set("subnets", String.join(" ", subnets()))
-            .run(sql);
+    Command.Result result = query(sql, SECONDS);
     if (!result.ok()) {
       throw new Failure(
           what + ": " + (result.timedOut() ? "no answer" : Text.before(result.errors(), "\n")));
