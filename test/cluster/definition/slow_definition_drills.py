@@ -35,6 +35,9 @@ class WebCase(DefinitionCase):
     def master(self) -> Any:
         return self.view()["groups"][0]["master"]
 
+    def proven(self) -> list[str]:
+        return [proof["node"] for proof in self.view()["groups"][0]["proofs"] or []]
+
     def report(self) -> Any:
         return json.loads(self.obeyed(self.site["a"], "drill", "report", "-o", "json"))["drills"]
 
@@ -72,6 +75,9 @@ class ProbesTest(WebCase):
 
     def test_master_that_its_peers_cannot_use_is_degraded_and_moves_only_if_asked(self) -> None:
         master = self.begin_with(self.definition("probe_interval 1s"))
+        self.begin_drill("--node", self.site.others(master)[0].name)
+        self.await_end()
+        self.assertIn(master, self.proven())
         self.await_probes(master)
         self.block(master, "input")
         cause = f"cannot use the master {master} of default: web: {VIP} answers, but refuses"
@@ -81,6 +87,7 @@ class ProbesTest(WebCase):
         self.apply(self.definition("probe_interval 1s", "probe_failure move"))
         self.eventually(lambda: self.master() not in (None, master), "the group moves", 180)
         self.eventually(lambda: "cannot use" not in self.problems(), "the new master can be used")
+        self.eventually(lambda: master not in self.proven(), "the old one has lost its proof")
 
     def test_observer_with_its_own_fault_moves_nothing(self) -> None:
         master = self.begin_with(self.definition("probe_interval 1s", "probe_failure move"))
@@ -98,7 +105,7 @@ class ProbesTest(WebCase):
         done = self.site["a"].run("koi", "drill", "--yes", seconds=600)
         print(done.stdout, self.site["a"].koi("status").stdout)
         self.assertEqual(1, done.returncode, done.stdout)
-        self.assertIn(f"the probe after the failover failed on {standby}", done.stdout)
+        self.assertIn(f"has failed: the probe after the failover failed on {standby}", done.stdout)
         self.assertEqual(("DEGRADED", master), (self.view()["verdict"], self.master()))
         self.doCleanups()
         done = self.site["a"].run("koi", "drill", "--yes", seconds=600)

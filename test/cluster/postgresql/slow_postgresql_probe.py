@@ -42,6 +42,25 @@ class ProbeTest(BusyCase):
         self.assertIn("logical slots: feed", self.probe("allow", code=1, KOI_DRILL_RETURN="1"))
         self.assertIn("would lose these logical slots: feed", self.a.status(self.a))
 
+    def test_inspection_finds_a_single_address_that_only_the_standby_turns_away(self) -> None:
+        self.form(self.b)
+        self.a.sql("CREATE USER app")
+        self.a.sql("CREATE DATABASE app OWNER app")
+        both, single = "host all all 10.1.0.9/32 reject\n", "host app app 10.2.0.4/32 scram-sha-256\n"
+        rest = "host all all 10.1.0.0/24 scram-sha-256\n" + (self.a.data / "pg_hba.conf").read_text()
+        (self.a.data / "pg_hba.conf").write_text(both + single + rest)
+        self.probe("setup")
+        for rules, address in (
+            (both + single, ""),
+            (both + single + "host app app 10.1.0.4/32 reject\n", "10.1.0.4"),
+            (both, "10.2.0.4"),
+        ):
+            with self.subTest(address=address):
+                (self.b.data / "pg_hba.conf").write_text(rules + rest)
+                code = int(bool(address))
+                said = self.b.run("./probe", code=code, KOI_PROBE="inspect", KOI_PROBE_SERIES="s")
+                self.assertIn(address, said)
+
     def test_only_a_loss_forbids_the_move_back(self) -> None:
         self.form()
         self.a.sql("CREATE PUBLICATION feed FOR ALL TABLES; CREATE UNLOGGED TABLE cache AS SELECT 1")

@@ -48,6 +48,7 @@ class ScheduleTest(DrillCase):
         window = f'drill_window "{opens}-{closes}"'
         self.apply(self.definition(window, "probe_interval 5s", *QUERY), "--no-wait")
         self.eventually(lambda: self.rollout()["kind"] == "drill", "the drill begins", 300)
+        self.assertNotIn("backup", self.eventually(self.proofs, "the failovers are proven", 1200))
         self.eventually(lambda: not self.is_rolling(), "the drill ends", 1200)
         print(self.obeyed(self.site["a"], "drill", "report"), self.site["a"].koi("status").stdout)
 

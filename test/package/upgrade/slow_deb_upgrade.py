@@ -196,7 +196,7 @@ class DrillUpgradeTest(PostgresqlCase):
             first.run(f"koi member transfer {leader.name}")
             first.run(RELEASED_LOOP)
             self.assert_refused(first, "koi drill --yes", "upgrade|older")
-            self.assert_refused(first, probing, "probe_interval")
+            self.assert_refused(first, probing, "upgrade every node")
         self.assertEqual(before, self.master(first))
 
         second.run("echo '# edited' >>/etc/koi/services/85-postgresql/lib.sh")

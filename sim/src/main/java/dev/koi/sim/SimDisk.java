@@ -34,6 +34,10 @@ final class SimDisk {
     this.chance = chance;
   }
 
+  HistoryFile delays() {
+    return delays;
+  }
+
   /** The disk as one run of the daemon sees it. */
   Disk door(Life life) {
     return new Disk() {

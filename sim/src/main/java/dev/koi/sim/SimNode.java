@@ -8,6 +8,7 @@ import dev.koi.node.daemon.Inspection;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Folders;
 import dev.koi.node.port.Handovers;
+import dev.koi.node.port.HistoryFile;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
@@ -95,6 +96,10 @@ final class SimNode {
 
   String name() {
     return machine.name();
+  }
+
+  HistoryFile delays() {
+    return disk.delays();
   }
 
   void slowDisks(boolean slow) {

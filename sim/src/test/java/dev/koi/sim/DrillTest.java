@@ -8,18 +8,23 @@ import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
 import dev.koi.core.service.DrillFault;
+import dev.koi.node.port.Event;
 import dev.koi.wire.api.Bundle;
 import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DefinitionJson;
+import dev.koi.wire.api.FailoversView;
 import dev.koi.wire.api.ProofView;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
+import dev.koi.wire.state.DelayCodec;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -32,8 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Drills of a replicated service under writing clients, with whole daemons. */
 class DrillTest {
 
-  private static final RolloutOptions OPTIONS = RolloutOptions.of(false, false, 300, 20_000);
-
+  private RolloutOptions options = RolloutOptions.of(false, false, 300, 20_000);
   private ReplicaCluster cluster;
   private RolloutClient client;
   private SimProbes probes;
@@ -91,7 +95,7 @@ class DrillTest {
         null,
         "",
         drill,
-        OPTIONS,
+        options,
         ChangeRequest.ANY);
   }
 
@@ -181,6 +185,51 @@ class DrillTest {
       assertThat(proofs())
           .anyMatch(proof -> proof.fault().equals("silence") && proof.millis() > lease);
     }
+  }
+
+  @Test
+  @Tag("long")
+  void aRehearsedSilenceIsNoEvidenceAgainstTheTimeOuts() throws IOException {
+    begin(2);
+    assertAllProven(drill(DrillFault.SILENCE));
+    cluster.pass(Duration.ofSeconds(3));
+    Duration soft = Stage.lease(cluster.node(home)).soft();
+    cluster.stage.nodes().forEach(node -> node.tell(new Event.Stop("SIGTERM"))); // which saves them
+    cluster.pass(Duration.ofSeconds(1));
+    for (SimNode node : cluster.stage.nodes()) {
+      assertThat(DelayCodec.decode(node.delays().read()).longest())
+          .isNotEmpty()
+          .allMatch(delay -> delay.took().compareTo(soft) < 0);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"DAEMON", "SILENCE"})
+  @Tag("long")
+  void theListOfFailoversNamesTheDrill(DrillFault fault) {
+    begin(2);
+    assertAllProven(drill(fault));
+    FailoversView.Failover rehearsed = failovers().get(1);
+    assertThat(rehearsed).matches(FailoversView.Failover::isRehearsed);
+    assertThat(rehearsed.why()).contains("koi drill default --fault " + fault.word());
+    cluster.node(home).crash();
+    cluster.pass(Duration.ofSeconds(10));
+    cluster.heal();
+    assertThat(failovers().getFirst()).matches(real -> !real.planned() && !real.isRehearsed());
+  }
+
+  private List<FailoversView.Failover> failovers() {
+    return ask(Request.of(Command.FAILOVERS)).failovers().failovers().stream()
+        .sorted(Comparator.comparing(FailoversView.Failover::epoch).reversed())
+        .toList();
+  }
+
+  @Test
+  @Tag("long")
+  void theTimeOfTheFaultDoesNotCountAsAWait() {
+    begin(2);
+    options = RolloutOptions.of(false, false, 300, 3_000);
+    assertAllProven(drill(DrillFault.SILENCE));
   }
 
   @Test

@@ -12,7 +12,6 @@ import dev.koi.wire.api.StatusView;
 import dev.koi.wire.call.Outcome;
 import dev.koi.wire.seal.KeyRing;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -26,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 /** Asks nodes over the network: the one that -H names, or the others when the daemon here is down. */
 public final class AskingAfar {
 
-  private final PrintStream err;
+  private final Consumer<String> detour;
   private final RemoteOptions options;
   private final Consumer<String> trace;
 
-  public AskingAfar(PrintStream err, RemoteOptions options, Consumer<String> trace) {
-    this.err = err;
+  public AskingAfar(Consumer<String> detour, RemoteOptions options, Consumer<String> trace) {
+    this.detour = detour;
     this.options = options;
     this.trace = trace;
   }
@@ -72,7 +71,7 @@ public final class AskingAfar {
     if (told.by() == null) {
       return unreachable(why + "\n" + response.message());
     }
-    err.println("koinode here is down (" + why + "), asked " + told.by());
+    detour.accept("koinode here is down (" + why + "), asked " + told.by());
     return response;
   }
 

@@ -92,8 +92,13 @@ public final class DefinitionText {
       case "taking-back" -> what + (apply ? " is being taken back" : " is ending") + why;
       case "taken-back" ->
           what + " was taken back, and revision " + revision + " is restored" + why;
-      default -> what + " has stopped" + why;
+      default -> what + (isFailedDrill(rollout) ? " has failed" : " has stopped") + why;
     };
+  }
+
+  private static boolean isFailedDrill(DefinitionView.Rollout rollout) {
+    return rollout.kind().equals("drill")
+        && rollout.steps().stream().anyMatch(step -> step.state().equals("failed"));
   }
 
   public static String history(DefinitionView view, ZoneId zone, Look look) {

@@ -39,7 +39,9 @@ public final class FailoversText {
               Cell.of(orDash(failover.from())),
               Cell.of(orDash(failover.to())),
               outage == null ? Cell.of("ongoing", Ink.BAD) : Cell.of(outage(failover, outage)),
-              Cell.of(failover.cause(), failover.planned() ? Ink.PLAIN : Ink.DOUBTFUL)));
+              failover.isRehearsed()
+                  ? Cell.of(failover.cause() + " (drill)")
+                  : Cell.of(failover.cause(), failover.planned() ? Ink.PLAIN : Ink.DOUBTFUL)));
     }
     table.appendTo(out, look);
     return out.append("\n`koi failovers 1` explains the latest.\n").toString();

@@ -30,6 +30,7 @@ public final class RequestSender {
 
   private final World world;
   private final Options options;
+  private boolean saidDetour;
 
   public RequestSender(World world, Options options) {
     this.world = world;
@@ -118,7 +119,15 @@ public final class RequestSender {
   }
 
   private AskingAfar afar() {
-    return new AskingAfar(world.err(), remote(), this::trace);
+    return new AskingAfar(this::sayDetour, remote(), this::trace);
+  }
+
+  /** A command that follows a roll-out asks several times a second. */
+  private void sayDetour(String text) {
+    if (!saidDetour) {
+      world.err().println(text);
+    }
+    saidDetour = true;
   }
 
   /** What signs the definition of the cluster that is asked. */

@@ -1,9 +1,11 @@
 package dev.koi.core.drill;
 
+import dev.koi.core.lease.Timing;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.service.DrillFault;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,6 +34,9 @@ public record Drill(
     Epoch epoch,
     @Nullable Leg leg,
     List<DrillResult> results) {
+
+  /** For an election, and for the choice among the replicas. */
+  private static final Duration SILENCE_MARGIN = Duration.ofSeconds(5);
 
   /** What is to be proven. */
   public enum Scope {
@@ -112,6 +117,23 @@ public record Drill(
   public static Drill asked(DrillFault fault, Scope scope, @Nullable Schedule schedule) {
     return new Drill(
         fault, scope, schedule, Stage.SETUP, null, List.of(), null, Epoch.NONE, null, List.of());
+  }
+
+  /** How long a master stays silent. A new leader waits a whole lease again. */
+  public static Duration silence(Timing lease) {
+    return lease.electorWait().multipliedBy(2).plus(SILENCE_MARGIN);
+  }
+
+  /** Whether the master is about to crash or fall silent, or has just done so. */
+  public boolean expectsFault() {
+    return (stage == Stage.INSPECT || stage == Stage.FAILOVER)
+        && leg != null
+        && leg.fault() != DrillFault.MOVE;
+  }
+
+  /** Whether the results of its failovers can no longer change. */
+  public boolean hasEndedFailovers() {
+    return stage == Stage.RESTORE || results.stream().anyMatch(DrillResult::isOfBackup);
   }
 
   /** As it begins. */

@@ -63,18 +63,25 @@ public record DrillProofs(
 
   /** With one more drill, each of whose results replaces what was known of its subject. */
   public DrillProofs after(DrillRecord drill, Drill.@Nullable Schedule schedule) {
+    long maxAge = schedule == null ? maxAgeMillis : schedule.maxAgeMillis();
+    return new DrillProofs(drill.id(), drill.startedMillis(), maxAge, proofs, failures)
+        .with(drill.results());
+  }
+
+  /** The same for the results of a drill that has not ended. */
+  public DrillProofs with(List<DrillResult> results) {
     List<DrillResult> passed = new ArrayList<>(proofs);
     List<DrillResult> failed = new ArrayList<>(failures);
-    for (DrillResult result : drill.results()) {
+    for (DrillResult result : results) {
       List<DrillResult> into = result.failure() == null ? passed : failed;
       failed.removeIf(result::hasSubjectOf);
       passed.removeIf(result::hasSubjectOf);
       into.add(result);
     }
     return new DrillProofs(
-        drill.id(),
-        drill.startedMillis(),
-        schedule == null ? maxAgeMillis : schedule.maxAgeMillis(),
+        lastId,
+        lastMillis,
+        maxAgeMillis,
         passed.subList(Math.max(0, passed.size() - MAX_RESULTS), passed.size()),
         failed.subList(Math.max(0, failed.size() - MAX_RESULTS), failed.size()));
   }
@@ -83,6 +90,13 @@ public record DrillProofs(
   public DrillProofs without(DrillResult failure) {
     List<DrillResult> left = failures.stream().filter(each -> !each.equals(failure)).toList();
     return new DrillProofs(lastId, lastMillis, maxAgeMillis, proofs, left);
+  }
+
+  /** After this node was a master that its peers could not use. */
+  public DrillProofs withoutProofOf(NodeName node) {
+    List<DrillResult> left =
+        proofs.stream().filter(each -> each.isOfBackup() || !each.node().equals(node)).toList();
+    return new DrillProofs(lastId, lastMillis, maxAgeMillis, left, failures);
   }
 
   /** The nodes by name, and then the backup. What the group no longer has is left out. */

@@ -9,6 +9,7 @@ import dev.koi.core.event.What;
 import dev.koi.core.message.EventDetail;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.service.DrillFault;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,7 +196,7 @@ public final class FailoverAssembly {
         events.where(
             told -> until == null || !until.isBefore(told.at()) || ending.all().contains(told)));
 
-    Told order = cause.planned() ? order(cause) : null;
+    Told order = cause.planned() ? order(cause) : rehearsal(began);
     if (order == null && (cause == Cause.DEMOTE || cause == Cause.MOVE)) {
       order = rollOut();
       cause = order != null && cause == Cause.DEMOTE ? Cause.ROLL_OUT : cause;
@@ -363,8 +365,20 @@ public final class FailoverAssembly {
             .of(What.ORDER)
             .between(first.at().minus(Duration.ofDays(1)), first.at().plus(ORDER_DELAY))
             .where(told -> !List.of("", "cancel").contains(told.happening().detail().code()))
+            .where(told -> !told.happening().detail().code().contains(" --fault "))
             .last();
     return latest != null && leadsTo(Cause.ROLL_OUT, latest) ? latest : null;
+  }
+
+  /** The old master's note that a drill makes it fail. */
+  private @Nullable Told rehearsal(Moment began) {
+    List<String> orders =
+        Stream.of(DrillFault.values()).map(fault -> fault.order(group, epoch)).toList();
+    return cluster
+        .of(What.ORDER)
+        .between(began.minus(LOOK_BACK), null)
+        .where(told -> orders.contains(told.happening().detail().code()))
+        .last();
   }
 
   private boolean leadsTo(Cause cause, Told order) {
@@ -387,7 +401,8 @@ public final class FailoverAssembly {
       case ROLL_OUT ->
           verb.equals("replica")
               ? object.equals("restore") && words.contains(group.text())
-              : List.of("apply,", "restart", "reload", "hand-back").contains(verb);
+              : List.of("apply,", "restart", "reload", "hand-back").contains(verb)
+                  || (verb.equals("drill") && object.equals(group.text()));
       case DRAIN -> verb.equals("drain") && ofNode;
       case STOP ->
           verb.equals("package")

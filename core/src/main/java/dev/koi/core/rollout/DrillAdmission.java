@@ -77,7 +77,10 @@ public final class DrillAdmission {
       return new ReplicaOperations.Refused(
           (group == null ? "name the group" : "there is no group " + group)
               + "; the groups are "
-              + groups);
+              + groups
+              + (group != null && group.text().equals("cancel")
+                  ? ". `koi cancel` ends a drill"
+                  : ""));
     }
     return new DrillAdmission(at, group).plan(asked, facts);
   }
@@ -103,7 +106,7 @@ public final class DrillAdmission {
     boolean onlyBackup = drill.scope() == Drill.Scope.BACKUP;
     String why;
     if (only != null && standbys.isEmpty() && !(onlyBackup && only.equals(home))) {
-      why = "%s is no standby that could take %s over; see `koi why %2$s`".formatted(only, group);
+      why = noStandby(only, home);
     } else if (onlyBackup) {
       why = restorer == null ? group + " has no backup; `koi replica backup` takes one" : null;
     } else {
@@ -117,6 +120,15 @@ public final class DrillAdmission {
             ? drill.planned(null, List.of(), restorer, state.epoch())
             : drill.planned(home, standbys, restorer, state.epoch());
     return new ReplicaOperations.Accepted(Operation.ofDrill(group, only, planned));
+  }
+
+  private String noStandby(NodeName node, NodeName master) {
+    if (at.heard().called(node).isEmpty()) {
+      return "no node " + node + " is known";
+    }
+    return node.equals(master)
+        ? "%s is the master of %s; name a standby".formatted(node, group)
+        : "%s is no standby that could take %s over; see `koi why %2$s`".formatted(node, group);
   }
 
   private @Nullable String failoverObstacle(

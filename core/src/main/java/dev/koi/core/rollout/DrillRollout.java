@@ -342,7 +342,7 @@ final class DrillRollout {
 
   private boolean isReturnLate() {
     Drill.Leg leg = drill.leg();
-    long ready = turn.target.options().ready().toMillis();
+    long ready = patience().toMillis();
     return isLate("back") || (leg != null && turn.at.wallMillis() - leg.beganMillis() >= ready);
   }
 
@@ -416,7 +416,15 @@ final class DrillRollout {
   }
 
   private boolean isLate(String what) {
-    return record.hasWaited(what, turn.target.options().ready(), turn.at.now());
+    return record.hasWaited(what, patience(), turn.at.now());
+  }
+
+  /** No node is to blame for the time that the drill's own fault takes. */
+  private Duration patience() {
+    Duration ready = turn.target.options().ready();
+    return drill.fault() == DrillFault.MOVE
+        ? ready
+        : ready.plus(Drill.silence(turn.at.timing(group)));
   }
 
   private void store(Drill next) {

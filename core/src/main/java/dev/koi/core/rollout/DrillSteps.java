@@ -62,7 +62,7 @@ public final class DrillSteps {
   }
 
   /** What the user must agree to. */
-  static List<String> interruptions(Operation operation) {
+  static List<String> interruptions(Situation at, Operation operation) {
     Drill drill = Objects.requireNonNull(operation.drill());
     if (drill.standbys().isEmpty()) {
       return List.of();
@@ -70,6 +70,13 @@ public final class DrillSteps {
     String moves =
         "group %s changes its master %d times, and its clients lose their connections each time"
             .formatted(operation.group(), drill.standbys().size() + 1);
+    if (drill.fault() == DrillFault.SILENCE) {
+      long wait = at.timing(Objects.requireNonNull(operation.group())).electorWait().toMillis();
+      return List.of(
+          moves,
+          "after each silence, the next master waits about %d s"
+              .formatted(Math.max(1, Math.round(wait / 1000.0))));
+    }
     return drill.fault() == DrillFault.FENCE
         ? List.of(moves, "each machine that is master before a failover is really fenced")
         : List.of(moves);

@@ -59,7 +59,7 @@ public record RolloutPreview(
     Operation operation = target.operation();
     if (operation != null && operation.drill() != null) {
       return new RolloutPreview(
-          DrillSteps.of(operation), DrillSteps.interruptions(operation), List.of(), null);
+          DrillSteps.of(operation), DrillSteps.interruptions(at, operation), List.of(), null);
     }
     RolloutPreview played =
         operation != null && target.restores()

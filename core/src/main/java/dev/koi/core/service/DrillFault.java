@@ -1,5 +1,7 @@
 package dev.koi.core.service;
 
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
 import java.util.Locale;
 
 /** How a drill takes a group from its master. */
@@ -23,5 +25,10 @@ public enum DrillFault {
   /** Such as {@code a planned move}. */
   public String words() {
     return words;
+  }
+
+  /** What a master notes before it ends its epoch by this fault. */
+  public String order(GroupName group, Epoch epoch) {
+    return "drill %s --fault %s, epoch %s".formatted(group, word(), epoch);
   }
 }

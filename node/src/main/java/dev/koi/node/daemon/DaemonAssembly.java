@@ -294,7 +294,7 @@ final class DaemonAssembly {
     backups = new BackupHandler(self, store::replica, ports);
     ServiceUpdates updates = new ServiceUpdates(runner);
     GroupProbes groupProbes = new GroupProbes(cluster, ports, updates, post);
-    drills = new DrillAgent(cluster, groupProbes, post, diary);
+    drills = new DrillAgent(cluster, groupProbes, post, delays, diary);
     probes = new ProbeMonitor(cluster, groupProbes);
     drillTimer = new DrillTimer(cluster, groupProbes, post, ports.clock());
     health.monitor(_ -> probes.findings());

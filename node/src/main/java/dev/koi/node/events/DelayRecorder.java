@@ -67,6 +67,9 @@ public final class DelayRecorder {
   private Moment leaderSince;
   private boolean ending;
 
+  /** A wait that began before this may be the work of a drill. */
+  private @Nullable Moment rehearsalEnds;
+
   /** Reads the file. One that cannot be read is no reason not to start. */
   public DelayRecorder(HistoryFile file, Clock clock, Consumer<String> warnings) {
     this.file = file;
@@ -130,7 +133,7 @@ public final class DelayRecorder {
     }
     Duration announced = before.heartbeat().interval();
     Duration gap = after.heardAt().since(before.heardAt());
-    if (gap.compareTo(LONGEST_SILENCE) <= 0) {
+    if (gap.compareTo(LONGEST_SILENCE) <= 0 && !isRehearsed(before.heardAt())) {
       Duration silence =
           awake(gap, now).minus(announced.compareTo(interval) > 0 ? announced : interval);
       record(Kind.SILENCE, after.card().name().text(), silence);
@@ -170,6 +173,9 @@ public final class DelayRecorder {
   }
 
   private void aged(GroupName group, Timing lease, Duration age, Moment answered, Moment now) {
+    if (isRehearsed(answered)) {
+      return;
+    }
     Delay oldest = oldestLeaseToday.get(group);
     if (oldest == null
         || age.compareTo(oldest.took()) > 0
@@ -190,6 +196,15 @@ public final class DelayRecorder {
       leader = current;
       leaderSince = now;
     }
+  }
+
+  /** Leaves out the silences and late renewals that begin before {@code end}. */
+  public void rehearsesUntil(Moment end) {
+    rehearsalEnds = end;
+  }
+
+  private boolean isRehearsed(Moment began) {
+    return rehearsalEnds != null && began.isBefore(rehearsalEnds);
   }
 
   /** What another thread or process has measured. */

@@ -58,6 +58,9 @@ final class DrillPlan {
     if (node.name().equals(drill.home())) {
       ProbeCall.Result allowed = ask(ProbeCall.Step.ALLOW);
       refuse(allowed.failure());
+      if (drill.scope() == Drill.Scope.ALL && drill.restorer() == null && canCopy()) {
+        warnings.add(group + " has no backup, so the drill proves only the failover");
+      }
       if (!allowed.probed()) {
         warnings.add(
             "no service of %s has a probe, so the drill shows only that each standby is promoted"
@@ -74,6 +77,10 @@ final class DrillPlan {
     if (node.name().equals(drill.restorer()) && drill.schedule() == null) {
       checkRestore();
     }
+  }
+
+  private boolean canCopy() {
+    return services.stream().anyMatch(each -> ServiceProber.has(each, ServiceProber.COPY));
   }
 
   /** An upgrade adds no script to a service in which one was edited. */

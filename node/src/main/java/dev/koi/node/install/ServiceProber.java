@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Carries out a {@link ProbeCall} with the services' built-in probes and scripts. */
 public final class ServiceProber implements Prober, AutoCloseable {
 
-  private static final String COPY = "copy";
+  static final String COPY = "copy";
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration RESTORE_TIMEOUT = Duration.ofHours(24);
   private static final Duration DISCARD_RETRY = Duration.ofMinutes(1);
@@ -234,7 +234,7 @@ public final class ServiceProber implements Prober, AutoCloseable {
     }
   }
 
-  private static boolean has(ProbeCall.Service service, String script) {
+  static boolean has(ProbeCall.Service service, String script) {
     Path file = Path.of(service.folder(), script);
     return Files.isExecutable(file) && Files.isRegularFile(file);
   }

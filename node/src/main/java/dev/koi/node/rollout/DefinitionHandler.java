@@ -245,7 +245,7 @@ public final class DefinitionHandler implements RequestHandler {
                   this::drillFacts,
                   diary),
               new DrillRechecks(store, archive, sender),
-              new ProbeMoves(controller, diary));
+              new ProbeMoves(controller, archive, diary));
       due = null;
     }
     return term;
@@ -341,7 +341,7 @@ public final class DefinitionHandler implements RequestHandler {
 
   /** What drills have found about the group; empty unless this node leads. */
   public List<ProofView> proofs(GroupName group, Moment now) {
-    DrillProofs proofs = term == null ? DrillProofs.NONE : term.leader().archive().proofs(group);
+    DrillProofs proofs = term == null ? DrillProofs.NONE : term.leader().archive().current(group);
     Situation at = proofs.equals(DrillProofs.NONE) ? null : cluster.situation(now);
     return at == null ? List.of() : DrillViews.proofs(proofs, at, group);
   }
@@ -353,7 +353,7 @@ public final class DefinitionHandler implements RequestHandler {
     List<GroupName> drilled = archive == null ? List.of() : archive.groups();
     Situation at = drilled.isEmpty() ? null : cluster.situation(stepped);
     if (archive != null && at != null) {
-      drilled.forEach(group -> all.addAll(DrillViews.findings(archive.proofs(group), at, group)));
+      drilled.forEach(group -> all.addAll(DrillViews.findings(archive.current(group), at, group)));
     }
     return all;
   }

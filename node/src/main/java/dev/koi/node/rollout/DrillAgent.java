@@ -6,11 +6,14 @@ import dev.koi.core.agreed.Holder;
 import dev.koi.core.drill.Drill;
 import dev.koi.core.drill.DrillProgress;
 import dev.koi.core.lease.Timing;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.reason.NodeReason;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.service.DrillFault;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
+import dev.koi.node.events.DelayRecorder;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Event;
 import dev.koi.node.status.ClusterView;
@@ -30,24 +33,25 @@ public final class DrillAgent {
 
   private static final Duration OBSERVES_FOR = Duration.ofMinutes(5);
 
-  /** For an election, and for the choice among the replicas. */
-  private static final Duration SILENCE_MARGIN = Duration.ofSeconds(5);
-
   private final ClusterView cluster;
   private final GroupProbes probes;
   private final Post post;
+  private final DelayRecorder delays;
   private final Diary diary;
 
   private @Nullable DrillPart part;
   private @Nullable DrillPart recheck;
   private Moment asked = Moment.ofMillis(0);
   private boolean armed;
+  private boolean rehearses;
   private @Nullable Moment silentUntil;
 
-  public DrillAgent(ClusterView cluster, GroupProbes probes, Post post, Diary diary) {
+  public DrillAgent(
+      ClusterView cluster, GroupProbes probes, Post post, DelayRecorder delays, Diary diary) {
     this.cluster = cluster;
     this.probes = probes;
     this.post = post;
+    this.delays = delays;
     this.diary = diary;
   }
 
@@ -69,9 +73,17 @@ public final class DrillAgent {
             && silentUntil == null
             && state(target).isHeldBy(drill.epoch(), cluster.self().incarnation());
     if (arms && !armed) {
-      diary.warn("A drill is about to rehearse " + Objects.requireNonNull(leg).fault().words());
+      DrillFault fault = Objects.requireNonNull(leg).fault();
+      String order = fault.order(group(target), state(target).epoch());
+      diary.note(new NodeReason.Ordered(order, "a drill", "it rehearses " + fault.words()));
     }
     armed = arms;
+    // The master may fall silent a little after the last word of the drill.
+    boolean expected = drill != null && drill.expectsFault();
+    if (expected || rehearses) {
+      delays.rehearsesUntil(now.plus(expected ? OBSERVES_FOR : ARMED_FOR));
+    }
+    rehearses = expected;
   }
 
   /** Repeats the harmless steps of a drill that has failed. */
@@ -86,9 +98,11 @@ public final class DrillAgent {
   }
 
   private GroupState state(Target target) {
-    return cluster
-        .agreed()
-        .group(Objects.requireNonNull(Objects.requireNonNull(target.operation()).group()));
+    return cluster.agreed().group(group(target));
+  }
+
+  private static GroupName group(Target target) {
+    return Objects.requireNonNull(Objects.requireNonNull(target.operation()).group());
   }
 
   /** Null if this node has not taken that target up. */
@@ -134,9 +148,9 @@ public final class DrillAgent {
     }
   }
 
-  /** A new leader waits a whole lease again, and the node of a pair may have the second turn. */
+  /** The node of a pair may have the second turn to fence. */
   private Duration silence(DrillFault fault, Timing lease) {
-    Duration time = lease.electorWait().multipliedBy(2).plus(SILENCE_MARGIN);
+    Duration time = Drill.silence(lease);
     Configuration.Fence fence = cluster.self().configuration().fence();
     return fault == DrillFault.FENCE && fence != null
         ? time.plus(fence.timeout()).plus(fence.delay().multipliedBy(2))

@@ -5,11 +5,13 @@ import dev.koi.core.drill.DrillProofs;
 import dev.koi.core.drill.DrillRecord;
 import dev.koi.core.drill.DrillResult;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.store.Command;
 import dev.koi.core.store.Key;
 import dev.koi.core.store.Store;
+import dev.koi.core.time.Moment;
 import dev.koi.node.events.Diary;
 import dev.koi.services.definition.DrillKeys;
 import dev.koi.wire.api.DefinitionJson;
@@ -59,6 +61,16 @@ final class DrillArchive {
       parsed.put(group, known);
     }
     return known.proofs();
+  }
+
+  /** With the failovers of a drill that only restores by now, which can take hours. */
+  DrillProofs current(GroupName group) {
+    Rollout rollout = store.log().rollout();
+    Operation operation = rollout == null || !rollout.isUnderWay() ? null : rollout.operation();
+    Drill drill = operation == null || !group.equals(operation.group()) ? null : operation.drill();
+    return drill == null || !drill.hasEndedFailovers()
+        ? proofs(group)
+        : proofs(group).with(drill.results());
   }
 
   private DrillProofs read(GroupName group, Store.Item item) {
@@ -120,10 +132,21 @@ final class DrillArchive {
   /** The cause of this failure is gone. */
   void resolve(GroupName group, DrillResult failure) {
     diary.info("Resolved, as to the drill of %s: %s".formatted(group, failure.words()));
-    write(
-        group,
-        proofs(group).without(failure),
-        why -> diary.warn("The proofs of " + group + " cannot be stored: " + why));
+    write(group, proofs(group).without(failure));
+  }
+
+  /** Ends the proof of the failover to this node. Returns false while the store is busy. */
+  boolean withdraw(GroupName group, NodeName node, Moment now) {
+    DrillProofs next = proofs(group).withoutProofOf(node);
+    boolean free = store.isFree(now);
+    if (free && !next.equals(proofs(group))) {
+      write(group, next);
+    }
+    return free;
+  }
+
+  private void write(GroupName group, DrillProofs next) {
+    write(group, next, why -> diary.warn("The proofs of " + group + " cannot be stored: " + why));
   }
 
   private void write(GroupName group, DrillProofs next, Consumer<String> rejected) {

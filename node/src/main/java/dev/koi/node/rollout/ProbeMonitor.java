@@ -46,7 +46,10 @@ public final class ProbeMonitor {
     /** Null once the setup has succeeded in this epoch. */
     private @Nullable Moment setupDue;
 
+    /** Null until it has failed twice: a service that was just added may not be ready. */
     private @Nullable String setupFailure;
+
+    private boolean setupTried;
     private boolean lacksProbe;
 
     Watched(Moment now) {
@@ -128,6 +131,7 @@ public final class ProbeMonitor {
       cancel(one);
       one.setupDue = now.plus(SETUP_DELAY);
       one.setupFailure = null;
+      one.setupTried = false;
     }
     String series = cluster.self().settings().name().text();
     boolean master = probes.isMaster(group);
@@ -156,7 +160,8 @@ public final class ProbeMonitor {
         one.watch.ended(result.failure(), one.interval, now);
       } else if (one.setup != null && one.setup == event.ticket()) {
         one.setup = null;
-        one.setupFailure = result.failure();
+        one.setupFailure = one.setupTried ? result.failure() : null;
+        one.setupTried = true;
         one.setupDue = result.failure() == null ? null : now.plus(SETUP_RETRY);
       }
     }

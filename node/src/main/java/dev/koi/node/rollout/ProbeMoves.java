@@ -2,15 +2,18 @@ package dev.koi.node.rollout;
 
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.Holder;
 import dev.koi.core.drill.ProbeVotes;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.node.controller.Controller;
 import dev.koi.node.events.Diary;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,16 +23,22 @@ final class ProbeMoves {
   private record Suspicion(Epoch epoch, Moment since) {}
 
   private final Controller controller;
+  private final DrillArchive archive;
   private final Diary diary;
+  private final SortedMap<GroupName, NodeName> disproven = new TreeMap<>();
   private final SortedMap<GroupName, Suspicion> suspected = new TreeMap<>();
 
-  ProbeMoves(Controller controller, Diary diary) {
+  ProbeMoves(Controller controller, DrillArchive archive, Diary diary) {
+    this.archive = archive;
     this.controller = controller;
     this.diary = diary;
   }
 
   /** With {@code paused}, as during a roll-out, nothing moves and the time begins anew. */
   void step(Situation at, boolean paused) {
+    disproven
+        .entrySet()
+        .removeIf(each -> archive.withdraw(each.getKey(), each.getValue(), at.now()));
     if (paused || at.agreed().level() < FeatureLevel.DRILLS || !ProbeVotes.hasAny(at)) {
       suspected.clear();
       return;
@@ -46,6 +55,8 @@ final class ProbeMoves {
       suspected.put(group, new Suspicion(epoch, at.now()));
     } else if (at.now().since(known.since()).compareTo(ProbeVotes.CONFIRMATION) >= 0) {
       suspected.remove(group);
+      Holder holder = Objects.requireNonNull(at.agreed().group(group).holder());
+      disproven.put(group, at.heard().nameOf(holder.node(), at.agreed()));
       String order = "move " + group + " " + successor.card().name();
       diary.note(new NodeReason.Ordered(order, "probe_failure", "its peers cannot use the master"));
       controller.propose(new Change.Steered(group, false, successor.id()), at.now());

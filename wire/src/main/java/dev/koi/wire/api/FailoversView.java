@@ -61,6 +61,11 @@ public record FailoversView(int version, List<Failover> failovers) {
       Checks.present(why, "why");
       steps = Checks.list(steps, "steps");
     }
+
+    /** Only a drill orders a fault. */
+    public boolean isRehearsed() {
+      return !planned && by != null;
+    }
   }
 
   /**

@@ -42,7 +42,8 @@ public final class Probe {
     if (new DataDirectory(pg).hasUnloggedRows()) {
       throw new Failure(
           "Unlogged tables have rows, which every failover empties. Make them logged with ALTER"
-              + " TABLE ... SET LOGGED, or TRUNCATE them.");
+              + " TABLE ... SET LOGGED, or TRUNCATE them; DELETE is not enough."
+              + " In psql, \\dt+ shows them.");
     }
     if (!pg.call().get("KOI_DRILL_RETURN").isEmpty()) {
       // A server that takes no query may be why the drill has failed, and must not keep the group.

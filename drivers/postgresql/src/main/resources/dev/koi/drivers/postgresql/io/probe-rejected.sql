@@ -1,11 +1,18 @@
 -- The known clients that this node's pg_hba.conf turns away. The caller adds the statement that uses them.
 -- A host name cannot be resolved here, so such a rule is taken to admit, and never to reject.
 WITH rules AS MATERIALIZED (
-  SELECT row_number() OVER () AS place, * FROM pg_hba_file_rules WHERE type LIKE 'host%' AND error IS NULL),
-rejected AS (
-  SELECT * FROM koi_probe.clients c WHERE coalesce((
+  SELECT true AS own, row_number() OVER () AS place, type, database, user_name, address, netmask, auth_method
+    FROM pg_hba_file_rules WHERE type LIKE 'host%' AND error IS NULL
+  UNION ALL SELECT false, * FROM koi_probe.rules),
+-- A rule may reject a part of a network, so the known logins are also tried from its address.
+clients AS (
+  SELECT true AS known, role, database, address, ssl FROM koi_probe.clients
+  UNION SELECT false, c.role, c.database, r.address::inet, c.ssl FROM koi_probe.clients c, rules r
+    WHERE r.own AND r.auth_method = 'reject' AND r.netmask IS NOT NULL),
+refusals AS (
+  SELECT * FROM clients c, (VALUES (true), (false)) AS side (own) WHERE (own OR NOT known) AND coalesce((
     SELECT r.auth_method = 'reject' FROM rules r
-    WHERE r.type <> CASE WHEN c.ssl THEN 'hostnossl' ELSE 'hostssl' END
+    WHERE r.own = side.own AND r.type <> CASE WHEN c.ssl THEN 'hostnossl' ELSE 'hostssl' END
       AND EXISTS (SELECT FROM unnest(r.database) AS d WHERE CASE
         WHEN d = 'sameuser' THEN c.database = c.role
         WHEN d IN ('samerole', 'samegroup') THEN
@@ -24,4 +31,7 @@ rejected AS (
         WHEN r.netmask IS NULL THEN r.auth_method <> 'reject'
         WHEN family(r.address::inet) <> family(c.address) THEN false
         ELSE (c.address & r.netmask::inet) = (r.address::inet & r.netmask::inet) END
-    ORDER BY r.place LIMIT 1), true))
+    ORDER BY r.place LIMIT 1), true)),
+rejected AS (
+  SELECT known, role, database, address, ssl FROM refusals WHERE own
+  EXCEPT SELECT known, role, database, address, ssl FROM refusals WHERE NOT own)

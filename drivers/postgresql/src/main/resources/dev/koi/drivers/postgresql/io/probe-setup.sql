@@ -14,6 +14,15 @@ CREATE TABLE IF NOT EXISTS koi_probe.writes (
 CREATE TABLE IF NOT EXISTS koi_probe.clients (
   role text, database text, address inet, ssl boolean, seen timestamptz NOT NULL DEFAULT now(),
   PRIMARY KEY (role, database, address, ssl));
+-- The master's access rules, without their options, which may hold passwords.
+CREATE TABLE IF NOT EXISTS koi_probe.rules (
+  place bigint PRIMARY KEY, type text, database text[], user_name text[], address text, netmask text,
+  auth_method text);
+LOCK koi_probe.rules IN EXCLUSIVE MODE;
+DELETE FROM koi_probe.rules;
+INSERT INTO koi_probe.rules
+  SELECT row_number() OVER (), type, database, user_name, address, netmask, auth_method
+    FROM pg_hba_file_rules WHERE type LIKE 'host%' AND error IS NULL;
 GRANT USAGE ON SCHEMA koi_probe TO :"role";
 GRANT SELECT, INSERT, UPDATE ON koi_probe.writes TO :"role";
 DELETE FROM koi_probe.writes WHERE written < now() - interval '1 day';
@@ -22,6 +31,7 @@ INSERT INTO koi_probe.writes VALUES (:'series', 0, 'setup')
 
 -- The clients that are connected. Others connect only briefly, so the owners of the databases, and the
 -- users that the rules name, count as clients from the virtual IP and from each network of the rules.
+-- A single address counts only if its rule names the user or the database: it may be another node's.
 INSERT INTO koi_probe.clients
 SELECT DISTINCT role, database, address, ssl FROM (
   SELECT usename::text AS role, datname::text AS database, client_addr AS address, ssl
@@ -32,10 +42,11 @@ SELECT DISTINCT role, database, address, ssl FROM (
       SELECT rolname::text, datname::text FROM pg_database JOIN pg_roles ON datdba = pg_roles.oid
         WHERE NOT rolsuper
       UNION SELECT u, d FROM pg_hba_file_rules, unnest(user_name) AS u, unnest(database) AS d
-    ) AS logins (role, database), (
+    ) AS logins (role, database), LATERAL (
       SELECT nullif(:'address', '')::inet
       UNION SELECT address::inet FROM pg_hba_file_rules
-        WHERE netmask IS NOT NULL AND netmask !~ '^(255\.255\.255\.255|(ffff:){7}ffff)$'
+        WHERE netmask IS NOT NULL AND (netmask !~ '^(255\.255\.255\.255|(ffff:){7}ffff)$'
+          OR logins.role = ANY (user_name) OR logins.database = ANY (database))
     ) AS places (address)
   ) AS clients
   WHERE role <> :'role' AND NOT (address <<= '127.0.0.0/8' OR address = '::1')
