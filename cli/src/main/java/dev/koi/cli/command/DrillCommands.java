@@ -155,9 +155,7 @@ final class DrillCommands {
     }
     drills.removeIf(drill -> line.group() != null && !drill.group().equals(line.group()));
     if (drills.isEmpty() && line.group() != null && !out.isJson()) {
-      out.print(
-          "No drill of a group %s is on record. `koi drill report` lists all.\n"
-              .formatted(line.group()));
+      out.print("No drill of a group %s is on record.\n".formatted(line.group()));
       return ExitCode.DONE;
     }
     drills.sort(Comparator.comparing(DrillsView.Entry::started).reversed());

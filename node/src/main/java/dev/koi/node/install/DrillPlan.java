@@ -51,8 +51,9 @@ final class DrillPlan {
       services.add(new ProbeCall.Service(each.name(), each.path().toString(), each.options()));
       if (drill.home() != null && lacksItsProbe(each)) {
         refuse(
-            "%s lacks the probe of its template, which says what a failover would lose; run `koi service refresh %1$s` on %s"
-                .formatted(each.name(), node.name()));
+            each.name()
+                + " lacks the probe of its template, which says what a failover would lose;"
+                + " run `koi service refresh %s` on %s".formatted(each.name(), node.name()));
       }
     }
     if (node.name().equals(drill.home())) {
