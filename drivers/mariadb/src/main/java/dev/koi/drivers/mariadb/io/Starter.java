@@ -10,6 +10,9 @@ import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.ServerOptions;
 import dev.koi.drivers.mariadb.plan.Identities;
 import dev.koi.drivers.mariadb.plan.Sql;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,7 +58,27 @@ public record Starter(Instance db) {
     db.clear(Marker.WAITING);
   }
 
+  /** The server binds any address, so a wrong one would show only after its promotion. */
+  private void requireOwnAddress() {
+    String listen = db.call().get("LISTEN", "*");
+    if (!listen.equals("*") && Stream.of(listen.split(",")).noneMatch(Starter::isOwnAddress)) {
+      throw new Failure("listen: " + db.call().node() + " does not have the address " + listen);
+    }
+  }
+
+  private static boolean isOwnAddress(String host) {
+    try {
+      InetAddress address = InetAddress.getByName(host.strip());
+      return address.isAnyLocalAddress()
+          || address.isLoopbackAddress()
+          || NetworkInterface.getByInetAddress(address) != null;
+    } catch (IOException e) {
+      throw new Failure("listen: " + e.getMessage(), e);
+    }
+  }
+
   private void launch(List<String> more) {
+    requireOwnAddress();
     Configuration configuration = new Configuration(db);
     ServerOptions options = configuration.options();
     configuration.write(configuration.file(), options);
