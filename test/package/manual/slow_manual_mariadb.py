@@ -28,6 +28,12 @@ class MariadbTest(slow_manual.ManualCase):
         super().setUp()
         self.root = debian.mariadb_root(13)
 
+    def new_machines(self, names):
+        machines = super().new_machines(names)
+        for machine in machines[:2]:  # overlayfs cannot rename a folder of the shared root
+            machine.run("cd /var/lib && cp -a mysql own && rm -r mysql && mv own mysql")
+        return machines
+
     def start_page(self):
         return Walkthrough(
             "start/mariadb.md", self.machines, lambda text: text.replace("-y koi\n", "-y ./koi_*.deb\n")
@@ -65,4 +71,5 @@ class MariadbTest(slow_manual.ManualCase):
         self.assertEqual([], self.where("ls -d /var/lib/mysql/.koi/old-*"))
 
         a.run("koi service hand-back mariadb --yes")
+        self.assertEqual(["a", "b"], self.where("rm /etc/koi-handed-back/default/mariadb.report"))
         self.assertIn("mariadb-standalone", a.attempt("koi service add mariadb --cluster --dry-run").stdout)
