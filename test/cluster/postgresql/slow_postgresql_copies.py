@@ -90,8 +90,10 @@ class CopyTest(ScriptsCase):
         made = self.copy("--to-position", position)
         self.assertEqual("1 2 3", self.ask(made, rows))
         self.assertIn("has a restored copy", a.status(a))
+        self.assertEqual("f|", self.ask(made, "SELECT subenabled, subslotname FROM pg_subscription"))
         for statement in (
             "ALTER SYSTEM SET archive_mode = on",
+            "ALTER SUBSCRIPTION feed SET (slot_name = feed)",
             "ALTER SUBSCRIPTION feed ENABLE",
             "DELETE FROM t",
         ):
