@@ -2,11 +2,13 @@
 
 import contextlib
 import json
+from collections.abc import Iterator
 from typing import Any
 
 from .checks import Violation
 from .deck import Action
 from .definition_actions import FAULTS, await_rollout, change
+from .installation import SECOND_GROUP
 from .run import NotApplied, Run
 
 # The template for Redis refuses the others, since its clients need not confirm their writes.
@@ -33,13 +35,19 @@ def latest_drill(run: Run) -> dict[str, Any]:
     return found
 
 
+@contextlib.contextmanager
+def without_second_master(run: Run) -> Iterator[None]:
+    """koi refuses a fault that would also hit the master of another group."""
+    run.master.run(f"koi demote --group {SECOND_GROUP}")
+    try:
+        yield
+    finally:
+        run.wait(lambda: run.any_machine().attempt(f"koi elect --group {SECOND_GROUP}")[0], 120)
+
+
 def begin(run: Run, faults: list[str]) -> None:
-    """A fault would also hit a second group, so it is used only where koi allows it."""
     run.master.run("koi upgrade finalize")
-    words = f"drill default --yes --fault {run.random.choice(faults)}"
-    if not run.master.attempt(f"koi {words} --dry-run")[0]:
-        words = "drill default --yes"
-    change(run, f"{words} --no-wait", "running")
+    change(run, f"drill default --yes --fault {run.random.choice(faults)} --no-wait", "running")
 
 
 def end(run: Run) -> dict[str, Any]:
@@ -67,8 +75,9 @@ def require_return(run: Run, what: str) -> None:
 
 def drill(run: Run) -> None:
     """koi drill, by a move, a crash or silence."""
-    begin(run, DRILL_FAULTS[run.database.name])
-    result = end(run)
+    with without_second_master(run):
+        begin(run, DRILL_FAULTS[run.database.name])
+        result = end(run)
     if result["outcome"] == "failed":
         raise Violation(f"a drill of a sound cluster has failed: {result['message']}")
     if result["outcome"] == "stopped":
@@ -78,10 +87,11 @@ def drill(run: Run) -> None:
 
 def cancelled_drill(run: Run) -> None:
     """koi cancel during a drill."""
-    begin(run, DRILL_FAULTS[run.database.name])
-    run.pause(run.random.uniform(0, 20))
-    run.wait(lambda: run.any_machine().attempt("koi cancel --yes")[0], 120)
-    result = end(run)
+    with without_second_master(run):
+        begin(run, DRILL_FAULTS[run.database.name])
+        run.pause(run.random.uniform(0, 20))
+        run.wait(lambda: run.any_machine().attempt("koi cancel --yes")[0], 120)
+        result = end(run)
     if result["outcome"] == "failed":
         raise Violation(f"a cancelled drill blames a node: {result['message']}")
     if "meanwhile" in (result["message"] or ""):

@@ -199,11 +199,11 @@ class DrillUpgradeTest(PostgresqlCase):
             self.assert_refused(first, probing, "upgrade every node")
         self.assertEqual(before, self.master(first))
 
-        second.run("echo '# edited' >>/etc/koi/services/85-postgresql/lib.sh")
         self.upgrade(second, nodes)
         self.upgrade(master, nodes)
         self.assert_refused(first, "koi drill --yes", "koi upgrade finalize")
         master.run("koi upgrade finalize")
+        second.run("rm /etc/koi/services/85-postgresql/probe")  # as edited scripts of the release lack it
         self.assert_refused(first, "koi drill --yes", f"`koi service refresh postgresql` on {second.name}")
         second.run("koi service refresh postgresql")
         first.run(probing)
