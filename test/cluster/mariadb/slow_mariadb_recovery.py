@@ -136,6 +136,9 @@ class RecoveryTest(ScriptsCase):
         self.assertEqual("5", b.sql("SELECT SUM(n) FROM app.slow"))
         b.await_rows("1 2 3")
 
+    def test_probe_allows_a_move_without_the_server(self):
+        self.assertEqual("", self.a.run("./probe", KOI_PROBE="allow", KOI_DRILL_FAULT="move"))
+
     def test_memory_tables_are_never_allowed(self):
         self.form()
         self.a.sql("CREATE TABLE app.cache (n int) ENGINE = MEMORY")

@@ -41,9 +41,12 @@ public record Probe(Instance db) {
   }
 
   private void allow() {
+    if (db.call().get("KOI_DRILL_FAULT").equals("move")) {
+      return; // a master that does not answer must not keep the group from moving back
+    }
     try (Connection session = new Server(db).connect()) {
       String tables = SchemaCheck.otherEngines(session);
-      if (!tables.isEmpty() && !db.call().get("KOI_DRILL_FAULT").equals("move")) {
+      if (!tables.isEmpty()) {
         throw new Failure(
             "This fault could damage tables that are not InnoDB: %s. Leave out --fault."
                 .formatted(tables));
