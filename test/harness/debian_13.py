@@ -18,7 +18,13 @@ PACKAGES = {
     "pgbackrest": ("pgbackrest",),
 }
 PROGRAMS = {
-    "mariadb": ("sbin/mariadbd", "bin/mariadb", "bin/mariadb-backup", "bin/mbstream", "bin/my_print_defaults"),
+    "mariadb": (
+        "sbin/mariadbd",
+        "bin/mariadb",
+        "bin/mariadb-backup",
+        "bin/mbstream",
+        "bin/my_print_defaults",
+    ),
     "pgbackrest": ("bin/pgbackrest",),
 }
 
