@@ -54,6 +54,10 @@ final class RestoreRollout {
     }
     boolean granted = !state.epoch().equals(restore.epoch());
     if (granted && restore.stage() == Operation.Stage.PROMOTE) {
+      if (node != null && hasMissedItsGrant(node)) {
+        promote(node);
+        return false;
+      }
       return awaitStandbys();
     }
     if (granted) {
@@ -120,12 +124,33 @@ final class RestoreRollout {
     }
   }
 
+  /**
+   * A node stores a grant before it promotes. Without that, nothing was written since the restore,
+   * and its high-water mark from before makes it count as wiped.
+   */
+  private boolean hasMissedItsGrant(RolloutTurn.Node on) {
+    ReplicaSet set = state.replicas();
+    GroupReport report = on.peer().group(group);
+    ReplicaReport replica = report == null ? null : report.replica();
+    return state.holder() == null
+        && set != null
+        && set.master().name().equals(name)
+        && beginsHistory(set)
+        && !set.promoted()
+        && replica != null
+        && replica.answer() != null
+        && replica.answer().vacancy().equals(state.epoch())
+        && set.epoch().isAfter(replica.lineage());
+  }
+
+  /** Only a grant with consent to a loss of data begins a history anew. */
+  private static boolean beginsHistory(ReplicaSet set) {
+    return set.history().equals(List.of(new ReplicaSet.Branch(set.epoch(), Position.ZERO)));
+  }
+
   private boolean awaitStandbys() {
     ReplicaSet set = state.replicas();
-    // Only a grant with consent to a loss of data begins a history anew.
-    if (set != null
-        && !set.master().name().equals(name)
-        && set.history().equals(List.of(new ReplicaSet.Branch(set.epoch(), Position.ZERO)))) {
+    if (set != null && !set.master().name().equals(name) && beginsHistory(set)) {
       turn.fail(new RolloutFailure.RestoreOvertaken(group));
       return false;
     }
