@@ -139,6 +139,21 @@ class RecoveryTest(ScriptsCase):
     def test_probe_allows_a_move_without_the_server(self):
         self.assertEqual("", self.a.run("./probe", KOI_PROBE="allow", KOI_DRILL_FAULT="move"))
 
+    def test_count_of_a_probe_outlasts_a_killed_attempt(self):
+        a = self.a
+        self.form()
+        a.variables.update(KOI_PROBE_ADDRESS=a.address, KOI_PROBE_SERIES="s", KOI_TIMEOUT_MS=180000)
+        a.run("./probe", KOI_PROBE="setup")
+        waiting = "SELECT COUNT(*) FROM information_schema.processlist WHERE state LIKE 'Waiting for table%'"
+        with a.root_session() as session:
+            session.query("LOCK TABLES koi_probe.writes WRITE")
+            count = a.spawn("./probe", KOI_PROBE="count")
+            a.await_answer(waiting, "1")
+            with a.spawn("./probe", KOI_PROBE="use", KOI_PROBE_NUMBER=2) as attempt:
+                a.await_answer(waiting, "2")
+                attempt.kill()
+        self.assertEqual("KOI_FOUND 0\n", count.communicate(timeout=PATIENCE)[0])
+
     def test_memory_tables_are_never_allowed(self):
         self.form()
         self.a.sql("CREATE TABLE app.cache (n int) ENGINE = MEMORY")

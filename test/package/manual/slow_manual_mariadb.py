@@ -42,7 +42,8 @@ class MariadbTest(slow_manual.ManualCase):
     def test_start_page(self):
         self.new_machines("abc")
         page = self.start_page().until("Now cut")
-        self.assertEqual([], self.where("systemctl start mariadb && systemctl is-active mariadb"))
+        # The witness has the package too, and no data of koi's.
+        self.assertEqual(["c"], self.where("systemctl start mariadb && systemctl is-active mariadb"))
         self.machines["b"].run("systemctl show -p ConditionResult mariadb | grep -x ConditionResult=no")
         self.power_off("b")
         eventually(lambda: self.where("ip address | grep 192.0.2.10/") == ["a"], "a has the address")
