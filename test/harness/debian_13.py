@@ -14,7 +14,7 @@ from harness.debian import run
 # A database's user may be unable to enter the checkout.
 CACHE = Path("/var/cache/koi-tests")
 PACKAGES = {
-    "mariadb": ("mariadb-server-core", "mariadb-client-core", "mariadb-backup"),
+    "mariadb": ("mariadb-server", "mariadb-server-core", "mariadb-client-core", "mariadb-backup"),
     "pgbackrest": ("pgbackrest",),
 }
 PROGRAMS = {
