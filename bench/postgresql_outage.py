@@ -10,7 +10,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from bench.patroni_site import ADDRESSES, PatroniSite
-from harness.cluster import await_that
+from harness.cluster import ROOT, await_that
 from harness.network import run
 from harness.pgclient import Writer
 from harness.postgresql_site import APPLICATION, PATIENCE, VIP, DatabaseSite, PostgresqlSite
@@ -19,8 +19,9 @@ from harness.postgresql_site import APPLICATION, PATIENCE, VIP, DatabaseSite, Po
 class KoiSite:
     """The same operations as PatroniSite. The client writes through the virtual IP."""
 
-    def __init__(self, profile: str, max_connections: int = 100) -> None:
+    def __init__(self, profile: str, max_connections: int = 100, root: Path = ROOT) -> None:
         self.profile, self.max_connections, self.site = profile, max_connections, PostgresqlSite()
+        self.site.use_checkout(root)
         self.power_off, self.power_on = self.site.power_off, self.site.power_on
         self.await_replicating, self.lost_rows = self.site.await_replicating, self.site.lost_rows
         self.remove, self.network = self.site.remove, self.site.network

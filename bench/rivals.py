@@ -1,7 +1,10 @@
-"""koi beside Debian's keepalived, Pacemaker, etcd and Patroni: one table and one chart.
+"""koi beside its last release and Debian's keepalived, Pacemaker, etcd and Patroni: one table and one chart.
 
 Needs root. Each product runs as three nodes in namespaces of their own, and nothing is left behind. The
 products get the same service and the same faults, in turns. Nothing else should run meanwhile.
+
+In every part, a baseline runs as a second koi, and the report names the rows that have become worse. It is
+the last release, which is built once from the git history, or the checkout of --baseline.
 
 parts:
   vip         a virtual IP: planned move, killed daemon, silent node (koi, keepalived, Pacemaker)
@@ -14,11 +17,12 @@ parts:
   idle        CPU and memory at rest (all but Patroni)
   busy        false failovers beside busy processes (as vip); ten minutes, so only with --part busy
 
-The default run takes about 30 minutes. Exit 1 if a run failed; a missed target is no failure.
+The default run takes about 40 minutes. Exit 1 if a run failed; a missed target is no failure.
 
 examples:
   bench/rivals --save all.json
   bench/rivals --part postgresql -n 5
+  bench/rivals --part idle --product koi --baseline ../before
   bench/rivals --part vip --product koi --product keepalived -n 10
   bench/rivals --load all.json --part busy --save all.json
   bench/rivals --load all.json --markdown --chart docs/rivals.svg
@@ -29,6 +33,7 @@ import dataclasses
 import subprocess
 import sys
 import time
+import unittest
 from collections.abc import Callable
 from pathlib import Path
 
@@ -43,6 +48,7 @@ from bench.comparison import (
     part_vip,
     table,
 )
+from bench.comparison.build import THIS_BUILD, Build, last_release, other_checkout
 from bench.comparison.faults import FAULTS
 from bench.comparison.options import PRODUCTS, Options, say
 from bench.comparison.results import Part, Results
@@ -85,6 +91,12 @@ def output_file(text: str) -> Path:
     return Path(text)
 
 
+def built_checkout(text: str) -> Path:
+    if not Path(text, "build/launch/koinode").is_file():
+        raise argparse.ArgumentTypeError(f"{text} is not a built checkout: run its bin/build")
+    return Path(text).resolve()
+
+
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         prog="bench/rivals", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
@@ -93,9 +105,12 @@ def parse() -> argparse.Namespace:
     add("--part", action="append", choices=PARTS, help="only this part; may be repeated")
     products = [name.lower() for name in PRODUCTS]
     add("--product", action="append", type=str.lower, choices=products, help="only this; may be repeated")
+    either = parser.add_mutually_exclusive_group().add_argument
+    either("--baseline", type=built_checkout, metavar="FOLDER", help="a checkout instead of the last release")
+    either("--no-baseline", action="store_true", help="of koi, only this build")
     faults = [fault.name for fault in FAULTS]
     add("--fault", action="append", choices=faults, help="of vip, gateway, fence only this; may be repeated")
-    add("--short", action="store_true", help="one round and short windows: about 6 minutes")
+    add("--short", action="store_true", help="one round and short windows: about 10 minutes")
     add("-n", type=positive, help="rounds of each part (default: 5 of vip, 2 of postgresql, 3 of others)")
     add("--profile", help=f"koi's profile for the virtual IP (default: {Options.profile})")
     probe = "koi's probe_time in ms, if not its default; the rivals do not look for a duplicate address"
@@ -117,18 +132,28 @@ def parse() -> argparse.Namespace:
     return parser.parse_args()
 
 
+def builds_from(asked: argparse.Namespace) -> tuple[Build, ...]:
+    if asked.no_baseline or (asked.product and "koi" not in asked.product):
+        return (THIS_BUILD,)
+    if asked.baseline is not None:
+        return THIS_BUILD, other_checkout(asked.baseline)
+    try:
+        return THIS_BUILD, last_release()
+    except (unittest.SkipTest, RuntimeError) as error:
+        raise Failure(f"{error}\n--no-baseline leaves the last release out.") from None
+
+
 def options_from(asked: argparse.Namespace) -> Options:
     changes = {field.name: getattr(asked, field.name, None) for field in dataclasses.fields(Options)}
     changes |= dict.fromkeys(ROUNDS, asked.n)
     changes["products"] = tuple(name for name in PRODUCTS if name.lower() in (asked.product or ()))
     changes["faults"] = tuple(asked.fault or ())
+    changes["builds"] = builds_from(asked)
     chosen = {name: value for name, value in changes.items() if value}
     return dataclasses.replace(SHORT if asked.short else Options(), **chosen)
 
 
 def measure(names: list[str], options: Options, results: Results, save: Path | None) -> None:
-    if (reason := lacking()) is not None:
-        raise Failure(reason)
     subprocess.run([ROOT / "bin/build"], check=True)
     for name in names:
         say(f"part {name}")
@@ -153,6 +178,8 @@ def main() -> int:
         return 2
     try:
         if names:
+            if (reason := lacking()) is not None:
+                raise Failure(reason)
             measure(list(dict.fromkeys(names)), options_from(asked), results, asked.save)
         elif asked.save is not None:
             results.save(asked.save)

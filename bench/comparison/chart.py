@@ -58,11 +58,17 @@ def panel(x: int, y: int, metric: Metric, products: dict[str, Series]) -> list[s
     return elements
 
 
+def without_baseline(metric: Metric, results: Results) -> dict[str, Series]:
+    return {name: series for name, series in metric.by_product(results).items() if name in PRODUCTS}
+
+
 def render(results: Results) -> str:
     note = "Medians; for two masters the longest time. Shorter is better. Each panel has its own scale."
     elements, y = [text(MARGIN, MARGIN + 8, note, "note")], MARGIN + 22
     for title, metrics in SECTIONS.items():
-        panels = [(each, found) for each in metrics if each.charted and (found := each.by_product(results))]
+        panels = [
+            (each, found) for each in metrics if each.charted and (found := without_baseline(each, results))
+        ]
         if not panels:
             continue
         elements.append(text(MARGIN, y + 16, title, "section"))

@@ -6,22 +6,23 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+from bench.comparison.build import Build
 from bench.comparison.hosts import NAMES, PATIENCE, VIP, Host
 from bench.comparison.product import StoreProduct, VipProduct
 from harness.case import configuration
-from harness.cluster import ROOT, Failure
+from harness.cluster import Failure
 from harness.machines import AT_REST, only_late
 
 SOCKET = "/run/koi/koi.sock"
 
 
 class Koi(VipProduct, StoreProduct):
-    name = "koi"
-
-    def __init__(self, profile: str, runners: Sequence[str] = (), probe_millis: int | None = None) -> None:
+    def __init__(
+        self, build: Build, profile: str, runners: Sequence[str] = (), probe_millis: int | None = None
+    ) -> None:
         """`runners` are further nodes that are not electors."""
         super().__init__((*NAMES, *runners))
-        self.profile = profile
+        self.name, self.root, self.profile = build.name, build.root, profile
         self.vip_settings = [] if probe_millis is None else [f"probe_time {probe_millis}ms"]
 
     def describe(self) -> str:
@@ -43,7 +44,7 @@ class Koi(VipProduct, StoreProduct):
         host.write("/etc/koi/services/50-vip/service.conf", "\n".join(service) + "\n")
 
     def start(self, host: Host) -> None:
-        host.spawn(ROOT / "bin/koinode", "-C", "--log", "console")
+        host.spawn(self.root / "bin/koinode", "-C", "--log", "console")
 
     def client_endpoint(self) -> Path:
         return Path(SOCKET)

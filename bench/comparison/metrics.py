@@ -30,6 +30,13 @@ class Metric:
         """The median; of two masters the longest, because a single overlap matters."""
         return max(series.values, default=None) if self.is_overlap() else series.median()
 
+    def cost(self, series: Series) -> float:
+        """Lower is better."""
+        figure = self.figure(series)
+        if figure is None or series.unhealed:
+            return float("inf")
+        return -figure if self.more_is_better else figure
+
     def is_overlap(self) -> bool:
         return self.keys[0].endswith("overlap")
 

@@ -3,6 +3,7 @@
 import sys
 from dataclasses import dataclass
 
+from bench.comparison.build import THIS_BUILD, Build, is_baseline
 from bench.comparison.results import Part
 from bench.comparison.versions import reason_to_skip
 
@@ -12,6 +13,7 @@ PRODUCTS = ("koi", "keepalived", "Pacemaker", "etcd", "Patroni")
 @dataclass(frozen=True)
 class Options:
     products: tuple[str, ...] = PRODUCTS
+    builds: tuple[Build, ...] = (THIS_BUILD,)
     faults: tuple[str, ...] = ()  # of the part vip; none means all
     profile: str = "instant"
     probe_millis: int | None = None
@@ -29,11 +31,16 @@ class Options:
 
     def runs(self, product: str, part: Part) -> bool:
         """Whether it was chosen and is installed. Notes a skip in the part."""
-        if product not in self.products:
+        if product_of(product) not in self.products:
             return False
         if (reason := reason_to_skip(product)) is not None:
             part.skipped[product] = reason
         return reason is None
+
+
+def product_of(column: str) -> str:
+    """All builds of koi are one product."""
+    return THIS_BUILD.name if is_baseline(column) else column
 
 
 def say(text: str) -> None:

@@ -104,8 +104,8 @@ def measure(options: Options, part: Part) -> None:
         "at once; a real device adds its own time to both products. A silent node's own agent fails. "
         "koi's master is always its leader."
     )
-    koi = KoiWithFence(options.profile, probe_millis=options.probe_millis)
-    known = (koi, PacemakerWithFence(options.token_millis))
+    kois = (KoiWithFence(each, options.profile, probe_millis=options.probe_millis) for each in options.builds)
+    known = (*kois, PacemakerWithFence(options.token_millis))
     products: list[VipProduct] = [product for product in known if options.runs(product.name, part)]
     part.configurations |= {product.name: product.describe() for product in products}
     run_faults(replace(options, faults=faults), part, products, "fence ")

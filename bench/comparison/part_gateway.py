@@ -1,5 +1,6 @@
 """The part gateway: a virtual IP on two nodes, under koi with `tiebreak gateway` and under keepalived."""
 
+from bench.comparison.build import Build
 from bench.comparison.hosts import CLIENT, NAMES
 from bench.comparison.keepalived import Keepalived
 from bench.comparison.koi import Koi
@@ -12,8 +13,8 @@ PAIR = NAMES[:2]
 
 
 class KoiWithGateway(Koi):
-    def __init__(self, options: Options) -> None:
-        super().__init__(options.profile, probe_millis=options.probe_millis)
+    def __init__(self, build: Build, options: Options) -> None:
+        super().__init__(build, options.profile, probe_millis=options.probe_millis)
         self.names = PAIR
 
     def describe(self) -> str:
@@ -25,7 +26,7 @@ class KoiWithGateway(Koi):
 
 def measure(options: Options, part: Part) -> None:
     part.method = "The faults of part vip on two nodes. The client is koi's gateway."
-    known = (KoiWithGateway(options), Keepalived(PAIR))
+    known = (*(KoiWithGateway(build, options) for build in options.builds), Keepalived(PAIR))
     products: list[VipProduct] = [product for product in known if options.runs(product.name, part)]
     part.configurations |= {product.name: product.describe() for product in products}
     run_faults(options, part, products, "gateway ")

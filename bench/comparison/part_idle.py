@@ -46,10 +46,12 @@ def subject(role: str, product: Product, names: Sequence[str] = NAMES) -> Subjec
 
 def start_subjects(options: Options, part: Part, cleanup: ExitStack) -> list[Subject]:
     subjects = []
-    if options.runs("koi", part):
-        koi = cleanup.enter_context(Koi("normal", runners=[RUNNER]))
+    for build in options.builds if options.runs("koi", part) else ():
+        koi = cleanup.enter_context(Koi(build, "normal", runners=[RUNNER]))
         koi.start_all()
-        part.configurations["koi as a store"] = f"{koi.describe()}, and a fourth node that is no elector"
+        part.configurations[f"{koi.name} as a store"] = (
+            f"{koi.describe()}, and a fourth node that is no elector"
+        )
         subjects += [subject("member", koi), subject("runner", koi, [RUNNER])]
         try:
             if (master := koi.await_master()).name == RUNNER:

@@ -1,7 +1,7 @@
 """The part postgresql: idle cost, write outages and a changed setting under koi and under Patroni."""
 
-from collections.abc import Callable
-from contextlib import ExitStack
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
 from functools import partial
 
 from bench.comparison import part_idle
@@ -23,14 +23,14 @@ SPARE_CONNECTIONS = 50
 LOADED = "postgresql lost busy"
 
 
-def start_site(name: str, max_connections: int, part: Part, metric: str, cleanup: ExitStack) -> Site | None:
-    """One that does not start is a failure of `metric`."""
+def new_site(name: str, max_connections: int, options: Options, part: Part) -> Site:
     programs = server_programs()
     assert programs is not None
     database = f"PostgreSQL {programs.parent.name} with a synchronous standby"
     site: Site
-    if name == "koi":
-        site = KoiSite(PROFILE, max_connections)
+    roots = {build.name: build.root for build in options.builds}
+    if name in roots:
+        site = KoiSite(PROFILE, max_connections, roots[name])
         settings = f"profile {PROFILE}, {database}, the client uses a virtual IP"
     else:
         site = PatroniSite(programs, max_connections)
@@ -40,13 +40,22 @@ def start_site(name: str, max_connections: int, part: Part, metric: str, cleanup
             "the client tries the nodes in turn"
         )
     part.configurations[f"{name} with PostgreSQL"] = settings
-    cleanup.callback(site.remove)
-    try:
-        site.install()
-    except (Failure, DatabaseError) as failure:
-        record_failure(part, metric, name, failure)
-        return None
     return site
+
+
+@contextmanager
+def new_sites(
+    names: list[str], max_connections: int, options: Options, part: Part
+) -> Iterator[dict[str, Site]]:
+    sites: dict[str, Site] = {}
+    try:
+        for name in names:
+            sites[name] = new_site(name, max_connections, options, part)
+        yield sites
+    finally:
+        with ExitStack() as cleanup:
+            for site in sites.values():
+                cleanup.callback(site.remove)
 
 
 def with_writes(site: Site, measure_outage: Callable[[], float]) -> float:
@@ -79,13 +88,13 @@ def start_client(site: Site) -> None:
 
 
 def each_site(sites: dict[str, Site], part: Part, metric: str, step: Callable[[Site], float | None]) -> None:
-    """Records the figure, if the step gives one. A site that fails is left out from then on."""
+    """Records the figure, if the step gives one. A site that fails is removed, lest it slow the others."""
     for name, site in list(sites.items()):
         try:
             millis = step(site)
         except (Failure, DatabaseError, OSError) as failure:
             record_failure(part, metric, name, failure)
-            del sites[name]
+            sites.pop(name).remove()
             continue
         if millis is not None:
             part.series(metric, name).add(millis)
@@ -99,9 +108,8 @@ def idle_subject(name: str, site: Site) -> part_idle.Subject:
 
 
 def measure_quiet(names: list[str], options: Options, part: Part) -> None:
-    with ExitStack() as cleanup:
-        started = {name: start_site(name, 100, part, "postgresql move", cleanup) for name in names}
-        sites = {name: site for name, site in started.items() if site is not None}
+    with new_sites(names, 100, options, part) as sites:
+        each_site(sites, part, "postgresql move", lambda site: site.install())
         part_idle.measure_subjects([idle_subject(*each) for each in sites.items()], options, part)
         each_site(sites, part, "postgresql move", start_client)
         for _ in range(options.postgresql_rounds):
@@ -112,10 +120,9 @@ def measure_quiet(names: list[str], options: Options, part: Part) -> None:
             each_site(sites, part, "postgresql reload", reload_time)
 
 
-def measure_loaded(name: str, options: Options, part: Part) -> None:
-    with ExitStack() as cleanup:
-        site = start_site(name, options.connections + SPARE_CONNECTIONS, part, LOADED, cleanup)
-        sites = {} if site is None else {name: site}
+def measure_loaded(names: list[str], options: Options, part: Part) -> None:
+    with new_sites(names, options.connections + SPARE_CONNECTIONS, options, part) as sites:
+        each_site(sites, part, LOADED, lambda site: site.install())
         each_site(sites, part, LOADED, start_client)
         each_site(sites, part, LOADED, create_accounts)
         for number in range(options.postgresql_rounds):
@@ -137,7 +144,8 @@ def measure(options: Options, part: Part) -> None:
     if (reason := reason_to_skip("PostgreSQL")) is not None:
         part.skipped["PostgreSQL"] = reason
         return
-    names = [name for name in ("koi", "Patroni") if options.runs(name, part)]
-    measure_quiet(names, options, part)
-    for name in names:
-        measure_loaded(name, options, part)
+    kois = [build.name for build in options.builds if options.runs(build.name, part)]
+    rivals = ["Patroni"] if options.runs("Patroni", part) else []
+    measure_quiet(kois + rivals, options, part)
+    for names in (kois, rivals):
+        measure_loaded(names, options, part)

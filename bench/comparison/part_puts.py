@@ -6,7 +6,7 @@ from pathlib import Path
 
 from bench.comparison.etcd import Etcd
 from bench.comparison.koi import Koi
-from bench.comparison.options import Options, record_failure, say
+from bench.comparison.options import Options, product_of, record_failure, say
 from bench.comparison.product import StoreProduct
 from bench.comparison.results import Part
 from harness.cluster import ROOT, Failure
@@ -19,7 +19,7 @@ def put_load(store: StoreProduct, kvload: Path, clients: int, seconds: float) ->
     """Puts a second, and their median time in ms."""
     store.await_healthy()
     load = (clients, WARM_UP_SECONDS, seconds, VALUE_BYTES, KEYS)
-    output = store.await_leader().run(kvload, store.name, store.client_endpoint(), *load)
+    output = store.await_leader().run(kvload, product_of(store.name), store.client_endpoint(), *load)
     puts, taken, median_micros, *_ = map(float, output.split())
     return puts / taken, median_micros / 1000
 
@@ -29,7 +29,8 @@ def measure(options: Options, part: Part) -> None:
         f"kvload.c puts values of {VALUE_BYTES} bytes on the leader's node for {options.put_seconds:g} s a "
         "round, to koi by its Unix socket and to etcd by gRPC on loopback. All members share one disk."
     )
-    stores: list[StoreProduct] = [each for each in (Koi("normal"), Etcd()) if options.runs(each.name, part)]
+    known = (*(Koi(build, "normal") for build in options.builds), Etcd())
+    stores: list[StoreProduct] = [each for each in known if options.runs(each.name, part)]
     if not stores:
         return
     with ExitStack() as cleanup:
@@ -38,6 +39,12 @@ def measure(options: Options, part: Part) -> None:
             cleanup.enter_context(store).start_all()
         kvload = stores[0].lan.folder / "kvload"
         subprocess.run(["cc", "-std=c11", "-O2", "-o", kvload, ROOT / "bench/kvload.c"], check=True)
+        for store in list(stores):  # or the first turn would share the machine with the others' start
+            try:
+                store.await_healthy()
+            except Failure as failure:
+                record_failure(part, "put rate", store.name, failure)
+                stores.remove(store)
         for metric, clients in (("put rate", CLIENTS), ("put latency", 1)) * options.put_rounds:
             for store in stores:
                 try:

@@ -18,8 +18,8 @@ from harness.cluster import Failure
 
 
 def vip_products(options: Options, part: Part) -> list[VipProduct]:
-    koi = Koi(options.profile, probe_millis=options.probe_millis)
-    known = (koi, Keepalived(), Pacemaker(options.token_millis))
+    kois = (Koi(each, options.profile, probe_millis=options.probe_millis) for each in options.builds)
+    known = (*kois, Keepalived(), Pacemaker(options.token_millis))
     products: list[VipProduct] = [product for product in known if options.runs(product.name, part)]
     part.configurations |= {product.name: product.describe() for product in products}
     return products
@@ -79,7 +79,7 @@ def run_fault(product: VipProduct, fault: Fault, part: Part) -> bool:
         part.series(f"{fault.name} {name}", product.name).add(millis)
     say(f"{product.name}, {fault.name}: " + ", ".join(f"{name} {ms:.0f} ms" for name, ms in figures.items()))
     if isinstance(product, Koi) and figures["overlap"] > 0:
-        say("\n".join(["koi had two masters", *(host.log_tail() for host in product.hosts)]))
+        say("\n".join([f"{product.name} had two masters", *(host.log_tail() for host in product.hosts)]))
     return True
 
 

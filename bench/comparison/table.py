@@ -3,8 +3,10 @@
 import textwrap
 from collections.abc import Sequence
 
+from bench.comparison.build import is_baseline
 from bench.comparison.metrics import SECTIONS, Metric
-from bench.comparison.options import PRODUCTS
+from bench.comparison.options import PRODUCTS, product_of
+from bench.comparison.regressions import TOLERANCE, regressions
 from bench.comparison.results import Results, Series
 from bench.comparison.targets import verdicts
 
@@ -33,20 +35,19 @@ def cell(metric: Metric, series: Series) -> str:
 
 
 def better_rivals(metric: Metric, products: dict[str, Series]) -> list[str]:
-    def cost(series: Series) -> float:
-        figure = metric.figure(series)
-        if figure is None or series.unhealed:
-            return float("inf")
-        return -figure if metric.more_is_better else figure
-
     if "koi" not in products:
         return []
-    return [name for name, series in products.items() if cost(series) < cost(products["koi"])]
+    ours = metric.cost(products["koi"])
+    return [name for name, series in products.items() if not is_baseline(name) and metric.cost(series) < ours]
+
+
+def column_names(results: Results) -> list[str]:
+    measured = {name for part in results.parts.values() for each in part.metrics.values() for name in each}
+    return sorted(measured, key=lambda name: (PRODUCTS.index(product_of(name)), name))
 
 
 def figures(results: Results, markdown: bool) -> list[Sequence[str]]:
-    measured = {name for part in results.parts.values() for each in part.metrics.values() for name in each}
-    columns = [name for name in PRODUCTS if name in measured]
+    columns = column_names(results)
     rows: list[Sequence[str]] = [("", *columns, "koi is behind")]
     for title, metrics in SECTIONS.items():
         section = []
@@ -66,6 +67,15 @@ def layout(rows: Sequence[Sequence[str]], markdown: bool) -> str:
         return "\n".join([lines[0], "|---" * len(rows[0]) + "|", *lines[1:]])
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return "\n".join("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
+
+
+def slower_rows(results: Results, baseline: str, markdown: bool) -> str:
+    title = f"over {100 * TOLERANCE:g} % worse than {baseline}"
+    rows = [
+        (row.label, cell(row.metric, row.ours), cell(row.metric, row.before), row.ratio(), row.evidence())
+        for row in regressions(results, baseline)
+    ]
+    return layout([(title, "koi", baseline, "ratio", ""), *rows], markdown) if rows else f"No row is {title}."
 
 
 def notes(results: Results) -> list[str]:
@@ -89,4 +99,5 @@ def render(results: Results, markdown: bool) -> str:
         for note in notes(results)
     )
     blocks = (layout(figures(results, markdown), markdown), textwrap.fill(LEGEND, 110))
-    return "\n\n".join([*blocks, layout(targets, markdown), "\n".join(items)])
+    slower = (slower_rows(results, name, markdown) for name in column_names(results) if is_baseline(name))
+    return "\n\n".join([*blocks, *slower, layout(targets, markdown), "\n".join(items)])

@@ -88,7 +88,7 @@ class Machine(demo.Node):
             file.write_text(does, encoding="ascii")
 
     def command(self, program, *words):
-        path = self.cluster.koinode if program == "koinode" else ROOT / "bin" / program
+        path = self.cluster.koinode if program == "koinode" else self.cluster.root / "bin" / program
         return ["ip", "netns", "exec", self.cluster.network.machine(self.name), "unshare", "-m", "-u",
                 HERE / "inside", self.name, self.folder, path, *words]
 
@@ -149,6 +149,7 @@ class Site:
         self.folder = Path(tempfile.mkdtemp(prefix="koi-cluster-", dir="/tmp"))  # short: sockets lie below
         self.environment = {"KOI_DEMO": str(self.folder)}
         self.network, self.koinode, self.harmless = None, KOINODE, False
+        self.root = ROOT
         atexit.register(self.remove)
         self.network = network or Network()
         self.log = ScriptsLog(self.folder / "scripts.log")
@@ -156,6 +157,10 @@ class Site:
 
     def __getitem__(self, name):
         return self.machines[name]
+
+    def use_checkout(self, root):
+        """All machines run the programs of another built checkout."""
+        self.root, self.koinode = root, root / "bin/koinode"
 
     def use_tested_guards(self):
         """Daemons begin the guards of the tests' build: it reboots nothing, and any file is a device."""

@@ -7,10 +7,15 @@ import subprocess
 import unittest
 from pathlib import Path
 
+from harness.debian import CACHE, LAST_RELEASE, LEVEL_2_RELEASE
 from harness.machines import ROOT, Machine
 
 # By feature level: the commit, and the variable that may name a built checkout of it.
-RELEASES = {1: ("54327c5", "KOI_RELEASE"), 2: ("2a4f82ef", "KOI_RELEASE_2")}
+RELEASES = {
+    1: ("54327c5", "KOI_RELEASE"),
+    2: (LEVEL_2_RELEASE, "KOI_RELEASE_2"),
+    3: (LAST_RELEASE, "KOI_RELEASE_3"),
+}
 
 # A handover starts a JVM within the lease, and these tests assert that nothing moves.
 HANDOVER_LEASE = """\
@@ -33,8 +38,8 @@ def release(level=1):
         if not Path(named, "build/launch/koinode").is_file():
             raise RuntimeError(f"{variable}={named} is not a built checkout: run its bin/build")
         return Path(named).resolve()
-    root = ROOT / "build" / f"release-{commit}"
-    root.parent.mkdir(exist_ok=True)
+    root = CACHE.resolve() / f"release-{commit}"
+    root.parent.mkdir(parents=True, exist_ok=True)
     with open(root.with_suffix(".lock"), "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not root.is_dir():

@@ -19,11 +19,11 @@ RIVALS = ROOT / "bench/rivals"
 
 @unittest.skipIf(lacking(), lacking())
 class RivalsTest(unittest.TestCase):
-    def measure(self, words):
+    def measure(self, words, baseline=("--no-baseline",)):
         """The parts of the saved results."""
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         saved, chart = folder / "results.json", folder / "chart.svg"
-        command = [RIVALS, "--short", *words.split(), "--save", saved, "--chart", chart]
+        command = [RIVALS, "--short", *baseline, *words.split(), "--save", saved, "--chart", chart]
         environment = {key: value for key, value in os.environ.items() if key != "KOI_PRIORITY"}
         environment["TMPDIR"] = str(folder)
         bench = subprocess.Popen(command, env=environment, text=True, stdout=subprocess.PIPE)
@@ -66,6 +66,12 @@ class RivalsTest(unittest.TestCase):
                 name for name, series in metrics[f"postgresql {row}"].items() if min(series["values"]) > 0
             }
             self.assertEqual({"koi", "Patroni"}, measured, row)
+
+    def test_the_last_release_runs_beside_this_build(self):
+        words = "--product koi --part cold --part puts --profile fast"
+        parts = self.measure(words, baseline=())
+        for row in (parts["cold"]["metrics"]["cold start"], parts["puts"]["metrics"]["put rate"]):
+            self.assertRegex(", ".join(row), r"^koi, koi \d+\.\d+\.\d+$")
 
     def test_puts_and_idle(self):
         parts = self.measure("--part puts --part idle --warm-up 1 --idle 2 --profile fast --token 500")

@@ -90,6 +90,27 @@ class ReportTest(unittest.TestCase):
         self.assertEqual(("", "missed: a run failed"), verdict(results, "silent node, to Pacemaker"))
         self.assertIn("| 10 ms, 1 failed | 100 ms | failed (1) |", table.render(results, markdown=True))
 
+    def test_rows_that_are_worse_than_the_baseline_are_named(self):
+        for metric, ours, before, expected in (
+            ("move gap", [30, 40], [10, 20], "| 2.33 | in every run |"),
+            ("move gap", [15, 45], [10, 20], "| 2.00 | the ranges overlap |"),
+            ("move gap", [104], [100], "No row is over 5 % worse than koi 1.0."),
+            ("move gap", [], [100], "| Virtual IP: planned move, outage | failed"),
+            ("move overlap", [4], [0], "| Virtual IP: two masters, planned move |"),
+            ("move overlap", [0], [0], "No row is"),
+            ("put rate", [80], [100], "| Store: puts a second with 32 clients | 80 | 100 | 0.80 |"),
+            ("put rate", [120], [100], "No row is"),
+        ):
+            results = results_of(metric, **{"koi": Series(ours), "koi 1.0": Series(before)})
+            self.assertIn(expected, table.render(results, markdown=True))
+
+    def test_the_baseline_is_the_second_column_and_no_rival(self):
+        results = results_of(
+            "move gap", keepalived=Series([8]), koi=Series([90]), **{"koi 1.0": Series([50])}
+        )
+        self.assertIn("| 90 ms | 50 ms | 8 ms | keepalived |", table.render(results, markdown=True))
+        self.assertNotIn("koi 1.0", chart.render(results))
+
     def test_one_overlap_misses_the_target(self):
         results = results_of("silent overlap", koi=Series([0, 0, 4]))
         self.assertEqual(("4 ms", "missed"), verdict(results, "two masters, silent node"))
