@@ -180,7 +180,7 @@ _koi_options() {
     'koi replica list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi replica reinit') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --ready --reason --secret -t --timeout --yes' ;;
     'koi replica prune') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait --node -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi replica backup') echo '-c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi replica backup') echo '-c --color -d --debug --dry-run -f --file --force --full --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi replica backups') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --node -o --output -p --port --secret -t --timeout --yes' ;;
     'koi replica restore') echo '--backup -c --color -d --debug --dry-run -f --file --force --group -h --help -H --host --id -C --no-color --no-wait --node -o --output -p --port --ready --reason --secret -t --timeline --timeout --to --to-point --to-position --yes' ;;
     'koi replica copy') echo '--backup -c --color -d --debug --definition --dry-run -f --file --folder --group -h --help -C --no-color -o --output --port --remove --timeline --to --to-point --to-position' ;;

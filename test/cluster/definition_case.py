@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+from pathlib import Path
 
 from template_case import TemplateCase
 
@@ -42,9 +43,9 @@ class DefinitionCase(TemplateCase):
         self.apply(text, "--yes")
         return self.settle()
 
-    def in_background(self, machine, *words):
+    def in_background(self, machine, *words, program="koi"):
         process = subprocess.Popen(
-            machine.command("koi", *words),
+            machine.command(program, *words),
             text=True,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
@@ -71,7 +72,8 @@ class DefinitionCase(TemplateCase):
     def add_again(self, *words):
         """A replicated service that was removed gets its master only by consent, as the manual says."""
         machine = self.site.running()[0]
-        self.change(*words, "--yes", "--no-wait")
+        waiting = self.in_background(machine, *words, "--yes", "--settle", "200ms")
+        self.assertTrue(any("koi promote NODE --accept-data-loss" in line for line in waiting.stdout))
 
         def is_ready():
             view = machine.status()
@@ -82,6 +84,16 @@ class DefinitionCase(TemplateCase):
         self.assertIn("is outdated", json.dumps(machine.status()["problems"]))
         self.obeyed(machine, "elect", "--accept-data-loss")
         self.eventually(lambda: self.rollout().get("state") == "done", "the roll-out is done", 120)
+
+    def hand_back(self, service):
+        """Also deletes the reports, so that the service may return."""
+        self.site.execute("a", "koi", "service", "hand-back", service, "--yes")
+        for name in self.site.data_nodes:
+            (self.etc_of_daemon(name) / f"koi-handed-back/default/{service}.report").unlink()
+
+    def etc_of_daemon(self, name):
+        """Each process of a machine has its own overlay of /etc."""
+        return Path(f"/proc/{self.site[name].process.pid}/root/etc")
 
     def actions(self, since, *wanted):
         """What the witness began since then, as "node action"."""

@@ -1,5 +1,6 @@
 """MariaDB under real daemons: two data nodes and a witness from one `koi apply`, under a writing client."""
 
+import contextlib
 import os
 import shutil
 import signal
@@ -10,8 +11,8 @@ from datetime import UTC, datetime
 
 from definition_case import DefinitionCase
 
-from harness.case import timing
-from harness.mariadb_client import Connection
+from harness.case import LONG_LEASE, timing
+from harness.mariadb_client import Connection, server_program
 from harness.mariadb_site import MariadbSite, definition, missing_for_mariadb
 from harness.pgclient import DatabaseError
 
@@ -20,6 +21,7 @@ READS = "group reads {\n service vip { template vip  address 10.9.0.101/24  stan
 
 class AppliedCase(DefinitionCase):
     witnesses = ()
+    times = timing("time {\n  profile normal\n}\n")
 
     @classmethod
     def setUpClass(cls):
@@ -30,7 +32,7 @@ class AppliedCase(DefinitionCase):
 
     def setUp(self):
         if self.site.writer is None:
-            self.site.install(timing("time {\n  profile normal\n}\n"), services=False)
+            self.site.install(self.times, services=False)
             self.settle()
             self.assertEqual("done", self.apply(self.first_definition())["state"])
             self.site.create_application(self.site.await_replicating())
@@ -57,6 +59,9 @@ class AppliedCase(DefinitionCase):
         (folder := self.site.folder / "backups").mkdir()
         shutil.chown(folder, "mysql")
         return folder
+
+    def await_status(self, text):
+        self.eventually(lambda: text in str(self.site["c"].status()), f"status says: {text}", 120)
 
     def standby(self):
         return next(name for name in self.site.data_nodes if name != self.primary)
@@ -96,11 +101,61 @@ class TwoDataNodesTest(AppliedCase):
         standby, machine = self.standby(), self.site["a"]
         self.site.sql(standby, "CREATE DATABASE stray")
         self.eventually(lambda: "transactions of its own" in machine.koi("status").stdout, "it is named")
+        self.eventually(lambda: "follow failed" in machine.koi("status").stdout, "it has tried to follow")
+        (problem,) = (each for each in machine.status()["problems"] if "of its own" in each["text"])
+        self.assertIn(f"koi replica reinit {standby}", problem["next"])
         self.assertNotEqual(0, machine.koi("move", "default", standby).returncode)
         self.survive("reinit", lambda: self.site.execute("a", "koi", "replica", "reinit", standby, "--yes"))
         self.assertIn(".koi/old-", machine.koi("replica", "list").stdout)
         self.site.execute("a", "koi", "replica", "prune", "--yes")
         self.assertEqual([], list(self.site.data(standby).glob(".koi/old-*")))
+
+
+class SoleCopyTest(AppliedCase):
+    """The master has commits that its standby lacks."""
+
+    witnesses = ("c",)
+    times = LONG_LEASE
+
+    def test_commits_without_a_binary_log_keep_the_standby_from_taking_over(self):
+        """SAFETY Q9."""
+        site, first, standby = self.site, self.primary, self.standby()
+
+        def close_the_log():
+            site.data(first).chmod(0o555)
+            self.assertRaises(DatabaseError, site.sql, first, "FLUSH LOCAL BINARY LOGS")
+            site.data(first).chmod(0o755)
+            site.sql(first, "CREATE TABLE app.unlogged AS SELECT 7 AS n")
+            self.assertEqual([], site.sql(standby, "SHOW TABLES FROM app LIKE 'unlogged'"))
+            self.await_status("may be on the master alone")
+            site.power_off(first)
+            self.await_status("a failover could lose acknowledged writes")
+            site.power_on()
+
+        self.assertEqual(first, self.survive("closed log", close_the_log))
+        self.assertEqual({"7"}, self.ask_all("SELECT n FROM app.unlogged"))
+
+    def test_service_returns_after_a_hand_back_with_what_was_written_meanwhile(self):
+        site, keeper = self.site, self.primary
+        self.hand_back("mariadb")
+        user = "--reuid=mysql", "--regid=mysql", "--init-groups"
+        server = server_program(), "--defaults-file=/var/lib/mysql/.koi/standalone.cnf"
+        self.in_background(site[keeper], *user, *server, program=shutil.which("setpriv"))
+
+        def write():
+            with contextlib.suppress(DatabaseError):
+                return site.sql(keeper, "CREATE TABLE app.outside AS SELECT 7 AS n", "SELECT 1")
+            return None
+
+        self.eventually(write, "the server runs without koi", 120)
+        plain = server_program(), "--no-defaults", "--datadir=/var/lib/mysql", "--skip-networking"
+        second = self.in_background(site[self.standby()], *user, *plain, program=shutil.which("setpriv"))
+        self.assertTrue(any("ready for connections" in line for line in second.stdout))
+        self.assertIn("would set its data aside", str(self.apply(definition(), "--dry-run", code=1)))
+        second.terminate()
+        second.wait()
+        self.assertEqual(keeper, self.survive("return", lambda: self.apply(definition(), "--yes")))
+        self.assertEqual({"7"}, self.ask_all("SELECT n FROM app.outside"))
 
 
 class ThreeDataNodesTest(AppliedCase):

@@ -349,6 +349,25 @@ class RoleChangeTest(ScriptsCase):
         self.assertEqual((10, "master"), (a.admin("DBSIZE"), a.info("role")))
         self.assertFalse((a.service / "socket").exists())
 
+    def test_master_that_was_handed_back_outranks_its_replica_when_it_returns(self):
+        a = self.a
+        self.form(self.b)
+        a.demote()
+        a.run("stop")
+        said = a.run("hand-back", KOI_HAND_BACK="apply")
+        command = [line[8:] for line in said.splitlines() if line.startswith("KOI_RUN ")]
+        server = self.enterContext(subprocess.Popen(command, stdout=subprocess.PIPE, text=True))
+        self.addCleanup(server.kill)
+        self.assertTrue(any("Ready to accept connections" in line for line in server.stdout))
+        a.admin("SET", "outside", "1")
+        server.terminate()
+        server.wait()
+        a.run("start")
+        self.assertGreater(a.position(), self.b.position())
+        a.promote(2)
+        self.b.follow(a)
+        self.assertEqual(11, self.b.admin("DBSIZE"))
+
     def test_hand_back_refuses_own_settings_that_name_a_master(self):
         variables = {"KOI_HAND_BACK": "check", "KOI_MASTER": self.a.name}
         self.a.configure("replicaof no one")

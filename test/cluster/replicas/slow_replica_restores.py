@@ -68,6 +68,18 @@ class TargetsTest(RestoresCase):
         self.site.await_writes()
 
 
+class FullBackupTest(RestoresCase):
+    def test_full_backup_does_not_build_on_a_damaged_one(self) -> None:
+        for bundle in self.repository.glob("backup/main/*F/bundle/*"):
+            bundle.write_bytes(bytes(bundle.stat().st_size))
+        self.operate("backup")
+        self.copy(self.primary, "--to", "latest", code=1)
+        self.operate("backup", "--full")
+        self.assertEqual("full", self.listed()["repo1"]["backups"][-1]["type"])
+        self.copy(self.primary, "--to", "latest")
+        self.copy(self.primary, "--remove")
+
+
 class ListTest(RestoresCase):
     def test_a_gap_in_the_archive_divides_the_period(self) -> None:
         self.switch_wal(self.primary, 3)
@@ -84,7 +96,7 @@ class ListTest(RestoresCase):
         self.operate("restore", "--to", whole["from"], "--dry-run")
         self.assertRegex(
             self.site["a"].koi("replica", "backups").stdout,
-            r"^repo1 can restore from 2\S+ \S+ to 2.*\nBACKUP +TYPE .*\n\S+F +full .* \d+ MB",
+            r"sees them:\n\nrepo1 can restore from 2\S+ \S+ to 2.*\nBACKUP +TYPE .*\n\S+F +full .* \d+ MB",
         )
         self.hide_segment(segment)
         before, after = self.listed()["repo1"]["periods"]

@@ -251,6 +251,9 @@ public final class DefinitionChange {
         && client.featureLevel() < FeatureLevel.RESTORE_TARGETS) {
       throw Refused.because(ReplicaOperations.TARGET_NEEDS_UPGRADE);
     }
+    if (operation.asksForFullBackup() && client.featureLevel() < FeatureLevel.FULL_BACKUP) {
+      throw Refused.because(ReplicaOperations.FULL_NEEDS_UPGRADE);
+    }
     ChangeRequest request =
         new ChangeRequest(
             intent(), id, 0, -1, "", 0, 0, null, "", operation, rolloutOptions(), consent());

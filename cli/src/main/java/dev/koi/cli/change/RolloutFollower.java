@@ -18,6 +18,9 @@ final class RolloutFollower {
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(15);
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
 
+  /** A shorter wait for a master is no reason to suggest an order that may lose data. */
+  private static final Duration BRIEF_WAIT = Duration.ofSeconds(3);
+
   private final DefinitionClient client;
   private final ChangeReport report;
   private final Options options;
@@ -57,6 +60,8 @@ final class RolloutFollower {
   private int untilItEnds(long id, boolean cancelled) throws Refused {
     long began = System.nanoTime();
     boolean back = false;
+    String waiting = null;
+    long waitingSince = began;
     while (true) {
       DefinitionView view = client.history();
       DefinitionView.Rollout rollout = view.rollout();
@@ -76,6 +81,12 @@ final class RolloutFollower {
       report.progress(rollout.steps());
       if (phase != Rollout.Phase.RUNNING && phase != Rollout.Phase.TAKING_BACK) {
         return end(view, rollout, phase, cancelled);
+      }
+      if (waiting == null || !waiting.equals(rollout.waiting())) {
+        waiting = rollout.waiting();
+        waitingSince = System.nanoTime();
+      } else if (System.nanoTime() - waitingSince > BRIEF_WAIT.toNanos()) {
+        report.warn(waiting);
       }
       Duration waited = Duration.ofNanos(System.nanoTime() - began);
       if (options.timeout != null && waited.compareTo(options.timeout) > 0) {

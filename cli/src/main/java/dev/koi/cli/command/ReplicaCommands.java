@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaCommands {
   static final String WHICH_GROUP = "The group, if several have a replicated service.";
 
+  private static final OptionDefinition FULL =
+      OptionDefinition.of(
+          "--full", List.of(), "Build on no earlier backup, as after a damaged one.");
+
   private ReplicaCommands() {}
 
   static List<CommandCatalog.Entry> all() {
@@ -75,13 +79,15 @@ final class ReplicaCommands {
                 "koi replica prune --dry-run",
                 "koi replica prune --node b"),
         operation("backup")
+            .options(FULL)
             .options(RolloutFlags.ofOperation(false))
             .action((line, world) -> run(line, world, Operation.Verb.BACKUP, null))
             .help(
                 Purpose.MASTER,
                 "Has the master take a backup of its data now. 'koi backup' saves koi's own store"
                     + " instead.",
-                "koi replica backup"),
+                "koi replica backup",
+                "koi replica backup --full"),
         CommandDefinition.of(Command.BACKUP_LIST)
             .named("replica backups")
             .group(WHICH_GROUP)
@@ -140,7 +146,8 @@ final class ReplicaCommands {
                     group == null ? null : new GroupName(group),
                     node == null ? null : new NodeName(node),
                     verb == Operation.Verb.RESTORE ? RestoreFlags.read(line.options()) : null,
-                    null)));
+                    null,
+                    line.options().has(FULL) ? Boolean.TRUE : null)));
   }
 
   private static int backups(Invocation line, World world) {

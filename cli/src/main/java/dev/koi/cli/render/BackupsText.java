@@ -16,9 +16,11 @@ public final class BackupsText {
   private BackupsText() {}
 
   public static String of(BackupsView view, Look look, ZoneId zone) {
-    StringBuilder out = new StringBuilder();
+    StringBuilder out =
+        new StringBuilder(
+            "The backups of %s, as %s sees them:\n".formatted(view.group(), view.node()));
     for (BackupsView.Repository repository : view.repositories()) {
-      out.append(out.isEmpty() ? "" : "\n");
+      out.append("\n");
       String name = Words.oneLine(repository.name());
       String problem = repository.problem();
       if (problem != null) {

@@ -67,6 +67,9 @@ public final class DrillsText {
                   drill.scheduled()
                       ? "scheduled"
                       : "by " + Objects.requireNonNullElse(drill.by(), "a holder of the key")));
+      if (drill.reason() != null) {
+        lines.add("  reason: " + drill.reason());
+      }
       drill.results().stream().filter(r -> !r.hasFailed()).forEach(r -> lines.add(line(r)));
       if (drill.message() != null) {
         lines.add("  " + drill.message());

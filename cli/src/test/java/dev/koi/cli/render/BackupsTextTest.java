@@ -29,6 +29,8 @@ class BackupsTextTest {
                 ZoneOffset.ofHours(1)))
         .isEqualTo(
             """
+            The backups of default, as a sees them:
+
             repo1 can restore from 2026-03-14 03:00:10+01 to 2026-03-14 04:00:09+01
             BACKUP                             TYPE  ENDED                   SIZE   POSITION
             20260308-020001F_20260314-020001I  incr  2026-03-14 03:00:09+01  12 GB  1F/A0000028

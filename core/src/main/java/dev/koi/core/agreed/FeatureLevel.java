@@ -48,6 +48,9 @@ public final class FeatureLevel {
   /** The operation that hands a service back to the system. */
   public static final int HAND_BACK = 4;
 
+  /** An ordered backup may ask to be a full one. */
+  public static final int FULL_BACKUP = 4;
+
   /** Drills, and probes by other nodes. */
   public static final int DRILLS = 4;
 

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id that of its roll-out
  * @param by null if it was scheduled
+ * @param reason the {@code --reason} that was given; null if none was
  * @param message why it has failed or stopped; null if it has passed
  */
 public record DrillRecord(
@@ -18,6 +19,7 @@ public record DrillRecord(
     long startedMillis,
     long endedMillis,
     @Nullable String by,
+    @Nullable String reason,
     boolean scheduled,
     Outcome outcome,
     @Nullable String message,

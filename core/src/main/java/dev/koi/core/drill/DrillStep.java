@@ -30,6 +30,11 @@ public enum DrillStep {
     return words;
   }
 
+  /** Whether {@code probe_timeout} limits its attempts. */
+  public boolean connects() {
+    return this == PROBE || this == REACH || this == USE;
+  }
+
   /** Whether it can be repeated at any time, since it interrupts nothing. */
   public boolean isHarmless() {
     return this == INSPECT || this == REACH;

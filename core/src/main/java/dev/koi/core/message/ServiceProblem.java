@@ -9,6 +9,18 @@ package dev.koi.core.message;
  */
 public record ServiceProblem(Impact impact, String text, String advice) {
 
+  /**
+   * Whether this is the failure of a script whose output quotes a problem that the same service's
+   * {@code status} reports. That one has the advice that helps.
+   */
+  public boolean repeats(ServiceProblem reported) {
+    String[] serviceAndCause = reported.text.split(": ", 2);
+    return serviceAndCause.length == 2
+        && impact == reported.impact
+        && text.startsWith(serviceAndCause[0] + "/")
+        && text.contains(": " + serviceAndCause[1]);
+  }
+
   /** What follows from a problem, the least serious first. */
   public enum Impact {
     /** Worth knowing; the service works, and so would a failover. */

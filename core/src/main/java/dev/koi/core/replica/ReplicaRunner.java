@@ -145,6 +145,13 @@ public final class ReplicaRunner {
     }
   }
 
+  /** The service has left koi on this node, so its data belongs to no epoch (SAFETY D10). */
+  public void handedBack() {
+    boolean keeps =
+        seenSet != null && seenSet.master().equals(self) && seenSet.isOf(data.record().lineage());
+    data.record(keeps ? DataRecord.NONE : DataRecord.LEFT_BEHIND);
+  }
+
   /** Does what follows from the conditions and the time. Repeat it until it returns nothing. */
   public List<ReplicaOutput> step(ReplicaConditions next, Moment now) {
     finish(slot.expire(now), now);

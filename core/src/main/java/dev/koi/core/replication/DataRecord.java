@@ -16,6 +16,9 @@ public record DataRecord(Epoch lineage, Position mark, boolean lost) {
   /** Of a node that never held data. */
   public static final DataRecord NONE = new DataRecord(Epoch.NONE, Position.ZERO, false);
 
+  /** Of a standby after a hand-back: its master goes on without it (SAFETY D10). */
+  public static final DataRecord LEFT_BEHIND = new DataRecord(Epoch.NONE, Position.ZERO, true);
+
   /** Whether a replica at this position may lack a write that it has acknowledged. */
   public boolean isWipedAt(@Nullable Position position) {
     return lost || (position != null && mark.isAfter(position));

@@ -216,14 +216,20 @@ public record Succession(
   private Comparator<Replica> byLeastLoss() {
     Comparator<Replica> hasData =
         Comparator.comparing(node -> answer(node) == null || !estimate(node).isZero());
+    Comparator<Replica> kept = hasData.thenComparing(node -> !isLeftBehind(node));
     Comparator<Replica> first =
-        survey.outdated()
-            ? hasData.thenComparing(this::lineage)
-            : hasData.thenComparing(this::shared);
+        survey.outdated() ? kept.thenComparing(this::lineage) : kept.thenComparing(this::shared);
     return first
         .thenComparing(this::estimate)
         .thenComparing(node -> answer(node) != null)
         .thenComparing(node -> answer(node) == null ? lineage(node) : Epoch.NONE);
+  }
+
+  /** Whether it was a standby at a hand-back, and has followed nobody since (SAFETY D10). */
+  private boolean isLeftBehind(Replica node) {
+    return survey.set() == null
+        && lineage(node).equals(Epoch.NONE)
+        && Objects.requireNonNull(heard.report(node)).wiped();
   }
 
   private Epoch lineage(Replica node) {

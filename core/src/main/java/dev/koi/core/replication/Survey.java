@@ -67,7 +67,7 @@ public record Survey(
     if (outdated) {
       return new Survey(null, true, conditions, new TreeMap<>(), null, false);
     }
-    return agreed == null ? first(conditions, expected) : next(agreed, heard, conditions);
+    return agreed == null ? first(heard, conditions, expected) : next(agreed, heard, conditions);
   }
 
   private static Condition answer(ReplicaReport report, Epoch vacancy) {
@@ -81,12 +81,27 @@ public record Survey(
 
   /** Nothing is known about existing data, so everyone must answer and only the highest will do. */
   private static Survey first(
-      SortedMap<Replica, Condition> conditions, SortedMap<NodeName, Condition> expected) {
+      HeardReplicas heard,
+      SortedMap<Replica, Condition> conditions,
+      SortedMap<NodeName, Condition> expected) {
     List<Position> answers = usable(conditions.values());
     boolean complete =
         expected.isEmpty() && !answers.isEmpty() && answers.size() == conditions.size();
-    return new Survey(
-        null, false, conditions, expected, complete ? answers.getLast() : null, complete);
+    if (!complete) {
+      return new Survey(null, false, conditions, expected, null, false);
+    }
+    // SAFETY D10: a copy that was left behind is never chosen, and must not be ahead of the others.
+    Position highest = answers.getLast();
+    for (var entry : heard.reports().entrySet()) {
+      if (entry.getValue().wiped()
+          && !highest.isZero()
+          && conditions.get(entry.getKey()) instanceof Condition.Usable(Position position)) {
+        conditions.put(entry.getKey(), new Condition.Wiped(position));
+      }
+    }
+    return usable(conditions.values()).contains(highest)
+        ? new Survey(null, false, conditions, expected, highest, true)
+        : new Survey(null, true, conditions, expected, null, false);
   }
 
   private static Survey next(

@@ -115,7 +115,8 @@ public record DefinitionLog(
         start.timeMillis(),
         cut(start.by(), MAX_TEXT),
         null,
-        start.faults());
+        start.faults(),
+        operation == null || operation.drill() == null ? null : cut(start.reason(), MAX_TEXT));
   }
 
   /** The scheduler has stopped the running operation. */

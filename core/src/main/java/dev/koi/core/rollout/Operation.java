@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param node null: all nodes
  * @param restore null unless the verb is {@link Verb#RESTORE}
  * @param drill null unless the verb is {@link Verb#DRILL}
+ * @param full true if a backup must not build on an earlier one; else null, which is not stored
  */
 public record Operation(
     Verb verb,
@@ -26,7 +27,8 @@ public record Operation(
     @Nullable GroupName group,
     @Nullable NodeName node,
     @Nullable Restore restore,
-    @Nullable Drill drill) {
+    @Nullable Drill drill,
+    @Nullable Boolean full) {
 
   public Operation {
     if ((verb == Verb.DRILL) != (drill != null) || (drill != null && restore != null)) {
@@ -110,12 +112,12 @@ public record Operation(
   /** A rolling restart or reload. */
   public static Operation of(
       Verb verb, ServiceName service, @Nullable GroupName group, @Nullable NodeName node) {
-    return new Operation(verb, service, group, node, null, null);
+    return new Operation(verb, service, group, node, null, null, null);
   }
 
   /** A drill of all standbys, or only of this node. */
   public static Operation ofDrill(@Nullable GroupName group, @Nullable NodeName node, Drill drill) {
-    return new Operation(Verb.DRILL, null, group, node, null, drill);
+    return new Operation(Verb.DRILL, null, group, node, null, drill, null);
   }
 
   /** The same drill in another state. */
@@ -146,11 +148,18 @@ public record Operation(
   public Map<String, String> variables(long id) {
     Map<String, String> variables = new TreeMap<>();
     variables.put("KOI_ORDERED", "1");
+    if (asksForFullBackup()) {
+      variables.put("KOI_BACKUP_FULL", "1");
+    }
     if (restore != null) {
       variables.put("KOI_RESTORE", restore.stage().name().toLowerCase(Locale.ROOT));
       variables.putAll(restore.variables(id));
     }
     return variables;
+  }
+
+  public boolean asksForFullBackup() {
+    return Boolean.TRUE.equals(full);
   }
 
   /** Whether it is a restart or a reload. */
@@ -165,6 +174,6 @@ public record Operation(
 
   Operation in(Stage next) {
     Restore was = Objects.requireNonNull(restore);
-    return new Operation(verb, service, group, node, was.in(was.epoch(), next), null);
+    return new Operation(verb, service, group, node, was.in(was.epoch(), next), null, null);
   }
 }

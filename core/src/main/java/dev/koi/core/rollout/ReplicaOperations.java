@@ -38,6 +38,9 @@ public final class ReplicaOperations {
       "--backup, --to-position and --to-point need feature level 4. Run `koi upgrade finalize`, or"
           + " give a time with --to";
 
+  public static final String FULL_NEEDS_UPGRADE =
+      "--full needs feature level 4. Run `koi upgrade finalize`";
+
   /** The result. */
   public sealed interface Outcome {}
 
@@ -120,6 +123,9 @@ public final class ReplicaOperations {
           "%s is not heard, or has no replica of %s; `koi status` lists the replicas"
               .formatted(node, group));
     }
+    if (asked.asksForFullBackup() && at.agreed().level() < FeatureLevel.FULL_BACKUP) {
+      return new Refused(FULL_NEEDS_UPGRADE);
+    }
     NodeName master = master();
     String noMaster = group + " has no master; `koi why " + group + "` says why";
     return switch (asked.verb()) {
@@ -168,6 +174,7 @@ public final class ReplicaOperations {
                   group,
                   replica.name(),
                   restore.in(state.epoch(), Operation.Stage.PREPARE),
+                  null,
                   null));
         }
       }
@@ -194,7 +201,7 @@ public final class ReplicaOperations {
   }
 
   private Outcome on(@Nullable NodeName node) {
-    return new Accepted(new Operation(asked.verb(), null, group, node, null, null));
+    return new Accepted(new Operation(asked.verb(), null, group, node, null, null, asked.full()));
   }
 
   /** Continues "it was stopped" by what that means for the data; empty unless it is a restore. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param operation null if it rolls out a revision
  * @param failure why it stopped; null if it did not
  * @param faults those of the nodes when it began; null if they are not stored, or no longer needed
+ * @param reason the {@code --reason} of a drill, for its report; else null
  */
 public record Rollout(
     long id,
@@ -24,7 +25,8 @@ public record Rollout(
     long startedMillis,
     @Nullable String by,
     @Nullable String failure,
-    @Nullable List<PriorFault> faults) {
+    @Nullable List<PriorFault> faults,
+    @Nullable String reason) {
 
   public static final long NO_FORMER = -1;
 
@@ -48,7 +50,8 @@ public record Rollout(
       RolloutOptions options,
       long timeMillis,
       @Nullable String by,
-      @Nullable List<PriorFault> faults) {}
+      @Nullable List<PriorFault> faults,
+      @Nullable String reason) {}
 
   public boolean isUnderWay() {
     return phase == Phase.RUNNING || phase == Phase.TAKING_BACK;
@@ -63,11 +66,11 @@ public record Rollout(
 
   Rollout with(Operation next) {
     return new Rollout(
-        id, phase, revision, former, next, options, startedMillis, by, failure, faults);
+        id, phase, revision, former, next, options, startedMillis, by, failure, faults, reason);
   }
 
   Rollout in(Phase next, @Nullable String why) {
     return new Rollout(
-        id, next, revision, former, operation, options, startedMillis, by, why, null);
+        id, next, revision, former, operation, options, startedMillis, by, why, null, reason);
   }
 }

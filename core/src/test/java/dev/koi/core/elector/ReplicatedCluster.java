@@ -205,6 +205,7 @@ final class ReplicatedCluster {
             null,
             w.length > 2 ? new NodeName(w[2]) : null,
             restore,
+            null,
             null);
     switch (ReplicaOperations.resolve(asked, situation())) {
       case ReplicaOperations.Accepted(Operation operation) ->

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Node a was master of epoch 2, which began at position 10; each write is on one standby. An answer
  * is {@code b=20}, {@code b=?} while it is pending, or {@code b=!20} if {@code position} failed on
  * a node that had reached 20. {@code @1} is another lineage than 2, and {@code -} before the name
- * means that the node is not ready. {@code ~9} is a backlog. The other members are silent.
+ * means that the node is not ready. {@code ~9} is a backlog. {@code *} marks a replica that reports
+ * lost data. The other members are silent.
  */
 class SuccessionTest {
 
@@ -103,6 +104,29 @@ class SuccessionTest {
         .isEqualTo("b at 20, may lose");
   }
 
+  /** SAFETY D10. Node b has kept the service, and there is no set. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a=*20@0 b=30@0  | false | b at 30
+          a=*30@0 b=30@0  | false | b at 30
+          a=*30@0 -b=30@0 | false | NoneReady
+          a=*30@0 b=20@0  | false | Outdated
+          a=*30@0 b=0@0   | false | Outdated
+          a=*30@0         | false | Outdated
+          a=*30@0 b=!@0   | false | FirstGrant
+          a=20@2 b=30@0   | false | Outdated
+          a=*0@0          | false | a at 0
+          a=*30@0 b=20@0  | true  | b at 20, may lose
+          a=*30@0 b=!@0   | true  | b at 0, may lose
+          a=*30@0 b=0@0   | true  | a at 30, may lose
+          """)
+  void afterAHandBackNoFormerStandbyIsChosenUnasked(String answers, boolean force, String outcome) {
+    assertThat(decide("", answers, null, force, 9000)).isEqualTo(outcome);
+  }
+
   private static String decide(
       String names, String answers, Replica target, boolean force, long waited) {
     SortedMap<Replica, ReplicaReport> reports = new TreeMap<>();
@@ -115,7 +139,7 @@ class SuccessionTest {
       }
     }
     HeardReplicas heard = new HeardReplicas(reports, new TreeSet<>());
-    Survey survey = Survey.of(set(names), VACANCY, heard, new TreeMap<>());
+    Survey survey = Survey.of(names.isEmpty() ? null : set(names), VACANCY, heard, new TreeMap<>());
     return describe(
         new Succession(survey, heard, ready, Set.of(), target, force)
             .decide(Duration.ofMillis(waited)));
@@ -160,7 +184,7 @@ class SuccessionTest {
         ReplicaReport.State.IDLE,
         lineage,
         null,
-        false,
+        text.contains("*"),
         null,
         text.equals("?") ? null : answer);
   }

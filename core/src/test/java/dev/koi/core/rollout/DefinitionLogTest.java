@@ -20,7 +20,7 @@ class DefinitionLogTest {
   }
 
   private static Rollout.Start start(long number) {
-    return new Rollout.Start(100 + number, OPTIONS, 1_000 + number, "root", null);
+    return new Rollout.Start(100 + number, OPTIONS, 1_000 + number, "root", null, "why");
   }
 
   private static DefinitionLog begun(DefinitionLog log, int pieces) {
@@ -59,7 +59,7 @@ class DefinitionLogTest {
     assertThat(log.rollout())
         .isEqualTo(
             new Rollout(
-                102, Rollout.Phase.RUNNING, 2, 1, null, OPTIONS, 1_002, "root", null, null));
+                102, Rollout.Phase.RUNNING, 2, 1, null, OPTIONS, 1_002, "root", null, null, null));
     assertThat(log.rollout().words()).isEqualTo("the roll-out of revision 2");
     assertThat(log.target())
         .isEqualTo(new Target(Target.Mode.ROLL_OUT, 102, 2, 2, "b2", 3, 2, null, OPTIONS));

@@ -16,7 +16,13 @@ class ReplicaOperationsTest {
     Operation.Restore restore = new Operation.Restore("latest", began, stage, null, null);
     return ReplicaOperations.resultOfStopping(
         new Operation(
-            Operation.Verb.RESTORE, null, new GroupName("db"), new NodeName("a"), restore, null),
+            Operation.Verb.RESTORE,
+            null,
+            new GroupName("db"),
+            new NodeName("a"),
+            restore,
+            null,
+            null),
         Agreed.EMPTY);
   }
 
@@ -58,7 +64,7 @@ class ReplicaOperationsTest {
   @Test
   void theChosenTimelineAndBackupReachEveryStage() {
     var restore = new Operation.Restore("latest", Epoch.NONE, Operation.Stage.PREPARE, 17L, "F");
-    var operation = new Operation(Operation.Verb.RESTORE, null, null, null, restore, null);
+    var operation = new Operation(Operation.Verb.RESTORE, null, null, null, restore, null, null);
     assertThat(operation.in(Operation.Stage.INSTALL).variables(1))
         .containsEntry("KOI_RESTORE_TIMELINE", "17")
         .containsEntry("KOI_RESTORE_BACKUP", "F");

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandBack {
   private static final String SCRIPT = "hand-back";
-  private static final Path UNITS = Path.of("/etc/systemd/system");
+  static final Path UNITS = Path.of("/etc/systemd/system");
 
   /** A program that rejects its files usually ends within this time. */
   private static final Duration TRIAL = Duration.ofSeconds(1);
@@ -350,8 +350,7 @@ final class HandBack {
   }
 
   private String writeUnit(StandaloneStart start) throws IOException, TemplateException {
-    String name = (group.equals(GroupName.DEFAULT) ? "" : group + ".") + service.name();
-    String unit = name.replaceAll("[^\\w.-]", "_") + "-standalone.service";
+    String unit = kept.unit();
     Path file = UNITS.resolve(unit);
     if (Files.exists(file) && !Files.readString(file).startsWith(StandaloneUnit.HEADER)) {
       throw new TemplateException(file + " is in the way of its unit; move it away");

@@ -21,6 +21,7 @@ final class KeptFolder {
   private static final int MAX_TEXT_BYTES = 256 * 1024;
 
   private final Path base;
+  private final String unit;
 
   KeptFolder(LocalNode node, GroupName group, ServiceName service) {
     Path own = node.files().getFirst().toAbsolutePath().normalize().resolveSibling("");
@@ -29,6 +30,13 @@ final class KeptFolder {
             ? Path.of(own + "-handed-back")
             : own.resolve("handed-back");
     this.base = root.resolve(group.text()).resolve(service.text());
+    String name = (group.equals(GroupName.DEFAULT) ? "" : group + ".") + service;
+    this.unit = name.replaceAll("[^\\w.-]", "_") + "-standalone.service";
+  }
+
+  /** The name of the unit that a hand-back writes if the service has none. */
+  String unit() {
+    return unit;
   }
 
   Path report() {
@@ -42,6 +50,12 @@ final class KeptFolder {
           "it was handed back, and may run without koi. Leave it out of the definition; or, to put"
               + " it under koi again, delete "
               + report());
+    }
+    if (Files.isSymbolicLink(HandBack.UNITS.resolve("multi-user.target.wants").resolve(unit))) {
+      throw new TemplateException(
+          "at boot it would also start outside koi. Run this, which stops nothing: systemctl"
+              + " disable "
+              + unit);
     }
   }
 

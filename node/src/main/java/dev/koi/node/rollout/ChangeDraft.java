@@ -275,7 +275,13 @@ final class ChangeDraft {
     String by = caller.envelope().by();
     RolloutOptions options = interrupts ? target.options().interrupting() : target.options();
     Rollout.Start start =
-        new Rollout.Start(request.id(), options, wallMillis, by, review.priorFaults());
+        new Rollout.Start(
+            request.id(),
+            options,
+            wallMillis,
+            by,
+            review.priorFaults(),
+            caller.envelope().reason());
     long number = review.revision();
     Revision revision =
         new Revision(

@@ -170,7 +170,8 @@ public final class DefinitionHandler implements RequestHandler {
     }
     List<String> lines =
         withText && text != null ? text.lines().subList(0, text.lines().size() - 1) : null;
-    return Response.definition(DefinitionViews.view(log, lines, current.driver(), cluster));
+    return Response.definition(
+        DefinitionViews.view(log, lines, current.driver(), cluster, stepped));
   }
 
   private void change(Term current, Request envelope, Reply reply, Moment now) {

@@ -8,12 +8,15 @@ import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutStep;
 import dev.koi.core.rollout.Target;
+import dev.koi.core.time.Moment;
 import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.ReplicaProblems;
 import dev.koi.wire.api.DefinitionView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Words the state of the definition and its roll-out. */
@@ -25,7 +28,11 @@ final class DefinitionViews {
   private DefinitionViews() {}
 
   static DefinitionView view(
-      DefinitionLog log, @Nullable List<String> lines, RolloutDriver driver, ClusterView cluster) {
+      DefinitionLog log,
+      @Nullable List<String> lines,
+      RolloutDriver driver,
+      ClusterView cluster,
+      Moment now) {
     List<DefinitionView.Revision> history =
         log.revisions().stream()
             .map(
@@ -57,7 +64,7 @@ final class DefinitionViews {
         log.current(),
         lines,
         history,
-        rollout == null ? null : rollout(rollout, driver.steps(rollout)),
+        rollout == null ? null : rollout(rollout, driver.steps(rollout), cluster, now),
         behind);
   }
 
@@ -73,7 +80,8 @@ final class DefinitionViews {
     return revision.failure() != null ? "failed" : rolling ? "rolling-out" : "current";
   }
 
-  private static DefinitionView.Rollout rollout(Rollout rollout, List<RolloutStep> steps) {
+  private static DefinitionView.Rollout rollout(
+      Rollout rollout, List<RolloutStep> steps, ClusterView cluster, Moment now) {
     Operation operation = rollout.operation();
     List<RolloutStep> shown =
         steps.size() <= MAX_STEPS
@@ -91,7 +99,20 @@ final class DefinitionViews {
         rollout.startedMillis(),
         rollout.by(),
         rollout.failure(),
-        steps(shown));
+        steps(shown),
+        rollout.isUnderWay() && (operation == null || operation.isRolling())
+            ? waiting(steps, cluster, now)
+            : null);
+  }
+
+  private static @Nullable String waiting(
+      List<RolloutStep> steps, ClusterView cluster, Moment now) {
+    return steps.stream()
+        .flatMap(step -> Stream.ofNullable(step.group()))
+        .distinct()
+        .flatMap(group -> Stream.ofNullable(ReplicaProblems.awaitedOrder(cluster, group, now)))
+        .findFirst()
+        .orElse(null);
   }
 
   static List<DefinitionView.Step> steps(List<RolloutStep> steps) {

@@ -102,6 +102,7 @@ final class DrillArchive {
             rollout.startedMillis(),
             wallMillis,
             drill.schedule() == null ? rollout.by() : null,
+            rollout.reason(),
             drill.schedule() != null,
             rollout.failure() == null
                 ? DrillRecord.Outcome.PASSED

@@ -38,6 +38,9 @@ final class DrillViews {
                 ? "correct that; koi checks it again every 30 s"
                 : "correct that, and run `koi drill %s%s`"
                     .formatted(group, result.isOfBackup() ? " --only backup" : "");
+        if (failure.step().connects()) {
+          next += "; if the service was only slow, raise its `probe_timeout`";
+        }
         findings.add(DefinitionFindings.failedDrill(group, result.words(), next));
       }
     }

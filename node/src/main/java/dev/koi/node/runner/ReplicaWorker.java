@@ -6,6 +6,7 @@ import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.replica.ReplicaConditions;
 import dev.koi.core.replica.ReplicaOutput;
 import dev.koi.core.replica.ReplicaRunner;
@@ -144,6 +145,14 @@ final class ReplicaWorker {
     memory.markData(group, runner.record());
     active = service != null || !runner.isIdle();
     return input;
+  }
+
+  /** These services have left koi on this node. */
+  void handedBack(Set<ServiceName> services) {
+    if (found.size() == 1 && services.contains(found.getFirst().spec().name())) {
+      runner.handedBack();
+      memory.markData(group, runner.record());
+    }
   }
 
   private ReplicaConditions.WallTime wallTime() {

@@ -60,6 +60,7 @@ final class RolloutSteps {
   void filesReplaced(boolean written) {
     if (update != null) {
       update.filesReplaced(written);
+      replication.handedBack(update.handedBack());
     }
   }
 

@@ -69,6 +69,11 @@ final class ServiceUpdate {
     return stopsGroup() && !change.names(kind -> kind == ServiceChange.Kind.HAND_BACK).isEmpty();
   }
 
+  /** The services whose hand-back has succeeded on this node. */
+  Set<ServiceName> handedBack() {
+    return written ? change.names(kind -> kind == ServiceChange.Kind.HAND_BACK) : Set.of();
+  }
+
   /** Whether the group lacks a service for now, so that this node must not be granted it. */
   boolean isIncomplete() {
     return keepsServicesDown() && !change.stopped().isEmpty();

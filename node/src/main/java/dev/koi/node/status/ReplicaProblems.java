@@ -2,6 +2,7 @@ package dev.koi.node.status;
 
 import dev.koi.config.text.LagAmounts;
 import dev.koi.core.agreed.ClusterSpec;
+import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
@@ -10,6 +11,7 @@ import dev.koi.core.message.NodeState;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.ReplicationWords;
 import dev.koi.core.replication.Blocker;
 import dev.koi.core.replication.Completeness;
@@ -19,6 +21,7 @@ import dev.koi.core.replication.Risk;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView.Problem;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What status says about the replication of groups, with the command that helps. */
 public final class ReplicaProblems {
@@ -111,6 +114,17 @@ public final class ReplicaProblems {
               + ". If etcd was not restored, the last master has every write";
       case Blocker.NoneReady _ -> "`koi group show " + group + "` says why it is no candidate";
     };
+  }
+
+  /** Why the group's data keeps it from getting a master, and what helps; null if it does not. */
+  public static @Nullable String awaitedOrder(ClusterView cluster, GroupName group, Moment now) {
+    Situation at = cluster.agreed().group(group).holder() == null ? cluster.situation(now) : null;
+    return at != null
+            && Elector.obstacle(at, group) instanceof Obstacle.DataAtRisk(Blocker blocker)
+            && !(blocker instanceof Blocker.NoneReady)
+        ? "%s has no master: %s. Next: %s"
+            .formatted(group, ReplicationWords.of(blocker), advice(group, blocker))
+        : null;
   }
 
   /** Says of each replica that has answered what {@code --accept-data-loss} would risk with it. */

@@ -51,6 +51,9 @@ final class ServiceProblems {
         }
         String of = GroupNames.prefix(group.group());
         for (ServiceProblem problem : group.problems()) {
+          if (group.problems().stream().anyMatch(problem::repeats)) {
+            continue;
+          }
           Problem found = ProblemList.problem(of + problem.text(), node, problem.advice());
           problems.add(problem.impact() == ServiceProblem.Impact.NOTICE ? found.asNotice() : found);
         }

@@ -65,6 +65,7 @@ public record DefinitionView(
    * @param state running, taking-back, done, taken-back or failed
    * @param service of a restart or reload; with the later kinds, the group
    * @param steps those of its present direction that the present leader knows of
+   * @param waiting why one of its groups gets no master, and the order that helps; else null
    */
   @Json
   public record Rollout(
@@ -76,7 +77,8 @@ public record DefinitionView(
       long startedMillis,
       @Nullable String by,
       @Nullable String failure,
-      List<Step> steps) {
+      List<Step> steps,
+      @Nullable String waiting) {
 
     public Rollout {
       Checks.present(kind, "kind");

@@ -22,6 +22,7 @@ public record DrillsView(int version, List<Entry> drills) {
    * One drill.
    *
    * @param by who began it; null if it was scheduled
+   * @param reason the {@code --reason} that was given; null if none was
    * @param outcome passed, failed, or stopped if it was cancelled or interrupted
    * @param message why it has failed or stopped; null if it has passed
    */
@@ -32,6 +33,7 @@ public record DrillsView(int version, List<Entry> drills) {
       Instant started,
       Instant ended,
       @Nullable String by,
+      @Nullable String reason,
       boolean scheduled,
       String outcome,
       @Nullable String message,
@@ -44,6 +46,7 @@ public record DrillsView(int version, List<Entry> drills) {
           Instant.ofEpochMilli(drill.startedMillis()),
           Instant.ofEpochMilli(drill.endedMillis()),
           drill.by(),
+          drill.reason(),
           drill.scheduled(),
           drill.outcome().word(),
           drill.message(),

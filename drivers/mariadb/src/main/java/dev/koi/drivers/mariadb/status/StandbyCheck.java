@@ -35,7 +35,7 @@ final class StandbyCheck {
       db.out()
           .finding(
               Finding.problem(
-                  ownWrites.get() + ", so it is not promoted",
+                  ownWrites.get(),
                   "run `" + data.reinitCommand() + "`, which sets its data aside"));
       return Status.notFollowing(db, "was written to, and needs `" + data.reinitCommand() + "`");
     }

@@ -92,8 +92,9 @@ public record Backup(Instance pg) {
           Optional.empty();
       case RepositoryFacts.Stanza stanza -> {
         boolean full =
-            RestorePlanner.isFullBackupDue(
-                stanza.backups(), pg.call().number("FULL_BACKUP_DAYS", 7), now);
+            pg.call().flag("KOI_BACKUP_FULL")
+                || RestorePlanner.isFullBackupDue(
+                    stanza.backups(), pg.call().number("FULL_BACKUP_DAYS", 7), now);
         yield new Backrest(pg).backUp(stanza.repository(), full).or(() -> completeHistory(stanza));
       }
       case RepositoryFacts.Missing _ ->
