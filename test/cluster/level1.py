@@ -61,8 +61,11 @@ class FixtureCase(StoreCase):
     def restore(self, scenario):
         """As after a reboot: the run folders stay empty, since their process ids mean nothing here."""
         self.install(scenario.partition("-")[0])
+        self.restore_state(self.fixtures / scenario)
+
+    def restore_state(self, folder):
         for machine in self.site.machines.values():
-            source = self.fixtures / scenario / machine.name / "state"
+            source = folder / machine.name / "state"
             for file in filter(lambda path: path.is_file(), source.rglob("*")):
                 target = machine.folder / "state" / str(file.relative_to(source)).removesuffix(".gz")
                 target.parent.mkdir(mode=0o700, exist_ok=True)

@@ -17,11 +17,11 @@ class FixtureCase(level1.FixtureCase):
 
     fixtures = FIXTURES
     machine = level1.FixtureMachine
-    members = "abc"
+    machine_names = "abc"
 
     @classmethod
     def build(cls):
-        add_machines(cls.site, cls.machine, cls.members)
+        add_machines(cls.site, cls.machine, cls.machine_names)
         for machine in cls.site.machines.values():
             etc = machine.folder / "etc"
             shutil.copytree(ROOT / "test/fixtures/services/2-rows", etc / "groups/db/2-rows", symlinks=True)
@@ -41,7 +41,7 @@ class FixtureCase(level1.FixtureCase):
             view = machine.status()
             if not view or not (view["verdict"] == "OK" or only_late(view)):
                 return False
-            return len(view["nodes"]) == len(self.members) and not any(
+            return len(view["nodes"]) == len(self.machine_names) and not any(
                 node["state"] == "Live" for node in view["nodes"]
             )
 
@@ -64,19 +64,23 @@ class FixtureCase(level1.FixtureCase):
 class DatabaseCase(FixtureCase, TemplateCase):
     """One machine with the folders of Debian's PostgreSQL, which also hold the data of Redis."""
 
-    members = "a"
+    machine_names = "a"
     programs = ("pg_createcluster", "redis-server", "redis-cli", "xz")
 
     @classmethod
     def build(cls):
-        add_machines(cls.site, cls.machine, cls.members)
+        add_machines(cls.site, cls.machine, cls.machine_names)
         cls.addClassCleanup(cls.kill_rest, "a")
         cls.node = cls.site["a"]
-        for folder in (cls.site.folder, cls.node.folder, *cls.node.folder.glob("etc/**")):
+        cls.prepare_for_databases(cls.node)
+
+    @classmethod
+    def prepare_for_databases(cls, machine):
+        for folder in (cls.site.folder, machine.folder, *machine.folder.glob("etc/**")):
             folder.chmod(0o755)
         for part in ("etc", "run", "lib", "log", "shm"):
-            (cls.node.folder / "postgresql" / part).mkdir(parents=True)
-            shutil.chown(cls.node.folder / "postgresql" / part, "postgres", "postgres")
+            (machine.folder / "postgresql" / part).mkdir(parents=True)
+            shutil.chown(machine.folder / "postgresql" / part, "postgres", "postgres")
 
     def execute(self, program, *words):
         command = Machine.command(self.node, shutil.which(program), *words)

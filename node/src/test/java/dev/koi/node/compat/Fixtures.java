@@ -12,7 +12,9 @@ import java.util.zip.GZIPInputStream;
 /** Access to the files that a release wrote. */
 public enum Fixtures {
   LEVEL1,
-  LEVEL2;
+  LEVEL2,
+  LEVEL3,
+  LEVEL4;
 
   public Path resolve(String name) {
     return Path.of("..", "test", "fixtures", folderName(), name);

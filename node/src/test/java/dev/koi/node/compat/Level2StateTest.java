@@ -1,6 +1,9 @@
 package dev.koi.node.compat;
 
 import static dev.koi.node.compat.Fixtures.LEVEL2;
+import static dev.koi.node.compat.FrozenJson.JSON;
+import static dev.koi.node.compat.FrozenJson.field;
+import static dev.koi.node.compat.FrozenJson.leaves;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,8 +24,6 @@ import dev.koi.wire.state.HandoverCodec;
 import dev.koi.wire.state.StateCodec;
 import dev.koi.wire.store.ProposalCodec;
 import dev.koi.wire.store.SnapshotCodec;
-import io.avaje.jsonb.JsonType;
-import io.avaje.jsonb.Jsonb;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,9 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files and answers of the level 2 release: today's code reads every field of them. */
 class Level2StateTest {
-
-  private static final JsonType<Object> JSON =
-      Jsonb.builder().serializeNulls(true).build().type(Object.class);
 
   @TempDir Path temporary;
 
@@ -130,26 +128,5 @@ class Level2StateTest {
         .allSatisfy(
             item -> assertThat(values.get(field(item, "key"))).isEqualTo(field(item, "value")));
     assertThat(values.keySet()).anyMatch(key -> key.startsWith("koi/tokens/"));
-  }
-
-  private static Object field(Object object, String name) {
-    return Objects.requireNonNull(((Map<?, ?>) object).get(name), name);
-  }
-
-  /** The plain values of a JSON document, by their paths. */
-  private static Map<String, Object> leaves(Object json) {
-    Map<String, Object> found = new TreeMap<>();
-    if (json instanceof Map<?, ?> map) {
-      map.forEach(
-          (name, value) -> leaves(value).forEach((p, leaf) -> found.put("." + name + p, leaf)));
-    } else if (json instanceof List<?> list) {
-      for (int i = 0; i < list.size(); i++) {
-        String index = "[" + i + "]";
-        leaves(list.get(i)).forEach((path, leaf) -> found.put(index + path, leaf));
-      }
-    } else {
-      found.put("", String.valueOf(json));
-    }
-    return found;
   }
 }

@@ -1,6 +1,4 @@
-/**
- * Checks that the files which the level 1 release wrote (test/fixtures/level1) still open whole.
- */
+/** Checks that the files which each release wrote (test/fixtures) still open whole. */
 @NullMarked
 package dev.koi.node.compat;
 

@@ -1,4 +1,4 @@
-"""The service folders that the templates of the level 2 release wrote are read and refreshed."""
+"""The service folders that the templates of each release wrote are read and refreshed."""
 
 import json
 import subprocess
@@ -9,7 +9,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 
 
-class Level2ServicesTest(unittest.TestCase):
+class ReleasedServicesTest(unittest.TestCase):
     def koi(self, *words):
         command = [ROOT / "bin/koi", "-f", self.folder / "koi.conf", "service", *words, "-o", "json"]
         done = subprocess.run(command, text=True, capture_output=True, check=False)
@@ -21,8 +21,12 @@ class Level2ServicesTest(unittest.TestCase):
         return {file: file.read_bytes() for file in files}
 
     def test_every_template_is_refreshed_and_keeps_its_settings(self):
+        for folder in ("level2", "level3/templates", "level4/templates"):
+            with self.subTest(folder):
+                self.check(ROOT / f"test/fixtures/{folder}/services.tar.xz")
+
+    def check(self, archive):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        archive = ROOT / "test/fixtures/level2/services.tar.xz"
         subprocess.run(["tar", "-x", "--no-same-owner", "-f", archive, "-C", self.folder], check=True)
         groups = sorted(self.folder.glob("groups/*"))
         (self.folder / "koi.conf").write_text(

@@ -1,0 +1,265 @@
+package dev.koi.node.compat;
+
+import static dev.koi.node.compat.Fixtures.LEVEL3;
+import static dev.koi.node.compat.Fixtures.LEVEL4;
+import static dev.koi.node.compat.FrozenJson.JSON;
+import static dev.koi.node.compat.FrozenJson.field;
+import static dev.koi.node.compat.FrozenJson.leaves;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import dev.koi.config.Loader;
+import dev.koi.config.keys.KeyFile;
+import dev.koi.core.drill.DrillProofs;
+import dev.koi.core.drill.DrillRecord;
+import dev.koi.core.raft.Bytes;
+import dev.koi.core.raft.Content;
+import dev.koi.core.raft.Entry;
+import dev.koi.core.raft.Stored;
+import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.Revision;
+import dev.koi.core.store.Key;
+import dev.koi.core.store.Store;
+import dev.koi.node.consensus.ReplicatedState;
+import dev.koi.node.journal.JournalFolder;
+import dev.koi.node.real.RealDisk;
+import dev.koi.services.ServiceMarker;
+import dev.koi.services.definition.DefinitionCipher;
+import dev.koi.services.definition.DefinitionKeys;
+import dev.koi.services.definition.DrillKeys;
+import dev.koi.services.definition.EncryptedExport;
+import dev.koi.wire.api.ApiJson;
+import dev.koi.wire.api.BackupsView;
+import dev.koi.wire.api.Bundle;
+import dev.koi.wire.api.ChangeView;
+import dev.koi.wire.api.DefinitionJson;
+import dev.koi.wire.api.DefinitionView;
+import dev.koi.wire.api.DrillsView;
+import dev.koi.wire.api.GroupsView;
+import dev.koi.wire.api.MembersView;
+import dev.koi.wire.api.ServicesView;
+import dev.koi.wire.api.SimulationView;
+import dev.koi.wire.api.StatusView;
+import dev.koi.wire.backup.Backup;
+import dev.koi.wire.datagram.HistoryCodec;
+import dev.koi.wire.state.DelayCodec;
+import dev.koi.wire.state.HandoverCodec;
+import dev.koi.wire.state.StateCodec;
+import dev.koi.wire.store.ProposalCodec;
+import dev.koi.wire.store.SnapshotCodec;
+import io.avaje.jsonb.Jsonb;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/** Files and answers of level 3 and later: reading and writing them again loses nothing. */
+class DefinitionFormatsTest {
+
+  static final List<Cluster> CLUSTERS =
+      List.of(
+          new Cluster(LEVEL3, "pair", "b", List.of("TAKING_BACK", "RESTART")),
+          new Cluster(LEVEL3, "postgresql", "c", List.of("BACKUP", "RESTORE")),
+          new Cluster(LEVEL4, "pair", "b", List.of("TAKING_BACK", "RESTART", "DRILL")),
+          new Cluster(LEVEL4, "postgresql", "c", List.of("DRILL", "RESTORE", "HAND_BACK")),
+          new Cluster(LEVEL4, "mariadb", "c", List.of("DRILL", "RESTORE", "HAND_BACK")));
+
+  @TempDir Path temporary;
+
+  /** It has the state of node a and of one more, and its journal has these operations. */
+  record Cluster(Fixtures level, String name, String otherNode, List<String> operations) {
+    byte[] read(String file) throws Exception {
+      return level.read(name + "/" + file);
+    }
+
+    Object fact(String key) throws Exception {
+      return field(JSON.fromJson(read("facts.json")), key);
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("CLUSTERS")
+  void stateFilesKeepEveryField(Cluster cluster) throws Exception {
+    for (String node : List.of("a", cluster.otherNode())) {
+      try (RealDisk disk = new RealDisk(copyState(cluster, node), _ -> {})) {
+        byte[] frozen = requireNonNull(disk.read("state"));
+        var state = StateCodec.decode(frozen);
+        assertThat(state.toString()).contains((String) field(cluster.fact("nodes"), node));
+        assertThat(StateCodec.encode(state)).isEqualTo(frozen);
+      }
+    }
+    byte[] failovers = cluster.read("a/state/failovers");
+    assertThat(HistoryCodec.file(requireNonNull(HistoryCodec.entries(failovers))))
+        .isEqualTo(failovers);
+  }
+
+  @ParameterizedTest
+  @FieldSource("CLUSTERS")
+  void journalsAndSnapshotsKeepEveryStageOfEachOperation(Cluster cluster) throws Exception {
+    Set<String> logs = new LinkedHashSet<>();
+    for (String node : List.of("a", cluster.otherNode())) {
+      try (JournalFolder journal = JournalFolder.open(copyState(cluster, node).resolve("store"))) {
+        Store store = replay(journal.stored(), logs);
+        assertThat(log(store).current()).isEqualTo(cluster.fact("revision"));
+      }
+    }
+    assertThat(String.join("\n", logs)).contains(cluster.operations());
+    for (String log : logs) {
+      assertKeepsFields(DefinitionLog.class, log);
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("CLUSTERS")
+  void theKeyFileOpensEachRevisionOfTheBackup(Cluster cluster) throws Exception {
+    Backup backup = Backup.decode(cluster.read("koi.backup"));
+    assertThat(backup.encode()).isEqualTo(cluster.read("koi.backup"));
+    Path key = Files.write(temporary.resolve("koi.key"), cluster.read("koi.key"));
+    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+    assertThat(key).hasContent(KeyFile.read(key).text());
+    String conf = "cluster {\nkeyfile \"" + key + "\"\ntransport 127.0.0.1\n}\n";
+    DefinitionCipher cipher =
+        DefinitionCipher.of(
+            requireNonNull(Loader.parse("koi.conf", conf).configuration()).cluster());
+    Store store = backup.image().store();
+    assertThat(log(store).revisions()).isNotEmpty();
+    for (Revision revision : log(store).revisions()) {
+      List<String> pieces =
+          IntStream.range(0, revision.pieces())
+              .mapToObj(index -> value(store, DefinitionKeys.piece(revision.bundle(), index)))
+              .toList();
+      assertThat(cipher.open(new Bundle(revision.bundle(), pieces)).text())
+          .contains("fixture-secret");
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("CLUSTERS")
+  void installedServicesCountAsUnedited(Cluster cluster) throws Exception {
+    String archive = cluster.level().resolve(cluster.name() + "/files.tar.xz").toString();
+    var tar = new ProcessBuilder("tar", "-xof", archive, "-C", temporary.toString(), "a/etc");
+    assertThat(tar.start().waitFor()).isZero();
+    try (Stream<Path> paths = Files.walk(temporary)) {
+      List<Path> services = paths.filter(ServiceMarker::isIn).toList();
+      assertThat(services).hasSizeGreaterThan(1);
+      for (Path service : services) {
+        ServiceMarker marker = requireNonNull(ServiceMarker.read(service));
+        assertThat(marker.files()).isNotEmpty();
+        assertThat(marker.editedIn(service)).isEmpty();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("CLUSTERS")
+  void answersKeepEveryField(Cluster cluster) throws Exception {
+    List<String> lines = new String(cluster.read("answers.jsonl"), UTF_8).lines().toList();
+    assertThat(lines).isNotEmpty();
+    Field adapters = ApiJson.class.getDeclaredField("JSON"); // koi itself only writes some views
+    adapters.setAccessible(true);
+    Jsonb api = (Jsonb) adapters.get(null);
+    for (String line : lines) {
+      String command = (String) field(JSON.fromJson(line), "cli");
+      Object frozen = field(JSON.fromJson(line), "output");
+      Object view = api.type(viewOf(command)).fromJson(JSON.toJson(frozen));
+      Object written = ApiJson.class.getMethod("write", view.getClass()).invoke(null, view);
+      assertThat(leaves(JSON.fromJson((String) written)))
+          .as(command)
+          .containsAllEntriesOf(leaves(frozen));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LEVEL3", "LEVEL4"})
+  void theStateOfAHandoverKeepsEveryField(Fixtures level) throws Exception {
+    byte[] frozen = level.read("pair/handover.state");
+    assertThat(HandoverCodec.encode(HandoverCodec.decode(frozen))).isEqualTo(frozen);
+  }
+
+  @Test
+  void drillsKeepEveryField() throws Exception {
+    Store store = Backup.decode(LEVEL4.read("postgresql/koi.backup")).image().store();
+    assertKeepsFields(
+        DrillProofs.class, value(store, requireNonNull(store.nextKey(DrillKeys.PROOFS, null))));
+    assertKeepsFields(
+        DrillRecord.class, value(store, requireNonNull(store.nextKey(DrillKeys.HISTORY, null))));
+  }
+
+  @Test
+  void delaysKeepEveryLine() throws Exception {
+    byte[] frozen = LEVEL4.read("pair/a/state/delays");
+    assertThat(DelayCodec.encode(DelayCodec.decode(frozen))).isEqualTo(frozen);
+  }
+
+  /** Deriving its key is slow, so slow_definition_fixtures.py decrypts it. */
+  @Test
+  void theEncryptedExportIsWellFormed() {
+    assertThatCode(() -> EncryptedExport.parse(LEVEL4.read("pair/cluster.export")))
+        .doesNotThrowAnyException();
+  }
+
+  private Path copyState(Cluster cluster, String node) throws Exception {
+    return cluster.level().copy(cluster.name() + "/" + node + "/state", temporary.resolve(node));
+  }
+
+  /** Collects each value that the definition's log has had. */
+  private static Store replay(Stored stored, Set<String> logs) throws Exception {
+    ReplicatedState state = new ReplicatedState();
+    long start = stored.snapshot().index();
+    if (start > 0) {
+      Bytes snapshot = stored.snapshot().state();
+      assertThat(SnapshotCodec.encode(SnapshotCodec.decode(snapshot))).isEqualTo(snapshot);
+      state.restore(start, snapshot);
+    }
+    for (Entry entry : stored.entries()) {
+      if (entry.index() > start && entry.content() instanceof Content.Command(Bytes payload)) {
+        assertThat(ProposalCodec.encode(ProposalCodec.decode(payload))).isEqualTo(payload);
+        state.apply(entry.index(), payload);
+        Store.Item item = state.store().get(DefinitionKeys.LOG);
+        if (item != null) {
+          logs.add(item.value());
+        }
+      }
+    }
+    return state.store();
+  }
+
+  private static DefinitionLog log(Store store) throws Exception {
+    return DefinitionJson.read(DefinitionLog.class, value(store, DefinitionKeys.LOG));
+  }
+
+  private static String value(Store store, Key key) {
+    return requireNonNull(store.get(key), key.path()).value();
+  }
+
+  private static <T> void assertKeepsFields(Class<T> type, String frozen) throws Exception {
+    String written = DefinitionJson.write(type, DefinitionJson.read(type, frozen));
+    assertThat(leaves(JSON.fromJson(written))).containsAllEntriesOf(leaves(JSON.fromJson(frozen)));
+  }
+
+  private static Class<?> viewOf(String command) {
+    return switch (command) {
+      case "status" -> StatusView.class;
+      case "export", "config history" -> DefinitionView.class;
+      case "replica list" -> GroupsView.class;
+      case "replica backups" -> BackupsView.class;
+      case "member list" -> MembersView.class;
+      case "service list" -> ServicesView.class;
+      case "drill report" -> DrillsView.class;
+      case "simulate --all" -> SimulationView.class;
+      default -> ChangeView.class;
+    };
+  }
+}
