@@ -33,6 +33,7 @@ DEFINITION = f"""\
 service postgresql {{ template postgresql  secret token {{ text "kept" }} }}
 service vip {{ template vip  address {VIP}/24 }}
 """
+STANZA = r'stanza main  secret pgbackrest.conf { text "[global]\nrepo1-path=/srv\nrepo1-bundle=y\n" }'
 
 
 class UpgradeCase(unittest.TestCase):
@@ -44,6 +45,8 @@ class UpgradeCase(unittest.TestCase):
         network = Network()
         self.addCleanup(network.remove)
         self.passed = False
+        shared = folder / "shared"
+        shared.mkdir()
         nodes = []
         for number, name in enumerate(names, 1):
             network.connect(name, "lan", f"192.0.2.{number}/24")
@@ -54,6 +57,7 @@ class UpgradeCase(unittest.TestCase):
             shutil.copy(debian.deb(), node.home / "new")
             (node.home / "trace").write_text(TRACE)
             (node.home / "lease.conf").write_text(HANDOVER_LEASE)
+            node.share(shared, "/srv")
             node.boot()
             node.run("dpkg --install koi_*.deb && install trace /etc/koi/services/10-trace")
             nodes.append(node)
@@ -134,8 +138,8 @@ class Writer(threading.Thread):
 
 
 class PostgresqlCase(UpgradeCase):
-    def set_up_cluster(self, on_each):
-        nodes = self.boot(debian.database_root(13), "abc")
+    def set_up_cluster(self, on_each, root=debian.database_root):
+        nodes = self.boot(root(13), "abc")
         tokens = []
         for node in nodes:
             node.run("pg_createcluster --start $(ls /usr/lib/postgresql) main")
@@ -245,6 +249,40 @@ class DefinitionUpgradeTest(PostgresqlCase):
         self.assertEqual(set(), set(writer.acknowledged) - rows)
         master.run("systemctl start koinode")
         master.run(RELEASED_LOOP)
+        self.passed = True
+
+
+class GoBackTest(PostgresqlCase):
+    def test_the_release_takes_over_what_upgraded_nodes_wrote_before_finalize(self):
+        nodes = self.set_up_cluster("chown postgres /srv", debian.backup_root)
+        first = nodes[0]
+        (first.home / "cluster.conf").write_text(DEFINITION.replace("secret", f"{STANZA}  secret"))
+        first.run("koi apply cluster.conf --yes")
+        first.run(RELEASED_LOOP)
+        standby, other, master = sorted(nodes, key=lambda node: node.name == self.master(first)[0])
+        writer = self.start_writing(master, standby)
+        for node in (standby, other, master):
+            self.upgrade(node, nodes)
+        eventually(
+            lambda: "koi reload postgresql" in first.attempt("koi status").stdout, "status asks for a reload"
+        )
+        first.run("koi upgrade status && koi reload postgresql")
+        self.assertIn("unshared", sql(first, "show archive_command").stdout)
+        first.run("koi service set postgresql settings.work_mem=8MB --cluster")
+        first.run(f"koi promote {other.name}")
+        first.run(RELEASED_LOOP)
+
+        for node in (standby, master, other):
+            node.run("apt-get install -y --allow-downgrades ./koi_*.deb && systemctl restart koinode")
+            node.run("koi service refresh postgresql && koi service refresh vip")
+            node.run(RELEASED_LOOP)
+            self.assertEqual("current", self.scripts(node))
+            writer.await_more()
+        first.run("koi service set postgresql settings.work_mem=9MB --cluster")
+        self.assertEqual("9MB\n", sql(first, "show work_mem").stdout)
+        writer.stop()
+        rows = set(map(int, sql(first, "select n from rows").stdout.split()))
+        self.assertEqual(set(), set(writer.acknowledged) - rows)
         self.passed = True
 
 
