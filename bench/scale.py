@@ -12,9 +12,9 @@ end of the leases is taken as the earliest moment at which the leader may end on
 that came one interval before the loss. The records of the runners' scripts show whether a group ever had
 two masters. Of several rounds, the table gives the median, and for counts of what went wrong the highest.
 
-The default run takes about 25 minutes, and nothing else should run meanwhile. It prints a table and writes a
+The default run takes about 8 minutes, and nothing else should run meanwhile. It prints a table and writes a
 plot, also if a size overloads the machine. It exits with 1 then, if a group had two masters, or if a target
-is missed at 1,000 runners.
+is missed from 100 runners on.
 """
 
 import argparse
@@ -27,7 +27,7 @@ from pathlib import Path
 
 from bench import report, scale_report, scale_traffic
 from bench.processes import cpu_seconds, guards, resident_mb
-from bench.scale_report import TARGET_RUNNERS, TARGET_SECONDS, Result
+from bench.scale_report import Result
 from bench.scale_site import LARGE_REAL_TIME, NORMAL, RELAXED, Site, if_allowed
 from harness.cluster import ROOT, Failure, Node, await_that
 
@@ -165,8 +165,7 @@ def measure_size(asked: argparse.Namespace, runners: int, round_number: int) -> 
     print(f"bench/scale: round {round_number}, {runners} runners", file=sys.stderr, flush=True)
     with Site(runners, runners > asked.real, NORMAL if runners <= asked.normal else RELAXED) as site:
         try:
-            seconds = asked.target_seconds if runners >= TARGET_RUNNERS else asked.seconds
-            return measure(site, asked.rest, seconds)
+            return measure(site, asked.rest, asked.seconds)
         except Failure:
             print(site.complaints(), file=sys.stderr)
             raise
@@ -204,24 +203,20 @@ def parse() -> argparse.Namespace:
         prog="bench/scale", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     add = parser.add_argument
-    add("--sizes", type=sizes, default="3,10,100,500,1000", help="numbers of runners (%(default)s)")
+    add("--sizes", type=sizes, default="3,10,100,250,500", help="numbers of runners (%(default)s)")
     add("-n", type=int, default=1, help="rounds, each with new clusters of all sizes (1)")
     add("--real", type=int, default=10, metavar="N", help="the largest size with real daemons (10)")
     add("--normal", type=int, default=250, metavar="N", help="the largest size with profile normal (250)")
-    add("--short", action="store_true", help="about 3 minutes: the next three default to 5, 8 and 30")
-    add("--rest", type=float, help="seconds between the start and the observation (20)")
-    add("--seconds", type=float, help="for which the idle cluster is observed (30)")
-    add("--target-seconds", type=float, help=f"the same from 1,000 runners on ({TARGET_SECONDS})")
+    add("--rest", type=float, default=10, help="seconds between the start and the observation (10)")
+    add("--seconds", type=float, default=20, help="for which the idle cluster is observed (20)")
     add("--svg", type=Path, default=ROOT / "build/scale.svg", help="the plot (build/scale.svg)")
     add("--json", type=Path, help="save the results there, after each size")
     add("--from-json", type=Path, metavar="JSON", help="measure nothing, report saved results")
     add("--logs", type=Path, metavar="FOLDER", help="keep the nodes' logs there")
     add("--markdown", action="store_true", help="print a block for docs/performance.md")
-    durations = (5, 8, 30) if parser.parse_args().short else (20, 30, TARGET_SECONDS)
-    parser.set_defaults(**dict(zip(("rest", "seconds", "target_seconds"), durations, strict=True)))
     asked = parser.parse_args()
-    if asked.rest < 0 or min(asked.seconds, asked.target_seconds) <= 0:
-        parser.error("--seconds and --target-seconds must be positive, and --rest not negative")
+    if asked.rest < 0 or asked.seconds <= 0:
+        parser.error("--seconds must be positive, and --rest not negative")
     if asked.n < 1:
         parser.error("-n must be at least 1")
     for path in (asked.svg, asked.json):

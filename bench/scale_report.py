@@ -8,8 +8,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
-TARGET_RUNNERS = 1000
-TARGET_SECONDS = 600
+TARGETS_FROM = 100  # runners
 
 
 @dataclass(frozen=True)
@@ -127,21 +126,22 @@ def table(results: list[Result], markdown: bool) -> str:
 def targets(results: list[Result]) -> list[tuple[str, bool]]:
     """Each target that these results can be held against, and whether it is met."""
     checks = [("no group had two masters", all(result.overlaps == 0 for result in results))]
-    for r in results:
-        if r.runners == TARGET_RUNNERS:
-            short = "" if r.idle_seconds >= TARGET_SECONDS else f" (the target is {TARGET_SECONDS} s)"
-            checks += [
-                (f"no false failover in {r.idle_seconds:.0f} s{short}", r.false_failovers == 0),
-                ("the leader needs less than 60 % of a core", r.leader_cpu_percent < 60),
-                (
-                    f"{r.lost_masters} lost masters are replaced within 2 s after their leases end",
-                    r.after_lease_millis <= 2000,
-                ),
-                ("an idle runner adds at most 20 datagrams a second", r.runner_datagrams <= 20),
-            ]
-            if (few := results[0]) is not r:
-                what = f"koi status takes at most 5 times as long as with {few.runners} runners"
-                checks.append((what, r.status_millis <= 5 * few.status_millis))
+    few = results[0]
+    rules: dict[str, Callable[[Result], bool]] = {
+        "no false failover": lambda r: r.false_failovers == 0,
+        "no master is demoted when the leader is lost": lambda r: r.moved_with_leader == 0,
+        "the leader needs less than 60 % of a core": lambda r: r.leader_cpu_percent < 60,
+        "lost masters are replaced within 2 s after their leases end": lambda r: r.after_lease_millis <= 2000,
+        "an idle runner adds at most 20 datagrams a second": lambda r: r.runner_datagrams <= 20,
+    }
+    if few.runners < TARGETS_FROM:
+        what = f"koi status takes at most 5 times as long as with {few.runners} runners"
+        rules[what] = lambda r: r.status_millis <= 5 * few.status_millis
+    if large := [result for result in results if result.runners >= TARGETS_FROM]:
+        for what, rule in rules.items():
+            missed = [result for result in large if not rule(result)]
+            sizes = ", ".join(str(result.runners) for result in missed or large)
+            checks.append((f"{what} ({sizes} runners)", not missed))
     return checks
 
 

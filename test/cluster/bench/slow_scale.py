@@ -12,7 +12,7 @@ from xml.etree import ElementTree
 
 from bench.scale import measure_all
 from bench.scale_masters import Masters
-from bench.scale_report import Result, summaries
+from bench.scale_report import Result, summaries, targets
 from harness.case import lacking
 from harness.cluster import Failure
 from harness.machines import ROOT
@@ -68,6 +68,14 @@ class ScaleTest(unittest.TestCase):
             replace(base, rounds=1, runners=10),
         ]
         self.assertEqual(expected, summaries(results))
+
+    def test_a_missed_target_names_its_sizes(self):
+        zeros = Result(*(0 for _ in fields(Result)))
+        results = [replace(zeros, runners=100), replace(zeros, runners=250, moved_with_leader=1)]
+        self.assertEqual(
+            ["no master is demoted when the leader is lost (250 runners)"],
+            [what for what, met in targets(results) if not met],
+        )
 
     def test_a_promote_before_the_other_master_has_ended_is_an_overlap(self):
         masters = Masters({"a": "db", "b": "db", "c": "db", "d": "web"})
