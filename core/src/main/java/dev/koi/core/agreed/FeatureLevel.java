@@ -54,6 +54,9 @@ public final class FeatureLevel {
   /** Drills, and probes by other nodes. */
   public static final int DRILLS = 4;
 
+  /** A heartbeat may announce a pause. It is enough that the nodes support this level. */
+  public static final int HEARTBEAT_PAUSE = 4;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = 4;
 

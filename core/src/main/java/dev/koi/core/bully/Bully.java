@@ -279,10 +279,10 @@ public record Bully(Standing standing, Moment stepped) {
           : Optional.empty();
     }
 
-    /** How long this node may sleep between two steps: zero unless it polls the electors. */
+    /** How long this node may sleep between two steps: zero unless it polls the electors, or pauses. */
     Duration ownInterval() {
       Peer self = heard.peer(settings.self());
-      return self == null ? Duration.ZERO : self.heartbeat().interval();
+      return self == null ? Duration.ZERO : self.heartbeat().silence();
     }
 
     /** Whether a leader of a later term is heard. What a polled witness said may be older than that term. */

@@ -20,6 +20,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.ElectorReason;
+import dev.koi.core.time.Moment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -89,6 +90,11 @@ public final class LeaseServer {
   /** The latest RENEW of each group whose epoch is in no state file yet. */
   private final SortedMap<GroupName, Renewal> deferred = new TreeMap<>();
 
+  private record Kept(Renew renew, Moment until) {}
+
+  /** The latest RENEW of each group that this node got as a follower; see {@link #elected}. */
+  private final SortedMap<GroupName, Kept> kept = new TreeMap<>();
+
   public LeaseServer(Mode mode) {
     this.mode = mode;
   }
@@ -98,29 +104,61 @@ public final class LeaseServer {
     List<Output> out = new ArrayList<>();
     List<Renewal> accepted = new ArrayList<>();
     for (Renew renew : batch) {
-      GroupState state = view.agreed().group(renew.group());
-      Holder holder = state.holder();
-      if (view.situation() == null) {
-        relay(view, from, renew.holder(), renew, out);
-      } else if (holder != null && state.isHeldBy(renew.epoch(), renew.holder())) {
-        boolean maintenance = view.agreed().maintenance(renew.group());
-        Renewal renewal = new Renewal(from, renew, holder.timing(), maintenance);
-        if (isOpen(renew, state)) {
-          out.add(new Output.Renewed(renew.group()));
-          if (mode == Mode.PROMISES || isRecorded(view, renewal, state, out)) {
-            accepted.add(renewal);
-          }
-        }
-      } else if (!renew.epoch().isAfter(state.epoch()) && view.quorate()) {
-        Revoked revoked = new Revoked(renew.group(), renew.epoch(), renew.holder(), state.epoch());
-        out.add(new Output.Send(from, revoked));
-      }
-      // A newer epoch than is agreed gets no answer: it is adopted from its report, or it ends.
+      judge(view, from, renew, accepted, out);
     }
+    return withRound(out, accepted);
+  }
+
+  private void judge(
+      LeaseView view, NodeId from, Renew renew, List<Renewal> accepted, List<Output> out) {
+    GroupState state = view.agreed().group(renew.group());
+    Holder holder = state.holder();
+    if (view.situation() == null) {
+      relay(view, from, renew.holder(), renew, out);
+      if (mode == Mode.LOG
+          && holder != null
+          && from.equals(holder.node())
+          && state.isHeldBy(renew.epoch(), renew.holder())) {
+        kept.put(renew.group(), new Kept(renew, view.now().plus(holder.timing().renew())));
+      }
+    } else if (holder != null && state.isHeldBy(renew.epoch(), renew.holder())) {
+      boolean maintenance = view.agreed().maintenance(renew.group());
+      Renewal renewal = new Renewal(from, renew, holder.timing(), maintenance);
+      if (isOpen(renew, state)) {
+        out.add(new Output.Renewed(renew.group()));
+        if (mode == Mode.PROMISES || isRecorded(view, renewal, state, out)) {
+          accepted.add(renewal);
+        }
+      }
+    } else if (!renew.epoch().isAfter(state.epoch()) && view.quorate()) {
+      Revoked revoked = new Revoked(renew.group(), renew.epoch(), renew.holder(), state.epoch());
+      out.add(new Output.Send(from, revoked));
+    }
+    // A newer epoch than is agreed gets no answer: it is adopted from its report, or it ends.
+  }
+
+  private static List<Output> withRound(List<Output> out, List<Renewal> accepted) {
     if (!accepted.isEmpty()) {
       out.add(new Output.Confirm(accepted));
     }
     return out;
+  }
+
+  /**
+   * This node has begun to lead. It takes the RENEWs of the last interval as if they arrived now,
+   * so that no holder has to find the new leader first (SAFETY E3a). An older one is of a holder
+   * that may be lost, and would only delay the end of its epoch.
+   */
+  public List<Output> elected(LeaseView view) {
+    List<Output> out = new ArrayList<>();
+    List<Renewal> round = new ArrayList<>();
+    for (Kept each : kept.values()) {
+      if (view.now().isBefore(each.until())) {
+        judge(view, each.renew().holder().node(), each.renew(), round, out);
+      }
+    }
+    kept.clear();
+    return withRound(out, round);
   }
 
   /** Rounds have completed, within the term in which they began. */

@@ -78,6 +78,11 @@ public final class Heard {
     return indexes.members().values();
   }
 
+  /** The nodes that do not poll, however long ago they were heard; in id order. */
+  public Collection<Peer> broadcasters() {
+    return indexes.broadcasters().values();
+  }
+
   /** The groups that any node's latest report names. */
   public Set<GroupName> reportedGroups() {
     return indexes.byGroup().keys();
@@ -150,7 +155,7 @@ public final class Heard {
     if (peer == null) {
       return this;
     }
-    Moment before = now.minus(patience.plus(peer.heartbeat().interval()).plusNanos(1));
+    Moment before = now.minus(patience.plus(peer.heartbeat().silence()).plusNanos(1));
     return peer.heardAt().isBefore(before) ? this : with(peer.heardLast(before));
   }
 
@@ -241,7 +246,7 @@ public final class Heard {
   public List<NodeId> whoIsHeard(Agreed agreed, Duration heartbeat, boolean leads, Moment now) {
     List<NodeId> ids = new ArrayList<>();
     Duration soon = heartbeat.plus(heartbeat);
-    for (Peer peer : fresh(indexes.broadcasters().values(), now, patience(heartbeat))) {
+    for (Peer peer : fresh(broadcasters(), now, patience(heartbeat))) {
       boolean counts =
           peer.card().elector() || agreed.isHolder(peer.id()) || (peer.card().runner() && agreed.isVacant());
       if (peer.heartbeat().isPoll() || !counts) {

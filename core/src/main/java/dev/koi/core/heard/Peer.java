@@ -100,14 +100,14 @@ public record Peer(
     return seat != null && (seat.follows() != 0 || heartbeat.claim() instanceof Claim.Leading);
   }
 
-  /** Whether it was heard within {@code patience}, and the interval that it announced. */
+  /** Whether it was heard within {@code patience}, and the silence that it announced. */
   public boolean isFresh(Moment now, Duration patience) {
-    return now.since(heardAt).minus(heartbeat.interval()).compareTo(patience) <= 0;
+    return now.since(heardAt).minus(heartbeat.silence()).compareTo(patience) <= 0;
   }
 
   /** The last moment at which {@link #isFresh} holds. */
   public Moment freshUntil(Duration patience) {
-    return heardAt.plus(heartbeat.interval()).plus(patience);
+    return heardAt.plus(heartbeat.silence()).plus(patience);
   }
 
   /** What it said about a group, null if nothing. */

@@ -35,6 +35,8 @@ public sealed interface Message {
    * @param seat null from nodes that are no electors, and under Bully
    * @param interval zero in a broadcast. Otherwise this is a runner's poll of an elector, or what an elector
    *     sends to such a runner, and the next one follows within this time
+   * @param pause how much later than usual the next broadcast may come; see {@link
+   *     dev.koi.core.heard.HeartbeatPause}
    */
   record Heartbeat(
       Card card,
@@ -46,7 +48,8 @@ public sealed interface Message {
       long pulse,
       long echo,
       @Nullable Seat seat,
-      Duration interval)
+      Duration interval,
+      Duration pause)
       implements Message {
 
     public Heartbeat {
@@ -65,12 +68,17 @@ public sealed interface Message {
         long pulse,
         long echo,
         @Nullable Seat seat) {
-      this(card, claim, agreed, promises, mute, hears, pulse, echo, seat, Duration.ZERO);
+      this(card, claim, agreed, promises, mute, hears, pulse, echo, seat, Duration.ZERO, Duration.ZERO);
     }
 
     /** The same with another {@link #interval}. */
     public Heartbeat every(Duration next) {
-      return new Heartbeat(card, claim, agreed, promises, mute, hears, pulse, echo, seat, next);
+      return new Heartbeat(card, claim, agreed, promises, mute, hears, pulse, echo, seat, next, pause);
+    }
+
+    /** The silence that it announces, beyond that between two regular broadcasts. */
+    public Duration silence() {
+      return interval.plus(pause);
     }
 
     /** Whether it is a runner's poll, which the elector answers. */
@@ -100,7 +108,7 @@ public sealed interface Message {
       List<Duration> ages = new ArrayList<>(promises.size());
       promises.forEach(promise -> ages.add(promise.age()));
       long start = card.incarnation().start();
-      return new Pulse(start, base.pulse, pulse, echo, mute, card.uptime(), ages, interval, List.of());
+      return new Pulse(start, base.pulse, pulse, echo, mute, card.uptime(), ages, interval, pause, List.of());
     }
 
     /** The heartbeat that a pulse stands for; null if it does not repeat this one. */
@@ -115,7 +123,8 @@ public sealed interface Message {
       }
       Card older = card.at(later.uptime);
       return new Heartbeat(
-          older, claim, agreed, aged, later.mute, hears, later.pulse, later.echo, seat, later.interval);
+          older, claim, agreed, aged, later.mute, hears, later.pulse, later.echo, seat, later.interval,
+          later.pause);
     }
 
     private boolean promisesTheSameAs(Heartbeat earlier) {
@@ -152,6 +161,7 @@ public sealed interface Message {
       Duration uptime,
       List<Duration> ages,
       Duration interval,
+      Duration pause,
       List<Letter> letters)
       implements Message {
 
@@ -163,12 +173,12 @@ public sealed interface Message {
     /** One that is broadcast. */
     public Pulse(
         long start, long base, long pulse, long echo, Duration mute, Duration uptime, List<Duration> ages) {
-      this(start, base, pulse, echo, mute, uptime, ages, Duration.ZERO, List.of());
+      this(start, base, pulse, echo, mute, uptime, ages, Duration.ZERO, Duration.ZERO, List.of());
     }
 
     /** The same with these {@link #letters}. */
     public Pulse carrying(List<Letter> others) {
-      return new Pulse(start, base, pulse, echo, mute, uptime, ages, interval, others);
+      return new Pulse(start, base, pulse, echo, mute, uptime, ages, interval, pause, others);
     }
   }
 

@@ -52,8 +52,7 @@ public final class PeerProbes {
    */
   void observe(PairFacts facts) {
     PairView view = facts.view();
-    boolean paused =
-        facts.now().since(observed).compareTo(facts.times().silence().dividedBy(2)) > 0;
+    boolean paused = facts.now().since(observed).toNanos() > facts.times().silence().toNanos() / 2;
     boolean shared = facts.raft().leader() != null || view.mayDemotePeer();
     long term = shared ? facts.raft().term() : sharedTerm;
     if (term != sharedTerm || (view.since() != configuration && view.peerVotes())) {

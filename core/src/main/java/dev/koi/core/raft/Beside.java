@@ -3,6 +3,7 @@ package dev.koi.core.raft;
 import dev.koi.core.name.MemberId;
 import dev.koi.core.raft.Progress.Flow;
 import dev.koi.core.time.Moment;
+import java.time.Duration;
 
 /**
  * Signs of life that are no messages of Raft's: whoever drives it sends heartbeats anyway, and what says
@@ -24,7 +25,10 @@ final class Beside {
             && turn.role instanceof Role.Follower follower
             && heard.leader().equals(follower.leader());
     if (followed) {
-      turn.timers = turn.timers.heard(turn.now).confirmed(turn.now);
+      // With half of the pause, a lost leader is on average missed as soon as without pauses.
+      long pause = Math.min(heard.pause().toNanos(), turn.settings.pace().shortest().toNanos());
+      Moment expected = turn.now.plus(Duration.ofNanos(pause / 2));
+      turn.timers = turn.timers.heard(turn.now).confirmed(turn.now).expected(expected);
       turn.restartElection();
       if (PairChanges.hasUnrecordedToken(turn)) {
         Following.accept(turn, heard.leader(), null);

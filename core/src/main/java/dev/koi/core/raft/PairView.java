@@ -27,6 +27,9 @@ public final class PairView {
 
   /** The other member; null unless this is one of exactly two. */
   public @Nullable MemberId peer() {
+    if (configurations.latest().voters().size() > 2) {
+      return null; // asked with every decision, also outside a pair
+    }
     List<MemberId> others = configurations.latest().others(self);
     return others.size() == 1 && configurations.latest().has(self) ? others.getFirst() : null;
   }

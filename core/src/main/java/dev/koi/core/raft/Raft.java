@@ -38,7 +38,7 @@ public final class Raft {
         commit,
         Configurations.begin(stored.snapshot(), log),
         new Role.Follower(null, commit),
-        new RaftState.Timers(now, null, null, election),
+        new RaftState.Timers(now, null, null, election, now),
         Disk.begin(log.last()),
         null,
         null,

@@ -4,6 +4,7 @@ import dev.koi.core.name.MemberId;
 import dev.koi.core.name.Tiebreak;
 import dev.koi.core.reason.RaftReason;
 import dev.koi.core.time.Moment;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +46,14 @@ public sealed interface RaftInput {
   /**
    * That leader was heard as the leader of that term in something that is no message of Raft's. For who
    * follows it that is a heartbeat: see {@link Beside}.
+   *
+   * @param pause how much later than usual it will be heard again
    */
-  record LeaderHeard(MemberId leader, long term) implements RaftInput {}
+  record LeaderHeard(MemberId leader, long term, Duration pause) implements RaftInput {
+    public LeaderHeard(MemberId leader, long term) {
+      this(leader, term, Duration.ZERO);
+    }
+  }
 
   /**
    * This leader just said to all that it leads in its term, in something that is no message of Raft's.

@@ -36,9 +36,10 @@ public record RaftState(
    * @param confirmed when it last confirmed a leader, itself included; null if not since it began
    * @param heard when it last heard the leader, null if not since it began or led
    * @param election when it asks for an election unless a leader is heard before
+   * @param expected no election time-out begins before this, because the leader has announced a pause
    */
   record Timers(
-      Moment began, @Nullable Moment confirmed, @Nullable Moment heard, Moment election) {
+      Moment began, @Nullable Moment confirmed, @Nullable Moment heard, Moment election, Moment expected) {
 
     /** The latest moment at which it can have confirmed a leader (SAFETY E5b). */
     Moment lastConfirmed() {
@@ -46,15 +47,19 @@ public record RaftState(
     }
 
     Timers confirmed(Moment now) {
-      return new Timers(began, now, heard, election);
+      return new Timers(began, now, heard, election, expected);
     }
 
     Timers heard(@Nullable Moment now) {
-      return new Timers(began, confirmed, now, election);
+      return new Timers(began, confirmed, now, election, expected);
     }
 
     Timers election(Moment at) {
-      return new Timers(began, confirmed, heard, at);
+      return new Timers(began, confirmed, heard, at, expected);
+    }
+
+    Timers expected(Moment at) {
+      return new Timers(began, confirmed, heard, election, at);
     }
   }
 

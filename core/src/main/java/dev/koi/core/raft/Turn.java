@@ -166,7 +166,7 @@ final class Turn {
 
   /** The election time-out begins. */
   void restartElection() {
-    timers = timers.election(now.plus(settings.pace().timeout(draw)));
+    timers = timers.election(now.max(timers.expected()).plus(settings.pace().timeout(draw)));
   }
 
   /** The next election begins sooner than after a time-out. */

@@ -32,7 +32,11 @@ public final class LaterStores {
   public static SortedMap<GroupName, Epoch> heldElsewhere(
       UUID home, Function<GroupName, Epoch> seen, Heard heard, Duration patience, Moment now) {
     SortedMap<GroupName, Epoch> later = new TreeMap<>();
-    if (heard.electors().stream().noneMatch(peer -> isStranger(peer, home))) {
+    boolean anyStranger = false;
+    for (Peer peer : heard.electors()) {
+      anyStranger |= isStranger(peer, home);
+    }
+    if (!anyStranger) {
       return later;
     }
     for (GroupName group : heard.reportedGroups()) {

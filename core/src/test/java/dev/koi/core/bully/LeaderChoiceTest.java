@@ -129,7 +129,8 @@ class LeaderChoiceTest {
             null,
             HighWater.NONE);
     List<NodeId> ids = Stream.of(hears).map(Cast::node).toList();
-    return new Heartbeat(card, claim, null, List.of(), Duration.ZERO, ids, 0, 0, null, interval);
+    return new Heartbeat(card, claim, null, List.of(), Duration.ZERO, ids, 0, 0, null)
+        .every(interval);
   }
 
   private static Moment ago(long millis) {

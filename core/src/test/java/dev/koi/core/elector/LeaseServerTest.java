@@ -120,6 +120,29 @@ class LeaseServerTest {
   }
 
   @Test
+  void aNewLeaderAsksForARoundForWhatItGotAsAFollowerAndJudgesThatAgain() {
+    LeaseServer server = new LeaseServer(Mode.LOG);
+    server.renew(following(), node("b"), List.of(OF_DB, OF_WEB));
+    agreed = agreed.replay(new Change.Fencing(DB, epoch(2), run("b")));
+    server.reset();
+
+    assertThat(server.elected(leading())).containsExactly(new Output.Renewed(WEB), confirm(OF_WEB));
+    assertThat(server.elected(leading())).isEmpty();
+  }
+
+  @Test
+  void aNewLeaderIgnoresARenewalThatIsAnIntervalOld() {
+    LeaseServer server = new LeaseServer(Mode.LOG);
+    Moment then = NOW.minus(TIMING.renew());
+    server.renew(
+        new LeaseView(true, null, false, agreed, heard, null, saved, then),
+        node("b"),
+        List.of(OF_DB));
+
+    assertThat(server.elected(leading())).isEmpty();
+  }
+
+  @Test
   void withALogARenewalWaitsUntilItsEpochIsInAStateFile() {
     LeaseServer server = new LeaseServer(Mode.LOG);
     saved = HighWater.NONE;

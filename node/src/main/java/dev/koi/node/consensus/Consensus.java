@@ -16,6 +16,7 @@ import dev.koi.core.raft.Snapshot;
 import dev.koi.core.raft.Stored;
 import dev.koi.core.reason.RaftReason;
 import dev.koi.core.time.Moment;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -96,8 +97,8 @@ public final class Consensus<R> {
   }
 
   /** See {@link RaftInput.LeaderHeard}. */
-  public void leaderHeard(MemberId leader, long term, Moment now) {
-    step(new RaftInput.LeaderHeard(leader, term), now);
+  public void leaderHeard(MemberId leader, long term, Duration pause, Moment now) {
+    step(new RaftInput.LeaderHeard(leader, term, pause), now);
   }
 
   /** See {@link RaftInput.Beat}. */

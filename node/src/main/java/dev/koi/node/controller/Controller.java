@@ -60,6 +60,9 @@ public final class Controller {
   /** Of {@link PlannedMove}. They are logged with their commit, and so after the demotion. */
   private final Map<GroupName, Decision> earlyGrants = new HashMap<>();
 
+  /** A new leader does nothing else before its first round has ended, or until then at most. */
+  private @Nullable Moment renewsOnlyUntil;
+
   private Impasse impasse = Impasse.NONE;
   private final LeadYielding yielding = new LeadYielding();
   private GroupScheduler scheduler = new GroupScheduler();
@@ -91,7 +94,8 @@ public final class Controller {
    *
    * <ol>
    *   <li>This node's own report is entered, because it counts like that of any peer.
-   *   <li>The backend says who leads, and the leadership begins or ends with that.
+   *   <li>The backend says who leads, and the leadership begins or ends with that. A new leader
+   *       stops here until it has answered the waiting renewals.
    *   <li>Committed changes are applied and kept releases proposed, so that decisions see both.
    *   <li>The leader decides, or a follower copies its state.
    *   <li>Deferred RENEWs are tried again, since their grant may have been agreed just now.
@@ -104,6 +108,10 @@ public final class Controller {
     agreement.step(state.heard(), now);
     updateLeadership(now);
     applyCommitted(now);
+    if (renewsOnlyUntil != null && now.isBefore(renewsOnlyUntil)) {
+      return;
+    }
+    renewsOnlyUntil = null;
     for (Message.OfEpoch notice : notices.step(state, now)) {
       epochEnded(notice.holder().node(), notice, now);
     }
@@ -126,6 +134,9 @@ public final class Controller {
 
   /** When {@link #step} is due without an event. */
   public Moment nextWake(Moment now) {
+    if (renewsOnlyUntil != null) {
+      return renewsOnlyUntil;
+    }
     Moment next = heartbeats.nextWake(now);
     if (heartbeats.polls()) {
       return next;
@@ -165,13 +176,20 @@ public final class Controller {
     apply(leases.renew(view, from, batch), view);
   }
 
-  /** Answers the RENEWs that a quorum has confirmed since the last call. */
-  public void answerConfirmed(Moment now) {
+  /**
+   * Answers the RENEWs that a quorum has confirmed since the last call. Returns whether a decision
+   * has waited for that.
+   */
+  public boolean answerConfirmed(Moment now) {
     List<Confirmation> rounds = leases.completedRounds();
-    if (!rounds.isEmpty()) {
-      LeaseView view = leaseView(now);
-      apply(leases.confirmed(view, rounds), view);
+    if (rounds.isEmpty()) {
+      return false;
     }
+    LeaseView view = leaseView(now);
+    apply(leases.confirmed(view, rounds), view);
+    boolean first = renewsOnlyUntil != null;
+    renewsOnlyUntil = null;
+    return first;
   }
 
   /** Handles an elector's answer in a quorum round. */
@@ -251,8 +269,14 @@ public final class Controller {
       scheduler = new GroupScheduler();
       maintenanceTimers = new MaintenanceTimers();
       state.setLeadership(Leadership.begin(begin.agreed(), self.began(), begin.confirmed(), now));
+      LeaseView view = leaseView(now);
+      List<Output> outputs = leases.elected(view);
+      apply(outputs, view);
+      boolean hasRound = !outputs.isEmpty() && outputs.getLast() instanceof Output.Confirm;
+      renewsOnlyUntil = hasRound ? now.plus(self.heartbeat()) : null;
     } else if (!agreement.leads() && state.leads()) {
       state.setLeadership(null);
+      renewsOnlyUntil = null;
       leases.reset();
     }
   }

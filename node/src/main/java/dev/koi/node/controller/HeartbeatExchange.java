@@ -136,9 +136,9 @@ public final class HeartbeatExchange {
       responder.heard(peer, cameWhole, state.leads() ? null : state.leader(), now);
     }
     if (heartbeat.claim() instanceof Claim.Leading leading) {
-      store.leaderHeard(heartbeat.seat(), leading.term(), now);
+      store.leaderHeard(heartbeat.seat(), leading.term(), heartbeat.pause(), now);
       if (from.equals(state.leader())) {
-        heartbeats.leaderHeard(now);
+        heartbeats.leaderHeard(heartbeat.pause(), now);
         if (heartbeats.isDueAtOnce()) {
           gatherRaftMessages();
         }
@@ -170,8 +170,11 @@ public final class HeartbeatExchange {
   }
 
   /** A RENEW arrived. Returns whether a heartbeat is now due, which will carry its quorum round. */
-  public boolean renewalArrived(Moment now) {
-    boolean due = state.leads() && carriesRaftMessages() && heartbeats.renewalArrived(now);
+  public boolean renewalArrived(NodeId holder, Moment now) {
+    boolean due =
+        state.leads()
+            && carriesRaftMessages()
+            && heartbeats.renewalArrived(holder, state.agreed(), now);
     if (due) {
       post.gather();
     }
@@ -189,14 +192,19 @@ public final class HeartbeatExchange {
   }
 
   /**
-   * A pulse brought Raft messages. The heartbeat that carried a round could not replace Raft's own
-   * while that round was open; now that it is answered, it can.
+   * Raft messages have come. The heartbeat that carried a round could not replace Raft's own while
+   * that round was open; now that it is answered, it can.
    */
   public void raftMessagesArrived(Moment now) {
-    Duration age = now.since(heartbeats.sentAt());
-    if (state.leads() && age.compareTo(self.heartbeat().dividedBy(4)) < 0) {
-      store.beat(state.heard(), now);
+    long age = now.since(heartbeats.sentAt()).toNanos();
+    if (state.leads() && age < (self.heartbeat().toNanos() + heartbeats.pause().toNanos()) / 4) {
+      store.beat(state.heard(), heartbeats.pause(), now);
     }
+  }
+
+  /** Whether this node's latest heartbeat has announced a pause. */
+  public boolean pauses() {
+    return heartbeats.pause().isPositive();
   }
 
   private void gatherRaftMessages() {
@@ -315,7 +323,12 @@ public final class HeartbeatExchange {
       return now.isBefore(awakeUntil) ? poll.min(agreement.stepped().plus(self.heartbeat())) : poll;
     }
     Duration interval = heartbeats.interval(state.leader(), now);
-    return responder.nextWake(heartbeats.sentAt().min(agreement.stepped()).plus(interval));
+    Moment next = heartbeats.sentAt().min(agreement.stepped()).plus(interval);
+    // During a pause, what was under way at the last step still gets its next one.
+    if (pauses() && !awakeUntil.isBefore(agreement.stepped().plus(self.patience()))) {
+      next = next.min(agreement.stepped().plus(self.heartbeat()));
+    }
+    return responder.nextWake(next);
   }
 
   private void setPolling(boolean next, Moment now) {
@@ -358,7 +371,7 @@ public final class HeartbeatExchange {
     if (self.isElector()) {
       responder.sent(heartbeat, agreed, history, now);
     }
-    store.beat(state.heard(), now);
+    store.beat(state.heard(), heartbeats.pause(), now);
   }
 
   private @Nullable ChangeHistory leadersHistory() {
@@ -376,7 +389,8 @@ public final class HeartbeatExchange {
         heartbeats.pulse(),
         echo(),
         store.seat(),
-        polls ? mode.intervals().follower() : Duration.ZERO);
+        polls ? mode.intervals().follower() : Duration.ZERO,
+        polls ? Duration.ZERO : heartbeats.pause());
   }
 
   /** The number of the leader's latest heartbeat that this node has taken up. */

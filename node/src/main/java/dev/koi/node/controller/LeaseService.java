@@ -50,6 +50,11 @@ public final class LeaseService {
     return server.renew(view, from, batch);
   }
 
+  /** See {@link LeaseServer#elected}. */
+  List<Output> elected(LeaseView view) {
+    return server.elected(view);
+  }
+
   /** The quorum rounds that have ended since the last call. */
   List<Confirmation> completedRounds() {
     return confirmer.completed();

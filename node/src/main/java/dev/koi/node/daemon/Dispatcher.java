@@ -107,8 +107,7 @@ final class Dispatcher {
 
   /** Routes this node's messages to itself, including the leases that have just been confirmed. */
   boolean ownMessages(Moment now) {
-    node.controller.answerConfirmed(now);
-    boolean due = false;
+    boolean due = node.controller.answerConfirmed(now);
     Message message = node.post.nextToSelf(now);
     while (message != null) {
       if (!(message instanceof Message.OfEpoch notice) || node.identities.admitsOwn(notice)) {
@@ -195,9 +194,14 @@ final class Dispatcher {
       if (message instanceof Message.Pulse pulse && !pulse.letters().isEmpty()) {
         return withRaftMessages(from, pulse, now);
       }
-      return message instanceof Message.Letter letter
-          ? node.store.received(from, letter, now)
-          : message(from, message, now);
+      if (message instanceof Message.Letter letter) {
+        boolean due = node.store.received(from, letter, now);
+        if (node.heartbeats.pauses()) { // a whole heartbeat carries no letters
+          node.heartbeats.raftMessagesArrived(now);
+        }
+        return due;
+      }
+      return message(from, message, now);
     } catch (MalformedMessage e) {
       node.reporting.malformed(from, e);
       return false;
@@ -368,7 +372,7 @@ final class Dispatcher {
   }
 
   private boolean renewals(NodeId from, List<Message.Renew> batch, Moment now) {
-    boolean heartbeatDue = node.heartbeats.renewalArrived(now);
+    boolean heartbeatDue = node.heartbeats.renewalArrived(from, now);
     node.controller.renew(from, batch, now);
     return heartbeatDue;
   }

@@ -134,8 +134,8 @@ public final class DelayRecorder {
     Duration announced = before.heartbeat().interval();
     Duration gap = after.heardAt().since(before.heardAt());
     if (gap.compareTo(LONGEST_SILENCE) <= 0 && !isRehearsed(before.heardAt())) {
-      Duration silence =
-          awake(gap, now).minus(announced.compareTo(interval) > 0 ? announced : interval);
+      Duration expected = announced.compareTo(interval) > 0 ? announced : interval;
+      Duration silence = awake(gap, now).minus(expected).minus(before.heartbeat().pause());
       record(Kind.SILENCE, after.card().name().text(), silence);
     }
   }

@@ -1,12 +1,16 @@
 package dev.koi.node.membership;
 
+import dev.koi.config.Configuration;
+import dev.koi.core.agreed.Agreed;
 import dev.koi.core.handover.HandoverState;
+import dev.koi.core.heard.HeartbeatPause;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.Message.Heartbeat;
 import dev.koi.core.message.Message.Pulse;
 import dev.koi.core.message.Message.Unheard;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.Tiebreak;
 import dev.koi.core.time.Moment;
 import dev.koi.core.time.SweepTimer;
 import dev.koi.node.base.Post;
@@ -24,6 +28,9 @@ public final class HeartbeatManager {
    */
   private static final long PULSE_RANGE = 0x3fff_ffff_0000_0000L;
 
+  /** The latest heartbeats may be unanswered: one may be under way, and one have come early. */
+  private static final int UNANSWERED = 2;
+
   private final Self self;
   private final Post post;
   private final PeerTracker peers;
@@ -39,6 +46,11 @@ public final class HeartbeatManager {
 
   /** When the holder whose RENEW brought a heartbeat forward will renew again. */
   private @Nullable Moment renewalDue;
+
+  /** What the latest heartbeat has announced; see {@link HeartbeatPause}. */
+  private Duration pause = Duration.ZERO;
+
+  private Duration nextPause = Duration.ZERO;
 
   public HeartbeatManager(Self self, Post post, PeerTracker peers) {
     this.self = self;
@@ -90,11 +102,12 @@ public final class HeartbeatManager {
 
   /**
    * The leader's heartbeat arrived: ours answers it, unless one left less than half an interval
-   * ago.
+   * ago. A pause is always answered, and this node pauses too.
    */
-  public void leaderHeard(Moment now) {
+  public void leaderHeard(Duration announced, Moment now) {
     Duration age = now.since(sentAt);
-    dueNow |= age.plus(age).compareTo(self.heartbeat()) >= 0;
+    nextPause = announced;
+    dueNow |= announced.isPositive() || age.plus(age).compareTo(self.heartbeat()) >= 0;
   }
 
   /**
@@ -103,21 +116,30 @@ public final class HeartbeatManager {
    *
    * @return whether it does now
    */
-  public boolean renewalArrived(Moment now) {
-    Duration renew = self.configuration().time().lease().renew();
+  public boolean renewalArrived(NodeId holder, Agreed agreed, Moment now) {
+    Configuration.Time time = self.configuration().time();
+    Duration renew = time.lease().renew();
     boolean early = renewalDue != null && now.plus(slack()).plus(slack()).isBefore(renewalDue);
     boolean justSent = now.since(sentAt).compareTo(slack()) < 0;
     if (early || renew.compareTo(self.heartbeat().multipliedBy(2)) < 0) {
       return false;
     }
     renewalDue = now.plus(renew);
+    // The two nodes of a pair time their probes and fences by their heartbeats.
+    if (self.configuration().cluster().tiebreak() == Tiebreak.NONE
+        && HeartbeatPause.fitsLeases(agreed, holder, renew)
+        && HeartbeatPause.isAccepted(peers.heard(), self.id(), pulse - UNANSWERED)) {
+      nextPause = HeartbeatPause.length(self.heartbeat(), renew, time.election().shortest());
+      dueNow = true;
+      return true;
+    }
     // A heartbeat that has just left is already in step.
     dueNow |= !justSent;
     return !justSent;
   }
 
   private Duration slack() {
-    return self.heartbeat().dividedBy(8);
+    return Duration.ofNanos(self.heartbeat().toNanos() / 8);
   }
 
   public void sendAtOnce() {
@@ -145,13 +167,26 @@ public final class HeartbeatManager {
   public Duration interval(@Nullable NodeId leader, Moment now) {
     long nanos = self.heartbeat().toNanos();
     boolean follows = !self.id().equals(leader) && peers.leading(leader, now) != null;
-    if (!follows && renewalDue != null) {
+    if (follows) {
+      return pause.plusNanos(nanos * 5 / 4);
+    }
+    if (pause.isPositive()
+        && self.id().equals(leader)
+        && HeartbeatPause.isAccepted(peers.heard(), self.id(), pulse)) {
+      nanos += pause.toNanos();
+    }
+    if (renewalDue != null) {
       // A heartbeat that is due with a RENEW gives that a moment to arrive.
       long apart = renewalDue.monotonic() - sentAt.monotonic() - nanos;
       long slack = slack().toNanos();
       nanos += Math.abs(apart) <= slack ? apart + slack : 0;
     }
-    return Duration.ofNanos(follows ? nanos * 5 / 4 : nanos);
+    return Duration.ofNanos(nanos);
+  }
+
+  /** What the latest heartbeat has announced. */
+  public Duration pause() {
+    return pause;
   }
 
   public Moment sentAt() {
@@ -163,8 +198,10 @@ public final class HeartbeatManager {
     return pulse;
   }
 
-  /** Takes the number of the next heartbeat. */
+  /** Takes the number and the pause of the next heartbeat. */
   public long nextPulse() {
+    pause = nextPause;
+    nextPause = Duration.ZERO;
     return ++pulse;
   }
 
@@ -193,6 +230,7 @@ public final class HeartbeatManager {
     sentToLeaderOnly =
         message instanceof Pulse
             && !sentToLeaderOnly
+            && pause.isZero()
             && leader != null
             && !leader.equals(self.id())
             && peers.heard().allHear(leader, now, self.patience());

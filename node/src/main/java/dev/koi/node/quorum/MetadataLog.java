@@ -5,6 +5,7 @@ import dev.koi.core.agreed.ChangeHistory;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.message.Seat;
 import dev.koi.core.time.Moment;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +27,8 @@ public interface MetadataLog {
   void step(Heard heard, Moment now);
 
   /** A leader's heartbeat has arrived; it counts as one of the log's own. */
-  void leaderHeard(@Nullable Seat seat, long term, Moment now);
+  void leaderHeard(@Nullable Seat seat, long term, Duration pause, Moment now);
 
-  /** This node's heartbeat has just been sent to all. */
-  void beat(Heard heard, Moment now);
+  /** This node's heartbeat has just been sent to all, and has announced this pause. */
+  void beat(Heard heard, Duration pause, Moment now);
 }

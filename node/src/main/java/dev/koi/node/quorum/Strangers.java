@@ -40,6 +40,7 @@ public final class Strangers {
         h.pulse(),
         h.echo(),
         h.seat(),
-        h.interval());
+        h.interval(),
+        h.pause());
   }
 }

@@ -663,7 +663,7 @@ public final class GroupSupervisor {
       dirty.addAll(workers.values());
     }
     deadlines.expire(now, dirty::add);
-    Duration halfBeat = self.heartbeat().dividedBy(2);
+    Duration halfBeat = Duration.ofNanos(self.heartbeat().toNanos() / 2);
     if (!now.isBefore(polled.plus(halfBeat).max(polled.plus(pollSpacing())))) {
       polled = now;
       dirty.addAll(unsettled);

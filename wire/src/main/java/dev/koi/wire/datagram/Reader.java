@@ -96,7 +96,8 @@ final class Reader {
         p.getPulse(),
         p.getEcho(),
         p.hasSeat() ? seat(p.getSeat()) : null,
-        Fields.duration(p.getIntervalNanos()));
+        Fields.duration(p.getIntervalNanos()),
+        Fields.duration(p.getPauseNanos()));
   }
 
   private static Seat seat(Proto.Seat p) {
@@ -115,6 +116,10 @@ final class Reader {
     for (long nanos : p.getAgeNanosList()) {
       ages.add(Fields.duration(nanos));
     }
+    List<Message.Letter> letters = new ArrayList<>(p.getLettersCount());
+    for (int i = 0; i < p.getLettersCount(); i++) {
+      letters.add(letter(p.getLetters(i)));
+    }
     return new Message.Pulse(
         p.getStart(),
         p.getBase(),
@@ -124,7 +129,8 @@ final class Reader {
         Fields.duration(p.getUptimeNanos()),
         ages,
         Fields.duration(p.getIntervalNanos()),
-        p.getLettersList().stream().map(Reader::letter).toList());
+        Fields.duration(p.getPauseNanos()),
+        letters);
   }
 
   private static Message.Letter letter(ByteString bytes) {

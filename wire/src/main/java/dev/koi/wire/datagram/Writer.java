@@ -87,6 +87,7 @@ final class Writer {
             .setClaim(claim(m.claim()))
             .setMuteNanos(Fields.nanos(m.mute()))
             .setIntervalNanos(Fields.nanos(m.interval()))
+            .setPauseNanos(Fields.nanos(m.pause()))
             .setPulse(m.pulse())
             .setEcho(m.echo());
     if (m.agreed() != null) {
@@ -121,6 +122,7 @@ final class Writer {
             .setBase(m.base())
             .setSince(m.pulse() - m.base())
             .setIntervalNanos(Fields.nanos(m.interval()))
+            .setPauseNanos(Fields.nanos(m.pause()))
             .setEcho(m.echo())
             .setMuteNanos(Fields.nanos(m.mute()))
             .setUptimeNanos(Fields.nanos(m.uptime()));

@@ -61,6 +61,16 @@ final class MessageArbitraries {
     return Arbitraries.oneOf(
         List.of(
             heartbeats(),
+            combine(heartbeats(), DURATIONS, Arbitraries.of(true, false))
+                .as(
+                    (m, pause, whole) -> {
+                      Message.Heartbeat h = (Message.Heartbeat) m;
+                      Message.Heartbeat paused =
+                          new Message.Heartbeat(
+                              h.card(), h.claim(), h.agreed(), h.promises(), h.mute(), h.hears(), h.pulse(),
+                              h.echo(), h.seat(), h.interval(), pause);
+                      return whole ? paused : paused.since(paused);
+                    }),
             combine(heartbeats(), DURATIONS).as((m, interval) -> ((Message.Heartbeat) m).every(interval)),
             combine(heartbeats(), DURATIONS, Arbitraries.bytes().array(byte[].class).ofMaxSize(40).list())
                 .as(

@@ -209,7 +209,7 @@ public final class EtcdBackend implements Backend {
   }
 
   @Override
-  public void leaderHeard(@Nullable Seat seat, long heardTerm, Moment now) {
+  public void leaderHeard(@Nullable Seat seat, long heardTerm, Duration pause, Moment now) {
     LogHead head = replica.head();
     if (head == null || seat == null || !head.store().equals(seat.home())) {
       return;
@@ -223,7 +223,7 @@ public final class EtcdBackend implements Backend {
   }
 
   @Override
-  public void beat(Heard current, Moment now) {
+  public void beat(Heard current, Duration pause, Moment now) {
     // etcd needs no heartbeats of the electors.
   }
 

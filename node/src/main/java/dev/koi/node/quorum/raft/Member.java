@@ -337,16 +337,18 @@ public final class Member implements World, KeyValueStore {
   }
 
   /** Whoever sits there leads in that term, as a heartbeat says. */
-  void leaderHeard(Seat seat, long term, Moment now) {
+  void leaderHeard(Seat seat, long term, Duration pause, Moment now) {
     MemberId followed = raft().leader();
     if (followed != null && followed.drawn().equals(seat.member()) && term == term()) {
-      consensus.leaderHeard(followed, term, now);
+      consensus.leaderHeard(followed, term, pause, now);
     }
   }
 
   /** As the leader: its heartbeat leaves, and so Raft's need not, to those whose heartbeats answer it. */
-  void beat(Heard heard, Moment now) {
-    if (now.since(spoke).compareTo(OWN_EACH) >= 0) {
+  void beat(Heard heard, Duration pause, Moment now) {
+    if (pause.isPositive()) {
+      spoke = now; // a pause begins with a round
+    } else if (now.since(spoke).compareTo(OWN_EACH) >= 0) {
       spoke = now;
       return;
     }
@@ -357,7 +359,7 @@ public final class Member implements World, KeyValueStore {
         followers.merge(new MemberId(peer.card().name(), seat.member()), peer.heardAt(), Moment::max);
       }
     }
-    Moment next = now.plus(heartbeat.multipliedBy(3).dividedBy(2));
+    Moment next = now.plus(pause.plusNanos(heartbeat.toNanos() * 3 / 2));
     consensus.beat(new Beat(next, followers), now);
   }
 

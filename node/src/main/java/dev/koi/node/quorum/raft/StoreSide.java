@@ -285,17 +285,17 @@ public final class StoreSide implements Backend {
 
   /** A heartbeat says that its sender leads the store. */
   @Override
-  public void leaderHeard(@Nullable Seat seat, long term, Moment now) {
+  public void leaderHeard(@Nullable Seat seat, long term, Duration pause, Moment now) {
     if (member != null && seat != null) {
-      member.leaderHeard(seat, term, now);
+      member.leaderHeard(seat, term, pause, now);
     }
   }
 
   /** This node's own heartbeat leaves just now, to all. */
   @Override
-  public void beat(Heard heard, Moment now) {
+  public void beat(Heard heard, Duration pause, Moment now) {
     if (member != null && member.leads()) {
-      member.beat(heard, now);
+      member.beat(heard, pause, now);
     }
   }
 

@@ -1,0 +1,120 @@
+package dev.koi.sim;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.core.lease.Profile;
+import dev.koi.core.message.Claim;
+import dev.koi.core.message.Message;
+import dev.koi.node.base.Settings;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Three electors with profile normal: a renewal every 150 ms, a regular heartbeat every 50 ms. */
+class RenewalExchangeTest {
+  private static final int RENEWALS = 10;
+
+  private final MessageTap tap = new MessageTap();
+
+  @Test
+  void aQuietClusterHasOneExchangeForEachRenewalWhoeverIsMaster() {
+    GroupCluster cluster = cluster(3, settings -> settings);
+    for (String master : List.of("a", "b", "c")) {
+      cluster.move("default", master);
+      observe(cluster);
+
+      for (String node : List.of("a", "b", "c")) {
+        assertThat(heartbeatsOf(node)).as(node).isBetween(RENEWALS - 1L, RENEWALS + 1L);
+      }
+      // Only those beside a whole heartbeat, which each node sends once a second.
+      assertThat(tap.of(Message.Letter.class)).hasSizeLessThanOrEqualTo(10);
+      assertThat(cluster.world.said).isEmpty();
+    }
+  }
+
+  @Test
+  void aNodeOfAnEarlierReleaseGetsEveryHeartbeat() {
+    GroupCluster cluster = cluster(3, s -> s.name().text().equals("c") ? s.supporting(3) : s);
+    observe(cluster);
+
+    assertThat(heartbeatsOf(leader(cluster).name())).isGreaterThan(2 * RENEWALS);
+  }
+
+  @Test
+  void aLostExchangeIsMadeUpForBeforeAnybodyIsMissed() {
+    GroupCluster cluster = cluster(3, settings -> settings);
+    SimNode leader = leader(cluster);
+    SimNode follower = cluster.node(leader.name().equals("a") ? "b" : "a");
+    cluster.move("default", leader.name());
+    observe(cluster);
+
+    cluster.world.cut(follower, true);
+    tap.clear();
+    while (heartbeatsOf(leader.name()) == 0) {
+      cluster.world.pass(Duration.ofMillis(1));
+    }
+    cluster.world.pass(Duration.ofMillis(20));
+    cluster.world.cut(follower, false);
+    cluster.world.pass(Duration.ofMillis(40));
+
+    assertThat(heartbeatsOf(leader.name())).isEqualTo(2);
+    cluster.world.pass(Duration.ofSeconds(1));
+    assertThat(cluster.world.said).isEmpty();
+  }
+
+  @Test
+  void aNewLeaderAnswersTheHolderBeforeItTellsAnybodyThatItLeads() {
+    GroupCluster cluster = cluster(4, settings -> settings);
+    cluster.move("default", "d");
+    observe(cluster);
+    var groups = cluster.node("d").inspect().agreed().groups();
+    leader(cluster).crash();
+    tap.clear();
+    cluster.world.pass(Duration.ofSeconds(1));
+
+    assertThat(tap.sent)
+        .extracting(MessageTap.Sent::message)
+        .filteredOn(
+            message ->
+                message instanceof Message.Lease
+                    || (message instanceof Message.Heartbeat whole
+                        && whole.claim() instanceof Claim.Leading))
+        .first()
+        .isInstanceOf(Message.Lease.class);
+    assertThat(cluster.node("d").inspect().agreed().groups()).isEqualTo(groups);
+  }
+
+  private void observe(GroupCluster cluster) {
+    cluster.world.pass(Duration.ofMillis(600));
+    cluster.world.said.clear();
+    tap.clear();
+    cluster.world.pass(Profile.NORMAL.lease().renew().multipliedBy(RENEWALS));
+  }
+
+  private long heartbeatsOf(String node) {
+    return tap.sent.stream()
+        .filter(sent -> sent.from().equals(node))
+        .mapToLong(
+            sent ->
+                switch (sent.message()) {
+                  case Message.Heartbeat whole -> whole.pulse();
+                  case Message.Pulse pulse -> pulse.pulse();
+                  default -> 0;
+                })
+        .filter(number -> number != 0)
+        .distinct()
+        .count();
+  }
+
+  private static SimNode leader(GroupCluster cluster) {
+    return cluster.node(requireNonNull(cluster.status().leader()));
+  }
+
+  private GroupCluster cluster(int nodes, UnaryOperator<Settings> settings) {
+    var services = List.of(Distance.service("s", null, Distance.ALL));
+    Site site = new Site(nodes, 3, services, true, false, true, false, 0, null, Profile.NORMAL);
+    return new GroupCluster(site, tap::attach, world -> world.configures = settings::apply);
+  }
+}
