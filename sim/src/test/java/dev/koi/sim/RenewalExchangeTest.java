@@ -51,10 +51,7 @@ class RenewalExchangeTest {
     observe(cluster);
 
     cluster.world.cut(follower, true);
-    tap.clear();
-    while (heartbeatsOf(leader.name()) == 0) {
-      cluster.world.pass(Duration.ofMillis(1));
-    }
+    awaitHeartbeat(cluster, leader);
     cluster.world.pass(Duration.ofMillis(20));
     cluster.world.cut(follower, false);
     cluster.world.pass(Duration.ofMillis(40));
@@ -62,6 +59,22 @@ class RenewalExchangeTest {
     assertThat(heartbeatsOf(leader.name())).isEqualTo(2);
     cluster.world.pass(Duration.ofSeconds(1));
     assertThat(cluster.world.said).isEmpty();
+  }
+
+  @Test
+  void aLeaderDoesNotCountTheFollowersPauseAsSilence() {
+    GroupCluster cluster = cluster(3, settings -> settings);
+    SimNode leader = leader(cluster);
+    cluster.move("default", leader.name());
+    observe(cluster);
+    List<SimNode> followers = cluster.world.nodes.stream().filter(n -> !n.equals(leader)).toList();
+
+    followers.forEach(SimNode::pause);
+    awaitHeartbeat(cluster, leader);
+    cluster.world.pass(Profile.NORMAL.election().longest().minusMillis(20));
+    assertThat(leader.inspect().claim()).isInstanceOf(Claim.Leading.class);
+    cluster.world.pass(Duration.ofMillis(40));
+    assertThat(leader.inspect().claim()).isNotInstanceOf(Claim.Leading.class);
   }
 
   @Test
@@ -84,6 +97,13 @@ class RenewalExchangeTest {
         .first()
         .isInstanceOf(Message.Lease.class);
     assertThat(cluster.node("d").inspect().agreed().groups()).isEqualTo(groups);
+  }
+
+  private void awaitHeartbeat(GroupCluster cluster, SimNode leader) {
+    tap.clear();
+    while (heartbeatsOf(leader.name()) == 0) {
+      cluster.world.pass(Duration.ofMillis(1));
+    }
   }
 
   private void observe(GroupCluster cluster) {

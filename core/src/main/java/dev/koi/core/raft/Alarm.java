@@ -28,7 +28,7 @@ final class Alarm {
       return null;
     }
     Moment longest = turn.now.plus(turn.settings.pace().longest());
-    Moment next = Leading.heardByMajority(turn, leader).plus(turn.settings.pace().longest());
+    Moment next = Leading.missesMajority(turn, leader).plus(turn.settings.pace().longest());
     next = longest.min(next);
     for (Progress peer : leader.peers().values()) {
       next = next.min(peer.signs().sent().plus(Replication.patience(turn, leader, peer)));

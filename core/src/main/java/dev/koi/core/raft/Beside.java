@@ -48,6 +48,10 @@ final class Beside {
         }
       }
       turn.role = next;
+      if (beat.pause().isPositive()) {
+        Duration untilAsked = beat.pause().plus(turn.settings.pace().heartbeat());
+        turn.timers = turn.timers.expected(Leading.heardByMajority(turn, next).plus(untilAsked));
+      }
     }
   }
 

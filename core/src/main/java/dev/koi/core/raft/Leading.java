@@ -173,7 +173,7 @@ final class Leading {
 
   static void tick(Turn turn) {
     if (turn.role instanceof Role.Leader leader) {
-      Duration silence = turn.now.since(heardByMajority(turn, leader));
+      Duration silence = turn.now.since(missesMajority(turn, leader));
       if (silence.compareTo(turn.settings.pace().longest()) >= 0) {
         turn.follow(turn.ballot.term(), null, new RaftReason.QuorumLost(silence));
         turn.restartElection();
@@ -182,6 +182,11 @@ final class Leading {
       LeadershipTransfer.tick(turn);
       Replication.beat(turn);
     }
+  }
+
+  /** Since when a majority is silent. A pause that this leader has announced does not count. */
+  static Moment missesMajority(Turn turn, Role.Leader leader) {
+    return heardByMajority(turn, leader).max(turn.timers.expected());
   }
 
   /** The latest moment since which a majority has been heard, itself included (thesis 6.2). */

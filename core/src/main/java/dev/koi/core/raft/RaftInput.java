@@ -60,8 +60,13 @@ public sealed interface RaftInput {
    *
    * @param next when it does so again at the latest
    * @param followers when each was heard last that said, as its last word, that it follows in this term
+   * @param pause how much later than usual they will be asked again
    */
-  record Beat(Moment next, Map<MemberId, Moment> followers) implements RaftInput {
+  record Beat(Moment next, Map<MemberId, Moment> followers, Duration pause) implements RaftInput {
+
+    public Beat(Moment next, Map<MemberId, Moment> followers) {
+      this(next, followers, Duration.ZERO);
+    }
 
     public Beat {
       followers = Collections.unmodifiableSortedMap(new TreeMap<>(followers));

@@ -36,7 +36,7 @@ public record RaftState(
    * @param confirmed when it last confirmed a leader, itself included; null if not since it began
    * @param heard when it last heard the leader, null if not since it began or led
    * @param election when it asks for an election unless a leader is heard before
-   * @param expected no election time-out begins before this, because the leader has announced a pause
+   * @param expected silence counts only from here, because the leader has announced a pause
    */
   record Timers(
       Moment began, @Nullable Moment confirmed, @Nullable Moment heard, Moment election, Moment expected) {

@@ -124,6 +124,17 @@ class BesideStatementsTest {
   }
 
   @Test
+  void afterAPauseALeaderMissesItsMajorityFromItsNextHeartbeat() {
+    Lone a = calm();
+    Map<MemberId, Moment> followers = Map.of(Council.member("b"), a.now());
+    a.tell(new RaftInput.Beat(a.now().plus(Duration.ofMillis(120)), followers, Duration.ofMillis(60)));
+    a.pass(60 + 40 + 299);
+    assertThat(a.state.leads()).isTrue();
+    a.pass(1);
+    assertThat(a.state.leads()).isFalse();
+  }
+
+  @Test
   void aFollowerWaitsForAsLongAsItHearsItsLeaderBeside() {
     Lone a = Lone.of("a", "b", "c");
     a.heartbeat("b", 2);

@@ -360,7 +360,7 @@ public final class Member implements World, KeyValueStore {
       }
     }
     Moment next = now.plus(pause.plusNanos(heartbeat.toNanos() * 3 / 2));
-    consensus.beat(new Beat(next, followers), now);
+    consensus.beat(new Beat(next, followers, pause), now);
   }
 
   void gone(NodeId node, Moment now) {
