@@ -26,8 +26,10 @@ final class Beside {
             && heard.leader().equals(follower.leader());
     if (followed) {
       // With half of the pause, a lost leader is on average missed as soon as without pauses.
-      long pause = Math.min(heard.pause().toNanos(), turn.settings.pace().shortest().toNanos());
-      Moment expected = turn.now.plus(Duration.ofNanos(pause / 2));
+      // One that is too long for this member's time-out comes from other settings, and counts in full.
+      long pause = heard.pause().toNanos();
+      boolean fits = pause <= turn.settings.pace().shortest().toNanos() / 3;
+      Moment expected = turn.now.plus(Duration.ofNanos(fits ? pause / 2 : pause));
       turn.timers = turn.timers.heard(turn.now).confirmed(turn.now).expected(expected);
       turn.restartElection();
       if (PairChanges.hasUnrecordedToken(turn)) {

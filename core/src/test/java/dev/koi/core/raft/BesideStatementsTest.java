@@ -157,6 +157,16 @@ class BesideStatementsTest {
     assertThat(Lone.sent(a.pass(1), "b", PreVote.class)).isNotNull();
   }
 
+  @Test
+  void thePauseOfALeaderWithSlowerSettingsCountsInFull() {
+    Lone a = Lone.of("a", "b", "c");
+    a.heartbeat("b", 2);
+    a.tell(new RaftInput.LeaderHeard(Council.member("b"), 2, Duration.ofMillis(300)));
+    a.pass(479);
+    assertThat(a.state.leader()).isEqualTo(Council.member("b"));
+    assertThat(Lone.sent(a.pass(1), "b", PreVote.class)).isNotNull();
+  }
+
   /** Neither of an earlier term, nor of a later one, nor another: only what is followed already. */
   @Test
   void nobodyIsFollowedBecauseOfWhatIsHeardBeside() {

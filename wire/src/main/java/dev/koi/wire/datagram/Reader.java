@@ -97,7 +97,14 @@ final class Reader {
         p.getEcho(),
         p.hasSeat() ? seat(p.getSeat()) : null,
         Fields.duration(p.getIntervalNanos()),
-        Fields.duration(p.getPauseNanos()));
+        pause(p.getPauseNanos()));
+  }
+
+  /** Timers add to it. Two of the slowest heartbeats are the longest that a node announces. */
+  private static Duration pause(long nanos) {
+    Duration pause = Fields.duration(nanos);
+    Fields.require(pause.toHours() <= 2, "a pause is a few heartbeats long");
+    return pause;
   }
 
   private static Seat seat(Proto.Seat p) {
@@ -129,7 +136,7 @@ final class Reader {
         Fields.duration(p.getUptimeNanos()),
         ages,
         Fields.duration(p.getIntervalNanos()),
-        Fields.duration(p.getPauseNanos()),
+        pause(p.getPauseNanos()),
         letters);
   }
 

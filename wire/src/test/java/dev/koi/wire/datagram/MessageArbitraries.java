@@ -61,14 +61,14 @@ final class MessageArbitraries {
     return Arbitraries.oneOf(
         List.of(
             heartbeats(),
-            combine(heartbeats(), DURATIONS, Arbitraries.of(true, false))
+            combine(heartbeats(), Arbitraries.longs().between(0, 7_200_000), Arbitraries.of(true, false))
                 .as(
                     (m, pause, whole) -> {
                       Message.Heartbeat h = (Message.Heartbeat) m;
                       Message.Heartbeat paused =
                           new Message.Heartbeat(
                               h.card(), h.claim(), h.agreed(), h.promises(), h.mute(), h.hears(), h.pulse(),
-                              h.echo(), h.seat(), h.interval(), pause);
+                              h.echo(), h.seat(), h.interval(), Duration.ofMillis(pause));
                       return whole ? paused : paused.since(paused);
                     }),
             combine(heartbeats(), DURATIONS).as((m, interval) -> ((Message.Heartbeat) m).every(interval)),
