@@ -563,7 +563,9 @@ public final class ReplicaRunner {
     Position position = result.position();
     data.read(position, true, now);
     finals.backOff(now, LONGEST_FINAL_WAIT);
-    answeredWiped = data.record().isWipedAt(position);
+    // Before the first grant nothing was acknowledged, and its data may still be replaced.
+    boolean unused = seenSet == null && data.record().lineage().equals(Epoch.NONE);
+    answeredWiped = unused ? data.record().lost() : data.record().isWipedAt(position);
     FinalAnswer next =
         new FinalAnswer(
             vacancy, position, position == null ? data.reached() : null, result.backlog());

@@ -94,7 +94,6 @@ public record Survey(
     Position highest = answers.getLast();
     for (var entry : heard.reports().entrySet()) {
       if (entry.getValue().wiped()
-          && !highest.isZero()
           && conditions.get(entry.getKey()) instanceof Condition.Usable(Position position)) {
         conditions.put(entry.getKey(), new Condition.Wiped(position));
       }
@@ -118,7 +117,9 @@ public record Survey(
     // data.
     Position ofMaster = null;
     if (conditions.get(set.master()) instanceof Condition.Usable(Position position)) {
-      if (position.reaches(set.start().max(usable(conditions.values()).getLast()))) {
+      Position highest =
+          usable(conditions.values()).getLast().max(leftBehind(set, heard, conditions));
+      if (position.reaches(set.start().max(highest))) {
         ofMaster = position;
       } else {
         conditions.put(set.master(), new Condition.Wiped(position));
@@ -134,6 +135,22 @@ public record Survey(
     boolean hasQuorum = answers.size() >= set.quorum();
     Position threshold = hasQuorum ? answers.get(set.quorum() - 1) : ofMaster;
     return new Survey(set, false, conditions, new TreeMap<>(), threshold, hasQuorum);
+  }
+
+  /** SAFETY D10: the highest former standby, if the master has forgotten its high-water mark. */
+  private static Position leftBehind(
+      ReplicaSet set, HeardReplicas heard, SortedMap<Replica, Condition> conditions) {
+    Position highest = Position.ZERO;
+    ReplicaReport master = heard.report(set.master());
+    if (master != null && master.lineage().equals(Epoch.NONE)) {
+      for (var entry : heard.reports().entrySet()) {
+        if (entry.getValue().lineage().equals(Epoch.NONE)
+            && conditions.get(entry.getKey()) instanceof Condition.Wiped(Position position)) {
+          highest = highest.max(position);
+        }
+      }
+    }
+    return highest;
   }
 
   private static Condition check(

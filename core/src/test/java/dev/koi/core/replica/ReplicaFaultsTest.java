@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.koi.core.message.Message;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.replication.DataRecord;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.runner.Ending;
@@ -193,6 +194,18 @@ class ReplicaFaultsTest extends ReplicaFixture {
             "The final position of db is 120",
             "! The final position of db is 50, but it has lost data (it had reached 120)");
     assertThat(report().wiped()).isTrue();
+  }
+
+  @Test
+  void dataThatIsReplacedBeforeTheFirstGrantIsNotLost() {
+    durable = DataRecord.NONE;
+    runner = new ReplicaRunner(GroupName.DEFAULT, A, durable, 0);
+    vacant(1);
+    exit(0, "120");
+    awaitWake();
+    exit(0, "50");
+
+    assertThat(report().wiped()).isFalse();
   }
 
   @Test

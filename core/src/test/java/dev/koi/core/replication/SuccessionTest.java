@@ -118,13 +118,20 @@ class SuccessionTest {
           a=*30@0         | false | Outdated
           a=*30@0 b=!@0   | false | FirstGrant
           a=20@2 b=30@0   | false | Outdated
-          a=*0@0          | false | a at 0
+          a=*0@0          | false | Outdated
+          a=*0@0 b=0@0    | false | b at 0
           a=*30@0 b=20@0  | true  | b at 20, may lose
           a=*30@0 b=!@0   | true  | b at 0, may lose
           a=*30@0 b=0@0   | true  | a at 30, may lose
           """)
   void afterAHandBackNoFormerStandbyIsChosenUnasked(String answers, boolean force, String outcome) {
     assertThat(decide("", answers, null, force, 9000)).isEqualTo(outcome);
+  }
+
+  @Test
+  void aKeptCopyMustReachItsFormerStandbysAlsoIfTheSetHasOutlivedTheHandBack() {
+    assertThat(decide("ab", "a=30@0 b=*30@0", null, false, 9000)).isEqualTo("a at 30");
+    assertThat(decide("ab", "a=20@0 b=*30@0", null, false, 9000)).doesNotContain(" at ");
   }
 
   private static String decide(
