@@ -1,6 +1,8 @@
 """Nodes that have less than they could: no koi-guard, or no privileges. They serve, and status says it."""
 
-from harness.case import ClusterCase
+from harness.case import ClusterCase, configuration
+from harness.cluster import is_dead
+from harness.machines import Site
 
 SLOW = True
 
@@ -38,13 +40,26 @@ class NoPrivilegesTest(ClusterCase):
     names = ("a",)
     cluster = "quorum 1"
 
+    def start_neighbour(self):
+        """A node with privileges and its own /run/koi, as in a container. Returns its guards."""
+        site = Site(["n"])
+        self.addCleanup(site.remove)
+        site.network.connect("n", "lan", "10.9.0.1/24")
+        site["n"].configure(configuration("10.9.0.1", cluster=self.cluster))
+        site["n"].service("1-witness")
+        site["n"].start()
+        self.eventually(site.log.masters, "the neighbour is master")
+        return site["n"].helpers("guard")
+
     def test_its_guards_demote_all_the_same(self):
         machine, wrapper = self.site["a"], self.site.folder / "koinode"
         wrapper.write_text("#!/bin/sh\nexec prlimit --rtprio=0 setpriv --bounding-set=-all --inh-caps=-all "
                            f'{self.site.koinode} "$@"\n', encoding="utf-8")
         wrapper.chmod(0o755)
+        guards = self.start_neighbour()
         self.site.koinode = wrapper
         self.settle()
+        self.assertFalse(any(map(is_dead, guards)), "it has killed the guards of another machine")
         for lack in ("real-time priority", "cgroup"):
             self.assertIn(lack, "\n".join(machine.status()["nodes"][0]["limitations"]))
         machine.kill_daemon()

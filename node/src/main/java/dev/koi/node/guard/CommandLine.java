@@ -31,7 +31,7 @@ final class CommandLine {
       boolean known =
           words.size() > 3 // the last is empty
               && (words.get(1).equals(GUARD) || words.get(1).equals(LAUNCHER))
-              && Files.isSameFile(asSeenBy(process, words.get(2)), runDir);
+              && isSameFolder(process, words.get(2), runDir);
       return known ? words : List.of();
     } catch (IOException | IllegalArgumentException _) {
       return List.of();
@@ -39,9 +39,14 @@ final class CommandLine {
   }
 
   /** In a container the same name is another folder. */
-  private static Path asSeenBy(ProcessHandle process, String folder) {
+  private static boolean isSameFolder(ProcessHandle process, String folder, Path runDir) throws IOException {
     Path root = proc(process).resolve("root");
-    return folder.startsWith("/") && Files.isReadable(root) ? Path.of(root + folder) : Path.of(folder);
+    if (folder.startsWith("/") && Files.isReadable(root)) {
+      return Files.isSameFile(Path.of(root + folder), runDir);
+    }
+    Path real = Path.of(folder).toRealPath();
+    return Files.isSameFile(real, runDir)
+        && MountLocation.of(process, real).equals(MountLocation.of(ProcessHandle.current(), real));
   }
 
   /** All that live and were begun for this use. */
