@@ -67,6 +67,7 @@ class RefusalTest(ScriptsCase):
             "max_connections=lots": "Unknown suffix",
             "max_connections=1": "adjusted to 10",
             "slow_query_log=maybe": "wasn't recognized",
+            "innodb_buffer_pool_size=7T": "MB of memory",
             "sync-binlog=0": "koi manages sync-binlog",
         }.items():
             self.assertIn(cause, a.run("./validate", code=1, KOI_SETTINGS=setting))

@@ -37,6 +37,7 @@ class SettingsTest(ReplicaCase):
                 "settings {\n shared_preload_libraries pg_stat_statements\n pg_stat_statements.mx 1\n}",
                 "pg_stat_statements.mx",
             ),
+            ("settings { shared_buffers 7TB }", "MB of memory"),
             ("settings { wal_level minimal }", "wal_level"),
             ("settings { Synchronous_Standby_Names x }", "koi manages Synchronous_Standby_Names"),
             ("settings { include /etc/passwd }", "koi manages include"),

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.policy.MachineMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,10 @@ public final class Processes {
 
   public static List<Long> all() {
     return Disk.names(Path.of("/proc")).stream().filter(Text::isNumber).map(Long::valueOf).toList();
+  }
+
+  public static MachineMemory memory() {
+    return MachineMemory.parse(Disk.read(Path.of("/proc/meminfo")));
   }
 
   public static Path path(long pid, String entry) {

@@ -58,4 +58,12 @@ class PoliciesTest {
     assertThat(Checksums.cksum(new byte[0])).isEqualTo(4294967295L);
     assertThat(Checksums.cksum("123456789".getBytes(UTF_8))).isEqualTo(930766865L);
   }
+
+  @Test
+  void aCacheMustFitIntoTheMemory() {
+    MachineMemory memory = MachineMemory.parse("MemTotal:    2097152 kB\nMemFree:  1024 kB\n");
+    assertThat(memory.objection("cache", 1L << 30)).isEmpty();
+    assertThat(memory.objection("cache", 900L << 30))
+        .contains("settings: cache is 921600 MB, and this machine has 2048 MB of memory.");
+  }
 }

@@ -1,6 +1,7 @@
 package dev.koi.drivers.mariadb.action;
 
 import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Processes;
@@ -58,6 +59,9 @@ public record Check(Instance db) {
             "MariaDB refuses the settings: "
                 + (objections.isEmpty() ? result.errors() : String.join("; ", objections)));
       }
+      String pool = "innodb_buffer_pool_size";
+      long bytes = Text.number(pool, ServerOptions.parseHelp(result.out()).get(pool));
+      Processes.memory().objection(pool, bytes).ifPresent(why -> refuse(why));
     } finally {
       Disk.deleteTree(folder);
     }

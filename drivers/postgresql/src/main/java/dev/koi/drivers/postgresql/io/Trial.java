@@ -7,6 +7,7 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.Segments;
 import dev.koi.drivers.postgresql.plan.SettingsRules;
@@ -14,6 +15,7 @@ import dev.koi.drivers.postgresql.plan.SettingsText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -54,7 +56,7 @@ public final class Trial implements AutoCloseable {
         !data.isUsable() || pg.call().changes("LOCALE", "ENCODING", "CHECKSUMS", "POSTGRES");
     if (testsInitdb || !startsWithoutCatalogs(segments)) {
       initdb(segments);
-      requireReplication(_ -> true);
+      requireUsableValues(_ -> true);
       start(folder.resolve("log"), relativeTlsFiles());
     }
   }
@@ -66,7 +68,7 @@ public final class Trial implements AutoCloseable {
   private boolean startsWithoutCatalogs(Segments segments) {
     try {
       BareDirectory.create(pg, directory, segments);
-      requireReplication(name -> SettingsRules.mayChange(pg.call(), name));
+      requireUsableValues(name -> SettingsRules.mayChange(pg.call(), name));
       start(folder.resolve("bare.log"), List.of("autovacuum=off", "restart_after_crash=off"));
       return true;
     } catch (Failure _) {
@@ -75,7 +77,16 @@ public final class Trial implements AutoCloseable {
     }
   }
 
-  private void requireReplication(Predicate<String> inQuestion) {
+  private void requireUsableValues(Predicate<String> inQuestion) {
+    if (inQuestion.test("shared_buffers")) { // the empty server starts with less
+      long bytes =
+          Text.number("shared_buffers", ask("shared_buffers"))
+              * Text.number("block_size", ask("block_size"));
+      Optional<String> objection = Processes.memory().objection("shared_buffers", bytes);
+      if (objection.isPresent()) {
+        throw new Failure(objection.get());
+      }
+    }
     if (inQuestion.test("wal_level") && ask("wal_level").equals("minimal")) {
       throw new Failure("settings: replication needs wal_level replica or logical.");
     }
