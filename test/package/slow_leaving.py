@@ -157,7 +157,7 @@ class LeavingTest(unittest.TestCase):
         eventually(lambda: sql(self.a, "SHOW work_mem") == "9MB\n", "it runs with its settings")
         self.b.run("timeout 60 psql -h 10.9.0.100 -U app postgres -c 'INSERT INTO t VALUES (2)'")
         self.assertEqual("0\n", sql(self.a, "SELECT count(*) FROM pg_replication_slots"))
-        self.a.run(f"cd / && runuser -u postgres -- {self.backup} --start-fast")  # waits for the archive
+        self.a.run(f"cd / && runuser -u postgres -- {self.backup}")  # waits for the archive
         self.assertIn("down", self.b.run("pg_lsclusters"))
         self.assertIn("10.8.0.0/24", self.a.run("ip route"))
 

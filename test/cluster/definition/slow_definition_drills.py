@@ -98,6 +98,12 @@ class ProbesTest(WebCase):
         with self.assertRaises(demo.Failure):
             demo.await_that(lambda: self.master() != master, 25, "the group moves", 1)
 
+        for machine in self.site.others(observer):
+            machine.kill()
+        self.eventually(
+            lambda: "cannot use the master" not in self.problems(), "no move is advised without a leader", 30
+        )
+
     def test_drill_takes_the_group_back_from_a_master_behind_a_firewall(self) -> None:
         master = self.begin_with(self.definition("probe_timeout 2s"))
         standby = self.site.others(master)[0].name

@@ -5,10 +5,12 @@ import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Outage;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.name.Tiebreak;
+import dev.koi.core.pair.FenceTurns;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a configuration promises, in numbers: how long a failover may take, and what it may cost. How long it
@@ -60,7 +62,8 @@ public final class Bounds {
     Tiebreak tiebreak = configuration.cluster().tiebreak();
     boolean paired = tiebreak.usesStore() && configuration.cluster().electors().size() == 2;
     if (paired) {
-      bounds.failoverInPair(tiebreak, configuration.node().guards(), configuration.groups());
+      bounds.failoverInPair(
+          tiebreak, configuration.fence(), configuration.node().guards(), configuration.groups());
     } else if (configuration.cluster().gateway() == null) {
       bounds.failover();
       bounds.killedDaemon(configuration.node().guards());
@@ -111,7 +114,12 @@ public final class Bounds {
             + " trips");
   }
 
-  private void failoverInPair(Tiebreak tiebreak, Configuration.Guards guards, GroupsConfig groups) {
+  private void failoverInPair(
+      Tiebreak tiebreak,
+      Configuration.@Nullable Fence fence,
+      Configuration.Guards guards,
+      GroupsConfig groups) {
+    Duration delay = fence == null ? Duration.ZERO : fence.delay();
     Duration wait = lease.electorWait();
     Duration longest =
         groups.sections().values().stream()
@@ -119,7 +127,7 @@ public final class Bounds {
             .reduce(wait, (a, b) -> a.compareTo(b) >= 0 ? a : b);
     String first =
         tiebreak == Tiebreak.FENCE
-            ? "starts the fence agent after " + text(wait.multipliedBy(2))
+            ? "starts the fence agent after " + text(FenceTurns.followersTurn(wait, delay))
             : "waits for `koi confirm-dead`";
     lines.add(
         "the leader or its daemon is lost: the other node %s, then waits out each lease (%s), and promotes"

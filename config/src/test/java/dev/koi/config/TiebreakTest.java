@@ -76,6 +76,8 @@ class TiebreakTest {
     assertThat(bounds(load("fence", PAIR, "")))
         .doesNotContain("elsewhere within", "unnoticed")
         .contains("starts the fence agent after 4092ms");
+    assertThat(bounds(load("fence", PAIR, "fence { command /bin/true }")))
+        .contains("starts the fence agent after 24046ms");
     assertThat(bounds(load("fence", PAIR, "group g { profile relaxed }")))
         .contains("each lease (up to 23470ms)");
   }

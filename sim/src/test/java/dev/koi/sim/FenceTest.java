@@ -141,6 +141,7 @@ class FenceTest {
       assertThat(far.nodes).as("seed " + seed).anyMatch(node -> node.scripts().isMaster());
       far.pass(Duration.ofSeconds(4));
       assertThat(agent.masters).as("seed " + seed).isEmpty();
+      assertThat(far.said).anyMatch(line -> line.contains(holder.name() + " was fenced, although"));
     }
   }
 

@@ -124,7 +124,7 @@ public final class Fencing {
   }
 
   /** A running agent; {@code killed} is null until it is over its time. */
-  private record Agent(NodeId target, Moment started, @Nullable Moment killed) {}
+  private record Agent(NodeId target, NodeName name, Moment started, @Nullable Moment killed) {}
 
   private static final class Task {
 
@@ -240,6 +240,12 @@ public final class Fencing {
     return out;
   }
 
+  /** The target of a running agent that no group waits for any more; null for any other id. */
+  public @Nullable NodeName unawaitedTarget(long id) {
+    Agent agent = agents.get(id);
+    return agent == null || tasks.stream().anyMatch(task -> task.agent == id) ? null : agent.name();
+  }
+
   /** What went wrong last with the fence that the group waits for; null if nothing did. */
   public @Nullable Failure failure(GroupName group) {
     for (Task task : tasks) {
@@ -320,7 +326,7 @@ public final class Fencing {
           }
           task.cutting = diskOnly ? epochs(task, at) : null;
           task.agent = ++lastId;
-          agents.put(task.agent, new Agent(node, at.now(), null));
+          agents.put(task.agent, new Agent(node, name, at.now(), null));
           out.add(
               new Output.Launch(task.agent, node, name, group, at.agreed().group(group).epoch()));
           return;
@@ -440,7 +446,7 @@ public final class Fencing {
       Moment killed = agent.killed();
       if (killed == null
           && (timeout == null || now.since(agent.started()).compareTo(timeout) > 0)) {
-        entry.setValue(new Agent(agent.target(), agent.started(), now));
+        entry.setValue(new Agent(agent.target(), agent.name(), agent.started(), now));
         out.add(new Output.Kill(entry.getKey()));
       } else if (killed != null && now.since(killed).compareTo(DIES_WITHIN) > 0) {
         for (Task task : tasks) {

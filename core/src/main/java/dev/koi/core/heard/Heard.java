@@ -35,12 +35,20 @@ public final class Heard {
   /** Heartbeats that may be missing in a row before a node counts as silent. */
   private static final int PATIENCE_HEARTBEATS = 4;
 
-  public static final Heard NOBODY = new Heard(PersistentMap.empty(), PeerIndexes.EMPTY);
+  private static final int MAX_FORMER_NAMES = 1024;
+
+  public static final Heard NOBODY =
+      new Heard(PersistentMap.empty(), PeerIndexes.EMPTY, PersistentMap.empty());
 
   private final PersistentMap<NodeId, Peer> peers;
   private final PeerIndexes indexes;
 
-  private Heard(PersistentMap<NodeId, Peer> peers, PeerIndexes indexes) {
+  /** Of nodes that have left: the agreed state names a drained one only by its id. */
+  private final PersistentMap<NodeId, NodeName> formerNames;
+
+  private Heard(
+      PersistentMap<NodeId, Peer> peers, PeerIndexes indexes, PersistentMap<NodeId, NodeName> formerNames) {
+    this.formerNames = formerNames;
     this.peers = peers;
     this.indexes = indexes;
   }
@@ -144,9 +152,13 @@ public final class Heard {
   /** A node said farewell, or is to be forgotten. */
   public Heard without(NodeId id) {
     Peer before = peers.get(id);
-    return before == null
-        ? this
-        : new Heard(peers.without(id), indexes.replace(id, before, null));
+    if (before == null) {
+      return this;
+    }
+    PersistentMap<NodeId, NodeName> kept =
+        formerNames.size() < MAX_FORMER_NAMES ? formerNames : PersistentMap.empty();
+    return new Heard(
+        peers.without(id), indexes.replace(id, before, null), kept.with(id, before.card().name()));
   }
 
   /** It will not be heard any more, so it counts as silent from now on. */
@@ -184,14 +196,18 @@ public final class Heard {
         .max((a, b) -> Long.compare(a.heardAt().monotonic(), b.heardAt().monotonic()));
   }
 
-  /** Its name; of a holder that nobody has heard since, that of its grant; else its uuid. */
+  /** Its name; of a holder that nobody has heard since, that of its grant; else its last, or its uuid. */
   public NodeName nameOf(NodeId id, Agreed agreed) {
     Peer peer = peers.get(id);
     if (peer != null) {
       return peer.card().name();
     }
     NodeName granted = agreed.holderName(id);
-    return granted == null ? new NodeName(id.toString()) : granted;
+    if (granted != null) {
+      return granted;
+    }
+    NodeName former = formerNames.get(id);
+    return former != null && called(former).isEmpty() ? former : new NodeName(id.toString());
   }
 
   public List<Peer> fresh(Moment now, Duration patience) {
@@ -262,6 +278,6 @@ public final class Heard {
 
   private Heard with(Peer peer) {
     NodeId id = peer.id();
-    return new Heard(peers.with(id, peer), indexes.replace(id, peers.get(id), peer));
+    return new Heard(peers.with(id, peer), indexes.replace(id, peers.get(id), peer), formerNames);
   }
 }

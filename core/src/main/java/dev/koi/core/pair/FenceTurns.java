@@ -10,7 +10,7 @@ import java.util.List;
  * into turns of {@code fence.delay}: the leader has the even ones, and the other node the odd ones.
  * An agent starts only at the beginning of a turn, which leaves the rest to the device.
  */
-final class FenceTurns {
+public final class FenceTurns {
   /** The kernel may report a lost link this late, which is longer than W in the fast profiles. */
   private static final Duration LINK_NOTICED = Duration.ofSeconds(1);
 
@@ -29,9 +29,18 @@ final class FenceTurns {
     return turn != NONE && turn != before && probes.isSilent(facts) && mayUse(facts);
   }
 
+  /** The silence after which the node that does not lead has its first turn. */
+  public static Duration followersTurn(Duration wait, Duration delay) {
+    Duration length = Collections.max(List.of(wait, delay));
+    return firstTurn(wait, length).plus(length);
+  }
+
+  private static Duration firstTurn(Duration wait, Duration length) {
+    return Collections.max(List.of(wait, Collections.min(List.of(LINK_NOTICED, length))));
+  }
+
   private static long turnAt(Duration silence, PairFacts.Times times) {
-    Duration forLink = Collections.min(List.of(LINK_NOTICED, times.fenceDelay()));
-    Duration elapsed = silence.minus(Collections.max(List.of(times.silence(), forLink)));
+    Duration elapsed = silence.minus(firstTurn(times.silence(), times.fenceDelay()));
     return elapsed.isPositive() ? (elapsed.toNanos() - 1) / times.fenceDelay().toNanos() : NONE;
   }
 

@@ -43,6 +43,22 @@ class HeardTest {
         .containsOnlyKeys(Cast.node("a"));
   }
 
+  @Test
+  void aNodeThatHasLeftKeepsItsNameUntilAnotherTakesIt() {
+    Heard left = heard.without(Cast.node("b"));
+    assertThat(left.nameOf(Cast.node("b"), Agreed.EMPTY).text()).isEqualTo("b");
+
+    Card c = heartbeat("c").card();
+    Card renamed =
+        new Card(
+            c.incarnation(), new NodeName("b"), true, true, 0, c.version(), c.uptime(), c.machine(),
+            c.highWater(), c.supportedLevel());
+    Heartbeat other =
+        new Heartbeat(renamed, new Claim.Listening(), null, List.of(), Duration.ZERO, List.of(), 1, 0, null);
+    assertThat(left.heartbeat(other, BEGIN).nameOf(Cast.node("b"), Agreed.EMPTY).text())
+        .isEqualTo(Cast.node("b").toString());
+  }
+
   /** Contract, states: a node is Disconnected when four heartbeats in a row are missing. */
   @Test
   void aNodeIsSilentAfterFourHeartbeats() {

@@ -288,7 +288,10 @@ final class JoinServer {
     List<String> notes = new ArrayList<>();
     if (configuration.fence() != null) {
       notes.add(
-          where + " has a fence section: copy it here, and add this node's agent on all electors");
+          "the cluster has a fence section: add this node's agent to it in the definition. If the"
+              + " section is in "
+              + where
+              + ", copy it here, and add the agent on all electors");
     }
     Timing lease = configuration.time().lease();
     if (Profile.named(configuration.time().profile())

@@ -85,7 +85,15 @@ public final class FenceAgents {
     if (end.launch() <= FIRST_ID || end.launch() >= FIRST_PEER_ID) {
       return false;
     }
-    perform(fencing.ended(end.launch(), FenceOutput.failure(end.report()), now), now);
+    String failure = FenceOutput.failure(end.report());
+    NodeName late = fencing.unawaitedTarget(end.launch());
+    if (failure == null && late != null) {
+      diary.warn(
+          late
+              + " was fenced, although no group waited for that here any more: an agent that has"
+              + " started cannot be called back");
+    }
+    perform(fencing.ended(end.launch(), failure, now), now);
     return true;
   }
 

@@ -35,7 +35,8 @@ public final class Terms {
     if (here != null && !granted.equals(compared) && !granted.equals(here)) {
       diary.warn(
           group + " is held by " + TimingText.of(granted) + ", and koi.conf here says "
-              + TimingText.of(here) + ": write the same on every node");
+              + TimingText.of(here)
+              + ": a change applies from the next grant; otherwise write the same on every node");
     }
     compared = granted;
   }

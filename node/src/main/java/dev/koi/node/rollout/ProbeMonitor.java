@@ -63,6 +63,9 @@ public final class ProbeMonitor {
   private @Nullable Moment due;
   private boolean belowLevel;
 
+  /** Otherwise this node does not know who is master, and status already says why. */
+  private boolean hearsLeader;
+
   public ProbeMonitor(ClusterView cluster, GroupProbes probes) {
     this.cluster = cluster;
     this.probes = probes;
@@ -75,7 +78,8 @@ public final class ProbeMonitor {
     due = now.plus(PERIOD);
     List<GroupName> wanted = probes.groups(probing -> probing.interval() != null);
     boolean allowed = cluster.agreed().level() >= FeatureLevel.DRILLS;
-    belowLevel = !allowed && !wanted.isEmpty() && cluster.hearsLeader(now);
+    hearsLeader = cluster.hearsLeader(now);
+    belowLevel = !allowed && !wanted.isEmpty() && hearsLeader;
     for (GroupName group : List.copyOf(groups.keySet())) {
       if (!wanted.contains(group) || !isServed(group)) {
         pause(group, !wanted.contains(group), now);
@@ -178,7 +182,7 @@ public final class ProbeMonitor {
     groups.forEach(
         (group, one) -> {
           String why = one.watch.failure();
-          if (why != null && one.master != null) {
+          if (why != null && one.master != null && hearsLeader) {
             boolean votes = one.moves && one.watch.isTrusted();
             findings.add(ProbeVotes.finding(group, one.master, why, votes));
           }

@@ -286,7 +286,7 @@ final class ProblemList {
         node,
         failure == null
             ? "wait; the leader's log shows the progress"
-            : "fix the agent (section fence of koi.conf), which koi retries; or power the machine off and"
+            : "fix the agent (section fence), which koi retries; or power the machine off and"
                 + " run "
                 + confirm(node));
   }

@@ -95,7 +95,10 @@ public record Backup(Instance pg) {
             pg.call().flag("KOI_BACKUP_FULL")
                 || RestorePlanner.isFullBackupDue(
                     stanza.backups(), pg.call().number("FULL_BACKUP_DAYS", 7), now);
-        yield new Backrest(pg).backUp(stanza.repository(), full).or(() -> completeHistory(stanza));
+        yield new Backrest(pg)
+            .backUp(stanza.repository(), full)
+            .map(RepositoryRules::explainBackupError)
+            .or(() -> completeHistory(stanza));
       }
       case RepositoryFacts.Missing _ ->
           Optional.of("The repository no longer has the stanza " + name + ".");

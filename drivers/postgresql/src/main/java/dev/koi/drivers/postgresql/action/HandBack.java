@@ -150,7 +150,7 @@ public final class HandBack {
       String socket =
           pg.call().has("SOCKET_DIR") ? " --pg1-socket-path=" + pg.call().get("SOCKET_DIR") : "";
       todo(
-          "koi takes no more backups; schedule this for %s: %s --pg1-port=%s%s backup"
+          "koi takes no more backups; schedule this for %s: %s --pg1-port=%s%s --start-fast backup"
               .formatted(Processes.user(), command, parameters.port(), socket));
     }
     todo(

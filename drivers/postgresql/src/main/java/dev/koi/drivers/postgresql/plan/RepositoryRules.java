@@ -96,6 +96,16 @@ public final class RepositoryRules {
     return !backups.isEmpty() && now - backups.getLast().time() < Duration.ofHours(1).toSeconds();
   }
 
+  /** The error of a backup, with the likely cause if a repository host holds the lock. */
+  public static String explainBackupError(String error) {
+    return error.startsWith("[050]: raised from remote")
+        ? "The repository host has another backup's lock. If that backup's master was lost, the"
+            + " lock ends within pgBackRest's protocol-timeout, or when you end its process"
+            + " there. "
+            + error
+        : error;
+  }
+
   /**
    * One note for all: the worst state, and the backup and the segment of the repository that is
    * furthest behind. Without a usable one, those of the note before stay.

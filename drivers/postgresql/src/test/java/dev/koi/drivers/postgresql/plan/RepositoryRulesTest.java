@@ -112,6 +112,14 @@ class RepositoryRulesTest {
   }
 
   @Test
+  void onlyALockOnTheRepositoryHostMayBeThatOfALostMaster() {
+    String local = "[050]: unable to acquire lock";
+    String remote = "[050]: raised from remote-0 tls protocol on 'c': unable to acquire lock";
+    assertThat(RepositoryRules.explainBackupError(local)).isEqualTo(local);
+    assertThat(RepositoryRules.explainBackupError(remote)).contains("master was lost", remote);
+  }
+
+  @Test
   void repositoriesComeFromTheSectionsOfTheStanzaAndTheEnvironment() {
     String config =
         """
