@@ -68,6 +68,9 @@ public final class HeartbeatExchange {
 
   private boolean pollingSuspended;
 
+  /** So many may answer the round of a pause. Further ones are for writes, which need no help. */
+  private int awaitedLetters;
+
   /** Until then a node that polls is stepped every heartbeat, like any other. */
   private Moment awakeUntil;
 
@@ -202,8 +205,15 @@ public final class HeartbeatExchange {
     }
   }
 
-  /** Whether this node's latest heartbeat has announced a pause. */
-  public boolean pauses() {
+  /** A letter came by itself, as the answer to a round does beside a whole heartbeat. */
+  public void letterArrived(Moment now) {
+    if (awaitedLetters > 0) {
+      awaitedLetters--;
+      raftMessagesArrived(now);
+    }
+  }
+
+  private boolean pauses() {
     return heartbeats.pause().isPositive();
   }
 
@@ -362,6 +372,7 @@ public final class HeartbeatExchange {
 
   private void broadcast(LongConsumer numbered, Moment now) {
     numbered.accept(heartbeats.nextPulse());
+    awaitedLetters = pauses() ? state.heard().members().size() : 0;
     Agreed agreed = state.agreed();
     ChangeHistory history = leadersHistory();
     replication.announce(agreed, history, now);

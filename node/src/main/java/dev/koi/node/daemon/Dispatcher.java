@@ -196,9 +196,7 @@ final class Dispatcher {
       }
       if (message instanceof Message.Letter letter) {
         boolean due = node.store.received(from, letter, now);
-        if (node.heartbeats.pauses()) { // a whole heartbeat carries no letters
-          node.heartbeats.raftMessagesArrived(now);
-        }
+        node.heartbeats.letterArrived(now);
         return due;
       }
       return message(from, message, now);
