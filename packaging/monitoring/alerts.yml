@@ -89,6 +89,7 @@ groups:
         annotations:
           summary: "Writes to {{ $labels.group }} are on one node only"
           description: "Bring a standby back; `koi group show {{ $labels.group }}` lists them."
+      # In bytes. MariaDB counts transactions, so give its groups a lower limit.
       - alert: KoiReplicaLag
         expr: max by (job, group, replica) (koi_replica_lag) > 100e6
         for: 5m

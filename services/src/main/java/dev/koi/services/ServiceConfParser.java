@@ -320,7 +320,7 @@ final class ServiceConfParser {
       refuse(
           "sync_replicas",
           "with 0 a failover can lose acknowledged writes; say how much with max_failover_lag, such"
-              + " as 1MB");
+              + " as 1MB, or for MariaDB a number of transactions");
     } else if (syncReplicas > 0) {
       refuse(
           "max_failover_lag",

@@ -66,8 +66,9 @@ final class ReplicaCommands {
                 (line, world) -> run(line, world, Operation.Verb.REINIT, line.words().getFirst()))
             .help(
                 Purpose.MASTER,
-                "Replaces a standby's data by a copy of the master's. The former data is set aside."
-                    + " It asks first, and waits until the standby follows again.",
+                "Replaces a standby's data by a copy of the master's. A database sets the former"
+                    + " data aside; DRBD overwrites it. It asks first, and waits until the standby"
+                    + " follows again.",
                 "koi replica reinit c"),
         operation("prune")
             .options(SharedOptions.NODE.describedAs("Only on this node."))

@@ -51,8 +51,8 @@ final class StatusCommands {
                     + " MASTER, NO QUORUM, MAINTENANCE), then groups, nodes and problems with the"
                     + " next step, each with its age; with a NODE only what is about that one. OK"
                     + " means that a failover would work: the store commits, no node has lost a"
-                    + " folder that it needs, and a standby could take over, unless there is none"
-                    + " or all were stopped by order. OK (ASYNC) means that it could lose writes,"
+                    + " folder that it needs, and a standby could take over, unless there is none."
+                    + " OK (ASYNC) means that it could lose writes,"
                     + " up to max_failover_lag. -o wide also shows the optional privileges"
                     + " that a node lacks. Of more than 8 groups it lists only those that need"
                     + " attention; -o wide lists all.",

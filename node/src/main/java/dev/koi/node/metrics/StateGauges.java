@@ -162,7 +162,8 @@ final class StateGauges {
           labels);
       if (replica.lag() != null) {
         String help =
-            "How far a replica is behind, in the unit of its position: bytes for the templates.";
+            "How far a replica is behind, in the unit of its position: bytes, or transactions for"
+                + " MariaDB.";
         set("replica_lag", help, replica.lag(), labels);
       }
     }
