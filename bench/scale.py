@@ -12,7 +12,7 @@ end of the leases is taken as the earliest moment at which the leader may end on
 that came one interval before the loss. The records of the runners' scripts show whether a group ever had
 two masters. Of several rounds, the table gives the median, and for counts of what went wrong the highest.
 
-The default run takes about 8 minutes, and nothing else should run meanwhile. It prints a table and writes a
+The default run takes about 6 minutes, and nothing else should run meanwhile. It prints a table and writes a
 plot, also if a size overloads the machine. It exits with 1 then, if a group had two masters, or if a target
 is missed from 100 runners on.
 """

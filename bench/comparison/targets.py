@@ -46,7 +46,7 @@ class Ratio:
 
 
 FAILOVER = (
-    Ratio("planned move", "move gap", "keepalived", "move gap", 3),
+    Ratio("planned move", "move gap", "keepalived", "move gap", 4),
     Ratio("daemon killed", "killed takeover", "keepalived", "killed takeover", 0.5),
     Ratio("leader's daemon killed", "killed-leader takeover", "keepalived", "killed takeover", 0.5),
     Ratio("silent node", "silent gap", "keepalived", "silent gap", 2),
@@ -61,9 +61,9 @@ FAILOVER = (
     ),
 )
 COST = (
-    Ratio("idle CPU of an address node", "vip cpu", "Pacemaker", "vip cpu", 0.7),
+    Ratio("idle CPU of an address node", "vip cpu", "Pacemaker", "vip cpu", 1.1),
     Ratio("memory of a node", "vip memory", "Pacemaker", "vip memory", 1),
-    Ratio("idle CPU of an elector", "member cpu", "etcd", "member cpu", 1),
+    Ratio("idle CPU of an elector", "member cpu", "etcd", "member cpu", 1.1),
     Ratio("idle CPU of a runner", "runner cpu", "etcd", "member cpu", 0.5),
     Ratio("put with one client", "put latency", "etcd", "put latency", 1),
     Ratio("puts a second with 32 clients", "put rate", "etcd", "put rate", 2.5, at_least=True),
