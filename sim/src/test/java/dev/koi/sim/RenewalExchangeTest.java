@@ -118,11 +118,9 @@ class RenewalExchangeTest {
         .filter(sent -> sent.from().equals(node))
         .mapToLong(
             sent ->
-                switch (sent.message()) {
-                  case Message.Heartbeat whole -> whole.pulse();
-                  case Message.Pulse pulse -> pulse.pulse();
-                  default -> 0;
-                })
+                sent.message() instanceof Message.Heartbeat whole
+                    ? whole.pulse()
+                    : sent.message() instanceof Message.Pulse pulse ? pulse.pulse() : 0)
         .filter(number -> number != 0)
         .distinct()
         .count();
