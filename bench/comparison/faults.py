@@ -127,7 +127,8 @@ def inject(product: VipProduct, fault: Fault) -> dict[str, float]:
         time.sleep(random.uniform(*REST_SECONDS))
         answers, holdings = observer.recording()
         if not answers or len(holdings) > 1 or intervals.current_holders(holdings) != [master.name]:
-            raise Failure(f"{master.name} did not keep the address and answer before the fault")
+            text = f"{master.name} did not keep the address and answer before the fault"
+            raise Failure(product.with_logs(text))
         with real_time():
             begin = time.monotonic()
             strike()

@@ -79,7 +79,7 @@ def run_fault(product: VipProduct, fault: Fault, part: Part) -> bool:
         part.series(f"{fault.name} {name}", product.name).add(millis)
     say(f"{product.name}, {fault.name}: " + ", ".join(f"{name} {ms:.0f} ms" for name, ms in figures.items()))
     if isinstance(product, Koi) and figures["overlap"] > 0:
-        say("\n".join([f"{product.name} had two masters", *(host.log_tail() for host in product.hosts)]))
+        say(product.with_logs(f"{product.name} had two masters"))
     return True
 
 

@@ -64,8 +64,11 @@ class Product(ABC):
         try:
             found: T = await_that(condition, PATIENCE, what, pause=0.2)
         except Failure as failure:
-            raise Failure("\n".join([str(failure), *(host.log_tail() for host in self.hosts)])) from None
+            raise Failure(self.with_logs(str(failure))) from None
         return found
+
+    def with_logs(self, text: str) -> str:
+        return "\n".join([text, *(host.log_tail() for host in self.hosts)])
 
 
 class VipProduct(Product):
