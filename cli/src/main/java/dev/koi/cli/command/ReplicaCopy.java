@@ -54,7 +54,7 @@ final class ReplicaCopy implements Callable<Integer>, Documented {
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      description = "The copy's port (default: a free one).")
+      description = "The port of a copy of PostgreSQL (default: a free one).")
   private @Nullable Integer port;
 
   @Option(
@@ -229,8 +229,8 @@ final class ReplicaCopy implements Callable<Integer>, Documented {
   public Page page() {
     return new Page(
         Purpose.MASTER,
-        "Restores a copy of a database beside production. It runs on this machine, on another"
-            + " port, until you remove it. The group goes on, and the backups are only read.",
+        "Restores a copy of a database beside production. It runs on this machine until you"
+            + " remove it. The group goes on, and the backups are only read.",
         "koi replica copy --to '2026-03-14 09:26:00'",
         "koi replica copy --to latest --definition cluster.conf",
         "koi replica copy --remove");

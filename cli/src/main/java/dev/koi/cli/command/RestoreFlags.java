@@ -25,7 +25,8 @@ final class RestoreFlags {
       OptionDefinition.of(
           "--to-position",
           List.of("POSITION"),
-          "Keep the changes before this position in the database's log, such as 1/A0000028.");
+          "Keep the changes before this LSN of PostgreSQL, such as 1/A0000028, or up to and"
+              + " including this GTID of MariaDB.");
 
   private static final OptionDefinition POINT =
       OptionDefinition.of(
