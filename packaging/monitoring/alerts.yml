@@ -89,14 +89,17 @@ groups:
         annotations:
           summary: "Writes to {{ $labels.group }} are on one node only"
           description: "Bring a standby back; `koi group show {{ $labels.group }}` lists them."
-      # In bytes. MariaDB counts transactions, so give its groups a lower limit.
+      # 100 MB, or more than the master wrote in the last minute, which also fits MariaDB's transactions.
       - alert: KoiReplicaLag
-        expr: max by (job, group, replica) (koi_replica_lag) > 100e6
+        expr: >-
+          max by (job, group, replica) (koi_replica_lag) > 100e6
+          or max by (job, group, replica) (koi_replica_lag) > on (job, group) group_left
+          clamp_min(max by (job, group) (koi_group_position - koi_group_position offset 1m), 1000)
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.replica }} is {{ $value | humanize }}B behind in {{ $labels.group }}"
-          description: "Check its disk and network."
+          summary: "{{ $labels.replica }} is {{ $value | humanize }} behind in {{ $labels.group }}"
+          description: "That is in bytes, or transactions for MariaDB. Check its disk and network."
       - alert: KoiArchiverFailing
         expr: max by (job, group) (koi_group_archiver_failing) == 1
         for: 5m

@@ -64,3 +64,24 @@ tests:
       - expr: ALERTS{alertname="KoiForecastWorse"}
         eval_time: 105m
         exp_samples: []
+  # "small" counts transactions and "large" bytes. The nodes of "earlier" report no position.
+  - interval: 1m
+    input_series:
+      - series: koi_group_position{job="koi", group="small"}
+        values: 0+600x12
+      - series: koi_replica_lag{job="koi", group="small", replica="stopped"}
+        values: 0+600x12
+      - series: koi_replica_lag{job="koi", group="small", replica="current"}
+        values: 10x12
+      - series: koi_group_position{job="koi", group="large"}
+        values: 0+600000000x12
+      - series: koi_replica_lag{job="koi", group="large", replica="current"}
+        values: 10000000x12
+      - series: koi_replica_lag{job="koi", group="earlier", replica="far"}
+        values: 200000000x12
+    promql_expr_test:
+      - expr: count by (replica) (ALERTS{alertname="KoiReplicaLag", alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{replica="stopped"}', value: 1 }
+          - { labels: '{replica="far"}', value: 1 }

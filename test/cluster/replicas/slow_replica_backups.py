@@ -97,6 +97,7 @@ class ArchiveTest(BackupCase):
         self.assertRegex(metrics, r'\nkoi_group_backup_age_seconds\{group="default"\} \d')
         self.assertIn('\nkoi_group_archiver_failing{group="default"} 0', metrics)
         self.assertIn('\nkoi_replica_restart_pending{group="default",replica="a"} 0', metrics)
+        self.assertRegex(metrics, r'\nkoi_group_position\{group="default"\} [1-9][0-9.]+E[7-9]')
 
     def test_ordered_backup_waits_for_one_that_runs(self):
         before = self.backups()

@@ -1,6 +1,7 @@
 package dev.koi.node.metrics;
 
 import dev.koi.core.message.NodeState;
+import dev.koi.core.replication.Position;
 import dev.koi.wire.api.LeaseView;
 import dev.koi.wire.api.LossView;
 import dev.koi.wire.api.Phase;
@@ -160,6 +161,13 @@ final class StateGauges {
           "Whether a replica needs a restart to apply a change.",
           of(replica.restartPending() != null),
           labels);
+      if (replica.state().equals("master") && replica.position() != null) {
+        set(
+            "group_position",
+            "The last number of the master's position, in the unit of koi_replica_lag.",
+            Position.parse(replica.position()).numbers().getLast(),
+            name);
+      }
       if (replica.lag() != null) {
         String help =
             "How far a replica is behind, in the unit of its position: bytes, or transactions for"
