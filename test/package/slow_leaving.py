@@ -94,7 +94,8 @@ class LeavingTest(unittest.TestCase):
 
     def remove(self, node):
         if self.failed and node.init:
-            print(node.attempt("koi status; journalctl -n 60 -u koinode").stdout, file=sys.stderr)
+            logs = "koi status; journalctl -n 60 -u koinode; tail -n 30 /var/log/postgresql/*.log"
+            print(node.attempt(logs).stdout, file=sys.stderr)
         node.cut_power()
 
     def refused(self, line, cause):

@@ -128,6 +128,18 @@ class SettingsTest(ScriptsCase):
             self.assertEqual([["77", "0"]], session.query("SELECT @@max_connections, @@read_only + 0"))
         a.await_rows("1 2")
 
+    def test_hand_back_names_the_files_in_the_place_to_which_they_move(self):
+        a, place = self.a, self.folder / "handed-back"
+        self.form()
+        a.run("./stop")
+        place.symlink_to(self.folder / "service")
+        files = {"TLS_CERT": "server.crt", "TLS_KEY": "server.key"}
+        for name in files.values():
+            (place / name).touch()
+        a.run("./hand-back", KOI_HAND_BACK="apply", KOI_MASTER=a.name, PWD=str(place), **files)
+        for name in files.values():
+            self.assertIn(str(place / name), (a.state / "standalone.cnf").read_text())
+
     def run_standalone(self, a):
         lines = a.run("./hand-back", KOI_HAND_BACK="apply", KOI_MASTER=a.name).splitlines()
         words = [line.removeprefix("KOI_RUN ") for line in lines if line.startswith("KOI_RUN ")]

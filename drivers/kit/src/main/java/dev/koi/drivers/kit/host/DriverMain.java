@@ -10,8 +10,10 @@ import dev.koi.drivers.kit.io.Time;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Map;
 
 /** The command line of a driver: an action, {@code --resident} or {@code --train}. */
 public final class DriverMain {
@@ -34,7 +36,7 @@ public final class DriverMain {
       new Resident(driver, socket).serve();
       return 0;
     }
-    Invocation call = new Invocation(arguments[0], workingFolder(), System.getenv());
+    Invocation call = new Invocation(arguments[0], workingFolder(System.getenv()), System.getenv());
     if (arguments[0].equals("--train")) {
       Training.run(driver, call);
       out.println("trained");
@@ -48,8 +50,14 @@ public final class DriverMain {
     return code;
   }
 
-  private static Path workingFolder() {
-    return Path.of("").toAbsolutePath();
+  /**
+   * By the name that the script has for it. During a hand-back that is a link, in the place to
+   * which the folder then moves.
+   */
+  static Path workingFolder(Map<String, String> variables) throws IOException {
+    Path real = Path.of("").toAbsolutePath();
+    Path named = real.resolve(variables.getOrDefault("PWD", ""));
+    return Files.exists(named) && Files.isSameFile(named, real) ? named : real;
   }
 
   static int perform(Driver driver, Invocation call, Output out, Output errors) {

@@ -1,8 +1,6 @@
 package dev.koi.drivers.mariadb.action;
 
-import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Text;
-import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.mariadb.io.Configuration;
 import dev.koi.drivers.mariadb.io.DataDirectory;
 import dev.koi.drivers.mariadb.io.Instance;
@@ -50,7 +48,6 @@ public record HandBack(Instance db) {
 
   /** It keeps the binary log, which recovery needs if the server was killed. */
   private void write(Path file) {
-    Invocation call = db.call();
     Configuration configuration = new Configuration(db);
     List<String> lines = new ArrayList<>(configuration.serviceLines(configuration.options()));
     lines.addAll(OptionFile.binaryLog());
@@ -61,16 +58,6 @@ public record HandBack(Instance db) {
             "skip_slave_start=ON",
             "rpl_semi_sync_master_enabled=OFF",
             OptionFile.option("pid_file", db.state("server.pid").toString())));
-    // koi moves the service's folder, so the server gets its own copy of the files there.
-    String text = Text.ofLines(lines);
-    for (String variable : List.of("MARIADB_CONFIG", "TLS_CERT", "TLS_KEY", "TLS_CA")) {
-      Path used = call.folder().resolve(call.get(variable));
-      if (call.has(variable) && used.startsWith(call.folder())) {
-        Path kept = db.state("standalone-" + Disk.name(used));
-        Disk.writeRaw(kept, Disk.readRaw(used));
-        text = text.replace(used.toString(), kept.toString());
-      }
-    }
-    Instance.store(file, text);
+    Instance.store(file, Text.ofLines(lines));
   }
 }
