@@ -6,6 +6,7 @@ import subprocess
 import sys
 import time
 import unittest
+from pathlib import Path
 
 from harness.machines import now
 from cluster.daemon.test_daemon import FAST, alone
@@ -17,6 +18,9 @@ ALONE = True
 BUSY = 60
 SECONDS = 8
 
+# These threads give the priority up, so that they cannot delay a lease.
+BACKGROUND = ("koi-history", "koi-probe")
+
 
 def may_go_ahead():
     """Whether this machine lets us have real-time priority."""
@@ -26,12 +30,14 @@ def may_go_ahead():
 
 class PriorityTest(ScriptsCase):
     def policies(self):
-        """Of all threads of the daemon and of its launcher; not of scripts, which are never ahead."""
+        """Of the other threads of the daemon and of its launcher; not of scripts, which are never ahead."""
         found = set()
         for pid in (self.machine.process.pid, self.launcher()):
             for task in os.listdir(f"/proc/{pid}/task"):
-                with contextlib.suppress(ProcessLookupError):  # a thread that has just ended
-                    found.add(os.sched_getscheduler(int(task)))
+                with contextlib.suppress(ProcessLookupError, FileNotFoundError):  # it has just ended
+                    policy = os.sched_getscheduler(int(task))
+                    if Path(f"/proc/{pid}/task/{task}/comm").read_text().strip() not in BACKGROUND:
+                        found.add(policy)
         return found
 
     def test_the_daemon_goes_ahead_and_says_where_it_may_not(self):
