@@ -13,6 +13,7 @@ find_driver() {
   [ -n "${KOI_LIB:-}" ] || fail "The running koinode is older than these scripts. Run \`koi handover\`."
   DRIVER=$KOI_LIB/drivers/$DRIVER_NAME
   [ -x "$DRIVER" ] || fail "The user $(id -un) cannot run $DRIVER. Install koi where all users can read it."
+  [ -w "${TMPDIR:-/tmp}" ] || unset TMPDIR # root's own, as libpam-tmpdir sets it
 }
 
 # run_driver ACTION: becomes a driver for this one action.

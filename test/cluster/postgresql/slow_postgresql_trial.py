@@ -8,6 +8,9 @@ class TrialTest(ScriptsCase):
         changed = f"settings.{setting.partition('=')[0]}"
         return self.a.run("./validate", code=code, KOI_SETTINGS=setting, KOI_CHANGED=changed)
 
+    def test_a_temporary_folder_of_another_user_is_not_used(self) -> None:
+        self.assertEqual("", self.a.run("./validate", KOI_SETTINGS="work_mem=8MB", TMPDIR="/root"))
+
     def test_only_a_refusal_or_a_new_locale_needs_initdb(self) -> None:
         self.form()
         calls = self.a.folder / "initdb-calls"
