@@ -52,9 +52,9 @@ final class Complaint {
     if (!spec.subcommands().isEmpty()) {
       List<String> verbs = new ArrayList<>(spec.subcommands().keySet());
       List<String> nested =
-          verbs.stream()
-              .filter(verb -> spec.subcommands().get(verb).getSubcommands().containsKey(word))
-              .map(verb -> verb + " " + word)
+          spec.subcommands().entrySet().stream()
+              .filter(verb -> verb.getValue().getSubcommands().containsKey(word))
+              .map(verb -> verb.getKey() + " " + word)
               .toList();
       String hint =
           nested.isEmpty() ? meant(word, verbs) : "; did you mean " + String.join(" or ", nested) + "?";
