@@ -176,7 +176,7 @@ class RecordedCommandsTest {
     return output.isEmpty() ? "" : "  " + stream + " " + shown.stripTrailing() + "\n";
   }
 
-  /** The error, or the fields that the option adds to the request. */
+  /** The error, or the fields that the option adds to the requests. */
   private static String difference(Outcome plain, Outcome changed) {
     if (changed.requests().isEmpty()) {
       return "exit " + changed.run().code() + ": " + changed.run().err().strip();
@@ -187,7 +187,7 @@ class RecordedCommandsTest {
   }
 
   private static List<String> fields(Outcome outcome) {
-    return List.of(outcome.requests().getFirst().split("[,{}]", -1));
+    return List.of(String.join("", outcome.requests()).split("[,{}]", -1));
   }
 
   private Response answer(String line) {
