@@ -102,7 +102,7 @@ record PromisedGround(Situation at, int quorum, @Nullable GatewayVote gateway) i
     int free = 0;
     for (Peer peer : electors()) {
       boolean isFree = peer.isFreeFor(name, at.now()) || at.leadership().frees(peer.promise(name));
-      free += isFree ? 1 : 0;
+      free += isFree && !peer.isMute(at.now()) ? 1 : 0; // a release does not end the wait after a start
     }
     if (gateway != null && !gateway.free().contains(name)) {
       return at.lacksPeer() ? new Obstacle.AddressNotFree() : promisesStand(free, 2);
