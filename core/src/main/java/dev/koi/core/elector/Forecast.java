@@ -68,7 +68,7 @@ public final class Forecast {
   private static Forecast ofLoss(Situation at, NodeId node, @Nullable Peer caughtUpWith) {
     List<GroupName> held = heldBy(at, node);
     Forecast forecast = new Forecast(afterLeaseWait(at, held));
-    forecast.hear(at.heard().silenced(node, at.now(), at.settings().patience()));
+    forecast.hear(at.heard().unmuted(at.now()).silenced(node, at.now(), at.settings().patience()));
     for (GroupName name : held) {
       GroupState group = at.agreed().group(name);
       if (!at.agreed().maintenance(name) && (group.fencing() || Elector.isEndedByTime(at, name))) {

@@ -161,6 +161,15 @@ public final class Heard {
         peers.without(id), indexes.replace(id, before, null), kept.with(id, before.card().name()));
   }
 
+  /** The same, once no elector waits after its start any more (SAFETY B1). */
+  public Heard unmuted(Moment now) {
+    Heard later = this;
+    for (Peer peer : electors()) {
+      later = peer.isMute(now) ? later.with(peer.unmuted()) : later;
+    }
+    return later;
+  }
+
   /** It will not be heard any more, so it counts as silent from now on. */
   public Heard silenced(NodeId id, Moment now, Duration patience) {
     Peer peer = peers.get(id);

@@ -62,6 +62,10 @@ public record Peer(
     return new Peer(heartbeat, then, report, reportedAt, tempo, firstHeardAt, otherRunAt);
   }
 
+  Peer unmuted() {
+    return new Peer(heartbeat.unmuted(), heardAt, report, reportedAt, tempo, firstHeardAt, otherRunAt);
+  }
+
   Peer otherRunHeard(Moment at) {
     return new Peer(heartbeat, heardAt, report, reportedAt, tempo, firstHeardAt, at);
   }

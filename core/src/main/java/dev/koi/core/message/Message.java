@@ -76,6 +76,12 @@ public sealed interface Message {
       return new Heartbeat(card, claim, agreed, promises, mute, hears, pulse, echo, seat, next, pause);
     }
 
+    /** The same, once the wait after its start is over. */
+    public Heartbeat unmuted() {
+      return new Heartbeat(
+          card, claim, agreed, promises, Duration.ZERO, hears, pulse, echo, seat, interval, pause);
+    }
+
     /** The silence that it announces, beyond that between two regular broadcasts. */
     public Duration silence() {
       return interval.plus(pause);

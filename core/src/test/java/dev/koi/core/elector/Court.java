@@ -67,6 +67,7 @@ import org.jspecify.annotations.Nullable;
  *   lead 300           the same; a voter of its majority confirmed another leader 300 ms ago (store)
  *   b seat bully|blank|other   b is an elector without a store, or of another one
  *   promote c | demote | elect | maintenance | show | +500
+ *   without c          who would be master after the loss of c
  *   buried c           a person says that c is down for good;  fenced c: its agent has succeeded
  * </pre>
  */
@@ -125,6 +126,10 @@ final class Court {
       case "fenced" -> fenced(subject(more));
       case "maintenance" -> commit(new Change.Maintained(!more.equals("off")));
       case "show" -> show();
+      case "without" -> {
+        Forecast.Outcome outcome = Forecast.ofLoss(situation(term), Cast.node(more)).outcomes().get(DEFAULT);
+        said.add(outcome instanceof Forecast.Granted to ? "" + heard.nameOf(to.to(), agreed) : "" + outcome);
+      }
       default -> {
         if (words[0].startsWith("+")) {
           pass(Long.parseLong(words[0]));
