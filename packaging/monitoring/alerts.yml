@@ -89,7 +89,7 @@ groups:
         annotations:
           summary: "Writes to {{ $labels.group }} are on one node only"
           description: "Bring a standby back; `koi group show {{ $labels.group }}` lists them."
-      # 100 MB, or more than the master wrote in the last minute, which also fits MariaDB's transactions.
+      # 100 MB, or more than 1000 and than the master wrote in the last minute, which also fits MariaDB.
       - alert: KoiReplicaLag
         expr: >-
           max by (job, group, replica) (koi_replica_lag) > 100e6
