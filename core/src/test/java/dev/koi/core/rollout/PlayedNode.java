@@ -163,7 +163,7 @@ final class PlayedNode {
         Duration.ofSeconds('z' - name.charAt(0)).plusMillis(millis),
         new Machine(Cast.node(name).uuid(), false),
         HighWater.NONE,
-        FeatureLevel.DEFINITION);
+        FeatureLevel.DRILLS);
   }
 
   GroupReport report(GroupName group, GroupState state) {

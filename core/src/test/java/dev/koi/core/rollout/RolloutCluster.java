@@ -57,6 +57,7 @@ import java.util.stream.Stream;
  *   b fails | b refuses | b ahead        a step failed; its plan has an error; it has revision 9
  *   move G b | demote G | stop G b | drain b | maintenance all|G|b on|off     a user's orders
  *   elected [stored]                     a new leader continues; with the faults as of begin
+ *   finalize | drill ... | part ...      raises the level for drills; see {@link PlayedDrill}
  *   steps | health G | +MS
  * </pre>
  *
@@ -86,6 +87,7 @@ final class RolloutCluster {
   private Target target;
   private List<PriorFault> faults;
   private RolloutScheduler scheduler;
+  private PlayedDrill drill;
   private boolean running;
   private long millis;
   private long began;
@@ -100,7 +102,10 @@ final class RolloutCluster {
       case "begin" -> begin(value(Target.Mode.class, w[1]), w);
       case "elected" -> scheduler = new RolloutScheduler(target, w.length > 1 ? faults : null);
       case "preview" -> preview(w);
-      case "steps" -> scheduler.steps().forEach(s -> said.add(s.state().word() + " " + words(s)));
+      case "steps" -> steps().forEach(s -> said.add(s.state().word() + " " + words(s)));
+      case "finalize" -> commit(new Change.LevelRaised(FeatureLevel.DRILLS));
+      case "drill" -> beginDrill(w);
+      case "part" -> drill.direct(w);
       case "health" -> health(new GroupName(w[1]));
       case "move" -> commit(new Change.Steered(new GroupName(w[1]), false, Cast.node(w[2])));
       case "demote" -> commit(new Change.Steered(new GroupName(w[1]), true, null));
@@ -129,6 +134,8 @@ final class RolloutCluster {
     }
     millis = 0;
     running = false;
+    target = null;
+    drill = new PlayedDrill();
     holds = Holds.NONE;
     heard = Heard.NOBODY;
     agreed = Agreed.EMPTY.replay(new Change.LevelRaised(FeatureLevel.DEFINITION));
@@ -246,6 +253,32 @@ final class RolloutCluster {
     faults = PriorFault.observe(situation());
   }
 
+  private void beginDrill(String[] w) {
+    pass(TURN);
+    switch (PlayedDrill.resolve(w, situation())) {
+      case ReplicaOperations.Refused(String why) -> said.add("refused: " + why);
+      case ReplicaOperations.Accepted(Operation operation) -> {
+        DrillSteps.interruptions(situation(), operation)
+            .forEach(text -> said.add("needs consent: " + text));
+        begin(Target.Mode.ROLL_OUT, w);
+        store(operation);
+      }
+    }
+  }
+
+  private void store(Operation operation) {
+    target = Target.of(target.token(), operation, target.options());
+    scheduler = new RolloutScheduler(target);
+  }
+
+  private boolean drills() {
+    return target != null && target.drill() != null;
+  }
+
+  private List<RolloutStep> steps() {
+    return drills() ? DrillSteps.of(target.operation()) : scheduler.steps();
+  }
+
   private void preview(String[] w) {
     nodes.values().forEach(this::hear);
     Map<NodeId, NodePlan> plans = new TreeMap<>();
@@ -351,6 +384,9 @@ final class RolloutCluster {
     nodes.values().stream()
         .filter(node -> !node.flags.contains("silent"))
         .forEach(node -> progress.put(Cast.node(node.name), node.progress()));
+    if (drills()) {
+      progress.replaceAll((id, each) -> each.with(drill.progress(Cast.letter(id), target.drill())));
+    }
     return progress;
   }
 
@@ -376,9 +412,18 @@ final class RolloutCluster {
             Stream.ofNullable(next.restart()).map(r -> "restart of " + Cast.letter(r.node()));
         say("holds " + Stream.concat(groups, restart).collect(joining(", ", "[", "]")));
       }
+      case RolloutAction.Advance(Operation next) -> {
+        say(PlayedDrill.words(next.drill()));
+        store(next);
+      }
+      case RolloutAction.Fail(RolloutFailure why) when drills() -> {
+        say("STOPS: " + why.words());
+        store(target.operation().with(PlayedDrill.after(target.drill(), why)));
+      }
       case RolloutAction.Fail(RolloutFailure why) -> end("FAILS: " + why.words());
-      case RolloutAction.Finish _ -> end("done");
-      case RolloutAction.Outdate _, RolloutAction.Advance _ -> throw new AssertionError(action);
+      case RolloutAction.Finish _ ->
+          end("done" + (drills() ? DrillSteps.whereabouts(situation(), target.operation()) : ""));
+      case RolloutAction.Outdate _ -> throw new AssertionError(action);
     }
   }
 
@@ -424,7 +469,7 @@ final class RolloutCluster {
     return list == null ? List.of() : Stream.of(list.split(",", -1)).map(NodeName::new).toList();
   }
 
-  private static String option(String[] w, String key) {
+  static String option(String[] w, String key) {
     return Stream.of(w)
         .filter(word -> word.startsWith(key + "="))
         .map(word -> word.substring(key.length() + 1))
@@ -432,7 +477,7 @@ final class RolloutCluster {
         .orElse(null);
   }
 
-  private static <E extends Enum<E>> E value(Class<E> type, String word) {
+  static <E extends Enum<E>> E value(Class<E> type, String word) {
     return Enum.valueOf(type, word.toUpperCase(Locale.ROOT));
   }
 }
