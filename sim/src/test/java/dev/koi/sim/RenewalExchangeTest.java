@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.lease.Profile;
+import dev.koi.core.lease.Timing;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.Message;
 import dev.koi.node.base.Settings;
@@ -99,6 +100,24 @@ class RenewalExchangeTest {
     assertThat(cluster.node("d").inspect().agreed().groups()).isEqualTo(groups);
   }
 
+  @Test
+  void theStatusCountsEveryElectorThroughoutAPauseOfSeconds() {
+    Duration heartbeat = Duration.ofMillis(1_500);
+    Timing lease =
+        Timing.of(
+            heartbeat.multipliedBy(3), Duration.ofSeconds(40), Duration.ofSeconds(41), heartbeat);
+    var election = Profile.Patience.of(Duration.ofSeconds(9));
+    Profile slow =
+        new Profile("relaxed", lease, heartbeat, Duration.ofSeconds(10), heartbeat, election);
+    GroupCluster cluster = cluster(3, slow, settings -> settings);
+    cluster.world.pass(Duration.ofSeconds(90));
+
+    for (int i = 0; i < 40; i++) {
+      cluster.world.pass(Duration.ofMillis(250));
+      assertThat(cluster.status().electors().heard()).isEqualTo(3);
+    }
+  }
+
   private void awaitHeartbeat(GroupCluster cluster, SimNode leader) {
     tap.clear();
     while (heartbeatsOf(leader.name()) == 0) {
@@ -131,8 +150,12 @@ class RenewalExchangeTest {
   }
 
   private GroupCluster cluster(int nodes, UnaryOperator<Settings> settings) {
+    return cluster(nodes, Profile.NORMAL, settings);
+  }
+
+  private GroupCluster cluster(int nodes, Profile profile, UnaryOperator<Settings> settings) {
     var services = List.of(Distance.service("s", null, Distance.ALL));
-    Site site = new Site(nodes, 3, services, true, false, true, false, 0, null, Profile.NORMAL);
+    Site site = new Site(nodes, 3, services, true, false, true, false, 0, null, profile);
     return new GroupCluster(site, tap::attach, world -> world.configures = settings::apply);
   }
 }

@@ -124,7 +124,7 @@ final class StoreProblems {
   private void silent(StoreMember member, List<Problem> problems, Moment now) {
     for (Peer peer : cluster.heard().fresh(now, cluster.self().patience())) {
       MemberId id = member(peer, member);
-      if (id != null && isSilent(id, member, now) && !cluster.isDeaf(peer, now)) {
+      if (id != null && isSilent(id, member, cluster, now) && !cluster.isDeaf(peer, now)) {
         problems.add(
             new Problem(
                 "it takes no part in the store, and is heard",
@@ -136,9 +136,12 @@ final class StoreProblems {
   }
 
   /** As far as this node knows, which is nothing unless it leads. */
-  private static boolean isSilent(MemberId id, StoreMember ours, Moment now) {
+  private static boolean isSilent(MemberId id, StoreMember ours, ClusterView cluster, Moment now) {
     RaftState.Follower follower = ours.raft().follower(id, now);
-    return follower != null && follower.silent().compareTo(SILENT) > 0;
+    // With slow heartbeats, the regular time between two answers is longer than SILENT.
+    return follower != null
+        && follower.silent().compareTo(SILENT) > 0
+        && follower.silent().compareTo(cluster.self().patience()) > 0;
   }
 
   private static @Nullable MemberId member(Peer peer, StoreMember ours) {
@@ -223,7 +226,7 @@ final class StoreProblems {
     }
     for (Peer peer : cluster.heard().fresh(now, cluster.self().patience())) {
       MemberId id = member(peer, member);
-      if (id != null && members.isVoter(id) && !isSilent(id, member, now)) {
+      if (id != null && members.isVoter(id) && !isSilent(id, member, cluster, now)) {
         heard.add(id);
       }
     }
