@@ -30,6 +30,13 @@ class RolloutSeedsTest {
     assertThat(run(5, Duration.ofSeconds(90)).trials).isGreaterThanOrEqualTo(3);
   }
 
+  /** The leader's own runner still gives up a withdrawn epoch, on a slow disk. */
+  @Test
+  @Tag("slow")
+  void aStepThatANodeDeclinesIsNotOrderedAgainAtOnce() {
+    assertThat(run(6, Duration.ofMinutes(5)).settled).isPositive();
+  }
+
   @Test
   @Tag("slow")
   void aReplicatedMasterStaysWhenItRestartsInPlace() {

@@ -156,7 +156,9 @@ final class NodeChannels {
       channel.sent = now;
       sender.post().to(entry.getKey(), ask, now);
     }
-    return inFlight > 0 || channels.values().stream().anyMatch(c -> c.fresh && c.progress.isBusy());
+    return inFlight > 0
+        || channels.values().stream()
+            .anyMatch(c -> c.fresh && (c.progress.isBusy() || !c.starts.isEmpty()));
   }
 
   private Message.Ask request(Channel channel, boolean replan) {
@@ -191,12 +193,20 @@ final class NodeChannels {
     return false;
   }
 
+  /** Whether the node has begun none of its steps, as while it still gives up a lease. */
+  private static boolean hasDeclined(Channel channel, NodeProgress answered) {
+    return channel.carried > 0
+        && !answered.isBusy()
+        && Objects.equals(answered.plan(), channel.progress.plan());
+  }
+
   private static void take(Channel channel, String line) {
     try {
       Response response = ApiJson.response(line);
       channel.refused = response.refusal() != null;
       if (!channel.refused) {
         NodeAnswer answer = DefinitionJson.read(NodeAnswer.class, response.message());
+        channel.refused = hasDeclined(channel, answer.progress());
         channel.need = answer.need();
         channel.progress = answer.progress();
         channel.starts.subList(0, channel.carried).clear();
