@@ -261,7 +261,7 @@ def kill_marked(folder, node=None):
     All are stopped first: else a guard may see its daemon die and release, which no power cut lets it.
     """
     killed = set()
-    end = time.monotonic() + 5
+    end = time.monotonic() + 60  # a busy database has a thousand processes
     while pids := [pid for pid in marked(folder, node) if not is_dead(pid)]:
         for number in (signal.SIGSTOP, signal.SIGKILL):
             for pid in pids:
