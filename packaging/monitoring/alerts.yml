@@ -89,7 +89,8 @@ groups:
         annotations:
           summary: "Writes to {{ $labels.group }} are on one node only"
           description: "Bring a standby back; `koi group show {{ $labels.group }}` lists them."
-      # 100 MB, or more than 1000 and than the master wrote in the last minute, which also fits MariaDB.
+      # A lag of 100 MB, or of more than the master wrote in the last minute (at least 1000).
+      # The second limit also fits MariaDB, whose positions count transactions.
       - alert: KoiReplicaLag
         expr: >-
           max by (job, group, replica) (koi_replica_lag) > 100e6
