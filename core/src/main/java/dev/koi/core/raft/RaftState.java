@@ -122,6 +122,11 @@ public record RaftState(
     return role instanceof Role.Leader;
   }
 
+  /** Whether it leads, but refuses proposals until a transfer of its lead has ended. */
+  public boolean isTransferringLead() {
+    return role instanceof Role.Leader leader && leader.handover() != null;
+  }
+
   /** Whether it leads and an entry of its term is committed (SAFETY E2). */
   public boolean mayAct() {
     return role instanceof Role.Leader leader && commit >= leader.first();

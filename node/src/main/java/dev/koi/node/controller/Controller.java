@@ -21,6 +21,7 @@ import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.core.upgrade.LevelPolicy;
@@ -350,6 +351,13 @@ public final class Controller {
       }
       Decision decision = scheduler.decide(at, agreement.pending());
       state.setLeadership(current.decided(decision));
+      if (!decision.changes().isEmpty() && agreement.isTransferringLead()) {
+        // The changes are decided again: by the next leader, or here if the transfer fails.
+        decision.reasons().stream()
+            .filter(ElectorReason.Waiting.class::isInstance)
+            .forEach(diary::note);
+        return;
+      }
       decision.reasons().forEach(diary::note);
       if (decision.changes().isEmpty()) {
         leaveImpasse(at);

@@ -98,6 +98,11 @@ public interface Agreement {
     return false;
   }
 
+  /** Whether this node still leads, but every proposal would be refused. */
+  default boolean isTransferringLead() {
+    return false;
+  }
+
   /** Who is to lead when this node is gone; null: it does not lead, or the others find out. */
   @Nullable NodeId successor(Heard heard, Moment now);
 

@@ -75,6 +75,11 @@ public interface Backend extends MetadataLog {
   /** Passes the lead to that elector; null: to any other. */
   void handOver(@Nullable Peer to);
 
+  /** See {@link Agreement#isTransferringLead}. */
+  default boolean isTransferringLead() {
+    return false;
+  }
+
   /** Whether that node belongs to this store and could lead it. */
   boolean isVoter(Peer peer);
 

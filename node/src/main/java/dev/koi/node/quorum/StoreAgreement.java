@@ -192,6 +192,11 @@ public final class StoreAgreement implements Agreement {
   }
 
   @Override
+  public boolean isTransferringLead() {
+    return store.isTransferringLead();
+  }
+
+  @Override
   public boolean mayLead(Peer other) {
     return store.leads() && store.isVoter(other);
   }

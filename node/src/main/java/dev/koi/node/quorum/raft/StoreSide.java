@@ -206,6 +206,11 @@ public final class StoreSide implements Backend {
   }
 
   @Override
+  public boolean isTransferringLead() {
+    return member != null && member.raft().isTransferringLead();
+  }
+
+  @Override
   public boolean isVoter(Peer peer) {
     MemberId id = memberOf(peer);
     return member != null && id != null && member.raft().members().isVoter(id);
