@@ -97,14 +97,18 @@ class SettingsTest(ScriptsCase):
         self.assertEqual("99", a.sql("SELECT @@back_log"))
         self.assertNotIn("KOI_RESTART_PENDING", a.status(a))
 
+    def make_certificate(self, name, *addresses):
+        service = self.folder / "service"
+        names = "subjectAltName=" + ",".join(f"IP:{address}" for address in addresses)
+        request = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", f"/CN={name}"]
+        files = ["-keyout", service / f"{name}.key", "-out", service / f"{name}.crt"]
+        subprocess.run([*request, "-addext", names, *files], check=True, capture_output=True)
+        shutil.chown(service / f"{name}.key", "mysql")
+
     def test_replication_uses_tls_and_verifies_the_master(self):
         a, b, service = self.a, self.b, self.folder / "service"
-        for name, addresses in (("good", (a.address, b.address)), ("other", (b.address,))):
-            names = "subjectAltName=" + ",".join(f"IP:{address}" for address in addresses)
-            request = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", f"/CN={name}"]
-            files = ["-keyout", service / f"{name}.key", "-out", service / f"{name}.crt"]
-            subprocess.run([*request, "-addext", names, *files], check=True, capture_output=True)
-            shutil.chown(service / f"{name}.key", "mysql")
+        self.make_certificate("good", a.address, b.address)
+        self.make_certificate("other", b.address)
         a.variables = b.variables = {"TLS_CERT": "good.crt", "TLS_KEY": "good.key", "TLS_CA": "good.crt"}
         a.run("./validate")
         self.assertIn("tls_key", a.run("./validate", code=1, TLS_KEY="missing.key"))
@@ -128,20 +132,22 @@ class SettingsTest(ScriptsCase):
             self.assertEqual([["77", "0"]], session.query("SELECT @@max_connections, @@read_only + 0"))
         a.await_rows("1 2")
 
-    def test_hand_back_names_the_files_in_the_place_to_which_they_move(self):
+    def test_handed_back_master_serves_tls_with_the_files_in_their_new_place(self):
         a, place = self.a, self.folder / "handed-back"
+        self.make_certificate("server", a.address)
+        a.variables = {"TLS_CERT": "server.crt", "TLS_KEY": "server.key"}
         self.form()
         a.run("./stop")
         place.symlink_to(self.folder / "service")
-        files = {"TLS_CERT": "server.crt", "TLS_KEY": "server.key"}
-        for name in files.values():
-            (place / name).touch()
-        a.run("./hand-back", KOI_HAND_BACK="apply", KOI_MASTER=a.name, PWD=str(place), **files)
-        for name in files.values():
-            self.assertIn(str(place / name), (a.state / "standalone.cnf").read_text())
+        self.run_standalone(a, PWD=str(place))
+        client = SERVER.parents[1] / "bin/mariadb", "--no-defaults", f"-h{a.address}", f"-P{a.port}"
+        verified = f"--ssl-ca={place}/server.crt", "--ssl-verify-server-cert"
+        query = "SELECT @@ssl_cert, @@ssl_key; SHOW STATUS LIKE 'Ssl_version'"
+        said = a.run(*client, *verified, "-uapp", "-papp-secret", "-Ne", query)
+        self.assertIn(f"{place}/server.crt\t{place}/server.key\nSsl_version\tTLS", said)
 
-    def run_standalone(self, a):
-        lines = a.run("./hand-back", KOI_HAND_BACK="apply", KOI_MASTER=a.name).splitlines()
+    def run_standalone(self, a, **variables):
+        lines = a.run("./hand-back", KOI_HAND_BACK="apply", KOI_MASTER=a.name, **variables).splitlines()
         words = [line.removeprefix("KOI_RUN ") for line in lines if line.startswith("KOI_RUN ")]
         self.assertEqual(str(SERVER), words[0])
         (a.state / "server.pid").unlink(missing_ok=True)
