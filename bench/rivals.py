@@ -17,7 +17,7 @@ parts:
   idle        CPU and memory at rest (all but Patroni)
   busy        false failovers beside busy processes (as vip); ten minutes, so only with --part busy
 
-The default run takes about 30 minutes. Exit 1 if a run failed; a missed target is no failure.
+The default run takes about 35 minutes. Exit 1 if a run failed; a missed target is no failure.
 
 examples:
   bench/rivals --save all.json
