@@ -37,6 +37,38 @@ class PrepareTest(BusyCase):
         b.await_answer("SHOW default_transaction_read_only", "on")
         self.assertIn("would refuse writes", self.prepare(1))
 
+    def test_master_writes_its_checkpoint_before_the_demotion(self):
+        a = self.a
+
+        def prepare(code, limit=600000):
+            return a.run("./prepare", code=code, KOI_PREPARE="master", KOI_TIMEOUT_MS=limit)
+
+        def checkpoints():
+            return (a.state / "server.log").read_text().count("checkpoint starting: immediate force wait")
+
+        waiting = "SELECT count(*) FROM pg_stat_activity WHERE query = 'CHECKPOINT'"
+        self.form_with("fsync = off")
+        before, checkpointer = checkpoints(), a.child("checkpointer")
+        os.kill(checkpointer, signal.SIGSTOP)
+        for _ in range(2):
+            self.assertIn("it is writing a checkpoint", prepare(93))
+        prepare(0, limit=2)
+        self.assertEqual("1", a.sql(waiting))
+        os.kill(checkpointer, signal.SIGCONT)
+        a.await_answer(waiting, "0")
+        for _ in range(2):
+            prepare(0)
+            self.assertEqual(before + 2, checkpoints())
+
+        a.run("./prepare", KOI_PREPARE="cancel")
+        prepare(0)
+        self.assertEqual(before + 3, checkpoints())
+        a.demote("move")
+        self.assertEqual(before + 3, checkpoints())
+        self.assertRegex(a.run(PROGRAMS / "pg_controldata"), "state: +shut down\n")
+        a.run("./prepare", KOI_PREPARE="cancel")
+        self.assertIn("Cannot write a checkpoint in advance", prepare(0))
+
     def test_drill_learns_of_a_dump_and_of_an_old_transaction(self):
         a = self.a
 

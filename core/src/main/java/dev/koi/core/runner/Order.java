@@ -1,5 +1,6 @@
 package dev.koi.core.runner;
 
+import dev.koi.core.message.Action;
 import dev.koi.core.reason.RunnerReason.Why;
 import dev.koi.core.service.ServiceType;
 import java.util.Objects;
@@ -20,7 +21,32 @@ final class Order {
 
   static boolean mayPromote(Turn turn, ServiceRun service) {
     Predicate<ServiceRun> pending = s -> turn.wantsPromoted(s) && !(s.phase() instanceof Phase.Promoted);
-    return lower(turn, service, pending) && nested(turn, service, pending.and(s -> isInside(service, s)));
+    Predicate<ServiceRun> deferred = s -> awaitsDatabase(turn, s, pending);
+    return !deferred.test(service)
+        && lower(turn, service, mayNeedAddress(service) ? pending : pending.and(deferred.negate()))
+        && nested(turn, service, pending.and(s -> isInside(service, s)));
+  }
+
+  /**
+   * An address is added after the group's database is promoted, so that no client reaches a read-only
+   * server. The priorities hold if they put a service between the two, as that may need the address.
+   */
+  private static boolean awaitsDatabase(Turn turn, ServiceRun service, Predicate<ServiceRun> pending) {
+    return service.spec().options().type() instanceof ServiceType.Vip
+        && turn.services.values().stream()
+            .filter(s -> s.spec().options().isDatabase() && pending.test(s))
+            .anyMatch(database -> !isNeededBefore(turn, service, database));
+  }
+
+  private static boolean isNeededBefore(Turn turn, ServiceRun address, ServiceRun database) {
+    int from = priorityOr(address, Integer.MAX_VALUE);
+    return !lower(turn, database, s -> priorityOr(s, from) > from && mayNeedAddress(s));
+  }
+
+  private static boolean mayNeedAddress(ServiceRun service) {
+    return service.script(Action.PROMOTE) != null
+        && !service.spec().options().isDatabase()
+        && !(service.spec().options().type() instanceof ServiceType.Vip);
   }
 
   /**

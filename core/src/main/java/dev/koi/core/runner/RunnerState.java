@@ -75,6 +75,16 @@ public record RunnerState(
                 || p instanceof Phase.RescueStatus);
   }
 
+  /**
+   * Whether the group's database has not failed, and its {@code demote} has not ended. It may take writes
+   * for long in that script, as during PostgreSQL's checkpoint.
+   */
+  public boolean mayDatabaseServe() {
+    return services.values().stream()
+        .filter(s -> s.spec().options().isDatabase() && s.failure() == null)
+        .anyMatch(s -> s.phase() instanceof Phase.Promoted || s.phase() instanceof Phase.Demoting);
+  }
+
   /** All that was promoted has demoted, and waits for the tree of promote to be emptied. */
   public boolean awaitsSweep() {
     return inhabited

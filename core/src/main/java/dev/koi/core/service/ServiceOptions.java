@@ -60,6 +60,7 @@ public record ServiceOptions(
    * @param synchronous whether this node may acknowledge writes as a standby
    * @param maxFailoverLag null unless replication is asynchronous (SAFETY D7)
    * @param backups null if the master takes none by itself
+   * @param database whether it comes from one of koi's templates for databases
    */
   public record Replicated(
       int syncReplicas,
@@ -68,10 +69,31 @@ public record ServiceOptions(
       boolean promotable,
       boolean synchronous,
       @Nullable Long maxFailoverLag,
-      @Nullable BackupSchedule backups) {
+      @Nullable BackupSchedule backups,
+      boolean database) {
 
     public Replicated {
       scripts = List.copyOf(scripts);
+    }
+
+    /** As its service.conf describes it, which does not name a template. */
+    public Replicated(
+        int syncReplicas,
+        boolean blockWithoutStandbys,
+        List<ReplicaAction> scripts,
+        boolean promotable,
+        boolean synchronous,
+        @Nullable Long maxFailoverLag,
+        @Nullable BackupSchedule backups) {
+      this(
+          syncReplicas,
+          blockWithoutStandbys,
+          scripts,
+          promotable,
+          synchronous,
+          maxFailoverLag,
+          backups,
+          false);
     }
 
     /** Of a synchronous replica without restrictions and backups. */
@@ -87,7 +109,20 @@ public record ServiceOptions(
           promotable,
           synchronous,
           maxFailoverLag,
-          backups);
+          backups,
+          database);
+    }
+
+    public Replicated asDatabase() {
+      return new Replicated(
+          syncReplicas,
+          blockWithoutStandbys,
+          scripts,
+          promotable,
+          synchronous,
+          maxFailoverLag,
+          backups,
+          true);
     }
 
     /** Whether it asks for something that a leader of level 2 would ignore. */
@@ -168,6 +203,11 @@ public record ServiceOptions(
     Leftover inner = mount();
     Leftover outer = inner == null ? null : other.mount();
     return inner != null && outer != null && inner.isBelow(outer);
+  }
+
+  /** See {@link Replicated#database}. */
+  public boolean isDatabase() {
+    return replication != null && replication.database();
   }
 
   /** The time-out of an action, by its name. */

@@ -12,12 +12,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a virtual IP is demoted, in a group with the templates' priorities. */
+/** When a virtual IP is promoted and demoted, in a group with the templates' priorities. */
 class AddressOrderTest {
 
   private static final ServiceOptions REPLICATED =
       ServiceOptions.DEFAULT.withReplication(new ServiceOptions.Replicated(1, false));
+
+  private static final ServiceOptions DATABASE =
+      ServiceOptions.DEFAULT.withReplication(new ServiceOptions.Replicated(1, false).asDatabase());
+  private static final Map<Action, String> SCRIPTS =
+      Map.of(Action.PROMOTE, "1", Action.DEMOTE, "1");
 
   private final Stage stage = new Stage();
 
@@ -38,38 +45,96 @@ class AddressOrderTest {
         .containsExactly("vip", "web", "db", "disk");
   }
 
-  private List<String> demotions(ServiceOptions database, Goal goal) {
-    Map<Action, String> scripts = Map.of(Action.PROMOTE, "1", Action.DEMOTE, "1");
-    var address = new ServiceType.Vip("192.0.2.1", null, null);
-    var vip =
-        new ServiceOptions(address, null, Map.of(), null, Map.of(), null, 1, 1, null, List.of());
-    stage.goal = new Goal.Up();
-    stage.step(
-        new RunnerInput.Found(
-            List.of(
-                Stage.spec("disk", 20, scripts, false),
-                Stage.spec("db", 50, scripts, false).with(database),
-                Stage.spec("web", 60, scripts, false),
-                Stage.spec("vip", 80, Map.of(), false).with(vip).adapted(false, ""))));
-    reach(new Goal.Up());
-    reach(new Goal.Master(new Epoch(7), true));
-    assertThat(stage.state.isMaster()).isTrue();
-    return reach(goal);
+  @ParameterizedTest
+  @ValueSource(ints = {70, 80, 85})
+  void addressesAreAddedAfterTheDatabaseIsPromoted(int priority) {
+    assertThat(
+            promotions(
+                service("web", 60),
+                address("a1", 80),
+                address("a2", 81),
+                Stage.spec("check", 82, Map.of(), false),
+                service("db", priority).with(DATABASE),
+                service("cron", 90)))
+        .containsExactly("web", "db", "a1", "a2", "cron");
   }
 
-  /** Lets every script succeed. Returns the services that were demoted, in order. */
-  private List<String> reach(Goal goal) {
-    List<String> demoted = new ArrayList<>();
+  @Test
+  void aServiceBetweenAnAddressAndTheDatabaseStillFindsThatAddress() {
+    assertThat(
+            promotions(
+                address("a1", 10),
+                service("web", 60),
+                address("a2", 80),
+                service("db", 85).with(DATABASE)))
+        .containsExactly("a1", "web", "db", "a2");
+  }
+
+  @Test
+  void aUsersOwnReplicatedServiceIsPromotedByItsPriority() {
+    assertThat(promotions(address("vip", 80), service("db", 85).with(REPLICATED)))
+        .containsExactly("vip", "db");
+  }
+
+  @Test
+  void aDatabaseMayServeUntilItsDemoteHasEnded() {
+    promotions(address("vip", 80), service("db", 85).with(DATABASE), service("cron", 90));
+    stage.goal = new Goal.Up();
+    stage.step(new RunnerInput.Tick());
+    for (String name : List.of("cron", "db")) {
+      assertThat(stage.state.mayDatabaseServe()).isTrue();
+      assertThat(finishNext().service().text()).isEqualTo(name);
+    }
+    assertThat(stage.state.mayDatabaseServe()).isFalse();
+  }
+
+  private static ServiceSpec service(String name, int priority) {
+    return Stage.spec(name, priority, SCRIPTS, false);
+  }
+
+  private static ServiceSpec address(String name, int priority) {
+    var address = new ServiceType.Vip("192.0.2." + priority, null, null);
+    var vip =
+        new ServiceOptions(address, null, Map.of(), null, Map.of(), null, 1, 1, null, List.of());
+    return Stage.spec(name, priority, Map.of(), false).with(vip).adapted(false, "");
+  }
+
+  private List<String> promotions(ServiceSpec... services) {
+    stage.goal = new Goal.Up();
+    stage.step(new RunnerInput.Found(List.of(services)));
+    reach(new Goal.Up(), Action.START);
+    List<String> promoted = reach(new Goal.Master(new Epoch(7), true), Action.PROMOTE);
+    assertThat(stage.state.isMaster()).isTrue();
+    return promoted;
+  }
+
+  private List<String> demotions(ServiceOptions database, Goal goal) {
+    promotions(
+        service("disk", 20),
+        service("db", 50).with(database),
+        service("web", 60),
+        address("vip", 80));
+    return reach(goal, Action.DEMOTE);
+  }
+
+  /** Lets every script succeed. Returns the services that ran this action, in order. */
+  private List<String> reach(Goal goal, Action action) {
+    List<String> names = new ArrayList<>();
     stage.goal = goal;
     stage.step(new RunnerInput.Tick());
     while (!stage.running.isEmpty()) {
-      RunnerAction.Launch launch = stage.running.values().iterator().next();
-      if (launch.action() == Action.DEMOTE) {
-        demoted.add(launch.service().text());
+      RunnerAction.Launch launch = finishNext();
+      if (launch.action() == action) {
+        names.add(launch.service().text());
       }
-      stage.step(
-          new RunnerInput.Ended(launch.id(), new Ending.Report(new Ending.Exited(0), List.of())));
     }
-    return demoted;
+    return names;
+  }
+
+  private RunnerAction.Launch finishNext() {
+    RunnerAction.Launch launch = stage.running.values().iterator().next();
+    stage.step(
+        new RunnerInput.Ended(launch.id(), new Ending.Report(new Ending.Exited(0), List.of())));
+    return launch;
   }
 }

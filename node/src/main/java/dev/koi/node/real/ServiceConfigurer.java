@@ -6,6 +6,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.service.ServiceType;
+import dev.koi.services.DatabaseTemplates;
 import dev.koi.services.FolderScan;
 import dev.koi.services.PrepareScript;
 import dev.koi.services.ServiceChecks;
@@ -47,7 +48,9 @@ final class ServiceConfigurer {
     List<String> errors = new ArrayList<>();
     installed.errors().forEach(error -> errors.add(error.toString()));
     ServiceSpec configured =
-        scripts.with(PrepareScript.declared(found.path(), found.conf().options()));
+        scripts.with(
+            PrepareScript.declared(
+                found.path(), DatabaseTemplates.marked(found.path(), found.conf().options())));
     ServiceSpec adapted =
         configured.adapted(
             installed.promotable(), target(configured, installed), installed.timeouts());

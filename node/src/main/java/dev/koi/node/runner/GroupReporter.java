@@ -4,6 +4,7 @@ import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.message.GroupDigests;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.ServiceDigest;
+import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.replica.StandbyState;
@@ -39,6 +40,9 @@ final class GroupReporter {
   private final RolloutSteps rollout;
 
   private GroupDigests digests = GroupDigests.NONE;
+
+  /** The last epoch in which this node has told a local program that it is master. */
+  private Epoch served = Epoch.NONE;
 
   GroupReporter(
       Self self,
@@ -151,6 +155,7 @@ final class GroupReporter {
     } else if (!lease.epoch().equals(worker.services().reached())) {
       reason = " is not fully promoted on this node";
     } else {
+      served = lease.epoch();
       long margin = worker.holder().tenure().millisLeft(now);
       return new LeaseView(
           group.text(), lease.epoch().number(), null, guarded, LeaseView.MASTER, margin);
@@ -166,10 +171,18 @@ final class GroupReporter {
         read.kind() == StandbyState.Kind.FOLLOWING ? read.lag() : null);
   }
 
-  /** A master in maintenance keeps its lease, so load balancers must keep sending to it. */
+  /**
+   * A master keeps its lease in maintenance and in a planned demotion, so load balancers must keep
+   * sending to it while it serves.
+   */
   private @Nullable String roleUnlessMaster(Tenure.Standing standing, Moment now) {
     GroupWorker.Orders orders = worker.orders();
     RunnerLease lease = worker.lease();
+    if (lease != null && standing == Tenure.Standing.DEMOTE) {
+      return lease.epoch().equals(served) && worker.services().mayDatabaseServe()
+          ? LeaseView.MASTER
+          : null;
+    }
     if (lease != null) {
       boolean valid = standing == Tenure.Standing.MASTER || standing == Tenure.Standing.AT_REST;
       return valid && lease.epoch().equals(worker.services().reached()) ? LeaseView.MASTER : null;

@@ -3,6 +3,7 @@ package dev.koi.drivers.postgresql;
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Output;
+import dev.koi.drivers.kit.contract.Readiness;
 import dev.koi.drivers.kit.host.Driver;
 import dev.koi.drivers.kit.host.DriverMain;
 import dev.koi.drivers.kit.io.Disk;
@@ -14,6 +15,7 @@ import dev.koi.drivers.postgresql.action.Follow;
 import dev.koi.drivers.postgresql.action.HandBack;
 import dev.koi.drivers.postgresql.action.ListBackups;
 import dev.koi.drivers.postgresql.action.Prepare;
+import dev.koi.drivers.postgresql.action.PrepareMaster;
 import dev.koi.drivers.postgresql.action.Probe;
 import dev.koi.drivers.postgresql.action.Promote;
 import dev.koi.drivers.postgresql.action.Reload;
@@ -50,7 +52,7 @@ public final class PostgresqlDriver implements Driver {
         return new Status(pg, monitor, gauge, requirements).run();
       }
       case "prepare" -> {
-        return new Prepare(pg).run().answer(out);
+        return prepare(pg).answer(out);
       }
       case "position" -> new ReportPosition(pg, monitor).run();
       case "start" -> new Start(pg).run();
@@ -78,6 +80,15 @@ public final class PostgresqlDriver implements Driver {
       default -> throw new Failure("The PostgreSQL driver has no action " + call.action() + ".");
     }
     return 0;
+  }
+
+  private static Readiness prepare(Instance pg) {
+    return switch (pg.call().get("KOI_PREPARE")) {
+      case "successor" -> new Prepare(pg).run();
+      case "master" -> new PrepareMaster(pg).run();
+      case "cancel" -> new PrepareMaster(pg).cancel();
+      default -> Readiness.READY;
+    };
   }
 
   @Override

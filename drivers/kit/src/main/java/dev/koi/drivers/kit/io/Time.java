@@ -13,7 +13,7 @@ public final class Time {
   }
 
   /** Milliseconds since boot, for times that are stored in a file. */
-  static long uptime() {
+  public static long uptime() {
     String seconds = Text.before(Disk.read(Path.of("/proc/uptime")), " ");
     return Text.number("/proc/uptime", seconds.replace(".", "")) * 10;
   }

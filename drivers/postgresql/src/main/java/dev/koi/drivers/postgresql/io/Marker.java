@@ -82,6 +82,10 @@ public enum Marker {
   REPOSITORY,
   /** The highest timeline that it has seen there. */
   ARCHIVED_TIMELINE,
+  /** How many checkpoints the preparation of a move has begun in a row. */
+  CHECKPOINT_ROUNDS,
+  /** When the last of them ended, in milliseconds since boot. {@code demote} reads it too. */
+  CHECKPOINTED,
 
   /** This and the following ones are in the data directory. koi has promoted this database. */
   KOI_PROMOTED,

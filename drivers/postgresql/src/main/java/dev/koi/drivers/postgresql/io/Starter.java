@@ -87,6 +87,7 @@ public final class Starter {
         Marker.PINNED,
         Marker.FACTS,
         Marker.LOWER_LIMITS_DUE);
+    new EarlyCheckpoint(pg).forget();
     pg.conditions().clearAll();
     if (restoreCommand.isEmpty()) {
       pg.clear(Marker.FETCHING);

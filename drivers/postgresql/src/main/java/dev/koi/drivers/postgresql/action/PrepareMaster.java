@@ -1,0 +1,24 @@
+package dev.koi.drivers.postgresql.action;
+
+import dev.koi.drivers.kit.contract.Readiness;
+import dev.koi.drivers.postgresql.io.EarlyCheckpoint;
+import dev.koi.drivers.postgresql.io.Instance;
+
+/** The master's part in the preparation of a planned move. */
+public record PrepareMaster(Instance pg) {
+
+  public Readiness run() {
+    EarlyCheckpoint checkpoint = new EarlyCheckpoint(pg);
+    // A slow disk must not prevent a move: `demote` waits for as long as its checkpoint advances.
+    if (!checkpoint.advance() && !checkpoint.isOverdue()) {
+      return Readiness.notYet("it is writing a checkpoint");
+    }
+    return Readiness.READY;
+  }
+
+  /** Undoes the preparation, because the group stays. */
+  public Readiness cancel() {
+    new EarlyCheckpoint(pg).forget();
+    return Readiness.READY;
+  }
+}
