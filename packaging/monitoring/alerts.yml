@@ -134,6 +134,14 @@ groups:
         annotations:
           summary: "{{ $labels.replica }} is {{ $value | humanize }} behind in {{ $labels.group }}"
           description: "That is in bytes, or transactions for MariaDB. Check its disk and network."
+      # A standby can have received everything, and still be far behind in applying it.
+      - alert: KoiReplicaStale
+        expr: max by (job, group, replica) (koi_replica_lag_seconds) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.replica }} is {{ $value | humanizeDuration }} behind in {{ $labels.group }}"
+          description: "Its reads are that old, and a failover to it would wait. See `koi status`."
       - alert: KoiArchiverFailing
         expr: max by (job, group) (koi_group_archiver_failing) == 1
         for: 5m

@@ -79,12 +79,23 @@ tests:
         values: 10000000x12
       - series: koi_replica_lag{job="koi", group="earlier", replica="far"}
         values: 200000000x12
+      - series: koi_replica_lag_seconds{job="koi", group="small", replica="paused"}
+        values: 0+60x12
+      - series: koi_replica_lag_seconds{job="koi", group="small", replica="stopped"}
+        values: 0+60x12
+      - series: koi_replica_lag_seconds{job="koi", group="small", replica="current"}
+        values: 2x12
     promql_expr_test:
       - expr: count by (replica) (ALERTS{alertname="KoiReplicaLag", alertstate="firing"})
         eval_time: 10m
         exp_samples:
           - { labels: '{replica="stopped"}', value: 1 }
           - { labels: '{replica="far"}', value: 1 }
+      - expr: count by (replica) (ALERTS{alertname="KoiReplicaStale", alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{replica="stopped"}', value: 1 }
+          - { labels: '{replica="paused"}', value: 1 }
   # Each problem begins after 1 minute. Two nodes report the first one.
   - interval: 15s
     input_series:

@@ -180,7 +180,7 @@ class ReceiversTest(HttpCase):
         closed = {p["node"]: p for p in standby.status()["problems"] if p["code"] == "SHOP_CLOSED"}
         self.assertEqual("warning", closed[standby.name]["severity"])
         self.assertEqual(["koi restart shop"], closed[master.name]["commands"])
-        self.assertIn("closed [SHOP_CLOSED]", standby.koi("status").stdout)
+        self.assertRegex(standby.koi("status").stdout, r"closed\s+\(for\s[^)]+\)\s+\[SHOP_CLOSED\]")
 
         def await_call(line):
             demo.await_that(lambda: line in calls.read_text(), 60 + PATIENCE, line, 0.2)

@@ -7,6 +7,7 @@ import dev.koi.core.problem.ProblemDescription;
 import dev.koi.services.template.ProblemCatalog;
 import dev.koi.wire.api.ExitCode;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** {@code koi help CODE}: what a problem means, and what to do about it. */
 final class ProblemHelp {
@@ -17,17 +18,46 @@ final class ProblemHelp {
   static int print(String word, World world) {
     String code = word.replace("[", "").replace("]", "");
     List<ProblemDescription> all = ProblemCatalog.all();
+    if (word.equals("problems")) {
+      return list(all, world);
+    }
     for (ProblemDescription each : all) {
       if (each.code().equalsIgnoreCase(code)) {
         world.out().print(ProblemsText.describe(each, world.width()));
         return ExitCode.DONE;
       }
     }
-    String hint =
-        Closest.to(code, all.stream().map(ProblemDescription::code))
-            .map(meant -> "did you mean " + meant + "?")
-            .orElse("if a script of yours reports it, `koi status` shows its advice");
-    world.err().println("koi help: there is no problem code '" + code + "'; " + hint);
+    world.err().println("koi help: there is no problem code '" + code + "'; " + hint(code, all));
+    world.err().println("`koi help problems` lists the codes.");
     return ExitCode.USAGE;
+  }
+
+  private static int list(List<ProblemDescription> all, World world) {
+    int width = all.stream().mapToInt(each -> each.code().length()).max().orElse(0) + 2;
+    all.stream()
+        .map(
+            each -> each.code() + " ".repeat(width - each.code().length()) + each.severity().word())
+        .sorted()
+        .forEach(world.out()::println);
+    world.out().println("\n`koi help CODE` says what a problem means, and what to do about it.");
+    return ExitCode.DONE;
+  }
+
+  private static String hint(String code, List<ProblemDescription> all) {
+    if (code.startsWith("Koi")) {
+      return "for an alert, give its label `code`, or a code that `koi status` shows";
+    }
+    // The first word names the subject, so a code with another one is no help.
+    Stream<String> related =
+        all.stream()
+            .map(ProblemDescription::code)
+            .filter(known -> Closest.to(subject(code), Stream.of(subject(known))).isPresent());
+    return Closest.to(code, related)
+        .map(meant -> "did you mean " + meant + "?")
+        .orElse("if a script of yours reports it, `koi status` shows its advice");
+  }
+
+  private static String subject(String code) {
+    return code.split("_", 2)[0];
   }
 }

@@ -199,8 +199,8 @@ public final class PicocliModel {
     ParseResult named = parsed.subcommand();
     if (named != null && named.commandSpec().helpCommand()) {
       String topic = named.matchedPositionalValue(0, "");
-      // Each code of a problem has an underscore, and no command has one.
-      if (topic.contains("_")) {
+      // Each code of a problem has an underscore, and each alert begins with Koi. No command does.
+      if (topic.contains("_") || topic.startsWith("Koi") || topic.equals("problems")) {
         return problemHelp.applyAsInt(topic);
       }
     }

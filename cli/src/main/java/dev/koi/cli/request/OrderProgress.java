@@ -24,13 +24,14 @@ final class OrderProgress implements AutoCloseable {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** A line is printed again only after this time. */
+  /** The output is never silent for longer, and a line that was absent for so long is new again. */
   private static final Duration REPEAT = Duration.ofSeconds(15);
 
   private final String verb;
   private final @Nullable String node;
   private final PrintStream err;
-  private final Map<String, Duration> printed = new HashMap<>();
+  private final Map<String, Duration> seen = new HashMap<>();
+  private Duration lastOutput = Duration.ZERO;
   private @Nullable Thread thread;
   private boolean closed;
 
@@ -72,15 +73,23 @@ final class OrderProgress implements AutoCloseable {
             ? List.of(
                 "still waiting; no status: " + Words.oneLine(String.valueOf(status.message())))
             : ProgressText.lines(view, node);
-    printed.values().removeIf(at -> elapsed.minus(at).compareTo(REPEAT) >= 0);
+    seen.values().removeIf(at -> elapsed.minus(at).compareTo(REPEAT) >= 0);
     for (String line : lines) {
       // A problem that only counts up its seconds or attempts is not new.
-      if (printed.putIfAbsent(line.replaceAll("(?<= )\\d+", "#"), elapsed) == null) {
-        err.println("koi " + verb + " (" + elapsed.toSeconds() + " s): " + line);
+      if (seen.put(line.replaceAll("(?<= )\\d+", "#"), elapsed) == null) {
+        print(line, elapsed);
       }
+    }
+    if (elapsed.minus(lastOutput).compareTo(REPEAT) >= 0) {
+      print(lines.size() == 1 ? lines.getFirst() : "still waiting", elapsed);
     }
     err.flush();
     return true;
+  }
+
+  private void print(String line, Duration elapsed) {
+    err.println("koi " + verb + " (" + elapsed.toSeconds() + " s): " + line);
+    lastOutput = elapsed;
   }
 
   @Override

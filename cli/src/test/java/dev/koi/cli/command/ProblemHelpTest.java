@@ -25,4 +25,22 @@ class ProblemHelpTest {
     assertThat(run.code()).isEqualTo(ExitCode.USAGE);
     assertThat(run.err()).contains("did you mean WRITES_BLOCKED?");
   }
+
+  @Test
+  void allCodesAreListed() {
+    Run run = Run.koi("help", "problems");
+    assertThat(run.code()).isZero();
+    assertThat(run.out())
+        .containsPattern("(?m)^WRITES_BLOCKED +critical$")
+        .contains("LVM_POOL_FULL", "`koi help CODE`");
+  }
+
+  @Test
+  void anAlertOrAnUnknownCodeLeadsToTheList() {
+    assertThat(Run.koi("help", "KoiServiceUnusable").err())
+        .contains("label `code`", "`koi help problems`");
+    assertThat(Run.koi("help", "PROBE_FAILED").err())
+        .contains("`koi help problems`")
+        .doesNotContain("FENCE_FAILED");
+  }
 }

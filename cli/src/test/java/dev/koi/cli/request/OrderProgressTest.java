@@ -46,6 +46,24 @@ class OrderProgressTest {
   }
 
   @Test
+  void aLongWaitDoesNotRepeatItsList() {
+    Response waiting =
+        status(
+            null,
+            Problem.of(ProblemKind.UNCLASSIFIED_PROBLEM, "replay is paused", "b", "resume it"),
+            Problem.of(ProblemKind.MOVE_WAITING, "db waits to move", null, "wait"));
+    for (int second = 2; second < 40; second++) {
+      progress.show(waiting, Duration.ofSeconds(second));
+    }
+    assertThat(err.toString(UTF_8).lines())
+        .containsExactly(
+            "koi recover (2 s): b: replay is paused (next: resume it)",
+            "koi recover (2 s): db waits to move (next: wait)",
+            "koi recover (17 s): still waiting",
+            "koi recover (32 s): still waiting");
+  }
+
+  @Test
   void itIsNotSilentWhenNothingRuns() {
     progress.show(status(null), Duration.ofSeconds(2));
     assertThat(err.toString(UTF_8)).contains("no script is running; b is Live");

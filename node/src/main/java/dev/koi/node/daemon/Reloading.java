@@ -32,6 +32,10 @@ public final class Reloading {
 
   private static final int MAX_WARNINGS = 20;
 
+  private static final String SERVICE_CONF_HINT =
+      "\nAn edited service.conf needs no reload: koinode reads it at once, and `koi status` says if"
+          + " the change waits for a restart.";
+
   private final Self self;
   private final ConfigFiles files;
   private final Diary diary;
@@ -263,7 +267,8 @@ public final class Reloading {
     } else {
       files.unchanged(fresh);
     }
-    tell(taken(read), Response.done(text + warnings(fresh)));
+    String hint = changes.isEmpty() && groupNotes.isEmpty() ? SERVICE_CONF_HINT : "";
+    tell(taken(read), Response.done(text + hint + warnings(fresh)));
     return changes.isEmpty() ? null : fresh;
   }
 
@@ -304,9 +309,7 @@ public final class Reloading {
       said.add("  node.force_restart: " + OnReload.RESTART.words());
     }
     if (said.isEmpty()) {
-      return self.settings().name() + ": the configuration is unchanged in koi.conf\n"
-          + "An edited service.conf needs no reload: koinode reads it at once, and `koi status` says if"
-          + " the change waits for a restart.";
+      return self.settings().name() + ": the configuration is unchanged in koi.conf";
     }
     return self.settings().name() + ": the configuration is reloaded\n" + String.join("\n", said);
   }

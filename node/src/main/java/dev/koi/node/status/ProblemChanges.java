@@ -1,5 +1,6 @@
 package dev.koi.node.status;
 
+import dev.koi.core.event.Told;
 import dev.koi.core.event.What;
 import dev.koi.core.message.EventDetail;
 import dev.koi.core.message.Happening;
@@ -9,7 +10,11 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.problem.Severity;
 import dev.koi.wire.api.StatusView.Problem;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,22 +37,28 @@ final class ProblemChanges {
   /** The severity of each problem whose beginning was announced. */
   private final Map<Key, String> open = new LinkedHashMap<>();
 
+  /** When each problem was first seen. */
+  private final Map<Key, Instant> began = new HashMap<>();
+
   private Map<Key, Problem> previous = Map.of();
   private boolean sampled;
 
   /** Continues after the events of earlier leaders, which are given in their order. */
-  ProblemChanges(List<Happening> history) {
-    for (Happening each : history) {
+  ProblemChanges(List<Told> history) {
+    for (Told told : history) {
+      Happening each = told.happening();
       Key key = new Key(each.detail().code(), each.subject());
       if (each.what().equals(What.PROBLEM.word())) {
         open.put(key, Objects.requireNonNullElse(each.detail().reason(), ""));
+        began.putIfAbsent(key, told.when().date());
       } else if (each.what().equals(What.PROBLEM_ENDED.word())) {
         open.remove(key);
+        began.remove(key);
       }
     }
   }
 
-  List<Happening> update(List<Problem> problems) {
+  List<Happening> update(List<Problem> problems, Instant now) {
     Map<Key, Problem> current = new LinkedHashMap<>();
     problems.forEach(problem -> keys(problem).forEach(key -> current.putIfAbsent(key, problem)));
     List<Happening> events = new ArrayList<>();
@@ -70,9 +81,23 @@ final class ProblemChanges {
                     key.code() + node + ": " + problem.text()));
           }
         });
+    began.keySet().removeIf(key -> !current.containsKey(key) && !open.containsKey(key));
+    current.keySet().forEach(key -> began.putIfAbsent(key, now));
     previous = current;
     sampled = true;
     return events;
+  }
+
+  /** Adds the time when it was first seen. A notice often describes the set-up, and gets none. */
+  Problem dated(Problem problem) {
+    if (problem.since() != null || problem.notice()) {
+      return problem;
+    }
+    return keys(problem).stream()
+        .flatMap(key -> Stream.ofNullable(began.get(key)))
+        .min(Comparator.naturalOrder())
+        .map(time -> problem.withSince(time.truncatedTo(ChronoUnit.SECONDS)))
+        .orElse(problem);
   }
 
   private boolean isNews(Key key, Problem problem) {

@@ -1,13 +1,13 @@
 package dev.koi.node.status;
 
 import dev.koi.core.event.Timeline;
-import dev.koi.core.event.Told;
 import dev.koi.core.message.Happening;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.Chronicle;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Clock;
 import java.time.Duration;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the problems regularly while this node leads, and records their changes as events. */
@@ -39,6 +39,7 @@ public final class ProblemEvents {
   public void step(Moment now) {
     if (!cluster.leads()) {
       changes = null;
+      status.dateProblemsBy(UnaryOperator.identity());
       due = null;
     } else if (due == null) {
       due = now.plus(INTERVAL); // A new leader may have a failover to make first.
@@ -52,10 +53,10 @@ public final class ProblemEvents {
 
   private void sample(Moment now) {
     if (changes == null) {
-      changes =
-          new ProblemChanges(Timeline.of(chronicle.all()).stream().map(Told::happening).toList());
+      changes = new ProblemChanges(Timeline.of(chronicle.all()));
+      status.dateProblemsBy(changes::dated);
     }
-    for (Happening event : changes.update(status.problems(now))) {
+    for (Happening event : changes.update(status.problems(now), clock.wall())) {
       diary.info(event.why());
       chronicle.add(event);
     }

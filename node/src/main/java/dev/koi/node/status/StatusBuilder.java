@@ -45,6 +45,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,7 @@ public final class StatusBuilder {
   private final HealthMonitor health;
   private final PhaseTracker phases;
   private final BiFunction<GroupName, Moment, List<ProofView>> proofs;
+  private UnaryOperator<StatusView.Problem> dating = UnaryOperator.identity();
 
   /** With what drills have found about a group. */
   public StatusBuilder(
@@ -71,6 +73,11 @@ public final class StatusBuilder {
     this.clock = clock;
     this.phases = new PhaseTracker(cluster, clock);
     this.problems = new ProblemList(cluster, clock);
+  }
+
+  /** Only the leader watches the problems, and so knows when they began. */
+  void dateProblemsBy(UnaryOperator<StatusView.Problem> next) {
+    dating = next;
   }
 
   /** Notes when a phase begins; only what is looked at all the time can be dated. */
@@ -115,7 +122,7 @@ public final class StatusBuilder {
             term(now),
             electors(now),
             cluster.agreed().maintenance(),
-            problems(assessment, facts),
+            problems(assessment, facts).stream().map(dating).toList(),
             groups,
             nodes,
             cluster.agreed().level(),
@@ -138,6 +145,7 @@ public final class StatusBuilder {
     if (detailed) {
       Assessment.Facts facts = facts(names, now);
       found.addAll(withConsequences(problems.ofGroups(names, now), Assessment.of(facts), facts));
+      found.replaceAll(dating);
     }
     List<GroupsView.Entry> entries = new ArrayList<>();
     for (GroupName name : names) {

@@ -1,6 +1,7 @@
 package dev.koi.services.definition;
 
 import dev.koi.config.DefinedSettings;
+import dev.koi.config.DurationSlips;
 import dev.koi.config.info.Entries;
 import dev.koi.config.info.Entry;
 import dev.koi.services.ServiceKey;
@@ -17,7 +18,9 @@ final class MissingUnits {
     Stream<Entry> ofServices =
         definition.serviceEntries().stream()
             .filter(
-                entry -> ServiceKeys.named(entry.key()).filter(ServiceKey::isDuration).isPresent());
+                entry -> ServiceKeys.named(entry.key()).filter(ServiceKey::isDuration).isPresent())
+            // An implausible value is an error, which names the missing unit itself.
+            .filter(entry -> DurationSlips.find(entry.key(), Entries.text(entry)) == null);
     return Stream.concat(durations("", definition.entries()), ofServices)
         .filter(entry -> Entries.text(entry).matches("0*[1-9][0-9]*"))
         .map(

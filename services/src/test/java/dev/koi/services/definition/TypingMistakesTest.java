@@ -71,4 +71,9 @@ class TypingMistakesTest {
         .contains("c.conf:1:", "write 86400ms or 86400s");
     assertThat(parse(text.replace("86400", "86400ms")).warnings()).isEmpty();
   }
+
+  @Test
+  void aDurationThatTheNodesRefuseGetsNoWarningBesides() {
+    assertThat(parse("service s { template nginx status_timeout 30 }").warnings()).isEmpty();
+  }
 }
