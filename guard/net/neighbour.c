@@ -285,6 +285,44 @@ struct probe probe_for_owner(struct neighbour_sockets sockets, struct targets ta
   return search.outcome;
 }
 
+static bool also_has(struct neighbour_sockets sockets, const struct probe *answer, const struct ip *ip,
+    uint64_t nanos) {
+  struct target target = {.link = answer->target->link, .ip = *ip, .receiver = answer->mac};
+  return probe_targets(sockets, (struct targets){&target, 1}, nanos).result != PROBE_UNANSWERED;
+}
+
+/* Linux answers ARP for each of its addresses on all its interfaces, so two MAC addresses may be one host. */
+static bool may_be_one_host(struct neighbour_sockets sockets, const struct probe pair[2],
+    const struct ip *holder, uint64_t nanos) {
+  if (pair->target->ip.family != AF_INET) return false;
+  return holder->family != AF_INET
+      || (also_has(sockets, &pair[0], holder, nanos) && also_has(sockets, &pair[1], holder, nanos));
+}
+
+struct probe probe_for_rival(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos,
+    const struct ip *holder, struct probe *other) {
+  for (const struct target *target = targets.items; target < targets.items + targets.count; target++) {
+    if (send_message(sockets, target, false)) continue;
+    return (struct probe){.result = PROBE_FAILED, .target = target};
+  }
+  struct probe (*pairs)[2] = new_array(targets.count, sizeof *pairs);
+  uint64_t end = read_clock(CLOCK_MONOTONIC) + nanos;
+  for (size_t left = MOST_ANSWERS * targets.count; left > 0; left--) {
+    struct probe answer = await_claim(sockets, targets, end);
+    if (answer.result != PROBE_ANSWERED) break;
+    struct probe *pair = pairs[answer.target - targets.items];
+    pair[pair->target != NULL && memcmp(pair->mac, answer.mac, MAC_SIZE) != 0] = answer;
+  }
+  struct probe outcome = {.result = PROBE_UNANSWERED};
+  for (size_t i = 0; i < targets.count && outcome.result == PROBE_UNANSWERED; i++) {
+    if (pairs[i][1].target == NULL || may_be_one_host(sockets, pairs[i], holder, nanos)) continue;
+    outcome = pairs[i][0];
+    *other = pairs[i][1];
+  }
+  free(pairs);
+  return outcome;
+}
+
 const char *answering_mac(const struct probe *probe, char text[MAC_TEXT_SIZE]) {
   const unsigned char *m = probe->mac;
   snprintf(text, MAC_TEXT_SIZE, "%02x:%02x:%02x:%02x:%02x:%02x", m[0], m[1], m[2], m[3], m[4], m[5]);

@@ -43,6 +43,11 @@ struct probe probe_until_unanswered(struct neighbour_sockets sockets, struct tar
    answer, this takes up to four times `nanos`. */
 struct probe probe_for_owner(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos);
 
+/* Asks once for addresses that one host has, and counts as answered only if a second host does too. `holder`
+   is another IPv4 address of the first one, or has family 0. `other` gets the second of the two answers. */
+struct probe probe_for_rival(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos,
+    const struct ip *holder, struct probe *other);
+
 /* The MAC address of the host that answered, as text. */
 enum { MAC_TEXT_SIZE = 3 * MAC_SIZE };
 const char *answering_mac(const struct probe *probe, char text[MAC_TEXT_SIZE]);

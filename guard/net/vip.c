@@ -77,7 +77,7 @@ static struct targets targets_of(const struct vip *vip, bool only_missing) {
   return targets;
 }
 
-static bool probe_for_duplicates(struct neighbour_sockets sockets, struct targets targets, bool early) {
+static bool read_probe_time(struct targets targets, uint64_t *nanos) {
   const char *setting = getenv("KOI_VIP_PROBE_MS");
   char *end = "";
   long millis = setting == NULL ? PROBE_MS : strtol(setting, &end, 10);
@@ -85,15 +85,24 @@ static bool probe_for_duplicates(struct neighbour_sockets sockets, struct target
     return report(targets.items[0].name, "KOI_VIP_PROBE_MS is '%s': expected 0 to %d", setting,
         LONGEST_PROBE_MS);
   }
-  if (millis == 0) return true;
-  uint64_t nanos = (uint64_t) millis * MILLI;
-  struct probe probe = early ? probe_until_unanswered(sockets, targets, nanos, EARLY_REPEATS)
-      : probe_for_owner(sockets, targets, nanos);
+  *nanos = (uint64_t) millis * MILLI;
+  return true;
+}
+
+static bool require_unanswered(struct probe probe) {
   if (probe.result == PROBE_FAILED) return report_errno(probe.target->name, "probe for duplicates");
   if (probe.result == PROBE_UNANSWERED) return true;
   char mac[MAC_TEXT_SIZE];
   return report(probe.target->name, "already in use on %s by the host with MAC address %s",
       probe.target->link->name, answering_mac(&probe, mac));
+}
+
+static bool probe_for_duplicates(struct neighbour_sockets sockets, struct targets targets, bool early) {
+  uint64_t nanos = 0;
+  if (!read_probe_time(targets, &nanos)) return false;
+  if (nanos == 0) return true;
+  return require_unanswered(early ? probe_until_unanswered(sockets, targets, nanos, EARLY_REPEATS)
+      : probe_for_owner(sockets, targets, nanos));
 }
 
 static bool require_unused(const struct vip *vip, struct neighbour_sockets sockets) {
@@ -247,6 +256,47 @@ static int run_removal(const struct vip_config *config, bool all_valid) {
 
 static int check(struct vip *vip) { return read_node(vip, true) && place_all(vip, false) ? DONE : FAILED; }
 
+/* Runs a probe for these targets, unless probes are turned off, and frees them. */
+static int run_probe(struct targets targets,
+    bool (*probe)(struct neighbour_sockets, struct targets, uint64_t nanos)) {
+  uint64_t nanos = 0;
+  bool passed = targets.count == 0 || read_probe_time(targets, &nanos);
+  if (nanos > 0) {
+    struct neighbour_sockets sockets;
+    passed = open_neighbour_sockets(targets, &sockets) ? probe(sockets, targets, nanos)
+        : report_errno(targets.items[0].name, "probe for duplicates");
+    close_neighbour_sockets(sockets);
+  }
+  free(targets.items);
+  return passed ? DONE : FAILED;
+}
+
+static bool print_taken(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos) {
+  struct probe probe = probe_for_owner(sockets, targets, nanos);
+  if (!require_unanswered(probe) && probe.result == PROBE_ANSWERED) {
+    printf("KOI_TAKEN %s %s\n", probe.target->name, last_report());
+  }
+  return probe.result != PROBE_FAILED;
+}
+
+static bool require_no_rival(struct neighbour_sockets sockets, struct targets targets, uint64_t nanos) {
+  const char *text = getenv("KOI_MASTER_ADDRESS");
+  struct ip master;
+  if (text == NULL || !parse_ip(text, &master)) master = (struct ip){0};
+  struct probe other = {0}, probe = probe_for_rival(sockets, targets, nanos, &master, &other);
+  if (probe.result != PROBE_ANSWERED) return require_unanswered(probe);
+  char first[MAC_TEXT_SIZE], second[MAC_TEXT_SIZE];
+  return report(probe.target->name, "another host besides the master has it: the MAC addresses %s and %s "
+      "both answer on %s", answering_mac(&probe, first), answering_mac(&other, second),
+      probe.target->link->name);
+}
+
+/* Checks that `promote` would work here once the master has given the addresses up. */
+static int check_successor(struct vip *vip) {
+  if (!read_node(vip, true) || !place_all(vip, true)) return FAILED;
+  return run_probe(targets_of(vip, true), require_no_rival);
+}
+
 /* Prints what `check` accepts, but what an administrator should know before the addresses come into use. */
 static int review(struct vip *vip) {
   if (check(vip) != DONE) return FAILED;
@@ -263,16 +313,7 @@ static int review(struct vip *vip) {
     if (targets.items[i].link->up) targets.items[reachable++] = targets.items[i];
   }
   targets.count = reachable;
-  struct neighbour_sockets sockets;
-  bool opened = open_neighbour_sockets(targets, &sockets)
-      || report_errno(targets.items[0].name, "probe for duplicates");
-  if (!opened || (targets.count > 0 && !probe_for_duplicates(sockets, targets, false))) {
-    printf("the group could be left without a master, because a promotion would fail at %s\n",
-        last_report());
-  }
-  close_neighbour_sockets(sockets);
-  free(targets.items);
-  return DONE;
+  return run_probe(targets, print_taken);
 }
 
 struct holdings { bool any, all; };
@@ -422,7 +463,7 @@ static int watch(struct vip *vip) {
 static int run_verb(const char *verb, const struct vip_config *config) {
   static const struct { const char *name; int (*run)(struct vip *); } verbs[] = {
       {"promote", promote}, {"status", status}, {"monitor", monitor}, {"watch", watch}, {"check", check},
-      {"probe", probe_early}, {"review", review},
+      {"probe", probe_early}, {"review", review}, {"successor", check_successor},
   };
   for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++) {
     if (strcmp(verb, verbs[i].name) != 0) continue;
@@ -432,8 +473,8 @@ static int run_verb(const char *verb, const struct vip_config *config) {
     return code;
   }
   report(config->addresses[0].text,
-      "unknown action '%s': expected promote, demote, stop, status, monitor, watch, check, review or probe",
-      verb);
+      "unknown action '%s': expected promote, demote, stop, status, monitor, watch, check, review, successor "
+      "or probe", verb);
   return USAGE;
 }
 

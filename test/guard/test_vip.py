@@ -260,12 +260,30 @@ class NeighboursTest(VipCase):
         for taken in ("10.9.0.1", "fd00::1"):
             review = self.vip("b", "review", taken)
             self.assert_says(review, 0, f"MAC address {self.mac('a')}")
-            self.assert_says(review, 0, "left without a master")
+            self.assert_says(review, 0, f"KOI_TAKEN {taken} {taken}: already in use")
         for address, prefix in ((f"{V4}/2", 24), (f"{V4}/28", 24), ("10.8.0.5/8", 24), (f"{V6}/48", 64)):
             self.assert_says(self.vip("b", "review", address, "lan"), 0, f"whose subnet is a /{prefix}")
         for address in (V4, f"{V4}/24", f"{V4}/32", "10.8.0.5/28", f"{V6}/64", f"{V6}/128"):
             self.assertEqual((0, ""), self.vip("b", "review", address, "lan"))
         self.assertEqual([], self.addresses("b"))
+
+    def test_a_successor_tells_a_stranger_from_the_master_and_its_second_interface(self):
+        def ask(address, millis=21):
+            variables = ("KOI_MASTER_ADDRESS=10.9.0.1", f"KOI_VIP_PROBE_MS={millis}")
+            return self.on("b", "env", *variables, self.binary, "vip", "successor", address)
+
+        for address, flags in ((V4, ""), (V6, "nodad")):
+            self.succeed("a", "promote", address)
+            self.assertEqual((0, ""), ask(address))
+            self.ip("client", f"address add {address} dev lan {flags}")
+            self.assert_says(ask(address), 1, self.mac("client"))
+            self.assertEqual((0, ""), ask(address, 0))
+        self.ip("client", f"address delete {V4}/32 dev lan")
+        self.ip("a", "link add second link lan up type macvlan")
+        self.assertEqual((0, ""), ask(V4))
+        self.assertEqual([], self.addresses("b"))
+        self.network.disable("b", "lan")
+        self.assert_says(ask(V4), 1, "lan")
 
     def test_a_duplicate_with_the_same_mac_address_is_refused(self):
         self.ip("b", f"link set lan address {self.mac('a')}")

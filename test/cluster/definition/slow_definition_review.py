@@ -2,6 +2,7 @@
 
 from definition_case import DefinitionCase, witness
 
+from harness.machines import now
 from harness.network import run
 from harness.versions import HANDOVER_LEASE
 
@@ -18,12 +19,25 @@ class ReviewTest(DefinitionCase):
     def warnings(self, text):
         return "\n".join(self.apply(witness() + text, "--dry-run")["warnings"])
 
-    def test_a_dry_run_names_a_strangers_address_and_a_wrong_prefix(self):
+    def test_a_strangers_address_stops_no_master_and_a_wrong_prefix_is_named(self):
         network = self.site.network
         network.connect("stranger", "lan", f"{STRANGER}/24")
         mac = run("ip", "-n", network.machine("stranger"), "-brief", "link", "show", "lan").split()[2]
-        self.begin_with(witness() + vip(f"{HELD}/24"))
-        self.assertRegex(self.warnings(vip(STRANGER)), f"on a, b, c: caution: .*{STRANGER}.*{mac}")
+        master = self.begin_with(witness() + vip(f"{HELD}/24"))
+        begin = now()
+        for words in (["--dry-run"], [], ["--yes"]):
+            refusal = self.apply(witness() + vip(f"{STRANGER}/24"), *words, code=1)
+            self.assertRegex(refusal["message"], f"service vip on a, b, c: {STRANGER}.*{mac}")
+            self.assertEqual([], refusal["warnings"])
+
+        successor = self.site.others(master)[0]
+        run("ip", "-n", network.machine("stranger"), "address", "add", f"{HELD}/32", "dev", "lan")
+        moved = successor.koi("move", "default", successor.name)
+        self.assertRegex(moved.stdout, f"(?s){master} stays master.*{HELD}.*{mac}")
+        self.assertEqual([], self.actions(begin, "demote"))
+        run("ip", "-n", network.machine("stranger"), "address", "delete", f"{HELD}/32", "dev", "lan")
+        self.obeyed(successor, "move", "default", successor.name)
+
         self.assertRegex(self.warnings(vip(f"{HELD}/2")), r"^on a, b, c: caution: .*is a /24.*$")
         for harmless in (vip("10.9.0.101/24"), vip(HELD), vip(STRANGER, "probe_time 0")):
             self.assertEqual("", self.warnings(harmless))
@@ -34,6 +48,8 @@ class ReviewTest(DefinitionCase):
         self.apply(witness() + group.replace("RUNNERS", "a, b"))
         self.eventually(lambda: self.site.network.reaches("client", "10.9.0.102"), "web has its address")
         self.assertEqual("", self.warnings(group.replace("RUNNERS", "a, b, c")))
+        renamed = group.replace("web", "shop").replace("RUNNERS", "c")
+        self.assertRegex(self.warnings(renamed), "on c: caution: .*already in use")
 
     def test_a_dry_run_names_a_missing_watchdog(self):
         self.begin_with(witness())

@@ -116,27 +116,6 @@ public final class ServiceChecks {
     };
   }
 
-  /**
-   * Names the prefixes that do not fit their interfaces, and the first address that another host
-   * answers for within {@code probeTime}. With a time of zero, nothing is sent.
-   *
-   * @throws IOException if the addresses cannot be examined
-   */
-  public List<String> reviewAddresses(List<VipAddress> addresses, Duration probeTime)
-      throws IOException {
-    if (guard == null || addresses.isEmpty()) {
-      return List.of();
-    }
-    List<String> command = new ArrayList<>(List.of(guard.toString()));
-    command.addAll(NetworkArguments.of(new ServiceType.Vip(addresses, List.of(), null), "review"));
-    CommandOutput output =
-        CommandOutput.of(command, Map.of("KOI_VIP_PROBE_MS", Long.toString(probeTime.toMillis())));
-    if (output.exitCode() != 0) {
-      throw new IOException(output.cause());
-    }
-    return output.out().lines().toList();
-  }
-
   /** koi-guard begins its message with the address or route that it is about. */
   private static Mistake locate(ServiceConf conf, ServiceType.Vip vip, String text) {
     for (VipAddress address : vip.addresses()) {

@@ -6,6 +6,7 @@ import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.ServiceChange;
+import dev.koi.core.rollout.TakenAddress;
 import dev.koi.core.rollout.Target;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
@@ -45,6 +46,9 @@ final class SimCopy {
 
   /** Whether every revision fails its check on this machine. */
   boolean refuses;
+
+  /** The addresses that its checks find in use. */
+  List<TakenAddress> taken = List.of();
 
   /** A copy that can open these definitions. */
   SimCopy(
@@ -183,7 +187,7 @@ final class SimCopy {
     GroupLayout layout = hasSettings(wanted) ? null : wanted.layout();
     NodePlan.Reload reload = layout == null ? NodePlan.Reload.NONE : NodePlan.Reload.GROUPS;
     return new DefinitionCopy.Planned(
-        new NodePlan(revision, reload, List.of(), groups, List.of(), List.of()),
+        new NodePlan(revision, reload, List.of(), groups, List.of(), List.of(), taken),
         writtenBy.entrySet().stream()
             .filter(group -> target.token() != 0 && group.getValue() == target.token())
             .map(Map.Entry::getKey)

@@ -77,7 +77,12 @@ final class SimProbes {
         Consumer<ProbeCall.Result> end =
             result -> {
               if (running.remove(ticket) && node.runs(daemon)) {
-                daemon.deliver(new Event.Probed(ticket, result));
+                daemon.deliver(
+                    new Event.Probed(
+                        ticket,
+                        call.services().isEmpty()
+                            ? result
+                            : result.of(call.services().getLast().name())));
               }
             };
         stage.after(chance.millis(10, 80), () -> perform(ticket, node, call, end));

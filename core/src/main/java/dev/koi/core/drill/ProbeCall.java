@@ -74,6 +74,7 @@ public record ProbeCall(
    * @param written whether a test write was acknowledged
    * @param found the least number of entries that a service has counted; null if none has
    * @param awaited what a move should wait for, as {@code allow} or {@code prepare} has named it
+   * @param failed the service that the failure is of; null if that is not known
    */
   public record Result(
       @Nullable String failure,
@@ -81,10 +82,22 @@ public record ProbeCall(
       boolean written,
       @Nullable Long found,
       @Nullable String newestCommit,
-      List<String> awaited) {
+      List<String> awaited,
+      @Nullable ServiceName failed) {
 
     public Result {
       awaited = List.copyOf(awaited);
+    }
+
+    /** Of one service. */
+    public Result(
+        @Nullable String failure,
+        boolean probed,
+        boolean written,
+        @Nullable Long found,
+        @Nullable String newestCommit,
+        List<String> awaited) {
+      this(failure, probed, written, found, newestCommit, awaited, null);
     }
 
     /** Of a call that names nothing to wait for. */
@@ -95,6 +108,13 @@ public record ProbeCall(
         @Nullable Long found,
         @Nullable String newestCommit) {
       this(failure, probed, written, found, newestCommit, List.of());
+    }
+
+    /** Attributes the failure, if there is one. */
+    public Result of(ServiceName service) {
+      return failure == null
+          ? this
+          : new Result(failure, probed, written, found, newestCommit, awaited, service);
     }
 
     public static Result waiting(String what) {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision the highest revision that the node has begun to install
  * @param keys the settings that change, for people
  * @param errors why the node cannot do it
+ * @param taken only the leader can tell whether these are errors; each is also among the warnings
  */
 public record NodePlan(
     long revision,
@@ -17,7 +18,8 @@ public record NodePlan(
     List<String> keys,
     List<GroupChange> groups,
     List<Finding> errors,
-    List<String> warnings) {
+    List<String> warnings,
+    List<TakenAddress> taken) {
 
   /**
    * Begins a warning about which a user on a terminal is asked. It is part of the text, so that an
@@ -52,17 +54,18 @@ public record NodePlan(
     groups = List.copyOf(groups);
     errors = List.copyOf(errors);
     warnings = List.copyOf(warnings);
+    taken = taken == null ? List.of() : List.copyOf(taken); // An older node sends none.
   }
 
   /** A plan that only changes services. */
   public static NodePlan of(long revision, List<GroupChange> groups) {
-    return new NodePlan(revision, Reload.NONE, List.of(), groups, List.of(), List.of());
+    return new NodePlan(revision, Reload.NONE, List.of(), groups, List.of(), List.of(), List.of());
   }
 
   /** The plan of a node that cannot make one. */
   public static NodePlan refused(long revision, String why) {
     List<Finding> errors = List.of(new Finding("", why));
-    return new NodePlan(revision, Reload.NONE, List.of(), List.of(), errors, List.of());
+    return new NodePlan(revision, Reload.NONE, List.of(), List.of(), errors, List.of(), List.of());
   }
 
   public boolean isEmpty() {
@@ -86,11 +89,11 @@ public record NodePlan(
   /** What is left when this group is done. */
   public NodePlan without(GroupName group) {
     List<GroupChange> left = groups.stream().filter(c -> !c.group().equals(group)).toList();
-    return new NodePlan(revision, settings, keys, left, errors, warnings);
+    return new NodePlan(revision, settings, keys, left, errors, warnings, taken);
   }
 
   /** What is left when the settings are done. */
   public NodePlan withoutSettings() {
-    return new NodePlan(revision, Reload.NONE, List.of(), groups, errors, warnings);
+    return new NodePlan(revision, Reload.NONE, List.of(), groups, errors, warnings, taken);
   }
 }

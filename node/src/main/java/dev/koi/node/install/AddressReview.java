@@ -1,18 +1,19 @@
 package dev.koi.node.install;
 
 import dev.koi.core.name.GroupName;
+import dev.koi.core.rollout.TakenAddress;
 import dev.koi.core.service.ImpliedLeftovers;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.service.VipAddress;
-import dev.koi.services.ServiceChecks;
+import dev.koi.services.AddressChecks;
 import dev.koi.services.definition.RenderedService;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,12 +31,12 @@ final class AddressReview {
   private final Set<String> held = new HashSet<>();
 
   /** All services are probed together, because a definition may add hundreds. */
-  private final Map<Duration, List<VipAddress>> byProbeTime = new TreeMap<>();
+  private final Map<Duration, Map<VipAddress, ServicePlan>> byProbeTime = new TreeMap<>();
 
   private AddressReview() {}
 
-  /** Adds what it finds to the plan's warnings. */
-  static void run(CopyPlan plan, ServiceChecks machine) throws IOException {
+  /** Adds what it finds to the plan. */
+  static void run(CopyPlan plan) throws IOException {
     AddressReview review = new AddressReview();
     var running = plan.node.running().configuration();
     Map<GroupName, Path> folders = plan.node.folders(running);
@@ -51,16 +52,34 @@ final class AddressReview {
         boolean runsElsewhere =
             !folders.containsKey(service.group())
                 && running.groups().sections().containsKey(service.group());
-        review.noteWanted(vip, runsElsewhere);
+        review.noteWanted(service, vip, runsElsewhere);
       }
     }
-    for (Map.Entry<Duration, List<VipAddress>> batch : review.byProbeTime.entrySet()) {
+    for (var batch : review.byProbeTime.entrySet()) {
       try {
-        machine.reviewAddresses(batch.getValue(), batch.getKey()).forEach(plan::caution);
+        examine(plan, batch.getValue(), batch.getKey());
       } catch (IOException e) {
         plan.warnings.add("the new addresses were not checked: " + e.getMessage());
       }
     }
+  }
+
+  private static void examine(
+      CopyPlan plan, Map<VipAddress, ServicePlan> addresses, Duration probeTime)
+      throws IOException {
+    AddressChecks.Review found =
+        new AddressChecks(plan.node.guard()).review(List.copyOf(addresses.keySet()), probeTime);
+    found.misfits().forEach(plan::caution);
+    addresses.forEach(
+        (address, service) -> {
+          String cause = found.taken().get(address.cidr());
+          if (cause != null) {
+            var taken =
+                new TakenAddress(service.group(), service.change().service(), address.key(), cause);
+            plan.taken.add(taken);
+            plan.caution(taken.caution());
+          }
+        });
   }
 
   private void noteInstalled(ServiceOptions options) {
@@ -73,13 +92,13 @@ final class AddressReview {
   }
 
   /** A new runner of a group cannot tell the group's master from a stranger, and sends no probe. */
-  private void noteWanted(ServiceType.Vip vip, boolean runsElsewhere) {
+  private void noteWanted(ServicePlan service, ServiceType.Vip vip, boolean runsElsewhere) {
     Duration own = vip.probeTime() == null ? PROBE_TIME : vip.probeTime();
     for (VipAddress address : vip.addresses()) {
       if (!unchanged.contains(address)) {
         boolean probes = !runsElsewhere && !own.isZero() && !held.contains(address.key());
         Duration time = probes ? Collections.max(List.of(own, PROBE_TIME)) : Duration.ZERO;
-        byProbeTime.computeIfAbsent(time, _ -> new ArrayList<>()).add(address);
+        byProbeTime.computeIfAbsent(time, _ -> new LinkedHashMap<>()).put(address, service);
       }
     }
   }

@@ -6,6 +6,7 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.ServiceChange;
+import dev.koi.core.rollout.TakenAddress;
 import dev.koi.core.rollout.Target;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.services.ServiceMarker;
@@ -41,6 +42,7 @@ final class CopyPlan {
   final List<ServicePlan> services = new ArrayList<>();
   final List<NodePlan.Finding> errors = new ArrayList<>();
   final List<String> warnings = new ArrayList<>();
+  final List<TakenAddress> taken = new ArrayList<>();
 
   /** Of the groups that the node runs with the new settings. */
   final SortedMap<GroupName, Path> folders;
@@ -79,9 +81,9 @@ final class CopyPlan {
     ServiceRenderer renderer = new ServiceRenderer(node.planner(settings.configuration()));
     for (Map.Entry<GroupName, Path> group : all.entrySet()) {
       // A removed group's folder may be another group's by now.
-      boolean taken =
+      boolean reused =
           !folders.containsKey(group.getKey()) && folders.containsValue(group.getValue());
-      if (filter.test(group.getKey()) && !taken) {
+      if (filter.test(group.getKey()) && !reused) {
         compare(
             group.getKey(),
             group.getValue(),
@@ -170,7 +172,8 @@ final class CopyPlan {
                 .limit(MAX_NOTES)
                 .map(error -> new NodePlan.Finding(error.place(), shown.apply(error.text())))
                 .toList(),
-            warnings.stream().distinct().limit(MAX_NOTES).map(shown).toList());
+            warnings.stream().distinct().limit(MAX_NOTES).map(shown).toList(),
+            taken.stream().limit(MAX_NOTES).toList());
     boolean reloads = settings.reload() != NodePlan.Reload.NONE;
     return new DefinitionCopy.Planned(
         plan, List.copyOf(changed), reloads ? settings.configuration().groups() : null);

@@ -40,7 +40,8 @@ final class DrillPlan {
     if (check && plan.drill.stage() == Drill.Stage.SETUP) {
       plan.check();
     }
-    return new NodePlan(0, NodePlan.Reload.NONE, List.of(), List.of(), plan.errors, plan.warnings);
+    return new NodePlan(
+        0, NodePlan.Reload.NONE, List.of(), List.of(), plan.errors, plan.warnings, List.of());
   }
 
   private void check() throws IOException {

@@ -121,7 +121,7 @@ final class HandBack {
         errors.add(new NodePlan.Finding(group + "/" + name, String.valueOf(e.getMessage())));
       }
     }
-    return new NodePlan(0, NodePlan.Reload.NONE, List.of(), changes, errors, reports);
+    return new NodePlan(0, NodePlan.Reload.NONE, List.of(), changes, errors, reports, List.of());
   }
 
   static void carryOut(LocalNode node, Target target) throws IOException {

@@ -55,7 +55,8 @@ final class OperationPlan {
         }
       }
     }
-    return new NodePlan(0, NodePlan.Reload.NONE, List.of(), plan.groups, plan.errors, plan.notes);
+    return new NodePlan(
+        0, NodePlan.Reload.NONE, List.of(), plan.groups, plan.errors, plan.notes, List.of());
   }
 
   private @Nullable InstalledService find(GroupName group, Path folder) throws IOException {

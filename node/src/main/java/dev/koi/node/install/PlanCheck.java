@@ -80,7 +80,7 @@ final class PlanCheck {
         check.lostStorage();
       }
       if (plan.errors.isEmpty() && plan.target.mode() == Target.Mode.ROLL_OUT) {
-        AddressReview.run(plan, check.machine);
+        AddressReview.run(plan);
         new PromiseReview(plan, check.machine).run();
       }
     } catch (TemplateException e) {

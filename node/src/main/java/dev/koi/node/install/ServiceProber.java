@@ -5,11 +5,13 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.service.Probing;
 import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.ServiceType;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Prober;
 import dev.koi.node.real.BackgroundThreads;
 import dev.koi.node.real.ImmediateExit;
+import dev.koi.services.AddressChecks;
 import dev.koi.services.ServiceUser;
 import dev.koi.services.definition.ServiceScript;
 import java.io.IOException;
@@ -45,6 +47,7 @@ public final class ServiceProber implements Prober, AutoCloseable {
 
   private final Supplier<NodeName> node;
   private final @Nullable Path guard;
+  private final AddressChecks addresses;
   private final Consumer<Event> inbox;
 
   /** Also the lock that keeps a late discard away from the next restore. */
@@ -58,6 +61,7 @@ public final class ServiceProber implements Prober, AutoCloseable {
     this.unfinished = new UnfinishedRestores(stateDir);
     this.node = node;
     this.guard = ServiceUser.named(null).guard();
+    this.addresses = new AddressChecks(guard);
     this.inbox = inbox;
   }
 
@@ -142,20 +146,22 @@ public final class ServiceProber implements Prober, AutoCloseable {
       }
       all =
           new ProbeCall.Result(
-              one.failure() == null ? null : service.name() + ": " + one.failure(),
-              all.probed() || one.probed(),
-              all.written() || one.written(),
-              Stream.of(all, one)
-                  .flatMap(each -> Stream.ofNullable(each.found()))
-                  .min(Long::compare)
-                  .orElse(null),
-              one.newestCommit() == null ? all.newestCommit() : one.newestCommit(),
-              Stream.concat(
-                      all.awaited().stream(),
-                      one.awaited().stream()
-                          .map(
-                              what -> call.step().prepares() ? service.name() + ": " + what : what))
-                  .toList());
+                  one.failure() == null ? null : service.name() + ": " + one.failure(),
+                  all.probed() || one.probed(),
+                  all.written() || one.written(),
+                  Stream.of(all, one)
+                      .flatMap(each -> Stream.ofNullable(each.found()))
+                      .min(Long::compare)
+                      .orElse(null),
+                  one.newestCommit() == null ? all.newestCommit() : one.newestCommit(),
+                  Stream.concat(
+                          all.awaited().stream(),
+                          one.awaited().stream()
+                              .map(
+                                  what ->
+                                      call.step().prepares() ? service.name() + ": " + what : what))
+                      .toList())
+              .of(service.name());
       // A later service must not pause its clients while an earlier one is not ready.
       if (all.failure() != null
           || (call.step() == ProbeCall.Step.MASTER && !all.awaited().isEmpty())) {
@@ -199,6 +205,13 @@ public final class ServiceProber implements Prober, AutoCloseable {
   }
 
   private ProbeCall.Result prepare(ProbeCall call, ProbeCall.Service service) throws IOException {
+    if (call.step() == ProbeCall.Step.SUCCESSOR
+        && service.options().type() instanceof ServiceType.Vip vip) {
+      addresses.requireTakeover(vip, service.options().environment(), call.address());
+      if (service.options().prepareTimeout().isZero()) {
+        return NOTHING;
+      }
+    }
     if (!has(service, ServiceOptions.PREPARE)) {
       return ProbeCall.Result.failed(
           Path.of(service.folder(), ServiceOptions.PREPARE) + " is missing or not executable");

@@ -14,6 +14,7 @@ import dev.koi.core.rollout.PriorFault;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.RolloutPreview;
 import dev.koi.core.rollout.RolloutStep;
+import dev.koi.core.rollout.TakenAddress;
 import dev.koi.core.rollout.Target;
 import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Judges a proposed change by the plans of all nodes that are heard. */
@@ -100,6 +102,7 @@ final class ChangeReview {
       checkRestart(empty);
       checkMaintenance(empty);
       checkRestartOfDaemons();
+      plans.forEach(this::checkAddresses);
     }
     noteAbsent(members);
     if (!errors.isEmpty()) {
@@ -186,6 +189,24 @@ final class ChangeReview {
         .filter(at.agreed()::maintenance)
         .forEach(
             group -> error("group " + group + " or its master is in maintenance: end that first"));
+  }
+
+  private void checkAddresses(NodeId node, NodePlan plan) {
+    for (TakenAddress taken : plan.taken()) {
+      if (taken.refuses(at.agreed().group(taken.group()), resources())) {
+        String name = at.heard().nameOf(node, at.agreed()).text();
+        note(errors, name, taken.error().place(), taken.error().text());
+        warnings.remove(List.of("", NodePlan.CAUTION + taken.caution()));
+      }
+    }
+  }
+
+  private Set<String> resources() {
+    return at.heard().fresh(at.now(), at.settings().patience()).stream()
+        .flatMap(peer -> Stream.ofNullable(peer.report()))
+        .flatMap(report -> report.groups().stream())
+        .flatMap(group -> group.resources().stream())
+        .collect(Collectors.toSet());
   }
 
   /** Together they could move a master twice. */

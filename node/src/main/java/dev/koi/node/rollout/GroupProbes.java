@@ -5,6 +5,7 @@ import dev.koi.core.drill.ProbeCall;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.service.Probing;
+import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
 import dev.koi.node.port.Entropy;
@@ -58,6 +59,18 @@ public final class GroupProbes {
     return services(group).stream()
         .filter(service -> service.options().prepareTimeout().isPositive())
         .toList();
+  }
+
+  /** The same and the virtual IPs, which koi checks by itself. */
+  List<ProbeCall.Service> checkedOnSuccessor(GroupName group) {
+    return prober == null
+        ? List.of()
+        : services(group).stream()
+            .filter(
+                service ->
+                    service.options().prepareTimeout().isPositive()
+                        || service.options().type() instanceof ServiceType.Vip)
+            .toList();
   }
 
   /** False while a daemon that has just started has not read them. */

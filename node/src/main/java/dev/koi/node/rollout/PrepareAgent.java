@@ -115,7 +115,7 @@ public final class PrepareAgent {
           group,
           job,
           isOwn(job) ? ProbeCall.Step.MASTER : ProbeCall.Step.SUCCESSOR,
-          probes.preparing(group),
+          isOwn(job) ? probes.preparing(group) : probes.checkedOnSuccessor(group),
           now);
     }
   }
@@ -135,6 +135,10 @@ public final class PrepareAgent {
 
   private void launch(
       GroupName group, Job job, ProbeCall.Step step, List<ProbeCall.Service> services, Moment now) {
+    if (services.isEmpty()) {
+      ended(group, job, new ProbeCall.Result(null, false, false, null, null), now);
+      return;
+    }
     String address = Objects.requireNonNullElse(probes.addressOf(job.master, now), "");
     String master = cluster.nameOf(job.master).text();
     job.due = null;

@@ -45,7 +45,7 @@ public final class ProbeMonitor {
     private @Nullable Long use;
     private @Nullable Long setup;
 
-    /** It is null if several services are probed, since they share one result. */
+    /** The service whose failure is reported. */
     private @Nullable ServiceName service;
 
     /** Null once the setup has succeeded in this epoch. */
@@ -132,7 +132,6 @@ public final class ProbeMonitor {
             .flatMap(probing -> Stream.ofNullable(probing.interval()))
             .min(Comparator.naturalOrder())
             .orElse(SETUP_RETRY);
-    one.service = services.size() == 1 ? services.getFirst().name() : null;
     one.moves = settings.stream().allMatch(Probing::moves);
     GroupState state = cluster.agreed().group(group);
     Holder holder = Objects.requireNonNull(state.holder());
@@ -167,6 +166,9 @@ public final class ProbeMonitor {
       if (one.use != null && one.use == event.ticket()) {
         one.use = null;
         one.lacksProbe = !result.probed();
+        if (one.watch.failure() == null) {
+          one.service = result.failed();
+        }
         one.watch.ended(result.failure(), one.interval, now);
       } else if (one.setup != null && one.setup == event.ticket()) {
         one.setup = null;

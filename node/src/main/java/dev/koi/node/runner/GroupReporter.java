@@ -10,6 +10,7 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.replica.StandbyState;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.runner.ScriptDigests;
+import dev.koi.core.service.ServiceType;
 import dev.koi.core.tenure.HolderConditions;
 import dev.koi.core.tenure.HolderConditions.Disk;
 import dev.koi.core.tenure.Tenure;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * LeaseView}.
  */
 final class GroupReporter {
+
+  /** A move without a script {@code prepare} waits this long for the check of its addresses. */
+  private static final Duration ADDRESS_CHECK_TIMEOUT = Duration.ofSeconds(30);
 
   private final Self self;
   private final GroupName group;
@@ -69,11 +73,15 @@ final class GroupReporter {
 
   void found(Event.Found found) {
     selfReport.folderProblems(found.problems());
+    boolean hasAddress =
+        found.services().stream()
+            .anyMatch(each -> each.options().type() instanceof ServiceType.Vip);
     selfReport.prepareTimeout(
         found.services().stream()
             .map(service -> service.options().prepareTimeout())
+            .filter(Duration::isPositive)
             .max(Comparator.naturalOrder())
-            .orElse(Duration.ZERO));
+            .orElse(hasAddress ? ADDRESS_CHECK_TIMEOUT : Duration.ZERO));
     digests =
         new GroupDigests(
             digests.settings(),

@@ -68,7 +68,8 @@ class ServiceProberTest {
         "probe",
         "echo KOI_WRITTEN; echo \"$KOI_PROBE $KOI_PROBE_SERIES $KOI_PROBE_NUMBER\"; exit 3");
     assertThat(run(call(ProbeCall.Step.USE, "probe_timeout 10m")))
-        .isEqualTo(new ProbeCall.Result("db: use s 7", true, true, null, null));
+        .isEqualTo(
+            new ProbeCall.Result("db: use s 7", true, true, null, null).of(new ServiceName("db")));
   }
 
   @Test

@@ -21,6 +21,7 @@ import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
 import dev.koi.core.rollout.ServiceChange;
+import dev.koi.core.rollout.TakenAddress;
 import dev.koi.core.rollout.Target;
 import io.avaje.json.JsonAdapter;
 import io.avaje.json.JsonReader;
@@ -57,6 +58,7 @@ import org.jspecify.annotations.Nullable;
   NodeProgress.class,
   NodePlan.class,
   NodePlan.Finding.class,
+  TakenAddress.class,
   GroupChange.class,
   ServiceChange.class
 })
