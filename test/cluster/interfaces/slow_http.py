@@ -96,8 +96,8 @@ class ApiTest(HttpCase):
 
     def start_haproxy(self):
         """Runs the backend of the manual. Returns its port; each node's server answers with its name."""
-        manual = (ROOT / "docs/reference/api.md").read_text(encoding="utf-8")
-        backend = re.search(r"^    backend db\n(?:        (?!server ).*\n)+", manual, re.MULTILINE)[0]
+        manual = (ROOT / "docs/how-to/connect-applications.md").read_text(encoding="utf-8")
+        head = re.search(r"(?ms)^defaults\n.*?(?=^    server )", manual)[0]
         servers = ""
         for node in self.nodes.values():
             server = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), AnswersWithName))
@@ -106,12 +106,7 @@ class ApiTest(HttpCase):
             self.addCleanup(server.shutdown)
             servers += f" server {node.name} 127.0.0.1:{server.server_address[1]} port {node.http_port}\n"
         port, conf = free_port(), self.folder / "haproxy.cfg"
-        conf.write_text(
-            "defaults\n timeout connect 5s\n timeout client 10m\n timeout server 10m\n"
-            f"frontend clients\n bind 127.0.0.1:{port}\n default_backend db\n"
-            + backend.replace("/groups/db/", "/groups/default/")
-            + servers
-        )
+        conf.write_text(head.replace(":5000", f":{port}") + servers)
         haproxy = self.enterContext(subprocess.Popen(["haproxy", "-db", "-q", "-f", conf]))
         self.addCleanup(haproxy.send_signal, signal.SIGTERM)
         return port

@@ -150,7 +150,7 @@ class PatroniTest(ReplicaCase):
         self.apply(self.site["a"].koi("export").stdout + 'api { listen "0.0.0.0:4280" }\n')
         users = self.site.folder / "users"
         users.write_text('"app" "app-secret"\n')
-        self.proxy("haproxy", *blocks(CLIENTS, "HAProxy"))
+        self.proxy("haproxy", blocks("how-to/connect-applications.md", "HAProxy")[1])
         (pgbouncer,) = blocks(CLIENTS, "PgBouncer", **{"/etc/pgbouncer/userlist.txt": users})
         self.proxy("pgbouncer", pgbouncer + "unix_socket_dir =\n")
         self.await_proxies()
