@@ -11,6 +11,7 @@
  *   resident  has a process that stays carry out a script's action (service/resident.c)
  *   remove    takes away what outlives the services' processes (net/remove.c)
  *   vip       adds, removes and watches virtual IPs and their routes (net/vip.c)
+ *   connections  lists and resets the TCP connections of virtual IPs (net/connections.c)
  *   link      checks interfaces and a gateway (net/link_check.c)
  *   delay-stop  keeps a unit running at shutdown until koinode stops it (systemd/delay.c)
  *
@@ -26,6 +27,7 @@
 
 #include "common/scripts.h"
 #include "launcher/launcher.h"
+#include "net/connections.h"
 #include "net/link_check.h"
 #include "net/remove.h"
 #include "net/vip.h"
@@ -58,6 +60,7 @@ int main(int count, char **arguments) {
   if (strcmp(use, "daemon") == 0) return become_daemon(arguments + 2);
   if (count == 3 && strcmp(use, "launcher") == 0) return live(arguments[2]);
   if (count == 3 && strcmp(use, "hold") == 0) return hold();
+  if (count == 3 && strcmp(use, "connections") == 0) return serve_connections();
   if (strcmp(use, "remove") == 0) return remove_leftovers(count - 2, arguments + 2);
   if (count > 3 && strcmp(use, "vip") == 0) return run_vip(arguments[2], count - 3, arguments + 3);
   if (count > 3 && strcmp(use, "link") == 0) return run_link_check(arguments[2], count - 3, arguments + 3);
@@ -90,6 +93,7 @@ int main(int count, char **arguments) {
                   "       koi-guard exec RUN_DIR GROUP EPOCH COMMAND... (started by koi exec)\n"
                   "       koi-guard vip promote|demote|stop|status|watch|check ADDRESS[/PREFIX] [INTERFACE]\n"
                   "       koi-guard vip VERB 'address ...'... ['route ...']...\n"
+                  "       koi-guard connections RUN_DIR (started by koinode, which talks to it)\n"
                   "       koi-guard link status|watch|check ['interface NAME']... ['gateway ADDRESS']\n"
                   "       koi-guard delay-stop PID UNIT (started by koinode under systemd)\n"
                   "       koi-guard remove ADDRESS|MOUNT|UNIT (ends with 0 when it is gone)\n");

@@ -50,7 +50,7 @@ static int read_replies(int file, size_t most, void (*receive)(const struct nlms
 }
 
 bool send_request(const struct request *request, void (*receive)(const struct nlmsghdr *, void *), void *to) {
-  int file = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
+  int file = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, request->protocol);
   if (file < 0) return false;
   /* If this fails the dump is only longer: the receivers filter too. */
   if (request->filters) setsockopt(file, SOL_NETLINK, NETLINK_GET_STRICT_CHK, &(int){1}, sizeof(int));

@@ -11,6 +11,7 @@
 struct request {
   struct nlmsghdr head;
   char body[240];
+  int protocol;        /* NETLINK_ROUTE, which is 0, unless it is set */
   bool filters;        /* the kernel leaves out of a dump what differs from the fields of the request */
   size_t most_replies; /* with more, the request fails with E2BIG; 0: no limit */
 };

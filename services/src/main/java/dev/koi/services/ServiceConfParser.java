@@ -186,6 +186,7 @@ final class ServiceConfParser {
   private Optional<ServiceType.Vip> vip() {
     String device = find(ServiceKeys.INTERFACE);
     Duration probeTime = find(ServiceKeys.PROBE_TIME);
+    boolean resets = get(ServiceKeys.RESET_CONNECTIONS);
     require("address");
     List<VipAddress> addresses =
         distinctValues(
@@ -195,7 +196,7 @@ final class ServiceConfParser {
         distinctValues(ServiceKeys.ROUTE, text -> NetworkValues.route(text, ipv6), VipRoute::key);
     return addresses.isEmpty()
         ? Optional.empty()
-        : Optional.of(new ServiceType.Vip(addresses, routes, probeTime));
+        : Optional.of(new ServiceType.Vip(addresses, routes, probeTime, resets));
   }
 
   private Optional<ServiceType.Link> link() {

@@ -328,6 +328,18 @@ public final class ServiceKeys {
           .onlyFor("vip")
           .with(PLAIN_ADDRESS);
 
+  static final ServiceKey<Boolean> RESET_CONNECTIONS =
+      key(
+              "reset_connections",
+              FLAG,
+              "Whether a new master ends the TCP connections that clients had to the old one.")
+          .byDefault("true")
+          .onlyFor("vip")
+          .with(PLAIN_ADDRESS, AGENT_PARAMETER)
+          .since(FeatureLevel.CONNECTION_RESETS)
+          .comparing(
+              o -> o.type() instanceof Vip vip ? unless(true, vip.resetsConnections()) : null);
+
   static final ServiceKey<String> INTERFACE =
       key(
               "interface",

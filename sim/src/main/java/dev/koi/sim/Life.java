@@ -266,6 +266,7 @@ final class Life implements SimProcess.Parent, Daemon {
           Event.Reload _,
           Event.PackageRead _,
           Event.FileSaved _,
+          Event.FromSockets _,
           Event.Successor _,
           Event.Stop _ ->
           scene.trace().say(node.name(), () -> "<- " + event);
@@ -301,6 +302,7 @@ final class Life implements SimProcess.Parent, Daemon {
       case Event.Reload r -> r.why().hashCode();
       case Event.Reread r -> r.ticket();
       case Event.Copied c -> c.ticket();
+      case Event.FromSockets _ -> 0;
       case Event.Probed p -> p.ticket();
       case Event.PackageRead r -> r.ticket();
       case Event.FileSaved f -> f.ticket();

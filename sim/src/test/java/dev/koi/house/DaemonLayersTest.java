@@ -29,6 +29,7 @@ class DaemonLayersTest {
           entry("admin.order", 6),
           entry("status", 5),
           entry("pair", 5),
+          entry("connection", 5),
           entry("gateway", 5),
           entry("controller", 4),
           entry("runner", 4),

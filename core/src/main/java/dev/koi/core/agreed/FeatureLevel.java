@@ -63,6 +63,9 @@ public final class FeatureLevel {
   /** A service of the definition may have the key {@code prepare_timeout}. */
   public static final int PREPARE_KEY = 5;
 
+  /** Nodes share the connections of virtual IPs, and know {@code reset_connections}. */
+  public static final int CONNECTION_RESETS = 5;
+
   /** The verdict is DEGRADED while every successor lags by minutes. */
   public static final int SLOW_FAILOVER = 5;
 

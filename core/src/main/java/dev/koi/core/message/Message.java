@@ -226,6 +226,9 @@ public sealed interface Message {
     }
   }
 
+  /** What no decision about a lease depends on. */
+  sealed interface Auxiliary extends Message permits ConnectionSync {}
+
   /** State and reports as deltas, from level 2 on. */
   sealed interface Sync extends Message permits StateSync, ReportSync {}
 

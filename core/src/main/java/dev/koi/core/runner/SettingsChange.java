@@ -72,7 +72,7 @@ final class SettingsChange {
   private static boolean controlsTheSame(ServiceSpec known, ServiceSpec found) {
     ServiceOptions before = known.options();
     ServiceOptions after = found.options();
-    return before.type().equals(after.type())
+    return before.type().runsLike(after.type())
         && Objects.equals(before.user(), after.user())
         && before.environment().equals(after.environment())
         && controlsTheSame(known.setup().adapter(), found.setup().adapter());

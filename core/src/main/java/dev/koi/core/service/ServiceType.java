@@ -14,6 +14,11 @@ public sealed interface ServiceType {
   /** As service.conf spells it. */
   String word();
 
+  /** Whether a service that runs with this type can go on with the other, without a restart. */
+  default boolean runsLike(ServiceType other) {
+    return equals(other);
+  }
+
   /** The scripts in the service's folder. */
   record Scripts() implements ServiceType {
     @Override
@@ -28,12 +33,21 @@ public sealed interface ServiceType {
    * @param addresses at least one
    * @param probeTime how long to listen for another host with one of the addresses; null:
    *     koi-guard's default
+   * @param resetsConnections whether a new master ends the TCP connections of the earlier ones
    */
-  record Vip(List<VipAddress> addresses, List<VipRoute> routes, @Nullable Duration probeTime)
+  record Vip(
+      List<VipAddress> addresses,
+      List<VipRoute> routes,
+      @Nullable Duration probeTime,
+      boolean resetsConnections)
       implements ServiceType {
     public Vip {
       addresses = List.copyOf(addresses);
       routes = List.copyOf(routes);
+    }
+
+    public Vip(List<VipAddress> addresses, List<VipRoute> routes, @Nullable Duration probeTime) {
+      this(addresses, routes, probeTime, true);
     }
 
     public Vip(
@@ -51,6 +65,12 @@ public sealed interface ServiceType {
     @Override
     public String word() {
       return "vip";
+    }
+
+    @Override
+    public boolean runsLike(ServiceType other) {
+      return other instanceof Vip vip
+          && vip.equals(new Vip(addresses, routes, probeTime, vip.resetsConnections));
     }
 
     /** Whether earlier releases know such a service, so that its digests must stay as they are. */

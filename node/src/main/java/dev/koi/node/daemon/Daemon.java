@@ -132,6 +132,7 @@ public final class Daemon implements Handler {
       leaseWake = null;
     }
     node.memory.flush(now);
+    node.connections.step(now);
     if (hasBegun() && !decisionDeferred) {
       handOver(now);
     }
@@ -283,6 +284,7 @@ public final class Daemon implements Handler {
     next = due == null ? next : next.min(due);
     next = node.links.nextWake(now).min(next);
     next = node.gateway == null ? next : node.gateway.nextWake(next);
+    next = node.connections.nextWake(next);
     return node.router.nextWake(now, node.reloading.nextWake(node.declarer.nextWake(next)));
   }
 

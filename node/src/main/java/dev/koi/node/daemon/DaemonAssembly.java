@@ -34,6 +34,7 @@ import dev.koi.node.admin.UpgradeHandler;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.base.Settings;
+import dev.koi.node.connection.ConnectionTracker;
 import dev.koi.node.controller.ClusterState;
 import dev.koi.node.controller.Controller;
 import dev.koi.node.controller.FenceAgents;
@@ -133,6 +134,7 @@ final class DaemonAssembly {
   final Watchmen watchmen;
   final GroupSupervisor runner;
   final @Nullable GatewayTiebreak gateway;
+  final ConnectionTracker connections;
   final Reporting reporting;
   final Neighbourhood neighbourhood;
   final HealthMonitor health;
@@ -246,6 +248,8 @@ final class DaemonAssembly {
                 && confirmer instanceof PromisedLeases promised
             ? new GatewayTiebreak(self, arp, state, runner, bully, promised)
             : null;
+    connections = new ConnectionTracker(self, ports, post, links, state, diary);
+    runner.observeAddresses(connections::observe);
     reporting = new Reporting(self, post, watchmen);
     neighbourhood = new Neighbourhood(settings.transport().hosts(), ports.names(), links, diary);
     startup = new Startup(self, diary, memory, runner);

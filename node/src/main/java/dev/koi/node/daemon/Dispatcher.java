@@ -2,6 +2,7 @@ package dev.koi.node.daemon;
 
 import dev.koi.core.elector.ReleaseEvidence;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.ConnectionSync;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.ReportSync;
 import dev.koi.core.message.StateSync;
@@ -78,6 +79,10 @@ final class Dispatcher {
         node.drills.probed(p, now);
         node.probes.probed(p, now);
         node.prepareAgent.probed(p, now);
+      }
+      case Event.FromSockets s -> {
+        node.connections.reported(s.result(), now);
+        due = false;
       }
       case Event.PackageRead r -> node.declarer.scriptRead(r);
       case Event.Successor s -> node.handover.heard(s, now);
@@ -274,6 +279,7 @@ final class Dispatcher {
       case Message.ReportSeen s -> due = node.reporting.seen(from, s);
       case Message.News n -> events(from, n, now);
       case Message.NewsSeen s -> node.telling.seen(from, s, now);
+      case ConnectionSync c -> node.connections.received(from, c, now);
       case Message.HistoryRequest r -> node.history.requested(from, r, now);
       case Message.HistoryReply r -> node.history.replied(from, r, now);
 

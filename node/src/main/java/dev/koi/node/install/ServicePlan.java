@@ -239,7 +239,7 @@ record ServicePlan(
         !installed.path().equals(wanted.folder())
             || !installed.template().equals(wanted.template())
             || !present.errors().isEmpty()
-            || !before.type().equals(after.type())
+            || !before.type().runsLike(after.type())
             || !Objects.equals(before.user(), after.user())
             || !before.environment().equals(after.environment())
             || before.role() != after.role()

@@ -150,6 +150,16 @@ public final class Links {
     return outgoing(caller, message, known.size, Priority.BULK, there, there, now);
   }
 
+  /** The addresses that {@link #send} would use. */
+  public List<InetSocketAddress> addressesOf(NodeId node, Moment now) {
+    return addresses.of(node, now);
+  }
+
+  /** A probe for a node that may be there. If it is, the handshake gives each a path to the other. */
+  public Packet greet(NodeId node, InetSocketAddress at) {
+    return packet(node, new Frame.Probe(entropy.draw()), at, Priority.DISCOVERY);
+  }
+
   /** What this start says in advance, for someone else to send. */
   public Tickets tickets() {
     return tickets;

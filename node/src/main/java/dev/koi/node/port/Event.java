@@ -195,6 +195,9 @@ public sealed interface Event {
   /** What came of a call of {@link DefinitionCopy}. */
   record Copied(long ticket, DefinitionCopy.Result result) implements Event {}
 
+  /** What came of the orders to {@link Sockets}. */
+  record FromSockets(Sockets.Result result) implements Event {}
+
   /** What came of a call of the {@link Prober}. */
   record Probed(long ticket, ProbeCall.Result result) implements Event {}
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param guards null if {@code node.guard} is off
  * @param etcd null unless this node is an elector and the store is etcd
  * @param arp null without {@code tiebreak gateway}
+ * @param sockets null without koi-guard
  */
 public record Ports(
     Clock clock,
@@ -26,7 +27,8 @@ public record Ports(
     Measurements measurements,
     Handovers handovers,
     @Nullable Etcd etcd,
-    @Nullable Arp arp) {
+    @Nullable Arp arp,
+    @Nullable Sockets sockets) {
 
   /** Without etcd. */
   public Ports(
@@ -35,7 +37,7 @@ public record Ports(
       Journal journal, Measurements measurements, Handovers handovers) {
     this(
         clock, entropy, datagrams, names, disk, ledger, scripts, folders, guards, replies, files, journal,
-        measurements, handovers, null, null);
+        measurements, handovers, null, null, null);
   }
 
   /** Without metrics, predecessor or successor. */
@@ -52,13 +54,20 @@ public record Ports(
   public Ports withEtcd(@Nullable Etcd client) {
     return new Ports(
         clock, entropy, datagrams, names, disk, ledger, scripts, folders, guards, replies, files, journal,
-        measurements, handovers, client, arp);
+        measurements, handovers, client, arp, sockets);
   }
 
   /** The same with ARP. */
   public Ports withArp(@Nullable Arp link) {
     return new Ports(
         clock, entropy, datagrams, names, disk, ledger, scripts, folders, guards, replies, files, journal,
-        measurements, handovers, etcd, link);
+        measurements, handovers, etcd, link, sockets);
+  }
+
+  /** The same with access to the connections of virtual IPs. */
+  public Ports withSockets(@Nullable Sockets access) {
+    return new Ports(
+        clock, entropy, datagrams, names, disk, ledger, scripts, folders, guards, replies, files, journal,
+        measurements, handovers, etcd, arp, access);
   }
 }

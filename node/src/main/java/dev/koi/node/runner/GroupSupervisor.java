@@ -28,6 +28,7 @@ import dev.koi.core.runner.GroupAddress;
 import dev.koi.core.runner.GroupSnapshot;
 import dev.koi.core.runner.HandoverObstacle;
 import dev.koi.core.runner.Session;
+import dev.koi.core.runner.TrackedAddresses;
 import dev.koi.core.service.VipAddress;
 import dev.koi.core.status.Groups;
 import dev.koi.core.tenure.GiveUp;
@@ -57,6 +58,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -92,6 +94,7 @@ public final class GroupSupervisor {
   private final ServiceClaims claims;
   private final DiskRegistrar registrar;
 
+  private BiConsumer<GroupName, TrackedAddresses> addressObserver = (_, _) -> {};
   private long nextSerial;
   private long evaluations;
   private GroupAssignments assignments;
@@ -244,6 +247,11 @@ public final class GroupSupervisor {
   public @Nullable GroupAddress address(GroupName group, Predicate<VipAddress> usable) {
     GroupWorker worker = workers.get(group);
     return worker == null ? null : worker.address(usable);
+  }
+
+  /** The observer is told a group's addresses after each evaluation. */
+  public void observeAddresses(BiConsumer<GroupName, TrackedAddresses> observer) {
+    addressObserver = observer;
   }
 
   /** Another master may have drawn the group's clients to itself (SAFETY P10). */
@@ -494,6 +502,7 @@ public final class GroupSupervisor {
 
   private void remove(GroupWorker worker, Moment now) {
     worker.close();
+    addressObserver.accept(worker.group(), TrackedAddresses.NONE);
     claims.forget(worker.group());
     noteStandby(worker.group(), StandbyState.ABSENT);
     diary.scripts().forget(worker.group());
@@ -729,6 +738,7 @@ public final class GroupSupervisor {
       remove(worker, now);
       return;
     }
+    addressObserver.accept(worker.group(), worker.trackedAddresses());
     noteStandby(worker.group(), worker.replica().standbyState(now));
     refreshReport(worker, now);
     deadlines.set(worker, worker.deadline(now));

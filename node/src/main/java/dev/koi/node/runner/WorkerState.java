@@ -1,10 +1,12 @@
 package dev.koi.node.runner;
 
+import dev.koi.core.agreed.Holder;
 import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.RunnerSettings;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.ServiceSpec;
+import dev.koi.core.runner.TrackedAddresses;
 import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.tenure.HolderConditions;
 import dev.koi.core.tenure.LeaseHolder;
@@ -63,6 +65,14 @@ interface WorkerState {
 
   default @Nullable GiveUp givingUp() {
     return holder().tenure().givingUp();
+  }
+
+  default TrackedAddresses trackedAddresses() {
+    GroupWorker.Orders orders = orders();
+    Holder granted = orders == null ? null : orders.state().holder();
+    return isAbsent()
+        ? TrackedAddresses.NONE
+        : TrackedAddresses.of(services(), granted == null ? null : granted.node());
   }
 
   default boolean holdsOrTakes() {

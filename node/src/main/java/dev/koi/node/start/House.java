@@ -13,6 +13,7 @@ import dev.koi.node.daemon.Daemon;
 import dev.koi.node.daemon.Restart;
 import dev.koi.node.guard.LastMeans;
 import dev.koi.node.guard.RealGuards;
+import dev.koi.node.guard.RealSockets;
 import dev.koi.node.guard.Seats;
 import dev.koi.node.journal.DamagedJournal;
 import dev.koi.node.log.Words;
@@ -110,6 +111,7 @@ final class House implements AutoCloseable {
       if (gateway != null) {
         markGateway(Path.of(node.stateDir()));
       }
+      RealSockets sockets = guard == null ? null : doors.opened(new RealSockets(guard, runDir, loop));
       // Last: it ends the guards of the run before, which may still try to demote. Nothing should fail after.
       guards = guard != null && node.guards().on() ? doors.opened(guards(plan, guard, disk, from)) : null;
       Scripts launcher =
@@ -149,7 +151,9 @@ final class House implements AutoCloseable {
               Program.VERSION);
       daemon =
           new Daemon(
-              settings, ports.withEtcd(etcd).withArp(arp), new RealExaminer(outside.deliveries()::list));
+              settings,
+              ports.withEtcd(etcd).withArp(arp).withSockets(sockets),
+              new RealExaminer(outside.deliveries()::list));
       daemon.recordProblems();
       socket = door;
     } catch (CannotStart | IOException | RuntimeException e) {

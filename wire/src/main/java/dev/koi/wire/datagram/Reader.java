@@ -50,6 +50,9 @@ final class Reader {
       case NEWS -> NewsFields.news(envelope.getNews());
       case NEWS_SEEN ->
           new Message.NewsSeen(envelope.getNewsSeen().getStart(), envelope.getNewsSeen().getLast());
+      case CONNECTION_LISTS -> ConnectionMessages.read(envelope.getConnectionLists());
+      case LOCATE -> ConnectionMessages.read(envelope.getLocate());
+      case LOCATED -> ConnectionMessages.read(envelope.getLocated());
       case HISTORY_REQUEST -> HistoryCodec.read(envelope.getHistoryRequest());
       case HISTORY_REPLY -> HistoryCodec.read(envelope.getHistoryReply());
       case RENEW -> renew(envelope.getRenew());

@@ -5,6 +5,7 @@ import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Safeguards;
 import dev.koi.core.message.Card;
 import dev.koi.core.message.Claim;
+import dev.koi.core.message.ConnectionSync;
 import dev.koi.core.message.FailureNote;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
@@ -39,6 +40,7 @@ final class Writer {
       case Message.News m -> b.setNews(NewsFields.news(m));
       case Message.NewsSeen m ->
           b.setNewsSeen(NewsProto.NewsSeen.newBuilder().setStart(m.start()).setLast(m.last()));
+      case ConnectionSync m -> ConnectionMessages.write(m, b);
       case Message.HistoryRequest m -> b.setHistoryRequest(HistoryCodec.write(m));
       case Message.HistoryReply m -> b.setHistoryReply(HistoryCodec.write(m));
       case Message.Renew m -> b.setRenew(renew(m));

@@ -19,6 +19,7 @@ import dev.koi.core.lease.Watchdog;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.Card;
 import dev.koi.core.message.Claim;
+import dev.koi.core.message.ConnectionSync;
 import dev.koi.core.message.Declarations;
 import dev.koi.core.message.Failover;
 import dev.koi.core.message.FailureNote;
@@ -114,6 +115,14 @@ final class Samples {
     all.put("heartbeat-wishes", heartbeat(new Claim.Listening(), wished(), List.of()));
     all.put("report-seen", new Message.ReportSeen(42));
     all.put("news", news());
+    Bytes host = Bytes.wrap(new byte[] {10, 0, 0, 1});
+    var pages = new ConnectionSync.Update(-7, 2, List.of(new ConnectionSync.Page(127, 3, host)));
+    all.put(
+        "connection-lists",
+        new ConnectionSync.Lists(GroupName.DEFAULT, new NodeName("a"), Map.of(-7L, 3L), pages, true));
+    NodeId sought = new NodeId(new UUID(1, 2));
+    all.put("locate", new ConnectionSync.Locate(sought));
+    all.put("located", new ConnectionSync.Located(sought, host, 8471));
     all.put("history-request", new Message.HistoryRequest("db-3", List.of(7L, -1L)));
     var end = new Failover.End("b", new Epoch(5), Duration.ofMillis(80));
     var step =
