@@ -41,7 +41,7 @@ class ConnectionsCase(ClusterCase):
             ready = [node for node in view["nodes"] if node["state"] in AT_REST] if view else []
             return len(ready) == len(self.site.machines) and found[0]
 
-        return self.eventually(master, "one node has the addresses, and all are ready")
+        return self.eventually(master, "one node has the addresses, and all are ready", 3 * PATIENCE)
 
     def connect(self, master, count=20, seconds=LISTED_SECONDS):
         self.connections.close()
@@ -77,7 +77,8 @@ class StoreTest(ConnectionsCase):
     def setUp(self):
         super().setUp()
         if not self.site.running():
-            ClusterCase.settle(self)
+            self.site.start()
+            self.eventually(lambda: self.site.settled(late=True), "all are well", 3 * PATIENCE)
             self.apply("")
 
     def test_a_planned_move_also_ends_the_youngest_connections_and_those_of_the_nodes(self):

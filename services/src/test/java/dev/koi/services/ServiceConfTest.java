@@ -64,6 +64,12 @@ class ServiceConfTest {
         .isEqualTo(new ServiceType.Vip("192.0.2.10", null, null, Duration.ZERO));
     assertThat(good("type vip\naddress 192.0.2.10\nprobe_time 6ms").type())
         .isEqualTo(new ServiceType.Vip("192.0.2.10", null, null, Duration.ofMillis(6)));
+    ServiceOptions usual = good("type vip\naddress 192.0.2.10");
+    ServiceOptions off = good("type vip\naddress 192.0.2.10\nreset_connections false");
+    assertThat(SettingDigests.of(usual)).doesNotContainKey("reset_connections");
+    assertThat(SettingDigests.of(off)).containsKey("reset_connections");
+    assertThat(off.type().runsLike(usual.type())).isTrue();
+    assertThat(off.type().runsLike(good("type vip\naddress 192.0.2.11").type())).isFalse();
     assertThat(good("type run\ncommand \"/bin/prog --flag 'a b' $HOME\"").type())
         .isEqualTo(new ServiceType.Run(List.of("/bin/prog", "--flag", "a b", "$HOME")));
     assertThat(good("type systemd\nunit nginx").type())
