@@ -34,7 +34,8 @@
     <maven.compiler.debuglevel>source,lines</maven.compiler.debuglevel>
     <!-- Dynamic agents: Jazzer is one. -->
     <tests.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
-      -XX:+EnableDynamicAgentLoading -Djazzer.hooks=${tests.instrumented} -XX:+UseSerialGC</tests.jvm>
+      -XX:+EnableDynamicAgentLoading -Djazzer.hooks=${tests.instrumented} -XX:+UseSerialGC
+      -XX:+UseTransparentHugePages -Xlog:pagesize=off</tests.jvm>
     <!-- Jazzer instruments all classes first, which takes longer than the tests if all that is tried is known. -->
     <tests.instrumented>false</tests.instrumented>
     <!-- The quick tier: a JUnit tag expression, and fewer seeds. -->

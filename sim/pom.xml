@@ -18,6 +18,7 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+        <configuration><skip>${tests.skipSimulations}</skip></configuration>
         <executions>
           <execution>
             <!-- Each mutant is code that the JVM has never seen, and the rules of the house run once. -->
@@ -31,7 +32,6 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <groups>(${tests.tags}) &amp; !cold</groups>
-              <skip>${tests.skipSimulations}</skip>
               <argLine>${tests.jvm} -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600</argLine>
             </configuration>
           </execution>

@@ -29,5 +29,6 @@ use_jdk_25() {
 # The wrapper fetches the Maven that koi is tested with; MVN=mvn uses an installed one instead.
 # It is one short-lived JVM: the second JIT compiler would take more than it gives.
 maven() {
-  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms512m $MAVEN_OPTS" "${MVN:-./mvnw}" -B -ntp "$@"
+  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xms1g $MAVEN_OPTS" \
+    "${MVN:-./mvnw}" -B -ntp "$@"
 }

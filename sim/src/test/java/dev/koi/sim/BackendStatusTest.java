@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What status and commands say when etcd fails, or when electors differ in their backend. */
+@Tag("long")
 class BackendStatusTest {
 
   @Test

@@ -9,9 +9,11 @@ import dev.koi.wire.api.Request;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The leader alone does not hear the one node that could be master. */
+@Tag("long")
 class DeafLeaderTest {
 
   @Test

@@ -6,9 +6,11 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The verdict follows from predicted failovers, and status names each cause once. */
+@Tag("long")
 class DerivedVerdictTest {
 
   private static GroupCluster ledByA(GroupCluster cluster) {

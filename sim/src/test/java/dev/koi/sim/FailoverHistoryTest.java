@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code koi failovers} and {@code koi why} on whole daemons. */
+@Tag("long")
 class FailoverHistoryTest {
 
   private final GroupCluster cluster = new GroupCluster(section("web", "prefer \"a, b, c\""));

@@ -20,9 +20,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The verdict is OK only if a failover would work, whichever node is asked. */
+@Tag("long")
 class FailoverReadinessTest {
 
   private static final Duration A_WHILE = Duration.ofSeconds(5);

@@ -30,9 +30,11 @@ import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What status and {@code koi group} say about several groups, on whole daemons. */
+@Tag("long")
 class GroupStatusTest {
 
   @Test

@@ -36,11 +36,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Three guarded nodes with a store. Node a is preferred for the groups db and web, and holds both.
  */
+@Tag("long")
 class GroupWorkersTest {
 
   private static final GroupName DB = new GroupName("db");

@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** In maintenance a person moves what koi has promoted, and forgets to move it back (SAFETY M4). */
+@Tag("long")
 class MovedByHandTest {
 
   @ParameterizedTest

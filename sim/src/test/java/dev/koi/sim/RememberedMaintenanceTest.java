@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.wire.api.Request;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** All machines lose power, and one of them was off when maintenance began or ended: it remembers wrong. */
+@Tag("long")
 class RememberedMaintenanceTest {
 
   @ParameterizedTest
