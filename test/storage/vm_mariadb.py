@@ -10,10 +10,12 @@ from harness.mariadb_client import Connection, Writer, application, server_progr
 SLOW = True
 
 SERVER = "192.0.2.10:3306"
+# A `status` counts as hung after three of the group's intervals, and an emulated driver starts slowly.
 DEFINITION = """\
+time { status_interval 40s }
 service mariadb {
   template mariadb
-  status_interval 5s
+  status_interval 10s
   status_timeout 5m
   position_timeout 5m
   without_standbys block

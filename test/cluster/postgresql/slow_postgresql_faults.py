@@ -242,6 +242,23 @@ class StanzaTest(ScriptsCase):
         refusal = c.run("./copy", code=1, KOI_COPY="check", KOI_RESTORE_TO="latest")
         self.assertIn("--timeline 3 or --timeline 2", refusal)
 
+    def test_backups_that_a_second_cluster_has_expired_are_missed(self):
+        a, c = self.a, self.c
+        a.variables["KOI_FEATURE_LEVEL"] = 5
+        self.form()
+        self.archive(a)
+        a.run("./backup")
+        self.restore(c)
+        self.archive(c)
+        c.run("./backup", KOI_BACKUP_FULL=1, PGBACKREST_REPO1_RETENTION_FULL=1)
+        c.run("./stop")
+        a.await_checked(a, "POSTGRESQL_BACKUPS_UNRELATED")
+        a.demote("move")
+        a.promote(2)
+        self.archive(a)
+        a.run("./backup", KOI_BACKUP_FULL=1)
+        a.await_no_problem(a)
+
     def test_gap_in_the_archive_is_filled_or_reported(self):
         a = self.a
         a.variables["KOI_FEATURE_LEVEL"] = 5
@@ -253,6 +270,10 @@ class StanzaTest(ScriptsCase):
         archived = next(self.repository.glob(f"archive/main/*/*/{segment}-*"))
         archived.unlink()
         a.await_checked(a, f"KOI_REPAIRED restored the WAL .* {segment}")
+        history = next(self.repository.glob("archive/main/*/00000002.history"))
+        history.unlink()
+        a.await_checked(a, f"KOI_REPAIRED restored the WAL .* {history.name}")
+        self.assertTrue(history.exists())
         (a.data / "pg_wal" / segment).unlink()
         archived.unlink()
         a.await_checked(a, f"KOI_PROBLEM .POSTGRESQL_ARCHIVE_GAP.* {segment}")

@@ -212,6 +212,13 @@ public record Backrest(Instance pg) {
         .collect(Collectors.toSet());
   }
 
+  /** Whether the archive has this segment or history file. */
+  public boolean hasArchived(RepositoryFacts.Stanza stanza, String file) {
+    return Segments.isHistory(file)
+        ? list(stanza, "", "history$").containsKey(file)
+        : segments(stanza, file.substring(0, 16)).contains(file);
+  }
+
   /** The names of all segments in the archive. */
   Set<String> segments(RepositoryFacts.Stanza stanza) {
     Command.Result result =

@@ -141,13 +141,15 @@ public record WalArchive(Instance pg) {
         .forEach(file -> mark(file, ".ready", ".done"));
   }
 
-  /** Has the server archive a segment again. Returns false if it no longer has that. */
-  public boolean offerAgain(String segment) {
-    boolean kept = Files.isRegularFile(pg.wal(segment));
-    if (kept) {
-      mark(segment, ".ready", ".done");
-    }
-    return kept;
+  /** Whether this node still has the file. Only a whole one is marked as archived. */
+  public boolean isKept(String file) {
+    return Files.isRegularFile(pg.wal(file))
+        && Files.exists(pg.archiveStatus().resolve(file + ".done"));
+  }
+
+  /** Has the server archive a file again. */
+  public void offerAgain(String file) {
+    mark(file, ".ready", ".done");
   }
 
   /**

@@ -17,8 +17,11 @@ import dev.koi.drivers.postgresql.plan.RestorePlanner;
 import dev.koi.drivers.postgresql.plan.RestoreTarget;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -26,6 +29,12 @@ import java.util.TreeMap;
  * archived write.
  */
 final class RestoreCheck {
+  /** pgBackRest drops a queue above archive-push-queue-max whole, with the new WAL in it. */
+  private static final int FILES_AT_ONCE = 8;
+
+  /** The tablespaces of each backup. pgBackRest fetches the whole manifest to list them. */
+  private final Map<BackupSet, Set<String>> tablespaces = new HashMap<>();
+
   private final Map<Long, List<String>> verified = new TreeMap<>();
 
   /** For each repository, the first segment that the last check has had archived again. */
@@ -35,7 +44,8 @@ final class RestoreCheck {
     DataDirectory data = new DataDirectory(pg);
     ControlData control = data.control();
     ArchiveGaps gaps = new ArchiveGaps(data.newestHistory(), control.segments());
-    long end = gaps.archivedEnd(data.marked(".done"), data.marked(".ready"));
+    List<String> done = data.marked(".done");
+    long end = gaps.archivedEnd(done, data.marked(".ready"));
     Backrest backrest = new Backrest(pg);
     Repositories found = backrest.readAll();
     List<RepositoryFacts.Stanza> stanzas = found.stanzasOf(control.systemId());
@@ -43,44 +53,53 @@ final class RestoreCheck {
       pg.conditions().clear("repository"); // ArchiveCheck then looks at once, and reports why
     }
     for (RepositoryFacts.Stanza stanza : stanzas) {
-      long key = stanza.repository();
-      String place = found.all().size() > 1 ? " (repo" + key + ")" : "";
-      RestorePlanner.latestBackup(stanza.backups(), gaps.history(), new RestoreTarget.Latest())
-          .ifPresent(
-              backup -> {
-                checkTablespaces(pg, backup, place);
-                List<String> missing =
-                    gaps.missing(
-                        backup.start(),
-                        end,
-                        verified.computeIfAbsent(key, _ -> new ArrayList<>()),
-                        folder -> backrest.segments(stanza, folder));
-                String earlier = offered.remove(key);
-                if (!missing.isEmpty()) {
-                  offerAgain(pg, key, missing, gaps.history().timeline());
-                  pg.out().finding(gap(missing.getFirst(), place).fromLevel(5, pg.call()));
-                } else if (earlier != null
-                    && backrest.segments(stanza, earlier.substring(0, 16)).contains(earlier)) {
-                  pg.out()
-                      .repaired(
-                          "restored the WAL that the archive"
-                              + place
-                              + " lacked, from "
-                              + earlier
-                              + " on");
-                }
-              });
+      String place = found.all().size() > 1 ? " (repo" + stanza.repository() + ")" : "";
+      Optional<BackupSet> backup =
+          RestorePlanner.latestBackup(stanza.backups(), gaps.history(), new RestoreTarget.Latest());
+      if (backup.isPresent()) {
+        List<String> missing = new ArrayList<>();
+        String history = Segments.historyName(gaps.history().timeline());
+        if (done.contains(history) && !backrest.hasArchived(stanza, history)) {
+          missing.add(history);
+        }
+        missing.addAll(
+            gaps.missing(
+                backup.get().start(),
+                end,
+                verified.computeIfAbsent(stanza.repository(), _ -> new ArrayList<>()),
+                folder -> backrest.segments(stanza, folder)));
+        repair(pg, stanza, missing, place);
+        checkTablespaces(pg, backup.get(), place);
+      } else if (!stanza.backups().isEmpty()) {
+        pg.out().finding(unrelated(place).fromLevel(5, pg.call()));
+      }
     }
   }
 
-  /** Only the segments that this server has written itself are certain to be whole. */
-  private void offerAgain(Instance pg, long key, List<String> missing, long timeline) {
-    for (String segment : missing) {
-      if (Segments.timelineOf(segment) == timeline && new WalArchive(pg).offerAgain(segment)) {
-        offered.putIfAbsent(key, segment);
+  private void repair(
+      Instance pg, RepositoryFacts.Stanza stanza, List<String> missing, String place) {
+    String earlier = offered.remove(stanza.repository());
+    if (!missing.isEmpty()) {
+      WalArchive archive = new WalArchive(pg);
+      for (String file : missing.stream().filter(archive::isKept).limit(FILES_AT_ONCE).toList()) {
+        archive.offerAgain(file);
+        offered.putIfAbsent(stanza.repository(), file);
       }
+      new Server(pg).wakeArchiver();
+      pg.out().finding(gap(missing.getFirst(), place).fromLevel(5, pg.call()));
+    } else if (earlier != null && new Backrest(pg).hasArchived(stanza, earlier)) {
+      pg.out()
+          .repaired(
+              "restored the WAL that the archive%s lacked, from %s on".formatted(place, earlier));
     }
-    new Server(pg).wakeArchiver();
+  }
+
+  private static Finding unrelated(String place) {
+    return Finding.problem(
+        "POSTGRESQL_BACKUPS_UNRELATED",
+        "All backups%s are of other timelines, so the present data cannot be restored"
+            .formatted(place),
+        "run `koi replica backup --full`");
   }
 
   private static Finding gap(String segment, String place) {
@@ -90,13 +109,19 @@ final class RestoreCheck {
         "run `koi replica backup`");
   }
 
-  private static void checkTablespaces(Instance pg, BackupSet backup, String place) {
+  private void checkTablespaces(Instance pg, BackupSet backup, String place) {
     List<String> own =
         Disk.list(pg.data("pg_tblspc")).stream()
             .filter(Files::isSymbolicLink)
             .map(Disk::name)
             .toList();
-    if (!own.isEmpty() && !new Backrest(pg).tablespaces(backup).keySet().containsAll(own)) {
+    tablespaces
+        .keySet()
+        .removeIf(old -> old.repository() == backup.repository() && !old.equals(backup));
+    if (!own.isEmpty()
+        && !tablespaces
+            .computeIfAbsent(backup, _ -> new Backrest(pg).tablespaces(backup).keySet())
+            .containsAll(own)) {
       pg.out()
           .finding(
               Finding.problem(
