@@ -4,7 +4,7 @@ import os
 import signal
 
 from harness.machines import demo
-from postgresql_scripts import PATIENCE, PROGRAMS, BusyCase
+from postgresql_scripts import PATIENCE, PROGRAMS, BusyCase, write_wal
 
 
 class PrepareTest(BusyCase):
@@ -46,7 +46,7 @@ class PrepareTest(BusyCase):
         def checkpoints():
             return (a.state / "server.log").read_text().count("checkpoint starting: immediate force wait")
 
-        waiting = "SELECT count(*) FROM pg_stat_activity WHERE query = 'CHECKPOINT'"
+        waiting = "SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'CHECKPOINT%'"
         self.form_with("fsync = off")
         before, checkpointer = checkpoints(), a.child("checkpointer")
         os.kill(checkpointer, signal.SIGSTOP)
@@ -68,6 +68,25 @@ class PrepareTest(BusyCase):
         self.assertRegex(a.run(PROGRAMS / "pg_controldata"), "state: +shut down\n")
         a.run("./prepare", KOI_PREPARE="cancel")
         self.assertIn("Cannot write a checkpoint in advance", prepare(0))
+
+    def test_move_leaves_a_short_segment_and_asks_a_standby_for_its_position_once(self):
+        a, b, c = self.a, self.b, self.c
+        self.form(b, c)
+        write_wal(a, 2)
+        c.alter_system("log_statement = 'all'")
+        a.run("./prepare", KOI_PREPARE="master")
+        a.demote("move")
+        self.assertLess(b.position()[1] % 2**24, 2**20)
+        self.assertEqual(a.position(), c.position())
+        b.promote(2, c)
+        b.status(b)
+        self.assertFalse((b.state / "facts").exists())  # The costly checks leave the machine to c's login.
+        self.assertIn("is in the history", c.follow(b))
+        self.assertEqual(1, (c.state / "server.log").read_text().count("did not reload its configuration"))
+        b.sql("INSERT INTO t VALUES (2)")
+        self.await_rows(c, "1 2")
+        b.status(b)
+        self.assertTrue((b.state / "facts").exists())
 
     def test_drill_learns_of_a_dump_and_of_an_old_transaction(self):
         a = self.a

@@ -91,7 +91,7 @@ record Survey(LocalData local, MasterFacts master) {
       traits.add(Trait.BACKUP);
       return new LocalData.Database(control.systemId(), data.backupStart(control), null);
     }
-    Position end = positions.readFinal(control);
+    Position end = positions.readFinalAgain(control);
     new WalArchive(pg).spoolUnarchived(end, control.segments());
     TimelineHistory history = data.history(end.timeline());
     return new LocalData.Database(

@@ -73,6 +73,7 @@ public record Configuration(Instance pg) {
 
   /** With an empty {@code conninfo}, the server follows no primary. */
   public void writeRole(Standbys standbys, String conninfo) {
+    pg.clear(Marker.DETACHED);
     Path fresh = pg.state("role.conf.new");
     pg.writeUsingReserve(
         fresh,

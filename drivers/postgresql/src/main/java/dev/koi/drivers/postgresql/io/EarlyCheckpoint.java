@@ -39,7 +39,7 @@ public record EarlyCheckpoint(Instance pg) {
     long rounds = number(Marker.CHECKPOINT_ROUNDS);
     if (result.ok() && rounds < MAX_ROUNDS) {
       Disk.tryWrite(pg.file(Marker.CHECKPOINT_ROUNDS), (rounds + 1) + "\n");
-      result = server.sql().within(QUICK_SECONDS).run("CHECKPOINT");
+      result = server.sql().within(QUICK_SECONDS).runScript("early-checkpoint");
       if (result.timedOut()) {
         return false; // The server goes on without its client.
       }

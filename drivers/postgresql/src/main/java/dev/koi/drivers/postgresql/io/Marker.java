@@ -39,6 +39,10 @@ public enum Marker {
   /** The offset up to which the last final position has trusted the WAL without reading it. */
   UNVERIFIED,
   /**
+   * The postmaster that has confirmed a final position, and that position, until its role changes.
+   */
+  DETACHED,
+  /**
    * Commits may have been acknowledged without a standby. It later holds the position of the
    * repair.
    */

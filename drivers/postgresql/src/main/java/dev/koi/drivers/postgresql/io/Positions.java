@@ -78,7 +78,7 @@ public final class Positions {
   /** The same. {@code replayed} is told how far replay has come, if the server says so. */
   public Position readFinal(ControlData control, Consumer<Position> replayed) {
     stopFetching();
-    pg.clear(Marker.UNVERIFIED);
+    pg.clear(Marker.UNVERIFIED, Marker.DETACHED);
     Optional<Postmaster> running = server.running();
     if (running.isEmpty()) {
       server.stopNow(); // backends may have outlived the postmaster
@@ -105,16 +105,41 @@ public final class Positions {
       }
       replayed.accept(answer.get().position());
       // `promote` lets replay verify what is skipped here.
-      return beyondReplay(
-          answer.get(),
-          control,
-          start -> Disk.tryWrite(pg.file(Marker.UNVERIFIED), start.lsn() + "\n"));
+      Position end =
+          beyondReplay(
+              answer.get(),
+              control,
+              start -> Disk.tryWrite(pg.file(Marker.UNVERIFIED), start.lsn() + "\n"));
+      Disk.tryWrite(pg.file(Marker.DETACHED), postmaster.pid() + " " + end.text() + "\n");
+      return end;
     }
     if (attached || !postmaster.isStarting()) {
       pg.out().line("Stopping PostgreSQL: it did not confirm that it has stopped replicating");
       server.stopNow();
     }
     return fromFiles();
+  }
+
+  /**
+   * The final position for {@code follow}, for which the new master's commits wait. A server that
+   * has stayed detached since its last one is not asked again, and only the WAL after that is read.
+   */
+  public Position readFinalAgain(ControlData control) {
+    String noted = Disk.read(pg.file(Marker.DETACHED));
+    Configuration configuration = new Configuration(pg);
+    if (noted.startsWith(server.lockFile().pid() + " ")
+        && noted.endsWith("\n")
+        && server.isReady()
+        && control.isStandby()
+        && !configuration.isAttached()
+        && configuration.overrides().isEmpty()
+        && server.find("walreceiver").isEmpty()) {
+      Position known = Position.parse(Text.after(noted, " ").strip());
+      if (known.lsn() > control.checkpoint().lsn()) {
+        return beyondReplay(new ServerPosition("detached", known, 0), control, _ -> false);
+      }
+    }
+    return readFinal(control);
   }
 
   private Failure acceptsWrites() {

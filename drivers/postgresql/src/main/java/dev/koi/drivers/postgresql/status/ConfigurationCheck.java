@@ -36,8 +36,8 @@ record ConfigurationCheck(Instance pg, Monitor monitor) {
   private static final String TASK = "configuration";
   private static final Duration PERIOD = Duration.ofSeconds(10);
 
-  void run(HealthRules rules) {
-    if (pg.conditions().isDue(TASK, PERIOD)) {
+  void run(HealthRules rules, boolean postponed) {
+    if (!postponed && pg.conditions().isDue(TASK, PERIOD)) {
       examine();
     }
     report(rules);

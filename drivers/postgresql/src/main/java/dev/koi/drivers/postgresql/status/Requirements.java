@@ -28,13 +28,14 @@ public final class Requirements {
   private final RestoreCheck restore = new RestoreCheck();
 
   /** The checks that are quick, and run within {@code status}. */
-  List<Runnable> immediate(Instance pg, HealthRules rules, Monitor monitor, DiskCheck disk) {
+  List<Runnable> immediate(
+      Instance pg, HealthRules rules, Monitor monitor, DiskCheck disk, boolean postponed) {
     return List.of(
         disk::report,
         () -> disk.prepareForFailover(rules.server()),
         () -> rules.commits(pg.isInDefinition()).forEach(pg.out()::finding),
         new ArchiveCheck(pg, rules)::run,
-        () -> new ConfigurationCheck(pg, monitor).run(rules));
+        () -> new ConfigurationCheck(pg, monitor).run(rules, postponed));
   }
 
   /** Prints the last results of the checks that may wait for a lock or for another machine. */

@@ -36,6 +36,8 @@ public final class Status {
    */
   private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
 
+  private static final Duration POSTPONEMENT = Duration.ofSeconds(2);
+
   private final Instance pg;
   private final Monitor monitor;
   private final Requirements requirements;
@@ -330,8 +332,26 @@ public final class Status {
 
   private HealthRules check(ServerFacts facts) {
     HealthRules rules = new HealthRules(pg.call(), facts);
-    requirements.immediate(pg, rules, monitor, disk).forEach(this::beside);
-    beside(() -> requirements.reportPeriodic(pg, rules, isMaster()));
+    boolean postponed = isAboutToReplicate(facts);
+    requirements.immediate(pg, rules, monitor, disk, postponed).forEach(this::beside);
+    // After a promotion there are no earlier findings that would have to be repeated.
+    if (!postponed || !facts.isPrimary() || pg.has(Marker.FACTS)) {
+      beside(() -> requirements.reportPeriodic(pg, rules, isMaster()));
+    }
     return rules;
+  }
+
+  /**
+   * During a change of master, commits wait for a standby's connection. Costly checks would delay
+   * that, because {@code promote} and {@code follow} wait for a running {@code status}.
+   */
+  private boolean isAboutToReplicate(ServerFacts facts) {
+    if (facts.isPrimary()
+        ? facts.standbys() == 0 && !facts.syncSetting().isEmpty()
+        : facts.state() == ServerFacts.State.IDLE) {
+      return !conditions.hasLasted("unconnected", POSTPONEMENT, facts.state().name());
+    }
+    beside(() -> conditions.clear("unconnected"));
+    return false;
   }
 }
