@@ -7,6 +7,7 @@ import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.mariadb.facts.Session;
 import dev.koi.drivers.mariadb.plan.Identities;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -41,10 +42,13 @@ public record Donor(Instance db) {
     SealedStream stream = new SealedStream(db.secret(), nonce);
     Path folder = new DataDirectory(db).emptyFolder("send-" + number);
     try (Socket socket = new Socket()) {
+      // The standby waits only a second for it, and a busy machine needs longer to load the cipher.
+      ByteArrayOutputStream greeting = new ByteArrayOutputStream();
+      stream.send(greeting, SealedStream.Kind.DATA, new byte[0], 0);
       socket.setKeepAlive(true);
       socket.connect(new InetSocketAddress(host, db.port()), 10_000);
       OutputStream out = socket.getOutputStream();
-      stream.send(out, SealedStream.Kind.DATA, new byte[0], 0);
+      greeting.writeTo(out);
       byte[] error = stream(stream, out, folder).getBytes(UTF_8);
       stream.send(
           out,
