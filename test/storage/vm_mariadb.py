@@ -10,12 +10,10 @@ from harness.mariadb_client import Connection, Writer, application, server_progr
 SLOW = True
 
 SERVER = "192.0.2.10:3306"
-# A `status` counts as hung after three of the group's intervals, and an emulated driver starts slowly.
 DEFINITION = """\
-time { status_interval 40s }
 service mariadb {
   template mariadb
-  status_interval 10s
+  status_interval 5s
   status_timeout 5m
   position_timeout 5m
   without_standbys block
@@ -26,10 +24,8 @@ service vip { template vip  address 192.0.2.10/24 }
 
 
 @unittest.skipIf(server_program() is None, "missing: mariadb-server, for its client library")
-class GuestsCase(unittest.TestCase):
+class PowerCutTest(unittest.TestCase):
     """The tests share the cluster, and run in the order of their names."""
-
-    definition = DEFINITION
 
     @classmethod
     def setUpClass(cls):
@@ -43,7 +39,7 @@ class GuestsCase(unittest.TestCase):
         cls.site.power_on()
         cls.cluster.start(witness_leads=True)
         cls.cluster.settle()
-        cls.cluster.apply(cls.definition)
+        cls.cluster.apply(DEFINITION)
         cls.cluster.settle().run("mariadb <<'END'\n" + ";\n".join(application()) + ";\nEND")
         cls.writer = Writer([SERVER], cls.client, pause=0.05, timeout=20)
         cls.writer.start()
@@ -66,14 +62,6 @@ class GuestsCase(unittest.TestCase):
         self.cluster.settle()
         self.assert_no_row_lost()
 
-    def hold_commits_in_the_relay_log(self):
-        self.standby.run(
-            "setsid -f mariadb -e 'LOCK TABLES app.written READ; DO SLEEP(3600)' >/dev/null 2>&1; sleep 5"
-        )
-        self.await_writes()
-
-
-class PowerCutTest(GuestsCase):
     def test_1_the_master(self):
         self.master.power_off()
         self.cluster.await_master(self.standby)
@@ -89,7 +77,10 @@ class PowerCutTest(GuestsCase):
         self.site.power_on()
 
     def test_4_both_and_only_the_standby_returns_with_commits_in_its_relay_log(self):
-        self.hold_commits_in_the_relay_log()
+        self.standby.run(
+            "setsid -f mariadb -e 'LOCK TABLES app.written READ; DO SLEEP(3600)' >/dev/null 2>&1; sleep 5"
+        )
+        self.await_writes()
         each(self.nodes, lambda node: node.power_off())
         self.standby.power_on()
         self.cluster.await_master(self.standby)
@@ -100,34 +91,3 @@ class PowerCutTest(GuestsCase):
         self.writer.stop()
         checksum = "mariadb -Ne 'CHECKSUM TABLE app.written'"
         self.cluster.wait(lambda: len({node.run(checksum) for node in self.nodes}) == 1, "both are equal")
-
-
-class UnflushedRelayLogTest(GuestsCase):
-    """SAFETY Q10."""
-
-    definition = DEFINITION.replace("template mariadb", "template mariadb\n  flush_relay_log false")
-
-    def test_1_after_both_the_standby_lacks_commits_and_koi_waits_for_the_master(self):
-        size = "cat /var/lib/mysql/koi-relay.0* | tr -d '\\0' | wc -c"
-        self.standby.run("sync; echo 0 >/proc/sys/vm/dirty_writeback_centisecs")
-        self.hold_commits_in_the_relay_log()
-        received = int(self.standby.run(size))
-        each(self.nodes, lambda node: node.power_off())
-        self.standby.power_on()
-        self.assertLess(int(self.standby.run(size)), received, "the power cut has lost nothing")
-
-        def is_refused():
-            view = self.cluster.status()
-            self.assertIsNot(self.standby, self.cluster.master_in(view))
-            return "its machine crashed" in str(view) and "--accept-data-loss" in str(view)
-
-        self.cluster.wait(is_refused, "koi says that it needs the master")
-        self.master.power_on()
-        self.assertIs(self.master, self.cluster.settle())
-
-    def test_2_the_standby_counts_again_and_takes_over_with_its_relay_log(self):
-        self.hold_commits_in_the_relay_log()
-        self.master.power_off()
-        self.cluster.await_master(self.standby)
-        self.assert_no_row_lost()
-        self.master.power_on()

@@ -118,14 +118,14 @@ class BackupTest(ScriptsCase):
             a.sql("FLUSH BINARY LOGS")
             a.run("./backup")
             a.insert(row)
-        gtid = a.sql("SELECT @@gtid_binlog_pos")
+        gtid, log = a.sql("SELECT @@gtid_binlog_pos"), a.sql("SHOW MASTER STATUS").split()[0]
         for row in (4, 5):
             a.sql("FLUSH BINARY LOGS")
             a.insert(row)
         a.run("./restore", KOI_RESTORE="check", KOI_RESTORE_TO="latest")
         self.assertEqual(1, a.run("./list-backups").count("KOI_BACKUP_SET"))
         first, second, _ = sorted(self.backups.glob("binlogs/*/koi-bin.*"))
-        self.assertEqual("koi-bin.000003", first.name)
+        self.assertEqual(log, first.name)
         second.unlink()
         failure = a.run("./copy", code=1, KOI_COPY="create", KOI_RESTORE_TO="latest")
         self.assertIn(f"The archive lacks what follows GTID {gtid}", failure)

@@ -1,4 +1,4 @@
-"""`flush_relay_log false` (SAFETY Q10). test/storage/vm_mariadb.py cuts real power against it."""
+"""`flush_relay_log false` (SAFETY Q10). test/storage/vm_mariadb_scripts.py cuts real power against it."""
 
 from mariadb_scripts import ScriptsCase
 
