@@ -156,6 +156,16 @@ def backup_root(version=12):
     return CACHE / name
 
 
+def pooler_root(version: int = 12) -> Path:
+    """The same with PgBouncer, whose unit is enabled as the package leaves it."""
+    name = f"{SUITES[version]}-poolers"
+    with building(name) as root:
+        if root:
+            run("cp", "-a", backup_root(version), root)
+            install_stopped(root, "pgbouncer")
+    return CACHE / name
+
+
 def mariadb_root(version=12):
     """The minimal root with MariaDB and keepalived, whose units are disabled."""
     name = f"{SUITES[version]}-mariadb"

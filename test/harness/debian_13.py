@@ -22,6 +22,7 @@ SOFTWARE = {
         ("mariadb-server", "mariadb-server-core", "mariadb-client", "mariadb-client-core", "mariadb-backup"),
     ),
     "pgbackrest": ("bin/pgbackrest", ("pgbackrest",)),
+    "pgbouncer": ("sbin/pgbouncer", ("pgbouncer",)),
     "postgresql": ("lib/postgresql/17/bin/postgres", ("postgresql-17", "postgresql-client-17")),
     "redis": ("bin/redis-server", ("redis-server", "redis-tools")),
     "valkey": ("bin/valkey-server", ("valkey-server", "valkey-tools")),

@@ -17,6 +17,7 @@ from harness.versions import HANDOVER_LEASE, VersionedMachine, release
 HEAD = "#!/bin/sh\ndata=$KOI_DEMO/$KOI_NODE/data\n"
 SCRIPTS = {
     "prepare": """cd "$data"
+if [ "$KOI_PREPARE" = resume ]; then grep ^prepare calls | tail -n 1 >>resumes; exit; fi
 echo "prepare $KOI_PREPARE $KOI_MASTER $KOI_MASTER_ADDRESS" >>calls
 case $KOI_PREPARE in
   successor)
@@ -87,6 +88,7 @@ class PreparedMovesTest(PrepareCase):
         self.one, self.other = (name for name in self.names if name != self.home)
         for name in self.names:
             self.data(name, "calls").write_text("")
+            self.data(name, "resumes").write_text("")
 
     def calls(self, node):
         return self.data(node, "calls").read_text()
@@ -102,6 +104,7 @@ class PreparedMovesTest(PrepareCase):
         self.assertEqual(0, move.wait(120))
         self.assertIn(f"prepare successor {self.home} {ADDRESSES[self.home]}", self.calls(self.one))
         self.assertRegex(self.calls(self.home), r"^prepare master .*\ndemote move ")
+        self.eventually(self.data(self.one, "resumes").read_text, "the new master resumes the clients")
 
     def test_each_kind_of_move_gives_up_with_the_cause(self):
         self.begin("prepare_timeout 6s")
@@ -129,6 +132,9 @@ class PreparedMovesTest(PrepareCase):
         self.koi("cancel")
         self.assertIn("the move was cancelled", move.stdout.read())
         self.eventually(lambda: "prepare cancel" in self.calls(self.home), "the master undoes its part")
+        self.eventually(
+            lambda: "cancel" in self.data(self.home, "resumes").read_text(), "it resumes after that"
+        )
         self.assertNotIn("demote", self.calls(self.home))
 
     def test_cancel_returns_the_group_from_a_forced_move(self):

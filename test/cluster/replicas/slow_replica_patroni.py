@@ -151,7 +151,7 @@ class PatroniTest(ReplicaCase):
         users = self.site.folder / "users"
         users.write_text('"app" "app-secret"\n')
         self.proxy("haproxy", blocks("how-to/connect-applications.md", "HAProxy")[1])
-        (pgbouncer,) = blocks(CLIENTS, "PgBouncer", **{"/etc/pgbouncer/userlist.txt": users})
+        pgbouncer, *_ = blocks(CLIENTS, "PgBouncer", **{"/etc/pgbouncer/userlist.txt": users})
         self.proxy("pgbouncer", pgbouncer + "unix_socket_dir =\n")
         self.await_proxies()
         self.site.power_off(master)

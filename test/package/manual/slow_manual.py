@@ -22,7 +22,7 @@ class ManualCase(unittest.TestCase):
         require("debootstrap", "ip", "nft", "nsenter", "unshare")
         if cgroup_mount() is None:
             self.skipTest("cgroup v2 is not mounted")
-        self.root = debian.backup_root(13)
+        self.root = debian.pooler_root(13)
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(dir=debian.CACHE)))
         (self.folder / "backups").mkdir()
         self.network = Network()
@@ -166,7 +166,12 @@ class PostgresqlCase(ManualCase):
 class PostgresqlTest(PostgresqlCase):
     def test_backups_a_failover_a_setting_and_the_example(self):
         a, _, _ = self.new_machines("abc")
-        page = self.page("start/postgresql.md").until("## 6.")
+        page = self.page("start/postgresql.md").until("## 5.")
+        a.run("echo 'UPDATE notes SET note = note' >/run/update.sql")
+        pooler = "postgresql://app:change-me@192.0.2.1:6432/app"
+        a.run(f"systemd-run -u client pgbench -n -R 5 -T 3600 -f /run/update.sql {pooler}")
+        page.until("## 6.")
+        a.run("systemctl is-active client && systemctl stop client")  # Any error would have ended it.
         self.await_first_backup()
         self.lose_b_and_finish(page)
 

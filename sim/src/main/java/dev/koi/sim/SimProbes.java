@@ -47,6 +47,10 @@ final class SimProbes {
   /** The nodes whose script {@code prepare} fails. */
   final Set<String> unfit = new TreeSet<>();
 
+  /** A master pauses the clients in a pooler, which outlives it. */
+  boolean clientsPaused;
+
+  boolean poolerDown;
   int crashes;
 
   private final Scene scene;
@@ -117,6 +121,10 @@ final class SimProbes {
                   ? ProbeCall.Result.failed("simulated: it would lose rows")
                   : dumping.contains(node.name()) ? ProbeCall.Result.waiting("a dump") : WELL);
       case SUCCESSOR, MASTER, CANCEL -> end.accept(prepare(node, call.step()));
+      case RESUME -> {
+        clientsPaused &= poolerDown;
+        end.accept(clientsPaused ? ProbeCall.Result.waiting("the pooler is down") : WELL);
+      }
       case SETUP, INSPECT, CHECK, VERIFY -> end.accept(WELL);
     }
   }
@@ -124,6 +132,7 @@ final class SimProbes {
   private ProbeCall.Result prepare(SimNode node, ProbeCall.Step step) {
     SimReplica replica = Objects.requireNonNull(node.scripts().replica());
     replica.prepared = step == ProbeCall.Step.MASTER;
+    clientsPaused |= replica.prepared;
     if (unfit.contains(node.name())) {
       return ProbeCall.Result.failed("a locale is missing");
     }

@@ -151,6 +151,36 @@ class PreparedMoveTest {
     assertUndisturbed();
   }
 
+  private void pauseClients() {
+    probes.dumping.add(home);
+    order(Command.PROMOTE, one, false);
+    cluster.await("the master pauses its clients", () -> probes.clientsPaused);
+  }
+
+  @Test
+  void theSuccessorOfALostMasterResumesItsClientsAsSoonAsItCan() {
+    pauseClients();
+    probes.poolerDown = true;
+    cluster.node(home).crash();
+    pass(30);
+    assertThat(cluster.master()).isIn(one, other);
+    assertThat(probes.clientsPaused).isTrue();
+    probes.poolerDown = false;
+    pass(6);
+    assertThat(probes.clientsPaused).isFalse();
+  }
+
+  @Test
+  void maintenanceKeepsNoClientPaused() {
+    pauseClients();
+    Request on =
+        new Request(
+            1, Command.MAINTENANCE, null, null, null, false, true, 0, true, null, null, null);
+    assertThat(ask(on).refusal()).isNull();
+    pass(6);
+    assertThat(probes.clientsPaused).isFalse();
+  }
+
   @Test
   void aCancelledMoveDoesNotHappenLater() {
     beginWaitingMove();
@@ -288,6 +318,7 @@ class PreparedMoveTest {
     cluster.heal();
     cluster.write(5);
     assertThat(cluster.data.master().prepared).isFalse();
+    assertThat(probes.clientsPaused).isFalse();
     assertThat(problems()).doesNotContain("waits to move");
   }
 

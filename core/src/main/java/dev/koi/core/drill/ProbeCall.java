@@ -50,7 +50,9 @@ public record ProbeCall(
     /** It does the master's part of a planned move. */
     MASTER,
     /** It undoes that part, because the group stays. */
-    CANCEL;
+    CANCEL,
+    /** It lets the clients go on that any master has paused. */
+    RESUME;
 
     /** As a script is told. */
     public String word() {
@@ -58,7 +60,7 @@ public record ProbeCall(
     }
 
     public boolean prepares() {
-      return this == SUCCESSOR || this == MASTER || this == CANCEL;
+      return this == SUCCESSOR || this == MASTER || this == CANCEL || this == RESUME;
     }
 
     public boolean asksConsent() {

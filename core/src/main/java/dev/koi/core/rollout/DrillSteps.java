@@ -90,7 +90,7 @@ public final class DrillSteps {
       return List.of();
     }
     String moves =
-        "group %s changes its master %d times, and its clients lose their connections each time"
+        "group %s changes its master %d times, and clients without a pooler lose their connections each time"
             .formatted(operation.group(), drill.standbys().size() + 1);
     String backup = DrillAdmission.runningBackup(at, Objects.requireNonNull(operation.group()));
     moves += backup == null ? "" : "; " + DrillAdmission.interrupts(backup);

@@ -179,6 +179,7 @@ public final class Daemon implements Handler {
     node.watchmen.step();
     node.router.step(now);
     node.pairLead.followMasters(node.router::needsLeadership, now);
+    node.prepareAgent.resumeClients(now);
     node.probes.step(now);
     node.drillTimer.step(now);
     node.joins.step(now);

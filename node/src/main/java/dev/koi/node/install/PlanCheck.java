@@ -110,6 +110,7 @@ final class PlanCheck {
       NewService templated = wanted.templated();
       if (templated != null) {
         refuseSecond(service, templated.template());
+        templated.template().refuseInGroup(resultingMembers(wanted.definition().group()));
         planner.requirePrograms(templated.template());
         // The action `check` expects a machine on which the service does not run yet.
         boolean first = newData || service.change().kind() == ServiceChange.Kind.ADD;

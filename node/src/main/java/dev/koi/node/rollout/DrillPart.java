@@ -206,7 +206,7 @@ final class DrillPart {
       case USE -> DrillStep.USE;
       case COUNT -> DrillStep.COUNT;
       case CHECK, VERIFY -> DrillStep.RESTORE;
-      case SUCCESSOR, MASTER, CANCEL ->
+      case SUCCESSOR, MASTER, CANCEL, RESUME ->
           throw new IllegalArgumentException("no step of a drill: " + step);
     };
   }

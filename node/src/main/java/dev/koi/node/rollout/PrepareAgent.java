@@ -43,6 +43,7 @@ public final class PrepareAgent {
     private @Nullable Moment due;
     private @Nullable Long ticket;
     private @Nullable PrepareAnswer answer;
+    private boolean begun;
 
     /** Null until the master undoes its part; then the services that have yet to do so. */
     private @Nullable List<ProbeCall.Service> undoing;
@@ -58,6 +59,7 @@ public final class PrepareAgent {
   private final GroupProbes probes;
   private final Post post;
   private final Diary diary;
+  private final ResumeCalls resumes;
   private final SortedMap<GroupName, Job> jobs = new TreeMap<>();
   private boolean closed;
 
@@ -66,6 +68,7 @@ public final class PrepareAgent {
     this.probes = probes;
     this.post = post;
     this.diary = diary;
+    this.resumes = new ResumeCalls(cluster, probes, diary);
   }
 
   public void requested(NodeId from, Message.PrepareRequest request, Moment now) {
@@ -99,18 +102,30 @@ public final class PrepareAgent {
     }
   }
 
+  /**
+   * Call it after the runner's step, so that the clients go on as soon as the group is promoted.
+   */
+  public void resumeClients(Moment now) {
+    if (!closed) {
+      resumes.step(group -> jobs.containsKey(group), now);
+    }
+  }
+
   private void advance(GroupName group, Job job, Moment now) {
     boolean abandoned = now.since(job.asked).compareTo(ASKED_WITHIN) > 0;
     if (!isHeld(group, job.epoch) || (isOwn(job) ? !probes.isMaster(group) : abandoned)) {
       interrupt(job);
       jobs.remove(group);
+    } else if (abandoned && job.begun) {
+      undo(group, job, now); // Clients may be paused, so this does not wait for maintenance to end.
     } else if (cluster.agreed().maintenance(group)
         || cluster.agreed().maintenance(group, cluster.self().id())) {
       interrupt(job);
       job.due = now;
     } else if (abandoned) {
-      undo(group, job, now);
-    } else if (job.due != null && !now.isBefore(job.due)) {
+      jobs.remove(group);
+    } else if (job.due != null && !now.isBefore(job.due) && !resumes.isRunning(group)) {
+      job.begun = true;
       launch(
           group,
           job,
@@ -128,6 +143,7 @@ public final class PrepareAgent {
     }
     if (job.undoing.isEmpty()) {
       jobs.remove(group);
+      resumes.cancelled(group, now);
     } else if (job.ticket == null) {
       launch(group, job, ProbeCall.Step.CANCEL, List.of(job.undoing.getLast()), now);
     }
@@ -148,6 +164,7 @@ public final class PrepareAgent {
   }
 
   public void probed(Event.Probed event, Moment now) {
+    resumes.probed(event.ticket(), answer(event.result()), now);
     jobs.forEach(
         (group, job) -> {
           if (job.ticket != null && job.ticket == event.ticket()) {
@@ -215,6 +232,7 @@ public final class PrepareAgent {
   /** The daemon stops its services. */
   void close() {
     closed = true;
+    resumes.close();
     jobs.values().forEach(this::interrupt);
     jobs.clear();
   }

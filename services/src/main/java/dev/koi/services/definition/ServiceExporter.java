@@ -94,8 +94,7 @@ public final class ServiceExporter {
             name ->
                 stamp.hashes().containsKey(name)
                     || template.fileNames().contains(name)
-                    || template.secrets().stream()
-                        .anyMatch(secret -> name.equals("secrets/" + secret))));
+                    || template.derives(name)));
     List<Entry> present = FolderEntries.keys(folder);
     List<Entry> parameters = new ArrayList<>();
     for (Parameter parameter : template.parameters()) {

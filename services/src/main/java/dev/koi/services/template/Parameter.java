@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param setting the key of service.conf that it sets; {@code settings.NAME} is one of that section
  * @param search where else than in PATH a program may be; a {@code *} stands for a version
  * @param debianPackage what provides the program or the user
+ * @param clusterSecret a password that the service gets with this parameter, and that is the same
+ *     for all services of the cluster
  */
 public record Parameter(
     String name,
@@ -30,7 +32,8 @@ public record Parameter(
     List<String> choices,
     List<String> search,
     @Nullable String debianPackage,
-    Create create) {
+    Create create,
+    @Nullable String clusterSecret) {
 
   private static final String SETTINGS = "settings.";
 

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The checked values of a template's parameters, and the service.conf that holds them. */
 final class ParameterValues {
@@ -123,6 +124,11 @@ final class ParameterValues {
       text = text.replace("{" + entry.getKey().name() + "}", entry.getValue().getFirst());
     }
     return text;
+  }
+
+  /** The names of the cluster's passwords that the given parameters need. */
+  List<String> clusterSecrets() {
+    return values.keySet().stream().flatMap(p -> Stream.ofNullable(p.clusterSecret())).toList();
   }
 
   /** The folders that the service's user needs. */

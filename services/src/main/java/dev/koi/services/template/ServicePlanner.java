@@ -19,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -65,6 +66,7 @@ public final class ServicePlanner {
     }
     NewService service = render(request, folder(request, name(request)), Set.of());
     refuseSecond(request.template());
+    request.template().refuseInGroup(installed(request.group()));
     requirePrograms(request.template());
     ServiceConf conf = ServiceConf.parse(ServiceConf.FILE_NAME, service.serviceConf());
     TemplateException.throwIfAny(conf.errors().stream().map(Mistake::text).toList());
@@ -117,6 +119,9 @@ public final class ServicePlanner {
         ParameterValues.of(template, request.arguments(), placeholders, checker);
     String next =
         template.next() == null ? null : ParameterValues.expand(template.next(), placeholders);
+    Map<String, String> secrets = new LinkedHashMap<>(secrets(request, name));
+    secrets.putAll(
+        ServiceSecrets.derive(groups.configuration().cluster(), "", "", values.clusterSecrets()));
     return new NewService(
         template,
         name,
@@ -124,7 +129,7 @@ public final class ServicePlanner {
         folder,
         values.serviceConf(),
         null,
-        secrets(request, name),
+        secrets,
         values.folders(),
         List.of(),
         next);

@@ -5,6 +5,7 @@ import dev.koi.services.TemplateStamp;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasData whether it is a replicated database; its check then names the {@link DataFolder}
  * @param shared the parameters and files that its nodes can only change all at once
  * @param onePerNode whether a node can have only one such service, in all its groups
+ * @param apartFrom a template whose services must be in another group
  * @param next advice to print after the service is added
  */
 public record Template(
@@ -36,6 +38,7 @@ public record Template(
     boolean hasData,
     List<String> shared,
     boolean onePerNode,
+    @Nullable String apartFrom,
     @Nullable String next) {
 
   /** The names of the files and links that it writes. */
@@ -53,6 +56,25 @@ public record Template(
                   + " that service, or give the two groups different runners.")
               .formatted(name, otherPlace));
     }
+  }
+
+  /** Refuses a new service that must not share a group with one of these. */
+  public void refuseInGroup(Collection<GroupStorage.Member> members) throws TemplateException {
+    for (GroupStorage.Member other : members) {
+      if (other.template().equals(apartFrom)) {
+        throw new TemplateException(
+            "%s needs a group of its own, because a restart of %s stops that whole group on its node."
+                .formatted(name, other.name()));
+      }
+    }
+  }
+
+  /** Whether koi may have derived the password in this file. */
+  public boolean derives(String file) {
+    return Stream.concat(
+            secrets.stream(),
+            parameters.stream().flatMap(p -> Stream.ofNullable(p.clusterSecret())))
+        .anyMatch(secret -> file.equals("secrets/" + secret));
   }
 
   /** The stamp of a service that it has just written. */

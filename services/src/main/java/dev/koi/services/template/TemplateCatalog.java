@@ -39,6 +39,7 @@ public final class TemplateCatalog {
           "check",
           "has_data",
           "shared",
+          "apart_from",
           "provides",
           "caution",
           "one_per_node",
@@ -59,7 +60,8 @@ public final class TemplateCatalog {
           "choices",
           "search",
           "package",
-          "create");
+          "create",
+          "cluster_secret");
 
   private TemplateCatalog() {}
 
@@ -155,6 +157,7 @@ public final class TemplateCatalog {
         "true".equals(value(top, "has_data")),
         words(value(top, "shared")),
         "true".equals(value(top, "one_per_node")),
+        value(top, "apart_from"),
         value(top, "next"));
   }
 
@@ -184,7 +187,8 @@ public final class TemplateCatalog {
         value(keys, "package"),
         create == null
             ? Parameter.Create.NOTHING
-            : create.equals("parent") ? Parameter.Create.PARENT : Parameter.Create.FOLDER);
+            : create.equals("parent") ? Parameter.Create.PARENT : Parameter.Create.FOLDER,
+        value(keys, "cluster_secret"));
   }
 
   static List<Entry> known(List<Entry> entries, Set<String> keys) {

@@ -14,6 +14,7 @@ import dev.koi.drivers.postgresql.action.Copy;
 import dev.koi.drivers.postgresql.action.Follow;
 import dev.koi.drivers.postgresql.action.HandBack;
 import dev.koi.drivers.postgresql.action.ListBackups;
+import dev.koi.drivers.postgresql.action.PoolerPause;
 import dev.koi.drivers.postgresql.action.Prepare;
 import dev.koi.drivers.postgresql.action.PrepareMaster;
 import dev.koi.drivers.postgresql.action.Probe;
@@ -87,6 +88,7 @@ public final class PostgresqlDriver implements Driver {
       case "successor" -> new Prepare(pg).run();
       case "master" -> new PrepareMaster(pg).run();
       case "cancel" -> new PrepareMaster(pg).cancel();
+      case "resume" -> new PoolerPause(pg).resume();
       default -> Readiness.READY;
     };
   }

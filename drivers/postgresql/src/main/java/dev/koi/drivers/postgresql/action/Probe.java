@@ -7,14 +7,12 @@ import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.postgresql.facts.RepositoryNote;
 import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.Instance;
+import dev.koi.drivers.postgresql.io.Interfaces;
 import dev.koi.drivers.postgresql.io.Marker;
 import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.Repository;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.plan.Parameters;
-import java.net.NetworkInterface;
-import java.net.SocketException;
-import java.util.List;
 
 /** The steps of the probe that concern this node's own server. The script does a client's steps. */
 public final class Probe {
@@ -150,7 +148,7 @@ public final class Probe {
         .set("logical_slots", pg.parameters().keepsLogicalSlots())
         .set("series", pg.call().get("KOI_PROBE_SERIES"))
         .set("address", pg.call().get("KOI_PROBE_ADDRESS"))
-        .set("subnets", String.join(" ", subnets()))
+        .set("subnets", String.join(" ", Interfaces.subnets()))
         .run(sql);
   }
 
@@ -161,21 +159,5 @@ public final class Probe {
           what + ": " + (result.timedOut() ? "no answer" : Text.before(result.errors(), "\n")));
     }
     return result.out();
-  }
-
-  /** What {@code samenet} means on this node. */
-  private static List<String> subnets() {
-    try {
-      return NetworkInterface.networkInterfaces()
-          .flatMap(device -> device.getInterfaceAddresses().stream())
-          .map(
-              each ->
-                  Text.before(each.getAddress().getHostAddress(), "%")
-                      + "/"
-                      + each.getNetworkPrefixLength())
-          .toList();
-    } catch (SocketException e) {
-      throw new Failure("Cannot list the network interfaces: " + e.getMessage(), e);
-    }
   }
 }

@@ -5,6 +5,7 @@ import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.postgresql.io.Configuration;
 import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.Instance;
+import dev.koi.drivers.postgresql.io.LoginLookup;
 import dev.koi.drivers.postgresql.io.Repository;
 import dev.koi.drivers.postgresql.io.Server;
 import java.nio.file.Path;
@@ -43,6 +44,8 @@ public record Reload(Instance pg) {
     }
     server.reload();
     pg.conditions().clear("configuration"); // `status` looks again
+    pg.conditions().clear("poolers");
+    new LoginLookup(pg).removeIfUnused();
     // A roll-out would take the failure of a known repository for a result of its change.
     if (pg.parameters().writesToStanza() && !new Repository(pg).hadStanza()) {
       pg.conditions().clear("repository");

@@ -13,9 +13,11 @@ import dev.koi.drivers.postgresql.io.Configuration;
 import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
+import dev.koi.drivers.postgresql.io.PoolerConsole;
 import dev.koi.drivers.postgresql.io.Repository;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.Trial;
+import dev.koi.drivers.postgresql.plan.Pooler;
 import dev.koi.drivers.postgresql.plan.RepositoryRules;
 import dev.koi.drivers.postgresql.plan.SettingsRules;
 import java.nio.file.Files;
@@ -37,6 +39,7 @@ public record Validate(Instance pg) {
         .ifPresent(Validate::refuse);
     long version = pg.programVersion();
     SettingsRules.contradiction(pg.parameters(), version).ifPresent(Validate::refuse);
+    Pooler.all(call).forEach(pooler -> PoolerConsole.password(pg, pooler));
     if (call.has("TLS_CA") && Command.find(call, "openssl").isPresent()) {
       checkCertificate();
     }

@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * One connection through psql. So logins, TLS and their errors are those of libpq, which the WAL
@@ -27,6 +29,7 @@ public final class Psql {
           + " -c idle_session_timeout=0 -c idle_in_transaction_session_timeout=0"
           + " -c standard_conforming_strings=on -c quote_all_identifiers=off";
 
+  private static final Pattern INCLUDE = Pattern.compile("(?m)^\\\\ir (.+)\\.sql$");
   private static final Map<String, String> SCRIPTS = new ConcurrentHashMap<>();
 
   private final Instance pg;
@@ -58,14 +61,17 @@ public final class Psql {
     return options(pg) + " -c default_transaction_read_only=off";
   }
 
-  /** The text of NAME.sql, which is beside this class. */
+  /** The text of NAME.sql, which is beside this class, with the files that it includes. */
   public static String script(String name) {
     return SCRIPTS.computeIfAbsent(name, Psql::load);
   }
 
   private static String load(String name) {
     try (InputStream in = Psql.class.getResourceAsStream(name + ".sql")) {
-      return new String(Objects.requireNonNull(in, name).readAllBytes(), UTF_8);
+      String text = new String(Objects.requireNonNull(in, name).readAllBytes(), UTF_8);
+      return INCLUDE
+          .matcher(text)
+          .replaceAll(line -> Matcher.quoteReplacement(load(line.group(1))));
     } catch (IOException e) {
       throw new Failure("Cannot read " + name + ".sql from the driver's jar: " + e.getMessage(), e);
     }

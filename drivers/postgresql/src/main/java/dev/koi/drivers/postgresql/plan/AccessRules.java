@@ -27,6 +27,12 @@ public record AccessRules(Invocation call, String user, @Nullable String service
       rules.add(kind + " replication,postgres " + ROLE + " " + network + " scram-sha-256");
     }
     rules.add("host replication,all " + ROLE + " all reject");
+    if (Pooler.anyManaged(call)) {
+      for (String network : Text.words(call.get("PEER_NETWORKS", "samenet"))) {
+        rules.add(kind + " postgres " + Pooler.ROLE + " " + network + " scram-sha-256");
+      }
+      rules.add("host all " + Pooler.ROLE + " all reject");
+    }
     if (serviceRules != null) {
       rules.add("local all \"" + user + "\" peer");
       String joined =

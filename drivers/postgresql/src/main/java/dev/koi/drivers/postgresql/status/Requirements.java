@@ -13,6 +13,7 @@ import dev.koi.drivers.postgresql.io.Repository;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.Staging;
 import dev.koi.drivers.postgresql.plan.HealthRules;
+import dev.koi.drivers.postgresql.plan.Pooler;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +53,9 @@ public final class Requirements {
                 new ReplicationRole(at.apply(out)).restore();
                 new ProbeCheck(at.apply(out)).run();
               }));
+      if (Pooler.anyListed(pg.call())) {
+        items.add(new Item("poolers", "its poolers", out -> new PoolerCheck(at.apply(out)).run()));
+      }
       if (pg.parameters().writesToStanza()
           && new Repository(pg).note().state() == RepositoryNote.State.OK) {
         items.add(

@@ -55,15 +55,7 @@ SELECT 'restored the rights of ' || :'role' WHERE NOT :'no_role';
 \endif
 
 \if :other_password
-SET log_statement = none;
-SET log_min_error_statement = panic;
-SET log_min_duration_statement = -1;
-SET log_min_duration_sample = -1;
-SET log_transaction_sample_rate = 0;
-SET log_replication_commands = off;
-SET track_activities = off;
-SET pg_stat_statements.track = none;
-SET password_encryption = 'scram-sha-256';
+\ir no-logging.sql
 \getenv password KOI_PASSWORD
 BEGIN;
 ALTER ROLE :"role" PASSWORD :'password';

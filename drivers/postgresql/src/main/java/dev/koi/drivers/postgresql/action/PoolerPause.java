@@ -1,0 +1,158 @@
+package dev.koi.drivers.postgresql.action;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Readiness;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Background;
+import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.postgresql.io.Instance;
+import dev.koi.drivers.postgresql.io.PauseRecord;
+import dev.koi.drivers.postgresql.io.PoolerConsole;
+import dev.koi.drivers.postgresql.io.Psql;
+import dev.koi.drivers.postgresql.io.Server;
+import dev.koi.drivers.postgresql.plan.Pooler;
+import dev.koi.drivers.postgresql.plan.PoolerRules;
+import dev.koi.drivers.postgresql.plan.PoolerRules.Pause;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Pauses the poolers before a planned move, and resumes them.
+ *
+ * <p>A pause is recorded after its session has opened and before it is sent, and stays recorded
+ * while such a session exists. So the next master also ends a pause that arrives late.
+ */
+public record PoolerPause(Instance pg) {
+
+  private record Session(PoolerConsole console, PoolerRules rules) {}
+
+  private record Unresumed(List<Pause> pauses, String cause) {}
+
+  /** Pauses all poolers that answer, or leaves none paused. */
+  public Readiness pause() {
+    if (Pooler.all(pg.call()).isEmpty()) {
+      return Readiness.READY;
+    }
+    try {
+      Optional<String> obstacle = tryPause();
+      if (obstacle.isPresent()) {
+        resumeRecorded(false);
+      }
+      return obstacle.map(Readiness::notYet).orElse(Readiness.READY);
+    } catch (Failure e) {
+      return Readiness.notYet("it cannot pause the poolers: " + e.text());
+    }
+  }
+
+  /** Directs the template's poolers to this master, and ends koi's pauses. */
+  public Readiness resume() {
+    List<Unresumed> left = resumeRecorded(true);
+    return left.isEmpty() ? Readiness.READY : Readiness.notYet(left.getFirst().cause());
+  }
+
+  /** Returns what the move must wait for. */
+  private Optional<String> tryPause() {
+    List<Pause> pauses = new ArrayList<>(pausesOf(resumeRecorded(false)));
+    List<Session> sessions = inParallel(Pooler.all(pg.call()), this::open);
+    try {
+      // A transaction that is old already would probably keep all other clients waiting in vain.
+      Optional<String> old = longTransaction(sessions.stream().map(Session::rules).toList());
+      if (old.isPresent() || sessions.isEmpty()) {
+        return old;
+      }
+      sessions.forEach(session -> pauses.addAll(session.rules().pauses()));
+      new PauseRecord(pg).extendTo(pauses);
+      return inParallel(sessions, this::drain).stream().findFirst();
+    } finally {
+      sessions.forEach(session -> session.console().close());
+    }
+  }
+
+  private Optional<Session> open(Pooler pooler) {
+    PoolerConsole console = new PoolerConsole(pg, pooler, true);
+    try {
+      return Optional.of(new Session(console, new PoolerRules(pooler, console.look())));
+    } catch (Failure _) {
+      console.close();
+      pg.conditions().clear("poolers"); // The next `status` reports it with its cause.
+      return Optional.empty();
+    }
+  }
+
+  private Optional<String> drain(Session session) {
+    long end = Time.millis() + seconds() * 1000;
+    try {
+      for (Pause pause : session.rules().pauses()) {
+        session
+            .console()
+            .pause(pause.database(), (int) Math.max(1, Math.ceilDiv(end - Time.millis(), 1000)));
+      }
+      return Optional.empty();
+    } catch (Failure e) {
+      return Optional.of(
+          "the transactions of %s did not end within %d s (%s); pause_seconds allows more"
+              .formatted(session.rules().pooler().subject(), seconds(), e.text()));
+    }
+  }
+
+  private Optional<String> longTransaction(List<PoolerRules> poolers) {
+    List<String> pids = poolers.stream().flatMap(rules -> rules.awaitedPids().stream()).toList();
+    if (pids.isEmpty()) {
+      return Optional.empty();
+    }
+    Psql sql =
+        new Server(pg)
+            .sql()
+            .within(5)
+            .set("pids", String.join(",", pids))
+            .set("seconds", seconds());
+    return Optional.of(Psql.answer(sql.runScript("long-transaction")))
+        .filter(text -> !text.isEmpty());
+  }
+
+  private List<Unresumed> resumeRecorded(boolean directs) {
+    PauseRecord record = new PauseRecord(pg);
+    List<Pause> recorded = record.read();
+    List<Unresumed> left =
+        inParallel(Pooler.all(pg.call()), pooler -> resumeOne(pooler, recorded, directs));
+    if (pausesOf(left).size() < recorded.size()) {
+      record.reduceTo(pausesOf(left));
+    }
+    return left;
+  }
+
+  private Optional<Unresumed> resumeOne(Pooler pooler, List<Pause> recorded, boolean directs) {
+    List<Pause> own = recorded.stream().filter(p -> p.address().equals(pooler.address())).toList();
+    if (own.isEmpty() && !(directs && pooler.managed())) {
+      return Optional.empty();
+    }
+    String cause;
+    try (PoolerConsole console = new PoolerConsole(pg, pooler, false)) {
+      if (pooler.managed()) {
+        console.directHere();
+      }
+      cause = console.hasPausingSession() ? "the session that paused it is still open" : "";
+      own.forEach(pause -> console.resume(pause.database()));
+    } catch (Failure e) {
+      cause = e.text();
+    }
+    return own.isEmpty() || cause.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Unresumed(own, pooler.subject() + ": " + cause));
+  }
+
+  private long seconds() {
+    return Text.number(
+        "pause_seconds", pg.call().settings().getOrDefault("koi.pause_seconds", "2"));
+  }
+
+  private static List<Pause> pausesOf(List<Unresumed> left) {
+    return left.stream().flatMap(each -> each.pauses().stream()).toList();
+  }
+
+  private static <A, B> List<B> inParallel(List<A> items, Function<A, Optional<B>> work) {
+    return Background.map(items, work).stream().flatMap(Optional::stream).toList();
+  }
+}

@@ -1,0 +1,202 @@
+package dev.koi.drivers.postgresql.io;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.Dialogue;
+import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.postgresql.facts.PoolerFacts;
+import dev.koi.drivers.postgresql.facts.PoolerFacts.Row;
+import dev.koi.drivers.postgresql.plan.Pooler;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One session on the console of a PgBouncer. Its methods fail if the pooler does not answer. */
+public final class PoolerConsole implements AutoCloseable {
+  private static final int SECONDS = 3;
+  private static final String PAUSING = "koi pause";
+  private static final String END = "koi: end of the answer";
+
+  /** The template lists each server as such a database, and has a file of that name for it. */
+  private static final String SERVER = "koi_server_";
+
+  /** The error is empty if the command has succeeded. */
+  private record Answer(List<String> lines, String error) {}
+
+  private final Instance pg;
+  private final Pooler pooler;
+  private final boolean pausing;
+  private final Dialogue dialogue;
+
+  /**
+   * Only a session that is opened with {@code pausing} may pause: see {@link #hasPausingSession}.
+   */
+  public PoolerConsole(Instance pg, Pooler pooler, boolean pausing) {
+    this.pg = pg;
+    this.pooler = pooler;
+    this.pausing = pausing;
+    dialogue = psql().converse();
+  }
+
+  public static String password(Instance pg, Pooler pooler) {
+    String password =
+        Disk.firstLine(pg.serviceFile(pooler.passwordFile())).replace("\uFEFF", "").strip();
+    if (password.isEmpty()) {
+      throw new Failure(
+          "The password of the user %s on the console of %s is missing. Add `secret %s { }` to the service."
+              .formatted(pooler.user(), pooler.subject(), pooler.passwordFile()));
+    }
+    return password;
+  }
+
+  private Command psql() {
+    return pg.tool("psql", "-XAqw", "-F", PoolerFacts.SEPARATOR, "-P", "footer=off")
+        .add("-h", pooler.host(), "-p", pooler.port(), "-U", pooler.user())
+        .add("-d", "dbname=pgbouncer gssencmode=disable")
+        .without("PGOPTIONS")
+        .with("PGAPPNAME", pausing ? PAUSING : "koi check")
+        .with("PGPASSWORD", password(pg, pooler));
+  }
+
+  public PoolerFacts look() {
+    List<Row> config = show("CONFIG");
+    if (!setting(config, "auth_type").equals("any")
+        && !Text.words(setting(config, "admin_users").replace(',', ' ')).contains(pooler.user())) {
+      throw new Failure(pooler.user() + " is not among its admin_users");
+    }
+    List<Row> pools = show("POOLS");
+    List<Row> servers = show("SERVERS");
+    List<PoolerFacts.Database> databases = new ArrayList<>();
+    for (Row entry : show("DATABASES")) {
+      String name = entry.get("name");
+      if (name.equals("pgbouncer") || name.startsWith(SERVER)) {
+        continue;
+      }
+      List<String> modes = of(name, pools).stream().map(pool -> pool.get("pool_mode")).toList();
+      String mode =
+          entry.is("pool_mode", "") ? setting(config, "pool_mode") : entry.get("pool_mode");
+      List<Row> busy = of(name, servers).stream().filter(s -> s.is("state", "active")).toList();
+      databases.add(
+          new PoolerFacts.Database(
+              name,
+              pooler.managed() || leadsHere(entry),
+              (modes.isEmpty() ? mode.equals("session") : modes.contains("session"))
+                  || busy.stream().anyMatch(s -> s.get("replication").matches("logical|physical")),
+              entry.get("min_pool_size").matches("[1-9]\\d*"),
+              entry.is("paused", "1"),
+              busy.stream().map(s -> s.get("remote_pid")).filter(Text::isNumber).toList()));
+    }
+    return new PoolerFacts(isPaused(config), databases);
+  }
+
+  private boolean isPaused(List<Row> config) {
+    // SHOW STATE came with this setting, in 1.19.
+    if (config.stream().anyMatch(row -> row.is("key", "auth_dbname"))) {
+      return setting(show("STATE"), "active").equals("no");
+    }
+    // This command always fails, and the pooler logs that, so the periodic check leaves it out.
+    return pausing && ask("PAUSE pgbouncer", SECONDS).error().contains("already");
+  }
+
+  private boolean leadsHere(Row entry) {
+    String host = entry.get("host");
+    boolean local = host.matches("|[/@].*|localhost|127\\..*|::1");
+    return entry.is("port", pg.parameters().port())
+        && Interfaces.isOwn(local ? pooler.host() : host);
+  }
+
+  /** Returns when the open transactions have ended. After a failure the pause may be in force. */
+  public void pause(String database, int seconds) {
+    // PgBouncer takes a server login that a pause interrupts for a failed one, and would then turn
+    // clients away after the resume. The wait has a limit, because a login may hang.
+    long end = Time.millis() + seconds * 1000L;
+    while (Time.millis() < end && show("POOLS").stream().anyMatch(pool -> logsIn(pool, database))) {
+      Time.sleep(10);
+    }
+    require("PAUSE" + argument(database), seconds);
+  }
+
+  private static boolean logsIn(Row pool, String database) {
+    return !pool.is("sv_login", "0") && (database.isEmpty() || pool.is("database", database));
+  }
+
+  /** It is no failure if the pause has ended already, as it does when the pooler restarts. */
+  public void resume(String database) {
+    String error = ask("RESUME" + argument(database), SECONDS).error();
+    if (!error.isEmpty() && !Text.containsAny(error, "is not paused", "no such database")) {
+      throw new Failure(error);
+    }
+  }
+
+  /** Whether a PAUSE of an earlier script, or of a former master, could still arrive. */
+  public boolean hasPausingSession() {
+    return of("pgbouncer", show("CLIENTS")).stream()
+        .anyMatch(client -> client.is("application_name", PAUSING));
+  }
+
+  /** Makes a pooler of the template connect to this server. */
+  public void directHere() {
+    Row server =
+        show("DATABASES").stream()
+            .filter(entry -> entry.get("name").startsWith(SERVER) && leadsHere(entry))
+            .findFirst()
+            .orElse(null);
+    if (server == null) {
+      return; // The pooler looks for the master itself, and reports if it finds none.
+    }
+    Path file =
+        Path.of(setting(show("CONFIG"), "conffile")).resolveSibling(server.get("name") + ".ini");
+    require("SET conffile = '" + file.toString().replace("'", "''") + "'", SECONDS);
+    require("RELOAD", SECONDS);
+  }
+
+  private static String argument(String database) {
+    return database.isEmpty() ? "" : " \"" + database.replace("\"", "\"\"") + "\"";
+  }
+
+  private static List<Row> of(String database, List<Row> rows) {
+    return rows.stream().filter(row -> row.is("database", database)).toList();
+  }
+
+  private static String setting(List<Row> rows, String key) {
+    return rows.stream()
+        .filter(row -> row.is("key", key))
+        .map(row -> row.get("value"))
+        .findFirst()
+        .orElseThrow(() -> new Failure("it does not show the value " + key));
+  }
+
+  private List<Row> show(String table) {
+    return PoolerFacts.rows(require("SHOW " + table, SECONDS));
+  }
+
+  private List<String> require(String command, int seconds) {
+    Answer answer = ask(command, seconds);
+    if (!answer.error().isEmpty()) {
+      throw new Failure(answer.error());
+    }
+    return answer.lines();
+  }
+
+  private Answer ask(String command, int seconds) {
+    Command.Result result =
+        dialogue.ask(
+            command + ";\n\\echo :ERROR :LAST_ERROR_MESSAGE\n\\echo " + END + "\n", END, seconds);
+    if (!result.ok()) {
+      // A dialogue keeps no error output, so another login finds the cause.
+      Command.Result login = result.timedOut() ? result : psql().within(SECONDS).run();
+      throw new Failure(login.ok() ? "it has closed the connection" : Psql.cause(login));
+    }
+    List<String> lines = Text.lines(result.out());
+    String last = lines.getLast();
+    return new Answer(
+        lines.subList(0, lines.size() - 1), last.startsWith("false") ? "" : Text.after(last, " "));
+  }
+
+  @Override
+  public void close() {
+    dialogue.close();
+  }
+}

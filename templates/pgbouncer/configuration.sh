@@ -1,0 +1,111 @@
+# shellcheck shell=bash
+# Writes PgBouncer's files. Each server has a file koi_server_N.ini, and the setting conffile says which is
+# in force. So a new master can direct the pooler to itself through the console, before it resumes it.
+
+servers=() server_port=5432 settings=()
+while IFS='=' read -r name value; do
+  case $name in
+    koi.servers) read -r -a servers <<<"${value//[][,]/ }" ;;
+    koi.server_port) server_port=$value ;;
+    ?*) settings+=("$name = $value") ;;
+  esac
+done <<<"${KOI_SETTINGS:-}"
+
+# is_at_least MINOR: whether the program is version 1.MINOR or newer.
+is_at_least() {
+  [[ $("$PGBOUNCER" --version) =~ ([0-9]+)\.([0-9]+) ]] || fail "$PGBOUNCER does not print its version."
+  ((BASH_REMATCH[1] > 1 || BASH_REMATCH[2] >= $1))
+}
+
+# replace FILE TEXT: the pooler may read the file at any moment. The marker says that it has yet to do so.
+replace() {
+  local file=$STATE_FOLDER/$1
+  [[ -e $file && $(<"$file") == "$2" ]] && return 0
+  { : >"$STATE_FOLDER/changed" && printf '%s\n' "$2" >"$file.$$" && mv "$file.$$" "$file"; } ||
+    fail "Cannot write $file."
+}
+
+common_settings() {
+  cat <<END
+[pgbouncer]
+listen_addr = $LISTEN
+listen_port = $POOLER_PORT
+unix_socket_dir = $STATE_FOLDER
+unix_socket_mode = 0700
+pidfile = $STATE_FOLDER/pid
+syslog = 1
+log_connections = 0
+log_disconnections = 0
+log_stats = 0
+auth_type = hba
+auth_hba_file = $STATE_FOLDER/rules
+auth_file = $STATE_FOLDER/logins
+admin_users = koi_pooler
+pool_mode = transaction
+max_client_conn = 2000
+ignore_startup_parameters = extra_float_digits
+server_connect_timeout = 3
+server_login_retry = 0.2
+tcp_keepidle = 2
+tcp_keepintvl = 1
+tcp_user_timeout = 5000
+server_tls_sslmode = prefer
+END
+  # An older version would need the function in every database, so it gets a copy of the logins instead.
+  if is_at_least 21; then
+    cat <<'END'
+max_prepared_statements = 200
+auth_user = koi_pooler
+auth_dbname = postgres
+auth_query = SELECT * FROM koi_pooler.logins($1)
+END
+  fi
+  [[ -z ${TLS_CERT:-} ]] ||
+    printf 'client_tls_%s\n' "sslmode = prefer" "cert_file = $TLS_CERT" "key_file = $TLS_KEY"
+  [[ -z ${TLS_CA:-} ]] || printf 'server_tls_%s\n' "sslmode = verify-full" "ca_file = $TLS_CA"
+  printf '%s\n' "${settings[@]}"
+}
+
+write_configuration() {
+  local index common list=''
+  common=$(common_settings) || exit 1
+  for index in "${!servers[@]}"; do
+    list+="koi_server_$index = host=${servers[index]} port=$server_port"$'\n'
+  done
+  for index in "${!servers[@]}"; do
+    replace "koi_server_$index.ini" "[databases]
+* = host=${servers[index]} port=$server_port
+postgres = host=${servers[index]} port=$server_port
+$list
+$common"
+  done
+}
+
+# write_access RULES LOGINS: without rules, only the console admits anybody.
+write_access() {
+  replace rules "host pgbouncer koi_pooler 0.0.0.0/0 scram-sha-256
+host pgbouncer koi_pooler ::/0 scram-sha-256
+host all koi_pooler 0.0.0.0/0 reject
+host all koi_pooler ::/0 reject${1:+$'\n'$1}"
+  replace logins "\"koi_pooler\" \"$(<secrets/pooler)\"${2:+$'\n'$2}"
+}
+
+check_parameters() {
+  local each
+  is_at_least 18 || fail "$PGBOUNCER is too old. The template needs version 1.18 or newer."
+  ((${#servers[@]} > 0)) || fail "servers: expected the addresses of the database's nodes."
+  for each in "${servers[@]}"; do
+    [[ $each =~ ^([[:alnum:]][[:alnum:]_.-]*|[[:xdigit:]]*:[[:xdigit:]]*:[[:xdigit:]:.]*)$ ]] ||
+      fail "servers: expected an address or a host name, found '$each'. The port is server_port."
+    [[ $each =~ :|^[0-9.]+$ ]] || getent ahosts "$each" >/dev/null ||
+      fail "servers: the host name '$each' is not known. Give its address."
+  done
+  for each in "${settings[@]}"; do
+    case ${each%% *} in
+      auth_* | listen_addr | listen_port | unix_socket_* | pidfile | conffile | admin_users | user)
+        fail "settings: koi manages ${each%% *}. \`koi service templates pgbouncer\` lists the parameters."
+        ;;
+    esac
+  done
+  [[ ${TLS_CERT:+given} == "${TLS_KEY:+given}" ]] || fail "TLS needs both tls_cert and tls_key."
+}

@@ -1,0 +1,86 @@
+# shellcheck shell=bash disable=SC2154,SC2034
+# Finds the database's master, and takes the access rules from it. configuration.sh sets the list of servers.
+
+# Debian's psql is a Perl program, which takes longer to start than a whole lookup.
+if [[ $PSQL -ef /usr/share/postgresql-common/pg_wrapper ]]; then
+  for program in /usr/lib/postgresql/??/bin/psql; do
+    [[ ! -x $program ]] || PSQL=$program
+  done
+fi
+
+console() {
+  timeout 10 "$PSQL" -XAtqw -v ON_ERROR_STOP=1 -h "$STATE_FOLDER" -p "$POOLER_PORT" -U pgbouncer \
+    -d pgbouncer "$@" 2>&1
+}
+
+# Sets `current` to the index of the server in force; it is empty if that is no longer listed.
+read_current() {
+  local output index
+  output=$(console -c 'SHOW DATABASES') || fail "PgBouncer does not answer on its console. $output"
+  current=''
+  for index in "${!servers[@]}"; do
+    [[ $'\n'$output == *$'\n'"postgres|${servers[index]}|"* ]] && current=$index
+  done
+}
+
+# direct_to INDEX
+direct_to() {
+  local output
+  output=$(console -c "SET conffile = '${STATE_FOLDER//\'/\'\'}/koi_server_$1.ini'" -c RELOAD) ||
+    fail "Cannot reload PgBouncer. $output"
+}
+
+# ask_server HOST: fails unless it is the primary. The first word of each line says what the line is.
+ask_server() (
+  export PGPASSWORD PGCONNECT_TIMEOUT=2 PGAPPNAME='koi check' PGTARGETSESSIONATTRS=primary
+  PGPASSWORD=$(<secrets/pooler)
+  [[ -z ${TLS_CA:-} ]] || export PGSSLMODE=verify-full PGSSLROOTCERT=$TLS_CA
+  copies=true
+  [[ $(<"$STATE_FOLDER/koi_server_0.ini") != *auth_query* ]] || copies=false
+  timeout 5 "$PSQL" -XAtqw -h "$1" -p "$server_port" -U koi_pooler -d postgres 2>&1 -c "
+    SET search_path = pg_catalog;
+    SELECT string_agg('rule ' || rule, E'\\n') || E'\\nadmitted ' || bool_or(admits_caller)
+      FROM koi_pooler.rules();
+    SELECT format('login \"%s\" \"%s\"', replace(name, '\"', '\"\"'), password)
+      FROM koi_pooler.logins(NULL) WHERE $copies ORDER BY name;
+    SELECT 'poolers ' || current_setting('koi.pooler_nodes', true)"
+)
+
+part() {
+  sed -n "s/^$1 //p" <<<"$answer"
+}
+
+# Asks the server in force first. Sets `master` to an index and `answer`, or fails and sets `cause`.
+find_master() {
+  local index order=()
+  master='' cause=''
+  for index in "${!servers[@]}"; do
+    [[ $index == "$current" ]] || order+=("$index")
+  done
+  for index in $current "${order[@]}"; do
+    if answer=$(ask_server "${servers[index]}"); then
+      master=$index
+      [[ $answer != *'admitted '* ]] || write_access "$(part rule)" "$(part login)"
+      return 0
+    fi
+    answer=${answer%%$'\n'*} answer=${answer#* failed: }
+    cause+="${cause:+; }${servers[index]}: ${answer:-no answer}"
+  done
+  return 1
+}
+
+# Whether the database's pooler_nodes, in `answer`, has an address of this machine with this port.
+is_listed() {
+  local entries entry port address own
+  own=" $(hostname -I) "
+  read -r -a entries <<<"$(part poolers | tr , ' ')"
+  for entry in "${entries[@]}"; do
+    port=6432
+    [[ $entry =~ ^(.*):([0-9]+)$ ]] && entry=${BASH_REMATCH[1]} port=${BASH_REMATCH[2]}
+    [[ $port == "$POOLER_PORT" ]] || continue
+    while read -r address _; do
+      [[ $address == 127.* || $own == *" $address "* ]] && return 0
+    done < <(timeout 2 getent ahosts "${entry//[][]/}")
+  done
+  return 1
+}

@@ -1,0 +1,253 @@
+"""Pausing PgBouncer, and the template pgbouncer, with real servers and no daemon."""
+
+import contextlib
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import unittest
+
+from certificates import self_signed
+from driver_scripts import spawn_script
+from poolers import CONSOLE_PASSWORD, recent_pgbouncer, write_own_pooler
+
+from harness.machines import ROOT, demo
+from harness.pgclient import Connection, DatabaseError
+from postgresql_scripts import PATIENCE, PROGRAMS, ScriptsCase
+
+CONSOLE = f"dbname=pgbouncer user=koi password='{CONSOLE_PASSWORD}'"
+SECRET = "p001e7" * 10
+RULES = """host all +blocked 127.0.0.9/8 reject
+hostssl all secure all scram-sha-256
+host all secure all reject
+host all named localhost reject
+host all outside 127.0.0.1/32 ident
+host samerole teammate samehost md5
+host all teammate all reject
+host all all samenet scram-sha-256
+"""
+
+
+@unittest.skipIf(shutil.which("pgbouncer") is None, "missing: the package pgbouncer")
+class PoolersTest(ScriptsCase):
+    def program(self):
+        return shutil.which("pgbouncer")
+
+    def begin(self, parameter, *standbys):
+        self.port, self.dead = demo.free_ports(socket.SOCK_STREAM, 2)
+        (self.a.service / "pooler.password").write_text(f"\ufeff{CONSOLE_PASSWORD}\r\n")
+        (self.a.service / "secrets/pooler").write_text(SECRET + "\n")
+        for each in (self.a, self.b):
+            each.variables["KOI_SETTINGS"] = f"koi.{parameter}=127.0.0.1:{self.port}, 127.0.0.1:{self.dead}"
+        self.form(*standbys)
+        self.a.sql("CREATE USER app PASSWORD 'app-secret'")
+        self.a.sql("CREATE DATABASE app OWNER app")
+
+    def connect(self, words="", seconds=30):
+        target = f"host=127.0.0.1 port={self.port} user=app password=app-secret dbname=app {words}"
+        return self.enterContext(Connection(target, seconds))
+
+    def console(self):
+        return self.connect(CONSOLE)
+
+    def serves(self, words="", seconds=30):
+        try:
+            return self.connect(words, seconds).query("SELECT 1") == [["1"]]
+        except DatabaseError:
+            return False
+
+    def prepare(self, step, code=0, on=None):
+        node = on or self.a
+        while True:
+            process = node.spawn("./prepare", KOI_PREPARE=step, KOI_MASTER=node.name, KOI_TIMEOUT_MS=60000)
+            output = process.communicate(timeout=PATIENCE)[0]
+            if "checkpoint" not in output or process.returncode != 93:
+                self.assertEqual(code, process.returncode, output)
+                return output
+
+    def await_notice(self, pattern):
+        (self.a.state / "poolers.since").unlink(missing_ok=True)
+        self.a.await_checked(self.a, "KOI_NOTICE .*" + pattern)
+
+    def write_own(self, more=""):
+        server = f"host={self.a.address} port={self.a.port}"
+        changes = {"host=10.9.0.100 port=5432": server + more.replace("SERVER", f"{server} dbname=app")}
+        return write_own_pooler(self.a.root, changes | {"= 6432": f"= {self.port}", "= *": "= 127.0.0.1"})
+
+    def test_own_pooler(self):
+        self.begin("poolers", self.b)
+        pooler = self.a.spawn(self.program(), "-q", self.write_own())
+        self.addCleanup(lambda: (pooler.kill(), pooler.communicate()))
+        demo.await_that(self.serves, PATIENCE, "the pooler serves", 0.1)
+        self.await_notice(f"cannot pause PgBouncer at 127.0.0.1:{self.dead}: Connection refused")
+        self.check_long_transaction()
+        self.check_pause_of_an_administrator()
+        self.check_mixed_databases()
+        self.check_late_pause_after_a_failover(pooler)
+
+    def check_long_transaction(self):
+        self.prepare("master")
+        self.assertFalse(self.serves(seconds=1))
+        self.prepare("resume")
+        client = self.connect("application_name=report")
+        ((pid,),) = client.query("BEGIN; SELECT pg_backend_pid()")
+        self.prepare("master", 93)
+        self.assertTrue(self.serves())
+        self.assertIn(f"of app in the database app is open (pid {pid}, report)", self.prepare("master", 93))
+        client.query("COMMIT")
+
+    def check_pause_of_an_administrator(self):
+        for what in ("", " app"):
+            self.console().query("PAUSE" + what)
+            self.prepare("master")
+            self.prepare("resume")
+            if what:
+                self.await_notice("has a pause that is not koi's")
+            self.console().query("RESUME" + what)  # This fails unless it is still paused.
+            self.assertTrue(self.serves())
+
+    def check_mixed_databases(self):
+        self.write_own("\nMy-db = SERVER\nkept = SERVER pool_mode=session\nother = host=127.0.0.1 port=1")
+        self.console().query("RELOAD")
+        self.assertTrue(self.serves("dbname=kept"))
+        self.await_notice("has session pools, which koi does not pause: kept")
+        self.prepare("master")
+        self.assertEqual({"app", "My-db"}, self.paused())
+
+    def paused(self):
+        return {row[0] for row in self.console().query("SHOW DATABASES") if row[-2] == "1"}
+
+    def check_late_pause_after_a_failover(self, pooler):
+        session = self.enterContext(contextlib.ExitStack())
+        target = f"host=127.0.0.1 port={self.port} {CONSOLE} application_name='koi pause'"
+        late = session.enter_context(Connection(target))
+        self.a.demote("lease-lost", 800)
+        self.b.position()
+        self.b.promote(2)
+        os.kill(pooler.pid, signal.SIGSTOP)
+        self.assertIn("no answer", self.prepare("resume", 93, self.b))
+        os.kill(pooler.pid, signal.SIGCONT)
+        self.assertIn("is still open", self.prepare("resume", 93, self.b))
+        self.assertEqual(set(), self.paused())
+        late.query("PAUSE app")
+        session.close()
+        self.prepare("resume", 0, self.b)
+        self.assertEqual(set(), self.paused())
+
+    def template(self, action, code=0, setting="", **variables):
+        """The third node's folder holds the pooler."""
+        servers = f"koi.servers={self.b.address},{self.a.address}\nkoi.server_port={self.a.port}"
+        (self.c.folder / "lookup").unlink(missing_ok=True)
+        environment = {
+            "KOI_ACTION": action,
+            "KOI_SETTINGS": f"{servers}\n{setting}",
+            "STATE_FOLDER": self.c.folder,
+            "POOLER_PORT": self.port,
+            "LISTEN": "127.0.0.1",
+            "PGBOUNCER": self.program(),
+            "PSQL": shutil.which("psql"),
+            "TLS_CERT": self.c.folder / "cert",
+            "TLS_KEY": self.c.folder / "key",
+        }
+        script = "./hand-back" if action == "hand-back" else "./service"
+        command = ("env", "-C", self.a.root / "pgbouncer", script)
+        process = spawn_script(self.c, "postgres", command, environment | variables)
+        output = process.communicate(timeout=PATIENCE)[0]
+        self.assertEqual(code, process.returncode, output)
+        return output
+
+    def test_template(self):
+        folder, certificate, key = self.a.root / "pgbouncer", self.c.folder / "cert", self.c.folder / "key"
+        shutil.copytree(ROOT / "templates/pgbouncer", folder)
+        for shared in ("common.sh", "server.sh"):
+            shutil.copy(ROOT / "templates" / shared, folder)
+        (folder / "secrets").symlink_to(self.a.service / "secrets")
+        self_signed(certificate, key)
+        shutil.chown(key, "postgres")
+        for each in (self.a, self.b):
+            each.variables = {"TLS_CERT": certificate, "TLS_KEY": key}
+        (self.a.service / "pg_hba.conf").write_text(RULES)
+        self.begin("pooler_nodes", self.b)
+        self.check_refusals()
+        self.template("start")
+        self.assertIn("finds no master", self.template("status"))
+        self.assertFalse(self.serves())
+        self.a.sql("ALTER DEFAULT PRIVILEGES GRANT ALL ON FUNCTIONS TO app")
+        self.await_notice("cannot pause")
+        self.assertEqual(f"KOI_REPORT to {self.a.address}\n", self.template("status"))
+        self.assertIn("does not match host name", self.template("status", TLS_CA=certificate))
+        self.check_logins()
+        self.check_move()
+        self.check_changed_rules()
+        self.template("stop")
+        self.template("status", 92)
+
+    def check_refusals(self):
+        self.template("validate", setting="default_pool_size=5")
+        self.assertIn("pool_sise", self.template("validate", 1, "pool_sise=5"))
+        self.assertIn("koi manages auth_type", self.template("validate", 1, "auth_type=trust"))
+        self.assertIn("found 'a:5432'", self.template("validate", 1, "koi.servers=a:5432"))
+        self.assertIn("does not start", self.template("validate", 1, TLS_KEY="/etc/hostname"))
+
+    def refusal(self, words):
+        """Why the login fails; empty if it works. Unlike `connect`, this can use TLS."""
+        target = f"host=127.0.0.1 port={self.port} password=app-secret dbname=app sslmode=disable {words}"
+        command = [PROGRAMS / "psql", "-Xw", target, "-c", "SELECT 1"]
+        return subprocess.run(command, capture_output=True, text=True, timeout=60, check=False).stderr
+
+    def check_logins(self):
+        hidden = {"boss": "SUPERUSER", "deputy": "IN ROLE boss", "copier": "REPLICATION"}
+        hidden["expired"] = "VALID UNTIL '2001-01-01'"
+        rejected = {"member": "IN ROLE blocked", "named": "", "outside": "", "secure": ""}
+        self.a.sql("CREATE ROLE blocked")
+        for name, options in (hidden | rejected | {"teammate": "IN ROLE app"}).items():
+            self.a.sql(f"CREATE USER {name} PASSWORD 'app-secret' {options}")
+        self.template("status")
+        known = self.a.sql("SELECT name FROM koi_pooler.logins(NULL)").split()
+        self.assertEqual({"app", "teammate", *rejected}, set(known))
+        self.assertEqual(
+            "f", self.a.sql("SELECT has_function_privilege('app', 'koi_pooler.logins(text)', 'EXECUTE')")
+        )
+        for name in (*hidden, "app password=wrong", "app dbname=pgbouncer"):
+            self.assertIn("FATAL", self.refusal(f"user={name}"), name)
+        # These words are the pooler's own, so the server's rules were not what stopped the client.
+        for name in (*rejected, "teammate dbname=postgres", f"koi_pooler dbname=postgres password={SECRET}"):
+            self.assertIn("login rejected", self.refusal(f"user={name}"), name)
+        verified = f"sslmode=verify-full sslrootcert={shutil.copy(self.c.folder / 'cert', self.a.root)}"
+        for name in ("app", "teammate", f"secure {verified}"):
+            self.assertEqual("", self.refusal(f"user={name}"), name)
+
+    def check_move(self):
+        client, where = self.connect(), "SELECT host(inet_server_addr())"
+        self.assertEqual([[self.a.address]], client.query(where))
+        self.prepare("master")
+        self.a.demote("move")
+        self.b.position()
+        self.b.promote(2)
+        self.prepare("resume", 0, self.b)
+        self.assertEqual([[self.b.address]], client.query(where))
+        self.b.sql("CREATE USER later PASSWORD 'app-secret'")
+        self.template("reload", setting="default_pool_size=5")
+        self.prepare("master", 0, self.b)
+        self.prepare("resume", 0, self.b)
+        self.assertEqual([[self.b.address]], client.query(where))
+        self.assertIn("koi_server_0.ini", self.template("hand-back"))
+
+    def check_changed_rules(self):
+        (self.a.service / "pg_hba.conf").write_text("host all all 198.51.100.0/24 md5\n")
+        rules = self.b.data / "pg_hba.conf"
+        rules.write_text(rules.read_text() + "nonsense\n")
+        self.assertIn("PGBOUNCER_RULES_OUTDATED", self.template("status"))
+        self.assertTrue(self.serves())
+        rules.write_text("")
+        self.b.run("./reload", KOI_SETTINGS="koi.pooler_nodes=127.0.0.1:1")
+        self.assertRegex(self.template("status"), "(?s)does not admit.*PGBOUNCER_NOT_LISTED")
+        self.assertFalse(self.serves())
+        self.b.run("./reload", KOI_SETTINGS="")
+        self.assertEqual("", self.b.sql("SELECT to_regrole('koi_pooler')"))
+
+
+class RecentPoolersTest(PoolersTest):
+    def program(self):
+        return recent_pgbouncer()
