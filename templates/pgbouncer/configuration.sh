@@ -83,10 +83,19 @@ $common"
 
 # write_access RULES LOGINS: without rules, only the console admits anybody.
 write_access() {
+  local names known='' gone=''
+  # PgBouncer keeps a user who has left its file, with an empty password. So the rules must reject that user.
+  [[ ! -s $STATE_FOLDER/users ]] || known=$(<"$STATE_FOLDER/users")
+  if [[ -n $2$known ]]; then
+    names=$(awk 'sub(/ "[^"]*"$/, "")' <<<"$2")
+    gone=$(grep -vxFf <(echo "$names") <<<"$known" |
+      awk 'NF { printf "\nhost all %s 0.0.0.0/0 reject\nhost all %s ::/0 reject", $0, $0 }')
+    replace users "$(sort -u <<<"$known"$'\n'"$names")"
+  fi
   replace rules "host pgbouncer koi_pooler 0.0.0.0/0 scram-sha-256
 host pgbouncer koi_pooler ::/0 scram-sha-256
 host all koi_pooler 0.0.0.0/0 reject
-host all koi_pooler ::/0 reject${1:+$'\n'$1}"
+host all koi_pooler ::/0 reject$gone${1:+$'\n'$1}"
   replace logins "\"koi_pooler\" \"$(<secrets/pooler)\"${2:+$'\n'$2}"
 }
 

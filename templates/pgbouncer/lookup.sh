@@ -23,11 +23,16 @@ read_current() {
   done
 }
 
+# load_files [OPTION...]: the options give commands that come first.
+load_files() {
+  local output
+  output=$(console "$@" -c RELOAD) || fail "Cannot reload PgBouncer. $output"
+  rm -f "$STATE_FOLDER/changed"
+}
+
 # direct_to INDEX
 direct_to() {
-  local output
-  output=$(console -c "SET conffile = '${STATE_FOLDER//\'/\'\'}/koi_server_$1.ini'" -c RELOAD) ||
-    fail "Cannot reload PgBouncer. $output"
+  load_files -c "SET conffile = '${STATE_FOLDER//\'/\'\'}/koi_server_$1.ini'"
 }
 
 # ask_server HOST: fails unless it is the primary. The first word of each line says what the line is.
@@ -39,7 +44,8 @@ ask_server() (
   [[ $(<"$STATE_FOLDER/koi_server_0.ini") != *auth_query* ]] || copies=false
   timeout 5 "$PSQL" -XAtqw -h "$1" -p "$server_port" -U koi_pooler -d postgres 2>&1 -c "
     SET search_path = pg_catalog;
-    SELECT string_agg('rule ' || rule, E'\\n') || E'\\nadmitted ' || bool_or(admits_caller)
+    SELECT string_agg('rule ' || rule, E'\\n') || E'\\nadmitted '
+        || bool_or(admits_caller AND (rule NOT LIKE 'hostssl %' ${TLS_CERT:+OR true}))
       FROM koi_pooler.rules();
     SELECT format('login \"%s\" \"%s\"', replace(name, '\"', '\"\"'), password)
       FROM koi_pooler.logins(NULL) WHERE $copies ORDER BY name;

@@ -69,7 +69,7 @@ class PoolersTest(ReplicaCase):
         self.assertEqual(code, done.returncode, done.stdout)
         return done.stdout
 
-    def test_planned_work_fails_no_transaction_and_closes_no_connection(self):
+    def test_20_moves_a_drain_a_restart_and_a_drill_cause_no_error(self):
         self.connect(OWN).query("CREATE TABLE orders (client int)")
         benches = [Pgbench(f"host={host} {LOGIN}", self.client, 25, 25, TRANSACTION) for host in (NODES, OWN)]
         for bench in benches:

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the step {@code resume} of a master's scripts {@code prepare} until it has succeeded. Every
  * promotion and every new daemon runs it, because whoever paused the clients may have crashed.
+ * Maintenance does not delay it, since the clients would wait until that ends.
  */
 final class ResumeCalls {
   private static final int MAX_RETRY_SECONDS = 5;
@@ -37,13 +38,8 @@ final class ResumeCalls {
     }
   }
 
-  /**
-   * The calls that have yet to succeed in one epoch.
-   *
-   * @param afterCancel whether this daemon has paused the clients itself, in which case maintenance
-   *     must not keep them waiting
-   */
-  private record Round(Epoch epoch, boolean afterCancel, List<Call> calls) {}
+  /** The calls that have yet to succeed in one epoch. */
+  private record Round(Epoch epoch, List<Call> calls) {}
 
   private final ClusterView cluster;
   private final GroupProbes probes;
@@ -66,7 +62,7 @@ final class ResumeCalls {
     }
     for (GroupName group : probes.preparingMasters()) {
       if (serves(group) && !isPreparing.test(group)) {
-        launchDue(group, rounds.computeIfAbsent(group, _ -> begin(group, false, now)), now);
+        launchDue(group, rounds.computeIfAbsent(group, _ -> begin(group, now)), now);
       }
     }
   }
@@ -74,7 +70,7 @@ final class ResumeCalls {
   /** Makes all calls due again, because the group stays after its master has prepared a move. */
   void cancelled(GroupName group, Moment now) {
     end(group);
-    rounds.put(group, begin(group, true, now));
+    rounds.put(group, begin(group, now));
   }
 
   boolean isRunning(GroupName group) {
@@ -82,18 +78,15 @@ final class ResumeCalls {
     return round != null && round.calls().stream().anyMatch(call -> call.ticket != null);
   }
 
-  private Round begin(GroupName group, boolean afterCancel, Moment now) {
+  private Round begin(GroupName group, Moment now) {
     List<Call> calls = new ArrayList<>();
     probes.preparing(group).forEach(service -> calls.add(new Call(service.name(), now)));
-    return new Round(epoch(group), afterCancel, calls);
+    return new Round(epoch(group), calls);
   }
 
   private void launchDue(GroupName group, Round round, Moment now) {
-    boolean maintenance =
-        cluster.agreed().maintenance(group)
-            || cluster.agreed().maintenance(group, cluster.self().id());
     for (Call call : round.calls()) {
-      if (call.ticket == null && !now.isBefore(call.due) && (round.afterCancel() || !maintenance)) {
+      if (call.ticket == null && !now.isBefore(call.due)) {
         List<ProbeCall.Service> service =
             probes.preparing(group).stream().filter(s -> s.name().equals(call.service)).toList();
         String master = cluster.self().settings().name().text();

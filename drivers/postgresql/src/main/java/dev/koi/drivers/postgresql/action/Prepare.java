@@ -9,6 +9,7 @@ import dev.koi.drivers.postgresql.facts.ServerFacts;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.Server;
+import dev.koi.drivers.postgresql.plan.Pooler;
 import dev.koi.drivers.postgresql.status.MachineCheck;
 
 /** Says whether this standby could serve within seconds if its master stopped now. */
@@ -56,9 +57,12 @@ public record Prepare(Instance pg) {
       Command.Result master =
           new Psql(pg, conninfo)
               .within(MASTER_SECONDS)
-              .run("SELECT pg_current_wal_flush_lsn() - '0/0'");
+              .run(
+                  "SELECT pg_current_wal_flush_lsn() - '0/0', current_setting('koi.poolers', true),"
+                      + " current_setting('koi.pooler_nodes', true)");
       if (master.ok()) {
-        return Text.number("the master's position", master.out());
+        Pooler.requireListed(pg.call(), Text.after(master.out(), " "));
+        return Text.number("the master's position", Text.before(master.out(), " "));
       }
     }
     return Text.number(

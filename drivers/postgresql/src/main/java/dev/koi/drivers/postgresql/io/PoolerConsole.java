@@ -138,8 +138,12 @@ public final class PoolerConsole implements AutoCloseable {
 
   /** Makes a pooler of the template connect to this server. */
   public void directHere() {
+    List<Row> entries = show("DATABASES");
+    if (entries.stream().anyMatch(entry -> entry.is("name", "postgres") && leadsHere(entry))) {
+      return; // In 1.18, a needless RELOAD would close all server connections.
+    }
     Row server =
-        show("DATABASES").stream()
+        entries.stream()
             .filter(entry -> entry.get("name").startsWith(SERVER) && leadsHere(entry))
             .findFirst()
             .orElse(null);

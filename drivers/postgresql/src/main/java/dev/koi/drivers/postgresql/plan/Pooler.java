@@ -36,6 +36,19 @@ public record Pooler(String host, int port, boolean managed) {
     return call.flag("REHEARSAL") ? List.of() : all;
   }
 
+  /** Refuses a successor that would not resume one of the poolers in its master's list. */
+  public static void requireListed(Invocation call, String ofMaster) {
+    List<String> own = all(call).stream().map(Pooler::address).toList();
+    for (String word : Text.words(ofMaster.replace(',', ' '))) {
+      Pooler pooler = parse("poolers", word);
+      if (!own.contains(pooler.address()) && !call.flag("REHEARSAL")) {
+        throw new Failure(
+            "It would not resume %s, which only the master lists. Change the poolers by themselves first."
+                .formatted(pooler.subject()));
+      }
+    }
+  }
+
   public static boolean anyManaged(Invocation call) {
     return call.settings().containsKey("koi.pooler_nodes");
   }

@@ -37,10 +37,12 @@ record PoolerCheck(Instance pg) {
               "POSTGRESQL_POOLER_UNREACHABLE",
               "koi cannot %s %s: %s"
                   .formatted(recorded ? "resume" : "pause", pooler.subject(), e.text()),
-              pooler.managed()
-                  ? "run the template pgbouncer there and open its port, or take it out of"
-                        + " pooler_nodes"
-                  : "let the nodes log in to its console as koi, or take it out of poolers"));
+              recorded
+                  ? "koi keeps trying; if its clients wait, give RESUME on its console"
+                  : pooler.managed()
+                      ? "run the template pgbouncer there and open its port, or take it out of"
+                          + " pooler_nodes"
+                      : "let the nodes log in to its console as koi, or take it out of poolers"));
     }
     // A move may have paused it since the record was read.
     return rules.findings(
