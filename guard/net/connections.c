@@ -15,6 +15,9 @@
 
 enum { PAGES = 128, PAGE_BYTES = 16 * 1024, MOST_CONNECTIONS = 20 * 1000, MOST_ENTRY_BYTES = 37 };
 
+/* The kernel walks its whole table for each listing. The rest of the promised 2 s is for the transfer. */
+enum { LISTING_MS = 1500 };
+
 /* A connection always has the same page, so a receiver that lacks some pages loses no other connection. */
 struct page {
   unsigned char *entries;
@@ -212,7 +215,7 @@ int serve_connections(void) {
     uint64_t time = read_clock(CLOCK_MONOTONIC);
     if (next_resets() <= time && !send_resets(time)) warn(RESETTING);
     if (lists != NULL && next_listing <= time) {
-      next_listing = time + SECOND;
+      next_listing = time + LISTING_MS * MILLI;
       update_lists();
     }
     while (out_length > 0) flush();

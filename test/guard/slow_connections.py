@@ -31,9 +31,10 @@ def send(process, kind, body=b""):
 
 
 def read(process, size):
-    data = b""
+    data, poll = b"", select.poll()
+    poll.register(process.stdout, select.POLLIN)
     while len(data) < size:
-        assert select.select([process.stdout], [], [], PATIENCE)[0], "koi-guard is silent"
+        assert poll.poll(1000 * PATIENCE), "koi-guard is silent"
         more = process.stdout.read(size - len(data))
         assert more, "koi-guard has ended"
         data += more

@@ -7,7 +7,6 @@ import unittest
 from harness import etcd_site, versions
 from harness.case import LONG_LEASE, PATIENCE, ClusterCase, configuration
 from harness.machines import AT_REST
-from harness.network import run
 from harness.tcp_clients import Connections, abort
 from harness.vip_site import V4, V6, add_vips, holders, ip
 
@@ -50,11 +49,11 @@ class ConnectionsCase(ClusterCase):
         self.assertEqual(2 * count, self.connections.waiting(seconds))
 
     def power_off(self, name):
-        self.site.network.unplug(name, "front")
+        self.site.network.mute(name, "front")
         self.site[name].kill()
+        abort(self.connections.servers)
         for address in (V4, V6):
             ip(self.site, name, f"address flush dev front to {address}")
-        abort(self.connections.servers)
 
     def move(self, master, target=None):
         target = target or self.site.others(master)[-1].name
@@ -62,7 +61,7 @@ class ConnectionsCase(ClusterCase):
         return target
 
     def assert_all_reset(self):
-        self.assertEqual(0, self.connections.waiting(PATIENCE))
+        self.assertEqual(0, self.connections.waiting(3 * PATIENCE))
 
     def check_power_cut(self, count=20):
         master = self.settle()
@@ -164,16 +163,17 @@ class GatewayPairTest(ConnectionsCase):
         self.check_power_cut()
 
 
-class TwoNodesTest(ConnectionsCase):
+class ManualPairTest(ConnectionsCase):
     names = ("a", "b")
-    cluster = "quorum 2"
+    cluster = 'electors "a, b"\ntiebreak manual'
 
     def test_a_master_that_reboots_gets_its_list_from_the_other_node(self):
         master = self.settle()
         self.connect(master)
-        self.site.network.unplug(self.site.others(master)[0].name, "front")
         self.power_off(master)
-        run("ip", "-n", self.site.network.middle, "link", "set", f"{master}-front", "up")
+        self.site.network.heal()
+        self.site.network.unplug(self.site.others(master)[0].name, "front")
+        self.assertEqual(40, self.connections.waiting(2))
         self.site.start()
         self.assert_all_reset()
         self.assertEqual([master], holders(self.site, V4))

@@ -6,7 +6,7 @@ import java.util.List;
 /** What {@code koi-guard connections} is asked to do (guard/README.md). */
 public sealed interface SocketOrder {
 
-  /** Lists the connections of these addresses each second. */
+  /** Lists the connections of these addresses regularly. */
   record Track(long list, List<String> addresses) implements SocketOrder {}
 
   /** Lists them once after the addresses have moved, and ends this node's connections to itself. */
