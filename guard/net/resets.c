@@ -79,7 +79,7 @@ struct sender { const struct address *source; int file; };
 /* A client that cannot be reached is no failure of this node. EPERM comes from its own firewall. */
 static bool send_reset(struct sender *sender, const struct addresses *held, const struct reset *reset) {
   const struct address *source = find_address(held, &reset->connection.local, true);
-  if (source == NULL || has_socket(&reset->connection, source->link)) return true;
+  if (source == NULL || has_open_socket(&reset->connection, source->link)) return true;
   if (source != sender->source || sender->file < 0) {
     if (sender->file >= 0) close(sender->file);
     *sender = (struct sender){source, open_tickle_socket(&source->ip)};

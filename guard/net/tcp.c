@@ -13,9 +13,9 @@
 #include "netlink.h"
 
 enum {
+  CLOSING_STATES = 1 << TCP_FIN_WAIT1 | 1 << TCP_CLOSING | 1 << TCP_LAST_ACK,
   /* In the other states the peer has acknowledged this node's FIN, or the handshake is not complete. */
-  AWAITED_STATES = 1 << TCP_ESTABLISHED | 1 << TCP_CLOSE_WAIT | 1 << TCP_FIN_WAIT1 | 1 << TCP_CLOSING
-      | 1 << TCP_LAST_ACK,
+  AWAITED_STATES = 1 << TCP_ESTABLISHED | 1 << TCP_CLOSE_WAIT | CLOSING_STATES,
   /* Segments for a client that does not answer ARP use the buffer for seconds, and must not fill it. */
   SEND_BUFFER = 16 * 1024 * 1024,
 };
@@ -72,8 +72,11 @@ static bool find_socket(struct inet_diag_req_v2 body, struct inet_diag_msg *foun
   return ask_kernel(SOCK_DIAG_BY_FAMILY, 0, body, copy_reply, found) && found->idiag_state != TCP_LISTEN;
 }
 
-bool has_socket(const struct connection *connection, int link) {
-  return find_socket(request_for(connection, link), &(struct inet_diag_msg){0});
+/* A socket that was closed while the address was away may give up before it tries its FIN again. The client's
+   answer to a tickle makes it send that at once. */
+bool has_open_socket(const struct connection *connection, int link) {
+  struct inet_diag_msg found = {0};
+  return find_socket(request_for(connection, link), &found) && (CLOSING_STATES >> found.idiag_state & 1) == 0;
 }
 
 /* The cookie keeps the kernel from closing the listener instead, if the connection ends meanwhile. */

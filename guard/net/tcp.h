@@ -19,7 +19,7 @@ struct connection {
 bool list_connections(bool with_ipv4, void (*visit)(const struct connection *));
 
 /* Whether a socket of this node serves the connection, which arrives on this link. */
-bool has_socket(const struct connection *connection, int link);
+bool has_open_socket(const struct connection *connection, int link);
 
 /* Gives the program that owns this end of the connection an error. */
 bool abort_socket(const struct connection *connection);

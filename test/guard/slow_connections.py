@@ -195,6 +195,18 @@ class ConnectionsTest(unittest.TestCase):
         self.assertRaises(TimeoutError, capture.recv, 100)
         self.assertTrue(self.connections.all_work())
 
+    def test_what_the_server_closed_while_the_address_was_away_ends_when_it_returns(self):
+        self.open_all_kinds()
+        found = self.listed()
+        self.vip("old", "demote")
+        while self.connections.servers:
+            self.connections.servers.pop().close()
+        self.assertEqual(30, self.connections.waiting(14))  # the kernel's next attempt is 12 s later
+        self.vip("old", "promote")
+        self.reset(found, "old")
+        for each in self.connections.clients:
+            self.assertEqual(b"", each.recv(1))
+
     def test_nothing_is_sent_from_an_address_that_the_node_does_not_hold(self):
         self.on("new", "sysctl net.ipv4.ip_nonlocal_bind=1 net.ipv6.ip_nonlocal_bind=1")
         self.open_all_kinds()
