@@ -19,6 +19,8 @@ from harness.postgresql_site import PATIENCE, end_killed_server
 
 ADDRESSES = {"a": "10.9.0.1", "b": "10.9.0.2", "c": "10.9.0.3"}
 TIMERS = {"ttl": 20, "loop_wait": 1, "retry_timeout": 3}
+# The client repeats an unanswered SYN after this time, or the outage would be rounded up to its time-out.
+HANDSHAKE = 0.02
 
 
 def application(name: str) -> str:
@@ -99,6 +101,7 @@ class PatroniSite:
         self.as_superuser(self.await_replicating(), Writer.TABLE)
 
     def start_writer(self) -> None:
+        self.writer.handshake = HANDSHAKE
         self.writer.start()
 
     def conninfo(self, name: str) -> str:

@@ -1,6 +1,8 @@
 """The write outage after a lost node, when each server has many connections and a standby lags."""
 
-from contextlib import ExitStack
+import os
+import signal
+from contextlib import ExitStack, suppress
 
 from bench.comparison.hosts import processes_in
 from bench.patroni_site import ADDRESSES, PatroniSite
@@ -49,11 +51,19 @@ def loaded_outage(site: KoiSite | PatroniSite, connections: int, lagging: int) -
         slow.start()
         cleanup.callback(slow.stop)
         site.as_superuser(master, "UPDATE accounts SET balance = balance + 1")
+        # A machine without power takes no processor time. The end of a thousand backends would take it from
+        # the other nodes, so they stay until writes succeed again. Without clients they sleep.
+        managers = [
+            pid for pid, program in processes_in(network.machine(master)).items() if program != "postgres"
+        ]
 
         def lose(name: str) -> None:
             if errors := [load.error for load in loads if load.error]:
                 raise Failure(errors[0])
             slow.standing_still = False
-            site.power_off(name)
+            network.unplug(name, "lan")
+            for pid in managers:
+                with suppress(ProcessLookupError):  # It was a script.
+                    os.kill(pid, signal.SIGSTOP)
 
-        return outage(site, lose)
+        return outage(site, lose, site.power_off)

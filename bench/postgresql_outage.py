@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from bench.patroni_site import ADDRESSES, PatroniSite
+from bench.patroni_site import ADDRESSES, HANDSHAKE, PatroniSite
 from harness.cluster import ROOT, await_that
 from harness.network import run
 from harness.pgclient import Writer
@@ -36,6 +36,7 @@ class KoiSite:
 
     def start_writer(self) -> None:
         self.writer: Writer = self.site.start_writer()
+        self.writer.handshake = HANDSHAKE
 
     def conninfo(self, name: str) -> str:
         return APPLICATION.replace(VIP, ADDRESSES[name])
@@ -56,8 +57,11 @@ class KoiSite:
         self.site.execute(name, "koi", "apply", str(file), "--settle", "0")
 
     def set(self, master: str, setting: str, value: str) -> None:
+        self.add_keys(master, f"settings {{ {setting} {value} }}")
+
+    def add_keys(self, master: str, keys: str) -> None:
         template = "template postgresql\n"
-        self.apply(master, self.definition.replace(template, f"{template}settings {{ {setting} {value} }}\n"))
+        self.apply(master, self.definition.replace(template, f"{template}{keys}\n"))
 
     def move(self, master: str) -> None:
         self.site.execute(master, "koi", "promote", random.choice(self.site.others(master)).name)
@@ -92,8 +96,12 @@ def pauses(writer: Writer, since: float, longer_than: float) -> int:
     return sum(later - earlier > longer_than for earlier, later in itertools.pairwise(times))
 
 
-def outage(site: KoiSite | PatroniSite | DatabaseSite, fault: Callable[[str], None]) -> float:
-    """In milliseconds."""
+def outage(
+    site: KoiSite | PatroniSite | DatabaseSite,
+    fault: Callable[[str], None],
+    finish: Callable[[str], None] = lambda _: None,
+) -> float:
+    """In milliseconds. `finish` completes the fault after the measurement."""
 
     def await_writes() -> None:
         since = time.monotonic()
@@ -106,5 +114,6 @@ def outage(site: KoiSite | PatroniSite | DatabaseSite, fault: Callable[[str], No
     fault(master)
     await_writes()
     measured = 1000 * site.writer.longest_outage(begin)
+    finish(master)
     site.power_on()
     return measured

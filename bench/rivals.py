@@ -7,6 +7,8 @@ In every part, a baseline runs as a second koi, and the report names the rows th
 the last release, which is built once from the git history, or the checkout of --baseline.
 
 parts:
+  clients     failed transactions and the longest wait in a planned move and a power cut: PostgreSQL (koi,
+              also through PgBouncer; Patroni with HAProxy) and a TCP service (koi, keepalived)
   vip         a virtual IP: planned move, killed daemon, silent node (koi, keepalived, Pacemaker)
   cold        cold start to a virtual IP (the same)
   gateway     the faults of vip on two nodes (koi with tiebreak gateway, keepalived)
@@ -17,11 +19,11 @@ parts:
   idle        CPU and memory at rest (all but Patroni)
   busy        false failovers beside busy processes (as vip); ten minutes, so only with --part busy
 
-The default run takes about 35 minutes. Exit 1 if a run failed; a missed target is no failure.
+The default run takes about 45 minutes. Exit 1 if a run failed; a missed target is no failure.
 
 examples:
   bench/rivals --save all.json
-  bench/rivals --part postgresql -n 5
+  bench/rivals --part postgresql --row move --row lost -n 5
   bench/rivals --part idle --product koi --baseline ../before
   bench/rivals --part vip --product koi --product keepalived -n 10
   bench/rivals --load all.json --part busy --save all.json
@@ -40,6 +42,7 @@ from pathlib import Path
 from bench import report
 from bench.comparison import (
     chart,
+    part_clients,
     part_fence,
     part_gateway,
     part_idle,
@@ -50,12 +53,13 @@ from bench.comparison import (
 )
 from bench.comparison.build import THIS_BUILD, Build, last_release, other_checkout
 from bench.comparison.faults import FAULTS
-from bench.comparison.options import PRODUCTS, Options, say
+from bench.comparison.options import POSTGRESQL_ROWS, PRODUCTS, Options, say
 from bench.comparison.results import Part, Results
 from harness.case import lacking
 from harness.cluster import ROOT, Failure
 
 PARTS: dict[str, Callable[[Options, Part], None]] = {
+    "clients": part_clients.measure,
     "vip": part_vip.measure_faults,
     "cold": part_vip.measure_cold_start,
     "gateway": part_gateway.measure,
@@ -65,10 +69,11 @@ PARTS: dict[str, Callable[[Options, Part], None]] = {
     "idle": part_idle.measure,
     "busy": part_vip.measure_busy,
 }
-ROUNDS = ("vip_rounds", "cold_rounds", "postgresql_rounds", "put_rounds")
+ROUNDS = ("vip_rounds", "cold_rounds", "client_rounds", "postgresql_rounds", "put_rounds")
 SHORT = Options(
     vip_rounds=1,
     cold_rounds=1,
+    client_rounds=1,
     postgresql_rounds=1,
     connections=50,
     put_rounds=1,
@@ -110,8 +115,9 @@ def parse() -> argparse.Namespace:
     either("--no-baseline", action="store_true", help="of koi, only this build")
     faults = [fault.name for fault in FAULTS]
     add("--fault", action="append", choices=faults, help="of vip, gateway, fence only this; may be repeated")
-    add("--short", action="store_true", help="one round and short windows: about 10 minutes")
-    add("-n", type=positive, help="rounds of each part (default: 5 of vip, 2 of postgresql, 3 of others)")
+    add("--row", action="append", choices=POSTGRESQL_ROWS, help="of postgresql only this; may be repeated")
+    add("--short", action="store_true", help="one round and short windows: about 15 minutes")
+    add("-n", type=positive, help="rounds of each part (5 of vip, 2 of clients and postgresql, 3 of others)")
     add("--profile", help=f"koi's profile for the virtual IP (default: {Options.profile})")
     probe = "koi's probe_time in ms, if not its default; the rivals do not look for a duplicate address"
     add("--probe-time", dest="probe_millis", type=positive, metavar="N", help=probe)
@@ -148,6 +154,7 @@ def options_from(asked: argparse.Namespace) -> Options:
     changes |= dict.fromkeys(ROUNDS, asked.n)
     changes["products"] = tuple(name for name in PRODUCTS if name.lower() in (asked.product or ()))
     changes["faults"] = tuple(asked.fault or ())
+    changes["rows"] = tuple(asked.row or ())
     changes["builds"] = builds_from(asked)
     chosen = {name: value for name, value in changes.items() if value}
     return dataclasses.replace(SHORT if asked.short else Options(), **chosen)

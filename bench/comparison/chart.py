@@ -34,7 +34,7 @@ def text(x: float, y: float, content: str, style: str = "") -> str:
 def bar(x: int, y: int, metric: Metric, name: str, series: Series, scale: float) -> list[str]:
     style, figure = "koi" if name == "koi" else "rival", metric.figure(series)
     if series.unhealed:
-        width, label, style = float(BAR_WIDTH), "until healed", f"{style} endless"
+        width, label, style = float(BAR_WIDTH), metric.endless, f"{style} endless"
     elif figure is None:
         width, label = 0, "failed"
     else:

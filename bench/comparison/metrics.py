@@ -13,6 +13,7 @@ class Metric:
     charted: bool = False
     more_is_better: bool = False
     leaderless_key: str = ""  # stands in for keepalived, which has no leader
+    endless: str = "until healed"  # what the report says of a run without an end
 
     def by_product(self, results: Results) -> dict[str, Series]:
         pooled: dict[str, Series] = {}
@@ -54,7 +55,19 @@ SILENT_OVERLAP = Metric(
 )
 FALSE_FAILOVERS = Metric("false failovers under load", "", ("false failovers",))
 
+
+def client_metrics(path: str, charted: bool) -> tuple[Metric, ...]:
+    return tuple(
+        Metric(f"{fault}, {figure}", unit, (f"{path} {kind} {key}",), charted, endless="hangs")
+        for kind, fault in (("move", "planned move"), ("cut", "power cut"))
+        for key, figure, unit in (("failed", "failed transactions", ""), ("wait", "longest wait", "ms"))
+    )
+
+
 SECTIONS = {
+    "Clients of PostgreSQL": client_metrics("direct", True),
+    "Clients of PostgreSQL through PgBouncer": client_metrics("pooled", False),
+    "Clients of a TCP service": client_metrics("echo", True),
     "Virtual IP": (
         Metric("daemon killed, until a new master answers", "ms", ("killed takeover",), True),
         Metric(

@@ -8,6 +8,7 @@ from bench.comparison.results import Part
 from bench.comparison.versions import reason_to_skip
 
 PRODUCTS = ("koi", "keepalived", "Pacemaker", "etcd", "Patroni")
+POSTGRESQL_ROWS = ("idle", "move", "lost", "lost-busy", "reload")
 
 
 @dataclass(frozen=True)
@@ -15,11 +16,13 @@ class Options:
     products: tuple[str, ...] = PRODUCTS
     builds: tuple[Build, ...] = (THIS_BUILD,)
     faults: tuple[str, ...] = ()  # of the part vip; none means all
+    rows: tuple[str, ...] = POSTGRESQL_ROWS
     profile: str = "instant"
     probe_millis: int | None = None
     token_millis: int = 200
     vip_rounds: int = 5
     cold_rounds: int = 3
+    client_rounds: int = 2
     postgresql_rounds: int = 2
     connections: int = 1000  # to each server of a busy PostgreSQL
     put_rounds: int = 3

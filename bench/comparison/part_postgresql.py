@@ -31,14 +31,11 @@ def new_site(name: str, max_connections: int, options: Options, part: Part) -> S
     roots = {build.name: build.root for build in options.builds}
     if name in roots:
         site = KoiSite(PROFILE, max_connections, roots[name])
-        settings = f"profile {PROFILE}, {database}, the client uses a virtual IP"
+        settings = f"profile {PROFILE}, {database}"
     else:
         site = PatroniSite(programs, max_connections)
         timers = ", ".join(f"{key} {value}" for key, value in TIMERS.items())
-        settings = (
-            f"{version('patroni')}, {timers}, etcd on each node with heartbeat-interval 30, {database}, "
-            "the client tries the nodes in turn"
-        )
+        settings = f"{version('patroni')}, {timers}, etcd on each node with heartbeat-interval 30, {database}"
     part.configurations[f"{name} with PostgreSQL"] = settings
     return site
 
@@ -110,11 +107,15 @@ def idle_subject(name: str, site: Site) -> part_idle.Subject:
 def measure_quiet(names: list[str], options: Options, part: Part) -> None:
     with new_sites(names, 100, options, part) as sites:
         each_site(sites, part, "postgresql move", lambda site: site.install())
-        part_idle.measure_subjects([idle_subject(*each) for each in sites.items()], options, part)
+        if "idle" in options.rows:
+            part_idle.measure_subjects([idle_subject(*each) for each in sites.items()], options, part)
         each_site(sites, part, "postgresql move", start_client)
         for _ in range(options.postgresql_rounds):
-            each_site(sites, part, "postgresql move", move)
-            each_site(sites, part, "postgresql lost", lose_node)
+            for row, fault in (("move", move), ("lost", lose_node)):
+                if row in options.rows:
+                    each_site(sites, part, f"postgresql {row}", fault)
+        if "reload" not in options.rows:
+            return
         each_site(sites, part, "postgresql reload", lambda site: site.prepare_changes())
         for _ in range(options.postgresql_rounds):
             each_site(sites, part, "postgresql reload", reload_time)
@@ -139,13 +140,16 @@ def measure(options: Options, part: Part) -> None:
         "that loses a row has failed. The setting is work_mem, by `koi apply --settle 0` and by Patroni's "
         f"REST API. In a busy cluster, each server has {options.connections:,} connections of pgbench with "
         f"{RATE} transactions a second. One standby, in turns, has an update of {ROWS:,} rows to replay, and "
-        "replays for a tenth of the time."
+        "replays for a tenth of the time. koi's client uses the virtual IP, and Patroni's tries the nodes "
+        "in turn."
     )
     if (reason := reason_to_skip("PostgreSQL")) is not None:
         part.skipped["PostgreSQL"] = reason
         return
     kois = [build.name for build in options.builds if options.runs(build.name, part)]
     rivals = ["Patroni"] if options.runs("Patroni", part) else []
-    measure_quiet(kois + rivals, options, part)
-    for names in (kois, rivals):
-        measure_loaded(names, options, part)
+    if set(options.rows) != {"lost-busy"}:
+        measure_quiet(kois + rivals, options, part)
+    if "lost-busy" in options.rows:
+        for names in (kois, rivals):
+            measure_loaded(names, options, part)

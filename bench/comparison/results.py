@@ -15,7 +15,7 @@ class Series:
 
     values: list[float] = field(default_factory=list)
     failures: list[str] = field(default_factory=list)
-    unhealed: int = 0  # runs in which two masters lasted until the fault was repaired
+    unhealed: int = 0  # runs in which two masters lasted until the fault was repaired, or a client hung
 
     def add(self, value: float) -> None:
         if value == math.inf:

@@ -20,7 +20,7 @@ LEGEND = (
 def cell(metric: Metric, series: Series) -> str:
     figure, count = metric.figure(series), len(series.values)
     if series.unhealed:
-        text = f"until healed ({series.unhealed} of {series.unhealed + count})"
+        text = f"{metric.endless} ({series.unhealed} of {series.unhealed + count})"
     elif figure is None:
         return f"failed ({len(series.failures)})"
     elif metric.is_overlap():

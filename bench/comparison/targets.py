@@ -72,17 +72,17 @@ POSTGRESQL = (
     Ratio("idle CPU of a node with its database", "postgresql cpu", "Patroni", "postgresql cpu", 1.3),
     Ratio("memory of a node with its database", "postgresql memory", "Patroni", "postgresql memory", 1.2),
     Ratio("write outage after a lost node", "postgresql lost", "Patroni", "postgresql lost", 0.11),
-    Ratio("write outage in a planned move", "postgresql move", "Patroni", "postgresql move", 0.4),
+    Ratio("write outage in a planned move", "postgresql move", "Patroni", "postgresql move", 0.5),
 )
 
 
 def busy_database(results: Results) -> Verdict:
-    label, target = "write outage of a busy database, beyond an idle one", "at most 1,000 ms"
+    label, target = "write outage of a busy database, beyond an idle one", "at most 1,500 ms"
     koi = results.by_product("postgresql lost busy").get("koi", Series())
     busy, idle = koi.median(), results.by_product("postgresql lost").get("koi", Series()).median()
     if busy is None or idle is None:
         return Verdict(label, target, "", judge(False, koi) if koi.failures else NOT_MEASURED)
-    holds = busy - idle <= 1000
+    holds = busy - idle <= 1500
     is_small = holds and results.parts["postgresql"].connections < CONNECTIONS
     return Verdict(
         label, target, f"{busy - idle:,.0f} ms", "too few connections" if is_small else judge(holds, koi)

@@ -13,6 +13,8 @@ PROGRAMS = {
     "Pacemaker": ("pacemakerd", "corosync", "crm_mon"),
     "etcd": ("etcd",),
     "Patroni": ("patroni", "etcd"),
+    "HAProxy": ("haproxy",),
+    "PgBouncer": ("pgbouncer",),
     "PostgreSQL": ("pg_createcluster",),
 }
 PACKAGES = {
@@ -20,6 +22,8 @@ PACKAGES = {
     "Pacemaker": "pacemaker pacemaker-cli-utils corosync resource-agents",
     "etcd": "etcd-server",
     "Patroni": "patroni etcd-server",
+    "HAProxy": "haproxy",
+    "PgBouncer": "pgbouncer",
     "PostgreSQL": "postgresql",
 }
 

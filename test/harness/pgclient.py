@@ -76,15 +76,19 @@ class Session(Protocol):
 
 
 class Connection:
-    """One session. `timeout` is in seconds, for connecting and for each statement."""
+    """One session. In seconds, `timeout` limits connecting and each statement, and `handshake` TCP's."""
 
-    def __init__(self, conninfo: str, timeout: float = 30, namespace: str | None = None) -> None:
+    def __init__(
+        self, conninfo: str, timeout: float = 30, namespace: str | None = None, handshake: float | None = None
+    ) -> None:
         self.timeout = timeout
         with network_namespace(namespace):
             options = f"{conninfo} sslmode=disable gssencmode=disable"
             self.handle = ctypes.c_void_p(libpq().PQconnectStart(options.encode()))
             libpq().PQsetNoticeProcessor(self.handle, IGNORE_NOTICE, None)
             try:
+                if handshake is not None:
+                    self._wait(reading=False, end=time.monotonic() + handshake)
                 self._complete_connection()
             except DatabaseError:
                 self.close()
@@ -158,6 +162,7 @@ class Writer(threading.Thread):
         self.servers, self.namespace, self.pause, self.timeout = servers, namespace, pause, timeout
         self.acknowledged: list[tuple[int, float, float]] = []  # id, when it was sent, when acknowledged
         self.last_error, self.first_id = "", 1
+        self.handshake: float | None = None
         self._stopping = threading.Event()
 
     def run(self) -> None:
@@ -172,7 +177,7 @@ class Writer(threading.Thread):
                 return
 
     def connect(self, server: str) -> Session:
-        return Connection(server, self.timeout, self.namespace)
+        return Connection(server, self.timeout, self.namespace, self.handshake)
 
     def _write(self, connection: Session, ids: Iterator[int]) -> None:
         while not self._stopping.wait(self.pause):

@@ -67,6 +67,14 @@ class RivalsTest(unittest.TestCase):
             }
             self.assertEqual({"koi", "Patroni"}, measured, row)
 
+    def test_clients(self):
+        metrics = self.measure("--part clients --profile fast")["clients"]["metrics"]
+        self.assertEqual({"koi", "Patroni"}, metrics["direct cut wait"].keys())
+        self.assertEqual([0], metrics["pooled move failed"]["koi"]["values"])
+        self.assertEqual(
+            [0, 1], [metrics["echo cut wait"][name]["unhealed"] for name in ("koi", "keepalived")]
+        )
+
     def test_the_last_release_runs_beside_this_build(self):
         words = "--product koi --part cold --part puts --profile fast"
         parts = self.measure(words, baseline=())

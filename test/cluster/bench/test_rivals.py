@@ -8,6 +8,7 @@ from unittest import mock
 from xml.etree import ElementTree
 
 from bench.comparison import chart, hosts, intervals, table, targets, usage
+from bench.comparison.clients import Attempt, outcome
 from bench.comparison.intervals import Interval
 from bench.comparison.options import Options
 from bench.comparison.results import Part, Results, Series
@@ -46,6 +47,20 @@ class IntervalsTest(unittest.TestCase):
         holdings = [Interval("a", 0, 2), Interval("a", 3, math.inf)]
         self.assertEqual(1, intervals.acquisitions(holdings, since=1))
         self.assertEqual(["a"], intervals.current_holders(holdings))
+
+
+class ClientsTest(unittest.TestCase):
+    RETRIED = [Attempt(0, 9, "early"), Attempt(9, 11, "reset"), Attempt(12, 13, "refused"), Attempt(14, 15)]
+
+    def test_a_wait_spans_the_attempts_of_one_transaction(self):
+        histories = [[*self.RETRIED, Attempt(20, 21)], [Attempt(10, 14)]]
+        self.assertEqual((2, 6), outcome(histories, since=10, limit=5))
+
+    def test_a_client_that_the_benchmark_ended_hangs(self):
+        failed, wait = outcome([[Attempt(10, 15, "timed out"), Attempt(15, 16)]], since=10, limit=5)
+        self.assertEqual((1, math.inf), (failed, wait))
+        results = results_of("echo cut wait", koi=Series([500]), keepalived=Series(unhealed=1))
+        self.assertIn("| 500 ms | hangs (1 of 1) |", table.render(results, markdown=True))
 
 
 class MemoryTest(unittest.TestCase):
@@ -123,8 +138,8 @@ class ReportTest(unittest.TestCase):
     def test_a_busy_database_is_compared_with_an_idle_one_and_needs_all_connections(self):
         label = "write outage of a busy database, beyond an idle one"
         for busy, connections, expected in (
-            (3500, 1000, ("1,000 ms", "met")),
-            (3600, 1000, ("1,100 ms", "missed")),
+            (4000, 1000, ("1,500 ms", "met")),
+            (4100, 1000, ("1,600 ms", "missed")),
             (2600, 50, ("100 ms", "too few connections")),
         ):
             metrics = {
