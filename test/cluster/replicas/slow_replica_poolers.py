@@ -9,8 +9,10 @@ from poolers import CONSOLE_PASSWORD, recent_pgbouncer, write_own_pooler
 from replica_case import ReplicaCase
 
 from harness.jdbc import java_command, missing_for_jdbc
+from harness.machines import demo
 from harness.pgbench import Pgbench
 from harness.pgclient import Connection, DatabaseError
+from harness.versions import HANDOVER_LEASE
 
 NODES = "10.9.0.1,10.9.0.2,10.9.0.3"
 OWN = "10.9.0.99"
@@ -20,6 +22,8 @@ TRANSACTION = "BEGIN;\nINSERT INTO orders VALUES (:client_id);\n\\sleep 20 ms\nC
 
 @unittest.skipIf(missing_for_jdbc(), missing_for_jdbc())
 class PoolersTest(ReplicaCase):
+    times = HANDOVER_LEASE
+
     def pooler(self):
         return (
             f'service pgbouncer {{ template pgbouncer  servers "{NODES}"  pgbouncer {recent_pgbouncer()} }}\n'
@@ -45,7 +49,7 @@ class PoolersTest(ReplicaCase):
             well = name and self.view()["verdict"] == "OK" and self.site.acknowledging(name) == 2
             return name if well else None
 
-        return self.eventually(master, "every node is master or standby", 240)
+        return demo.await_that(master, 240, "every node is master or standby", 0.5)
 
     def spawn(self, *command):
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}

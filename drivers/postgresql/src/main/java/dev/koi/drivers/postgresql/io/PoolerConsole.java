@@ -139,9 +139,6 @@ public final class PoolerConsole implements AutoCloseable {
   /** Makes a pooler of the template connect to this server. */
   public void directHere() {
     List<Row> entries = show("DATABASES");
-    if (entries.stream().anyMatch(entry -> entry.is("name", "postgres") && leadsHere(entry))) {
-      return; // In 1.18, a needless RELOAD would close all server connections.
-    }
     Row server =
         entries.stream()
             .filter(entry -> entry.get("name").startsWith(SERVER) && leadsHere(entry))
@@ -149,6 +146,10 @@ public final class PoolerConsole implements AutoCloseable {
             .orElse(null);
     if (server == null) {
       return; // The pooler looks for the master itself, and reports if it finds none.
+    }
+    if (entries.stream()
+        .anyMatch(entry -> entry.is("name", "postgres") && entry.is("host", server.get("host")))) {
+      return; // In 1.18, a needless RELOAD would close all server connections.
     }
     Path file =
         Path.of(setting(show("CONFIG"), "conffile")).resolveSibling(server.get("name") + ".ini");
