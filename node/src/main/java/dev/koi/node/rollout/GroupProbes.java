@@ -93,6 +93,11 @@ public final class GroupProbes {
     return node.equals(cluster.self().id()) ? "127.0.0.1" : post.hostOf(node, now);
   }
 
+  /** False on a node that runs no probes and no script {@code prepare}. */
+  boolean canRun() {
+    return prober != null;
+  }
+
   long ticket() {
     return entropy.draw();
   }

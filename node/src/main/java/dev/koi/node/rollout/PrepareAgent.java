@@ -106,7 +106,7 @@ public final class PrepareAgent {
    * Call it after the runner's step, so that the clients go on as soon as the group is promoted.
    */
   public void resumeClients(Moment now) {
-    if (!closed) {
+    if (!closed && probes.canRun()) {
       resumes.step(group -> jobs.containsKey(group), now);
     }
   }

@@ -15,7 +15,9 @@ import java.util.List;
 
 /** One session on the console of a PgBouncer. Its methods fail if the pooler does not answer. */
 public final class PoolerConsole implements AutoCloseable {
-  private static final int SECONDS = 3;
+  /** A busy machine gets this long. The kernel gives a lost one up sooner, by tcp_user_timeout. */
+  private static final int SECONDS = 10;
+
   private static final String PAUSING = "koi pause";
   private static final String END = "koi: end of the answer";
 
@@ -54,7 +56,7 @@ public final class PoolerConsole implements AutoCloseable {
   private Command psql() {
     return pg.tool("psql", "-XAqw", "-F", PoolerFacts.SEPARATOR, "-P", "footer=off")
         .add("-h", pooler.host(), "-p", pooler.port(), "-U", pooler.user())
-        .add("-d", "dbname=pgbouncer gssencmode=disable")
+        .add("-d", "dbname=pgbouncer gssencmode=disable tcp_user_timeout=1500")
         .without("PGOPTIONS")
         .with("PGAPPNAME", pausing ? PAUSING : "koi check")
         .with("PGPASSWORD", password(pg, pooler));
@@ -112,7 +114,9 @@ public final class PoolerConsole implements AutoCloseable {
     // PgBouncer takes a server login that a pause interrupts for a failed one, and would then turn
     // clients away after the resume. The wait has a limit, because a login may hang.
     long end = Time.millis() + seconds * 1000L;
-    while (Time.millis() < end && show("POOLS").stream().anyMatch(pool -> logsIn(pool, database))) {
+    while (Time.millis() < end
+        && PoolerFacts.rows(require("SHOW POOLS", seconds)).stream()
+            .anyMatch(pool -> logsIn(pool, database))) {
       Time.sleep(10);
     }
     require("PAUSE" + argument(database), seconds);
