@@ -92,7 +92,7 @@ class PoolersTest(ReplicaCase):
         master, before = work("status"), self.promotions()
         for _ in range(20):
             master = work("move", "default", self.names[self.names.index(master) - 1])
-        work("drain", master)
+        self.koi("drain", master)  # A drained standby acknowledges nothing, which `work` would await.
         work("undrain", master)
         work("restart", "postgresql", "--yes")
         work("drill", "--yes")
