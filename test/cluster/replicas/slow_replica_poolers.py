@@ -95,7 +95,7 @@ class PoolersTest(ReplicaCase):
         self.koi("drain", master)  # A drained standby acknowledges nothing, which `work` would await.
         work("undrain", master)
         work("restart", "postgresql", "--yes")
-        work("drill", "--yes")
+        work("drill", "default", "--yes")
         self.assertEqual(before + 25, self.promotions())
 
         report = application.communicate("\n", timeout=60)[0]
@@ -114,7 +114,7 @@ class PoolersTest(ReplicaCase):
         self.await_problem(f"cannot pause PgBouncer at {OWN}:6433")
         client = self.connect(NODES)
         ((pid,),) = client.query("BEGIN; SELECT pg_backend_pid()")
-        for words in (("move", "default", self.standbys[0]), ("drill", "--yes")):
+        for words in (("move", "default", self.standbys[0]), ("drill", "default", "--yes")):
             self.assertIn(f"of app in the database app is open (pid {pid}", self.koi(*words, code=1))
             self.await_served(OWN, NODES)
         client.query("COMMIT")

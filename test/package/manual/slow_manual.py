@@ -187,7 +187,7 @@ class PostgresqlTest(PostgresqlCase):
         keys = re.search(r"```\n(.*?)\n```", page.rest, re.DOTALL)[1].replace("\n", "  ")
         a.run(f"koi export | sed '/template postgresql/a {keys}' >cluster.conf && koi apply cluster.conf")
         self.await_ok()
-        a.run("koi drill --only backup")
+        a.run("koi drill default --only backup")
 
         self.apply_example("postgresql")
         self.assertEqual("t\n", self.sql("SELECT pg_is_in_recovery() FROM notes", "192.0.2.11"))
