@@ -50,6 +50,7 @@ class UnflushedRelayLogTest(unittest.TestCase):
             while kill -0 $! 2>/dev/null; do act {node} ./status >/dev/null || sleep 5; done; wait $!""")
 
     def commit_into_the_relay_log(self):
+        self.guest.run("act 1 ./sync")  # `status` would not wait until an emulated driver has started.
         self.beside_status("act 2 ./follow", 1)
         self.beside_status(f"act 1 {WITH_STANDBY} ./sync", 2)
         self.guest.run("echo 0 >/proc/sys/vm/dirty_writeback_centisecs")
