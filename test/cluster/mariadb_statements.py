@@ -123,6 +123,15 @@ SCHEMA = [
     "DELETE FROM koi_probe.writes; DROP DATABASE koi_probe",
 ]
 
+REPLAY = [
+    "CREATE TABLE app.again (id int PRIMARY KEY); FLUSH BINARY LOGS; INSERT app.again VALUES (1)",
+    shell(
+        "log=$(ls /var/lib/mysql/koi-bin.*[0-9] | tail -n 1); cp $log /run/mysqld/log;"
+        " mariadb -e 'DELETE FROM app.again'; mariadb-binlog --database=app --table=again"
+        " /run/mysqld/log | grep -av gtid_seq_no | mariadb"
+    ),
+]
+
 TABLE = [
     EXPRESSIONS,
     Harmless("They only read.", [f"SHOW {what}" for what in SHOWN.split(",")]),
@@ -332,14 +341,7 @@ TABLE = [
     Scenario(
         "replayed_log",
         "BINLOG, mariadb-binlog",
-        [
-            "CREATE TABLE app.again (id int PRIMARY KEY); FLUSH BINARY LOGS; INSERT app.again VALUES (1)",
-            shell(
-                "log=$(ls /var/lib/mysql/koi-bin.*[0-9] | tail -n 1); cp $log /run/mysqld/log;"
-                " mariadb -e 'DELETE FROM app.again'; mariadb-binlog --database=app --table=again"
-                " /run/mysqld/log | grep -av gtid_seq_no | mariadb"
-            ),
-        ],
+        REPLAY,
         on=[MASTER],
         after=[answers("SELECT id FROM app.again", "1"), "DROP TABLE app.again"],
     ),
@@ -354,5 +356,20 @@ TABLE = [
         on=[MASTER],
         reported="MARIADB_APPLIER_FAILED",
         after=["DROP USER modern"],
+    ),
+    Scenario(
+        "logs_accounts_and_a_dump",
+        "PURGE BINARY LOGS, BINLOG, mariadb-binlog, INSTALL PLUGIN, ALTER USER, REVOKE, mariadb-dump",
+        [
+            "FLUSH BINARY LOGS; DO SLEEP(2); PURGE BINARY LOGS BEFORE NOW()",
+            recovers,
+            "INSTALL PLUGIN locales SONAME 'locales'",
+            *REPLAY,
+            on_own_accounts("ALTER USER {0} ACCOUNT LOCK; REVOKE ALL, GRANT OPTION FROM {0}"),
+            import_other_server,
+            "FLUSH PRIVILEGES",
+        ],
+        on=[STANDBY],
+        reported="MARIADB_OWN_WRITES",
     ),
 ]
