@@ -286,6 +286,15 @@ TABLE = [
         repaired="koi_replication",
     ),
     Scenario(
+        "own_dump_without_a_flush",
+        "mariadb-dump, mariadb",
+        [
+            shell("mariadb-dump mysql global_priv db >/run/mysqld/dump; mariadb mysql </run/mysqld/dump"),
+            lambda case, _: case.move_to(case.standby),
+        ],
+        on=[MASTER],
+    ),
+    Scenario(
         "locks_tools_and_settings",
         """LOCK TABLES, UNLOCK TABLES, FLUSH, FLUSH TABLES FOR EXPORT, BACKUP STAGE, BACKUP LOCK, RESET, SET,
         SET Variable, SET TRANSACTION, KILL, KILL [CONNECTION | QUERY], INSTALL SONAME, UNINSTALL SONAME,
@@ -365,7 +374,8 @@ TABLE = [
             recovers,
             "INSTALL PLUGIN locales SONAME 'locales'",
             *REPLAY,
-            on_own_accounts("ALTER USER {0} ACCOUNT LOCK; REVOKE ALL, GRANT OPTION FROM {0}"),
+            on_own_accounts("ALTER USER IF EXISTS {} ACCOUNT LOCK"),
+            "REVOKE ALL, GRANT OPTION FROM mysql@localhost",
             import_other_server,
             "FLUSH PRIVILEGES",
         ],

@@ -224,6 +224,23 @@ class AccountTest(ScriptsCase):
         a.sql("CREATE USER koi_standby_gone")
         await_checked(a, a, "by dropping koi_standby_gone", "MARIADB_COMMITS_UNPROTECTED")
 
+    def test_promotion_after_a_dump_that_no_flush_has_loaded(self):
+        a, b = self.a, self.b
+        self.form(b)
+        a.sql(
+            "CREATE USER koi_standby_gone",
+            "DELETE FROM mysql.global_priv WHERE User = 'koi_standby_gone'",
+        )
+        a.demote("move")
+        b.position()
+        b.sql("SET sql_log_bin = 0", "DELETE FROM mysql.global_priv WHERE User = 'koi_replication'")
+        b.promote(a)
+        self.assertNotIn("koi_standby_gone", b.sql("SELECT grantee FROM information_schema.user_privileges"))
+        a.run("./start")
+        a.follow(b)
+        b.insert(2)
+        a.await_rows("1 2")
+
     def test_failover_right_after_the_own_account_is_lost(self):
         a, b = self.a, self.b
         self.form(b)

@@ -10,7 +10,7 @@ from driver_scripts import sync_variables
 from postgresql_scripts import PATIENCE, PROGRAMS, ScriptsCase
 
 LAST_RELEASE = "2a4f82ef"
-SYNC_STATES = "SELECT string_agg(sync_state, ' ') FROM pg_stat_replication"
+SYNC_STATES = "SELECT string_agg(sync_state, ' ') FROM pg_stat_replication WHERE state <> 'startup'"
 
 
 def is_unprotected(master):

@@ -41,7 +41,7 @@ public record ReportPosition(Instance db, KeptConnection local) {
     if (unflushed.wasLost()) {
       throw new Failure(
           "No position: its machine crashed with flush_relay_log false, so it may lack commits"
-              + " until it has caught up with a master");
+              + ". Boot the last master, which has them all");
     }
     history.check();
     Optional<HistoryRules.Break> cause = history.standbyBreak();

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 /** Creates and restores the accounts with which standbys log in to a primary. SAFETY Q2. */
 public record Accounts(Instance db, Connection session) {
   private static final int PREVENTED_BY_OPTION = 1290;
-  private static final List<Integer> NO_SUCH_ACCOUNT = List.of(1133, 1141);
+  private static final int NO_MATCHING_ROW = 1133;
+  private static final List<Integer> NO_SUCH_ACCOUNT = List.of(NO_MATCHING_ROW, 1141);
 
   /** Leaves exactly these standbys an account of their own, and ends the sessions of the others. */
   void keepOnly(List<String> wanted) {
@@ -59,8 +60,19 @@ public record Accounts(Instance db, Connection session) {
         .toList();
   }
 
-  private static List<String> unnamed(List<String> existing, List<String> named) {
-    return existing.stream()
+  /** These can log in, whether the table has them or not. */
+  private Stream<String> loaded() {
+    return session
+        .query("SELECT DISTINCT grantee AS name FROM information_schema.user_privileges")
+        .stream()
+        .map(row -> row.text("name"))
+        .filter(name -> name.endsWith("'@'%'"))
+        .map(name -> name.substring(1, name.lastIndexOf("'@'")));
+  }
+
+  private List<String> unnamed(List<String> existing, List<String> named) {
+    return Stream.concat(existing.stream(), loaded())
+        .distinct()
         .filter(account -> CommitRules.isOwnAccount(account) && !named.contains(account))
         .toList();
   }
@@ -108,11 +120,21 @@ public record Accounts(Instance db, Connection session) {
   }
 
   private void admit(String account, String credential) {
-    session.run(
+    String grant =
         "%s IDENTIFIED BY %s REQUIRE %s"
             .formatted(
                 AccountRules.REPLICATION.grantTo(account),
                 credential,
-                db.authority().isPresent() ? "SSL" : "NONE"));
+                db.authority().isPresent() ? "SSL" : "NONE");
+    try {
+      session.run(grant);
+    } catch (Failure e) {
+      if (Connection.codeOf(e) != NO_MATCHING_ROW) {
+        throw e;
+      }
+      // The account is only stored or only loaded, and DROP USER removes either.
+      session.run("DROP USER " + Sql.account(account));
+      session.run(grant);
+    }
   }
 }
