@@ -52,13 +52,16 @@ tcp_user_timeout = 5000
 server_tls_sslmode = prefer
 END
   # An older version would need the function in every database, so it gets a copy of the logins instead.
+  # The query always gives a row: without one, 1.24 would accept the empty password of a user that it knows.
   if is_at_least 21; then
     cat <<'END'
 max_prepared_statements = 200
 auth_user = koi_pooler
 auth_dbname = postgres
-auth_query = SELECT * FROM koi_pooler.logins($1)
 END
+    echo "auth_query = SELECT coalesce(name, 'koi_unknown_login')," \
+      "coalesce(password, pg_catalog.gen_random_uuid()::text)" \
+      "FROM (SELECT) AS one LEFT JOIN koi_pooler.logins(\$1) ON true"
   fi
   [[ -z ${TLS_CERT:-} ]] ||
     printf 'client_tls_%s\n' "sslmode = prefer" "cert_file = $TLS_CERT" "key_file = $TLS_KEY"

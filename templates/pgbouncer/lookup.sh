@@ -56,6 +56,10 @@ part() {
   sed -n "s/^$1 //p" <<<"$answer"
 }
 
+has_rules() {
+  [[ -e $STATE_FOLDER/server_rules ]]
+}
+
 # Asks the server in force first. Sets `master` to an index and `answer`, or fails and sets `cause`.
 find_master() {
   local index order=()
@@ -66,7 +70,9 @@ find_master() {
   for index in $current "${order[@]}"; do
     if answer=$(ask_server "${servers[index]}"); then
       master=$index
-      [[ $answer != *'admitted '* ]] || write_access "$(part rule)" "$(part login)"
+      # A pg_hba.conf with an error gives no rules, and the server keeps the former ones too.
+      [[ $answer != *'admitted '* ]] || replace server_rules "$(part rule)"
+      ! has_rules || write_access "$(<"$STATE_FOLDER/server_rules")" "$(part login)"
       return 0
     fi
     answer=${answer%%$'\n'*} answer=${answer#* failed: }

@@ -1,6 +1,11 @@
 """What the tests with PgBouncer share."""
 
+import base64
 import functools
+import hashlib
+import hmac
+import socket
+import struct
 import subprocess
 import sys
 from pathlib import Path
@@ -26,3 +31,30 @@ def write_own_pooler(folder: Path, replacements: dict[str, str]) -> Path:
     replacements = {"/etc/pgbouncer/userlist.txt": str(users), **replacements}
     file.write_text(blocks("postgresql/clients.md", "PgBouncer", **replacements)[0] + "unix_socket_dir =\n")
     return file
+
+
+def scram_login(port: int, user: str, password: str) -> bool:
+    """Whether a pooler on loopback admits this login to the database app. libpq sends no empty password."""
+    with (
+        socket.create_connection(("127.0.0.1", port), 30) as connection,
+        connection.makefile("rb") as answers,
+    ):
+
+        def exchange(kind: bytes, body: bytes) -> bytes | None:
+            """Returns the data of an authentication message, or None for an error."""
+            connection.sendall(kind + struct.pack("!i", len(body) + 4) + body)
+            answer, length = struct.unpack("!ci", answers.read(5))
+            return answers.read(length - 4)[4:] if answer == b"R" else None
+
+        if not exchange(b"", struct.pack("!i", 3 << 16) + f"user\0{user}\0database\0app\0\0".encode()):
+            return False
+        first = b"n=,r=nonce"
+        challenge = exchange(b"p", b"SCRAM-SHA-256\0" + struct.pack("!i", len(first) + 3) + b"n,," + first)
+        if not challenge:
+            return False
+        nonce, salt, rounds = (field[2:] for field in challenge.split(b","))
+        salted = hashlib.pbkdf2_hmac("sha256", password.encode(), base64.b64decode(salt), int(rounds))
+        key, final = hmac.digest(salted, b"Client Key", "sha256"), b"c=biws,r=" + nonce
+        signature = hmac.digest(hashlib.sha256(key).digest(), b",".join([first, challenge, final]), "sha256")
+        proof = bytes(one ^ other for one, other in zip(key, signature, strict=True))
+        return exchange(b"p", final + b",p=" + base64.b64encode(proof)) is not None

@@ -37,12 +37,20 @@ networks AS (
   -- A rule with a host name admits nobody, and rejects everybody.
   UNION SELECT place, anywhere, anywhere FROM file, unnest('{0.0.0.0, ::}'::inet[]) anywhere
     WHERE address = 'all'
-      OR (netmask IS NULL AND address NOT IN ('samenet', 'samehost') AND method = 'reject'))
-SELECT concat_ws(' ', replace(type, 'nogssenc', ''), l.database, users, host(base & mask), host(mask), method),
-    method <> 'reject' AND NOT user_name <@ '{koi_pooler, koi_replication}' AND CASE
-      WHEN family(base) = family(inet_client_addr()) THEN inet_client_addr() & mask = base & mask
-      ELSE false END
-  FROM file JOIN logins l USING (place) JOIN networks USING (place)
-  WHERE type IN ('host', 'hostssl', 'hostnossl', 'hostnogssenc') AND users IS NOT NULL
-    AND NOT EXISTS (SELECT FROM file WHERE error IS NOT NULL)
-  ORDER BY place, 1
+      OR (netmask IS NULL AND address NOT IN ('samenet', 'samehost') AND method = 'reject')),
+rules (place, rule, admits_caller) AS (
+  SELECT place,
+      concat_ws(' ', replace(type, 'nogssenc', ''), l.database, users, host(base & mask), host(mask), method),
+      method <> 'reject' AND NOT user_name <@ '{koi_pooler, koi_replication}' AND CASE
+        WHEN family(base) = family(inet_client_addr()) THEN inet_client_addr() & mask = base & mask
+        ELSE false END
+    FROM file JOIN logins l USING (place) JOIN networks USING (place)
+    WHERE type IN ('host', 'hostssl', 'hostnossl', 'hostnogssenc') AND users IS NOT NULL
+  -- The server checks the right to connect only when a session begins, and the pooler reuses sessions.
+  UNION SELECT 0, format('host "%s" "%s" %s %3$s reject', replace(d.datname, '"', '""'),
+                         replace(usename, '"', '""'), anywhere), false
+    FROM pg_stat_activity JOIN pg_database d ON d.oid = datid, unnest('{0.0.0.0, ::}'::text[]) anywhere
+    WHERE client_addr IS NOT NULL AND (d.datname || usename) !~ '[[:cntrl:]]'
+      AND NOT (datallowconn AND has_database_privilege(usesysid, datid, 'CONNECT')))
+SELECT rule, admits_caller FROM rules WHERE NOT EXISTS (SELECT FROM file WHERE error IS NOT NULL)
+  ORDER BY place, rule
