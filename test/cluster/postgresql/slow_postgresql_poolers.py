@@ -10,7 +10,7 @@ import unittest
 
 from certificates import self_signed
 from driver_scripts import spawn_script
-from poolers import CONSOLE_PASSWORD, recent_pgbouncer, write_own_pooler
+from poolers import CONSOLE_PASSWORD, recent_pgbouncer, scram_login, write_own_pooler
 
 from harness.machines import ROOT, demo
 from harness.pgclient import Connection, DatabaseError
@@ -73,6 +73,7 @@ class PoolersTest(ScriptsCase):
     def write_own(self, more=""):
         server = f"host={self.a.address} port={self.a.port}"
         changes = {"host=10.9.0.100 port=5432": server + more.replace("SERVER", f"{server} dbname=app")}
+        changes["pool_mode = transaction"] = "pool_mode = transaction\napplication_name_add_host = 1"
         return write_own_pooler(self.a.root, changes | {"= 6432": f"= {self.port}", "= *": "= 127.0.0.1"})
 
     def test_own_pooler(self):
@@ -84,10 +85,18 @@ class PoolersTest(ScriptsCase):
         self.prepare("successor", 0, self.b)
         refusal = self.b.run("./prepare", code=1, KOI_PREPARE="successor", KOI_SETTINGS="")
         self.assertIn("It would not resume PgBouncer", refusal)
+        self.check_successor_without_login()
         self.check_long_transaction()
         self.check_pause_of_an_administrator()
         self.check_mixed_databases()
         self.check_late_pause_after_a_failover(pooler)
+
+    def check_successor_without_login(self):
+        file = self.b.service / "pooler.password"
+        password = file.read_text()
+        file.write_text("outdated")
+        self.assertIn(f"not resume PgBouncer at 127.0.0.1:{self.port}", self.prepare("successor", 93, self.b))
+        file.write_text(password)
 
     def check_long_transaction(self):
         self.prepare("master")
@@ -97,7 +106,7 @@ class PoolersTest(ScriptsCase):
         ((pid,),) = client.query("BEGIN; SELECT pg_backend_pid()")
         self.prepare("master", 93)
         self.assertTrue(self.serves())
-        self.assertIn(f"of app in the database app is open (pid {pid}, report)", self.prepare("master", 93))
+        self.assertIn(f"of app in the database app is open (pid {pid}, report", self.prepare("master", 93))
         client.query("COMMIT")
 
     def check_pause_of_an_administrator(self):
@@ -222,8 +231,13 @@ class PoolersTest(ScriptsCase):
             self.assertEqual("", self.refusal(f"user={name}"), name)
         self.a.sql("ALTER USER teammate SUPERUSER")
         self.template("status")
-        copied = (self.c.folder / "users").exists()
-        self.assertIn("login rejected" if copied else "FATAL", self.refusal("user=teammate"))
+        self.assertIn("FATAL", self.refusal("user=teammate"))
+        self.assertTrue(scram_login(self.port, "app", "app-secret"))
+        self.assertFalse(scram_login(self.port, "teammate", ""))
+        self.a.sql("REVOKE CONNECT ON DATABASE app FROM PUBLIC")
+        self.template("status")
+        self.assertIn("FATAL", self.refusal(f"user=secure {verified}"))
+        self.assertEqual("", self.refusal("user=app"))
 
     def check_move(self):
         client, where = self.connect(), "SELECT host(inet_server_addr())"
@@ -247,6 +261,9 @@ class PoolersTest(ScriptsCase):
         rules.write_text(rules.read_text() + "nonsense\n")
         self.assertIn("PGBOUNCER_RULES_OUTDATED", self.template("status"))
         self.assertTrue(self.serves())
+        self.template("stop")
+        self.template("start")
+        self.assertIn("gets no access rules, so it admits nobody", self.template("status", 93))
         rules.write_text("hostssl all all all md5\n")
         self.assertNotIn("has no rule", self.template("status"))
         self.assertIn("has no rule", self.template("status", TLS_CERT=""))

@@ -69,6 +69,21 @@ class PrepareTest(BusyCase):
         a.run("./prepare", KOI_PREPARE="cancel")
         self.assertIn("Cannot write a checkpoint in advance", prepare(0))
 
+    def test_no_second_checkpoint_begins_when_time_is_short(self):
+        a = self.a
+        self.form_with("fsync = off")
+        checkpointer, log = a.child("checkpointer"), a.state / "server.log"
+        before = log.read_text().count("checkpoint starting: immediate force wait")
+        (a.service / "pooler.password").write_text("unused")
+        variables = {"KOI_PREPARE": "master", "KOI_TIMEOUT_MS": 2, "KOI_SETTINGS": "koi.poolers=127.0.0.1:1"}
+        os.kill(checkpointer, signal.SIGSTOP)
+        for _ in range(2):
+            a.run("./prepare", code=93, **variables)
+        os.kill(checkpointer, signal.SIGCONT)
+        a.await_answer("SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'CHECKPOINT%'", "0")
+        a.run("./prepare", **variables)
+        self.assertEqual(before + 1, log.read_text().count("checkpoint starting: immediate force wait"))
+
     def test_move_leaves_a_short_segment_and_asks_a_standby_for_its_position_once(self):
         a, b, c = self.a, self.b, self.c
         self.form(b, c)

@@ -6,10 +6,13 @@ import dev.koi.config.info.Mistake;
 import dev.koi.core.gateway.GatewayServices;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.service.ServiceType;
+import dev.koi.core.service.VipAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds what two services must not both have. */
@@ -30,11 +33,13 @@ public final class ServiceConflicts {
   /** A report of the group names each address, and must fit into one message. */
   private static final int MAX_ADDRESSES = 256;
 
+  private static final Pattern POOLER = Pattern.compile("(\\[[\\p{XDigit}:]+]|[\\w.-]+)(?::\\d+)?");
+
   private ServiceConflicts() {}
 
   /**
    * The errors of a service among the others of its group: a second replicated service, too many
-   * addresses, and an address, route or unit that another has.
+   * addresses, an address, route or unit that another has, and a pooler at an address that moves.
    *
    * @param others by the name to call them
    */
@@ -48,6 +53,7 @@ public final class ServiceConflicts {
             errors.add(conf.mistake("replicated", text + "; give one of them a group of its own"));
           }
         });
+    errors.addAll(movingPoolers(conf, others.values()));
     int own = addressCount(conf);
     int all = own + others.values().stream().mapToInt(ServiceConflicts::addressCount).sum();
     if (own > 1 && all > MAX_ADDRESSES) {
@@ -55,6 +61,26 @@ public final class ServiceConflicts {
           "the group's services have %d addresses, and the limit is %d; use two groups"
               .formatted(all, MAX_ADDRESSES);
       errors.add(conf.mistake("address", text));
+    }
+    return errors;
+  }
+
+  /** One node pauses a pooler and another resumes it, so both must reach the same one. */
+  private static List<Mistake> movingPoolers(ServiceConf conf, Collection<ServiceConf> others) {
+    List<Mistake> errors = new ArrayList<>();
+    for (String parameter : List.of("poolers", "pooler_nodes")) {
+      String value = conf.options().settings().getOrDefault("koi." + parameter, "");
+      for (String host : POOLER.matcher(value).results().map(each -> each.group(1)).toList()) {
+        String key = new VipAddress(host.replaceAll("[\\[\\]]", ""), null, null, null).key();
+        if (host.matches("localhost|127\\.[\\d.]+|\\[::1]")
+            || others.stream()
+                .anyMatch(other -> claims(other).contains(new Claim("address", key)))) {
+          String text =
+              "%s: %s leads to another machine after a move; list each pooler by its machine's own address"
+                  .formatted(parameter, host);
+          errors.add(conf.mistake("settings", text));
+        }
+      }
     }
     return errors;
   }

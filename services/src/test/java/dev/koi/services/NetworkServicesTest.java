@@ -125,6 +125,20 @@ class NetworkServicesTest {
   }
 
   @Test
+  void aPoolerNeedsAnAddressThatDoesNotMove() {
+    Map<String, ServiceConf> others = Map.of("vip", good(VIP + "address 2001:db8::10\n"));
+    String moving = "192.0.2.10:6433, localhost,127.0.0.1 [::1]:7 [2001:db8:0::10]";
+    assertThat(
+            ServiceConflicts.inGroup(good("settings { koi.poolers \"" + moving + "\" }"), others))
+        .hasSize(5)
+        .first()
+        .asString()
+        .contains("poolers: 192.0.2.10 leads to another machine after a move");
+    String fixed = "settings { koi.pooler_nodes \"192.0.2.1, app-1:127, [2001:db8::1]\" }";
+    assertThat(ServiceConflicts.inGroup(good(fixed), others)).isEmpty();
+  }
+
+  @Test
   void whatTwoServicesShareIsNamedWithItsLine() {
     ServiceConf one = good(VIP + "address 2001:db8::a\nroute default\nroute \"default metric 5\"");
     ServiceConf other = good("type vip\naddress 2001:db8:0::A\nroute \"0.0.0.0/0 metric 5\"");

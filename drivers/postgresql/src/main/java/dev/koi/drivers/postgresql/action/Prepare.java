@@ -11,11 +11,15 @@ import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.plan.Pooler;
 import dev.koi.drivers.postgresql.status.MachineCheck;
+import java.util.List;
+import java.util.Optional;
 
 /** Says whether this standby could serve within seconds if its master stopped now. */
 public record Prepare(Instance pg) {
   private static final int SECONDS = 20;
   private static final int MASTER_SECONDS = 3;
+
+  private record Master(long position, List<String> unreachedPoolers) {}
 
   public Readiness run() {
     if (!new Server(pg).isReady()) {
@@ -43,28 +47,36 @@ public record Prepare(Instance pg) {
       throw new Failure(
           "The machine lacks " + lacking + ". Give it the master's packages, locales and folders.");
     }
-    long target = target(ask("SHOW primary_conninfo"));
+    Optional<Master> master = askMaster(ask("SHOW primary_conninfo"));
+    Optional<String> obstacle =
+        master.flatMap(each -> new PoolerPause(pg).obstacleToResume(each.unreachedPoolers()));
+    if (obstacle.isPresent()) {
+      return Readiness.notYet(obstacle.get());
+    }
+    long target = master.map(Master::position).orElseGet(this::received);
     return ReplayWatch.observe(() -> left(target))
         .readiness(bytes -> Math.ceilDiv(bytes, 1024) + " kB of WAL");
   }
 
-  /**
-   * Returns the offset that replay must reach. A master that gives no answer may be the reason for
-   * the move, so then what was received counts.
-   */
-  private long target(String conninfo) {
-    if (!conninfo.isEmpty()) {
-      Command.Result master =
-          new Psql(pg, conninfo)
-              .within(MASTER_SECONDS)
-              .run(
-                  "SELECT pg_current_wal_flush_lsn() - '0/0', current_setting('koi.poolers', true),"
-                      + " current_setting('koi.pooler_nodes', true)");
-      if (master.ok()) {
-        Pooler.requireListed(pg.call(), Text.after(master.out(), " "));
-        return Text.number("the master's position", Text.before(master.out(), " "));
-      }
+  /** A master that gives no answer may be the reason for the move, so it holds nothing up. */
+  private Optional<Master> askMaster(String conninfo) {
+    if (conninfo.isEmpty()) {
+      return Optional.empty();
     }
+    Command.Result answer =
+        new Psql(pg, conninfo).within(MASTER_SECONDS).runScript("master-prepare");
+    if (!answer.ok()) {
+      return Optional.empty();
+    }
+    String poolers = Text.after(answer.out(), " ");
+    Pooler.requireListed(pg.call(), Text.before(poolers, "/"));
+    return Optional.of(
+        new Master(
+            Text.number("the master's position", Text.before(answer.out(), " ")),
+            Text.words(Text.after(poolers, "/"))));
+  }
+
+  private long received() {
     return Text.number(
         "the received position", ask("SELECT coalesce(pg_last_wal_receive_lsn() - '0/0', 0)"));
   }

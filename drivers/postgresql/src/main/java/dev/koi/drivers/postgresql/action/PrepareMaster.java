@@ -12,7 +12,7 @@ public record PrepareMaster(Instance pg) {
     EarlyCheckpoint checkpoint = new EarlyCheckpoint(pg);
     // A slow disk must not prevent a move: `demote` waits for as long as its checkpoint advances.
     // Paused clients would wait with it.
-    if (!checkpoint.advance() && (Pooler.anyListed(pg.call()) || !checkpoint.isOverdue())) {
+    if (!checkpoint.advance() && (!checkpoint.isOverdue() || Pooler.anyListed(pg.call()))) {
       return Readiness.notYet("it is writing a checkpoint");
     }
     return new PoolerPause(pg).pause();

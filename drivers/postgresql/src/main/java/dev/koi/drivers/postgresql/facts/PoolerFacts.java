@@ -10,8 +10,9 @@ import java.util.Map;
  * What the console of a PgBouncer shows.
  *
  * @param paused whether the pooler is paused as a whole
+ * @param sharesPort whether the next session may reach another process
  */
-public record PoolerFacts(boolean paused, List<Database> databases) {
+public record PoolerFacts(boolean paused, boolean sharesPort, List<Database> databases) {
   public static final String SEPARATOR = "\u001f";
 
   /**

@@ -8,7 +8,7 @@ import java.time.Duration;
 
 /**
  * The checkpoint before a planned move, which leaves little for the one at shutdown. Clients change
- * many pages during a slow one, so a second one follows that.
+ * many pages during a slow one, so a second one follows that if there is time.
  */
 public record EarlyCheckpoint(Instance pg) {
   private static final int QUICK_SECONDS = 2;
@@ -37,7 +37,7 @@ public record EarlyCheckpoint(Instance pg) {
       return false;
     }
     long rounds = number(Marker.CHECKPOINT_ROUNDS);
-    if (result.ok() && rounds < MAX_ROUNDS) {
+    if (result.ok() && (rounds == 0 || (rounds < MAX_ROUNDS && !isOverdue()))) {
       Disk.tryWrite(pg.file(Marker.CHECKPOINT_ROUNDS), (rounds + 1) + "\n");
       result = server.sql().within(QUICK_SECONDS).runScript("early-checkpoint");
       if (result.timedOut()) {

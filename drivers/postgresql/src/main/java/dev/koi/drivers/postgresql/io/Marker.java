@@ -99,6 +99,8 @@ public enum Marker {
   KOI_DIVERGED,
   /** This standby has room on its disk. The master's replication role can see that. */
   KOI_ROOM,
+  /** The poolers at whose consoles this master cannot log in. A successor reads it. */
+  KOI_UNREACHED,
   /** The id of the restore that made it, and the timeline that this ended. */
   KOI_RESTORED,
   /** The stanza from which a rehearsal has restored it. */

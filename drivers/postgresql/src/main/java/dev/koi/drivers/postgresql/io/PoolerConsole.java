@@ -90,7 +90,12 @@ public final class PoolerConsole implements AutoCloseable {
               entry.is("paused", "1"),
               busy.stream().map(s -> s.get("remote_pid")).filter(Text::isNumber).toList()));
     }
-    return new PoolerFacts(isPaused(config), databases);
+    return new PoolerFacts(
+        isPaused(config), setting(config, "so_reuseport").equals("1"), databases);
+  }
+
+  public void logIn() {
+    show("LISTS");
   }
 
   private boolean isPaused(List<Row> config) {
@@ -134,10 +139,13 @@ public final class PoolerConsole implements AutoCloseable {
     }
   }
 
-  /** Whether a PAUSE of an earlier script, or of a former master, could still arrive. */
+  /**
+   * Whether a PAUSE of an earlier script, or of a former master, could still arrive. With {@code
+   * application_name_add_host}, the pooler appends an address to each name.
+   */
   public boolean hasPausingSession() {
     return of("pgbouncer", show("CLIENTS")).stream()
-        .anyMatch(client -> client.is("application_name", PAUSING));
+        .anyMatch(client -> client.get("application_name").startsWith(PAUSING));
   }
 
   /** Makes a pooler of the template connect to this server. */

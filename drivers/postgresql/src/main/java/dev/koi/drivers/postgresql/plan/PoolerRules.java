@@ -22,7 +22,7 @@ public record PoolerRules(Pooler pooler, PoolerFacts facts) {
    * because it also holds the clients of a database that {@code *} adds meanwhile.
    */
   public List<Pause> pauses() {
-    if (facts.paused()) {
+    if (facts.paused() || facts.sharesPort()) {
       return List.of();
     }
     List<String> names = isWhole() ? List.of("") : names(each -> drains(each) && !each.paused());
@@ -32,7 +32,7 @@ public record PoolerRules(Pooler pooler, PoolerFacts facts) {
   /** The server processes whose transactions must end before the master stops. */
   public List<String> awaitedPids() {
     return facts.databases().stream()
-        .filter(PoolerRules::drains)
+        .filter(each -> drains(each) && !facts.sharesPort())
         .flatMap(each -> each.busy().stream())
         .toList();
   }
@@ -40,6 +40,12 @@ public record PoolerRules(Pooler pooler, PoolerFacts facts) {
   /** These are notices, because no pooler may keep a drill or a roll-out from running. */
   public List<Finding> findings(boolean pausedByKoi) {
     List<Finding> found = new ArrayList<>();
+    if (facts.sharesPort()) {
+      found.add(
+          unprotected(
+              "has so_reuseport, so koi does not pause it: RESUME could reach another process",
+              "give each process a port of its own, and list them all"));
+    }
     List<String> session = names(each -> each.ours() && each.session());
     if (!session.isEmpty()) {
       found.add(

@@ -5,34 +5,47 @@ import dev.koi.drivers.kit.contract.Finding;
 import dev.koi.drivers.kit.io.Background;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.LoginLookup;
+import dev.koi.drivers.postgresql.io.Marker;
 import dev.koi.drivers.postgresql.io.PauseRecord;
 import dev.koi.drivers.postgresql.io.PoolerConsole;
 import dev.koi.drivers.postgresql.plan.Pooler;
 import dev.koi.drivers.postgresql.plan.PoolerRules;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Checks on the master whether a planned move could pause each pooler. */
 record PoolerCheck(Instance pg) {
+
+  private record Result(Pooler pooler, boolean reached, List<Finding> findings) {}
 
   void run() {
     if (Pooler.anyManaged(pg.call())) {
       new LoginLookup(pg).restore();
     }
     List<String> paused = pausedByKoi();
-    Background.map(Pooler.all(pg.call()), each -> look(each, paused.contains(each.address())))
-        .forEach(findings -> findings.forEach(pg.out()::finding));
+    List<Result> results =
+        Background.map(Pooler.all(pg.call()), each -> look(each, paused.contains(each.address())));
+    results.forEach(result -> result.findings().forEach(pg.out()::finding));
+    String unreached =
+        results.stream()
+            .filter(result -> !result.reached())
+            .map(result -> result.pooler().address())
+            .collect(Collectors.joining(" "));
+    if (!unreached.equals(pg.read(Marker.KOI_UNREACHED))) {
+      pg.writeUsingReserve(pg.file(Marker.KOI_UNREACHED), unreached);
+    }
   }
 
   private List<String> pausedByKoi() {
     return new PauseRecord(pg).read().stream().map(PoolerRules.Pause::address).toList();
   }
 
-  private List<Finding> look(Pooler pooler, boolean recorded) {
+  private Result look(Pooler pooler, boolean recorded) {
     PoolerRules rules;
     try (PoolerConsole console = new PoolerConsole(pg, pooler, false)) {
       rules = new PoolerRules(pooler, console.look());
     } catch (Failure e) {
-      return List.of(
+      Finding unreachable =
           Finding.notice(
               "POSTGRESQL_POOLER_UNREACHABLE",
               "koi cannot %s %s: %s"
@@ -42,10 +55,12 @@ record PoolerCheck(Instance pg) {
                   : pooler.managed()
                       ? "run the template pgbouncer there and open its port, or take it out of"
                           + " pooler_nodes"
-                      : "let the nodes log in to its console as koi, or take it out of poolers"));
+                      : "let the nodes log in to its console as koi, or take it out of poolers");
+      return new Result(pooler, false, List.of(unreachable));
     }
     // A move may have paused it since the record was read.
-    return rules.findings(
-        recorded || (!rules.findings(false).isEmpty() && pausedByKoi().contains(pooler.address())));
+    boolean pausedByKoi =
+        recorded || (!rules.findings(false).isEmpty() && pausedByKoi().contains(pooler.address()));
+    return new Result(pooler, true, rules.findings(pausedByKoi));
   }
 }

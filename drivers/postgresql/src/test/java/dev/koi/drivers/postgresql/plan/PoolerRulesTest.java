@@ -23,7 +23,7 @@ class PoolerRulesTest {
 
   private static PoolerRules rules(boolean paused, Database... databases) {
     return new PoolerRules(
-        new Pooler("h", 6432, false), new PoolerFacts(paused, List.of(databases)));
+        new Pooler("h", 6432, false), new PoolerFacts(paused, false, List.of(databases)));
   }
 
   private static List<Pooler> listed(String settings, boolean rehearsal) {
@@ -56,6 +56,15 @@ class PoolerRulesTest {
         .extracting(Finding::code)
         .containsExactly("POSTGRESQL_POOLER_PAUSED");
     assertThat(rules(true, APP).findings(true)).isEmpty();
+  }
+
+  @Test
+  void aPoolerThatSharesItsPortIsNamedAndNotPaused() {
+    PoolerRules rules =
+        new PoolerRules(new Pooler("h", 6432, false), new PoolerFacts(false, true, List.of(APP)));
+    assertThat(rules.pauses()).isEmpty();
+    assertThat(rules.awaitedPids()).isEmpty();
+    assertThat(rules.findings(false).getFirst().text()).contains("so_reuseport");
   }
 
   @Test
