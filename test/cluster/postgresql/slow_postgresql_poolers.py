@@ -213,11 +213,11 @@ class PoolersTest(ScriptsCase):
         hidden["expired"] = "VALID UNTIL '2001-01-01'"
         rejected = {"member": "IN ROLE blocked", "named": "", "outside": "", "secure": ""}
         self.a.sql("CREATE ROLE blocked")
-        for name, options in (hidden | rejected | {"teammate": "IN ROLE app"}).items():
+        for name, options in (hidden | rejected | {"teammate": "IN ROLE app", "former": ""}).items():
             self.a.sql(f"CREATE USER {name} PASSWORD 'app-secret' {options}")
         self.template("status")
         known = self.a.sql("SELECT name FROM koi_pooler.logins(NULL)").split()
-        self.assertEqual({"app", "teammate", *rejected}, set(known))
+        self.assertEqual({"app", "teammate", "former", *rejected}, set(known))
         self.assertEqual(
             "f", self.a.sql("SELECT has_function_privilege('app', 'koi_pooler.logins(text)', 'EXECUTE')")
         )
@@ -229,11 +229,11 @@ class PoolersTest(ScriptsCase):
         verified = f"sslmode=verify-full sslrootcert={shutil.copy(self.c.folder / 'cert', self.a.root)}"
         for name in ("app", "teammate", f"secure {verified}"):
             self.assertEqual("", self.refusal(f"user={name}"), name)
-        self.a.sql("ALTER USER teammate SUPERUSER")
+        self.assertTrue(scram_login(self.port, "former", "app-secret"))
+        self.a.sql("ALTER USER former VALID UNTIL '2001-01-01'")
         self.template("status")
-        self.assertIn("FATAL", self.refusal("user=teammate"))
-        self.assertTrue(scram_login(self.port, "app", "app-secret"))
-        self.assertFalse(scram_login(self.port, "teammate", ""))
+        self.assertIn("FATAL", self.refusal("user=former"))
+        self.assertFalse(scram_login(self.port, "former", ""))
         self.a.sql("REVOKE CONNECT ON DATABASE app FROM PUBLIC")
         self.template("status")
         self.assertIn("FATAL", self.refusal(f"user=secure {verified}"))

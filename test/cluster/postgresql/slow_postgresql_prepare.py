@@ -84,6 +84,17 @@ class PrepareTest(BusyCase):
         a.run("./prepare", **variables)
         self.assertEqual(before + 1, log.read_text().count("checkpoint starting: immediate force wait"))
 
+    def test_successor_stays_fit_after_a_slow_demotion(self):
+        a, b, c = self.a, self.b, self.c
+        self.form(b)
+        a.demote("move")
+        b.status(a)
+        since = b.state / "idle.since"
+        expired = " ".join(["-60000", *since.read_text().split()[1:]]) + "\n"
+        for master, code in ((a, 93), (b, 91), (c, 91)):
+            since.write_text(expired)
+            b.status(master, code=code)
+
     def test_move_leaves_a_short_segment_and_asks_a_standby_for_its_position_once(self):
         a, b, c = self.a, self.b, self.c
         self.form(b, c)

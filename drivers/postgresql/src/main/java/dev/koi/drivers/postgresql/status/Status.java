@@ -308,9 +308,10 @@ public final class Status {
         facts.state() == ServerFacts.State.PAUSED
             ? "standby, replay is paused"
             : "standby, not streaming";
-    if (pg.call().master().isEmpty()) {
+    // The time counts for each master anew, because a vacancy may pass between two calls.
+    if (!pg.call().hasOtherMaster()) {
       conditions.clear("idle");
-    } else if (conditions.hasLasted("idle", NOT_STREAMING_LIMIT)) {
+    } else if (conditions.hasLasted("idle", NOT_STREAMING_LIMIT, pg.call().master())) {
       return StatusAnswer.unfit(text);
     }
     return StatusAnswer.standby(text);
