@@ -75,7 +75,7 @@ class Replica:
         said = []
 
         def found():
-            for name in ("objects", "standby", "archive", "leftover", "machine", "configuration"):
+            for name in ("objects", "standby", "archive", "leftover", "machine", "configuration", "poolers"):
                 (self.state / f"{name}.since").unlink(missing_ok=True)
             said.append(self.status(master))
             return re.search(pattern, said[-1])

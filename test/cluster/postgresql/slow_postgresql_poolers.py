@@ -67,7 +67,6 @@ class PoolersTest(ScriptsCase):
                 return output
 
     def await_notice(self, pattern):
-        (self.a.state / "poolers.since").unlink(missing_ok=True)
         self.a.await_checked(self.a, "KOI_NOTICE .*" + pattern)
 
     def write_own(self, more=""):
@@ -95,7 +94,9 @@ class PoolersTest(ScriptsCase):
         file = self.b.service / "pooler.password"
         password = file.read_text()
         file.write_text("outdated")
-        self.assertIn(f"not resume PgBouncer at 127.0.0.1:{self.port}", self.prepare("successor", 93, self.b))
+        text = f"cannot log in at PgBouncer at 127.0.0.1:{self.port}"
+        self.assertIn(text, self.prepare("successor", 93, self.b))
+        self.b.await_checked(self.a, "KOI_NOTICE .*" + text)
         file.write_text(password)
 
     def check_long_transaction(self):
@@ -190,6 +191,7 @@ class PoolersTest(ScriptsCase):
         self.assertEqual(f"KOI_REPORT to {self.a.address}\n", self.template("status"))
         self.assertIn("does not match host name", self.template("status", 93, TLS_CA=certificate))
         self.check_logins()
+        self.check_missing_server()
         self.check_move()
         self.check_changed_rules()
         self.template("stop")
@@ -238,6 +240,13 @@ class PoolersTest(ScriptsCase):
         self.template("status")
         self.assertIn("FATAL", self.refusal(f"user=secure {verified}"))
         self.assertEqual("", self.refusal("user=app"))
+
+    def check_missing_server(self):
+        self.template("reload", setting=f"koi.server_port={self.dead}")
+        self.b.await_checked(self.a, "KOI_PROBLEM .*would not find a master on " + self.b.name)
+        self.assertIn("to the parameter servers", self.prepare("successor", 93, self.b))
+        self.template("reload")
+        self.prepare("successor", 0, self.b)
 
     def check_move(self):
         client, where = self.connect(), "SELECT host(inet_server_addr())"

@@ -52,28 +52,6 @@ public record PoolerPause(Instance pg) {
     return left.isEmpty() ? Readiness.READY : Readiness.notYet(left.getFirst().cause());
   }
 
-  /**
-   * Says why a successor could not end a pause that its master would begin.
-   *
-   * @param unreached the addresses of the poolers that the master cannot reach either
-   */
-  Optional<String> obstacleToResume(List<String> unreached) {
-    List<Pooler> reached =
-        Pooler.all(pg.call()).stream().filter(each -> !unreached.contains(each.address())).toList();
-    return inParallel(reached, this::refusal).stream().findFirst();
-  }
-
-  private Optional<String> refusal(Pooler pooler) {
-    try (PoolerConsole console = new PoolerConsole(pg, pooler, false)) {
-      console.logIn();
-      return Optional.empty();
-    } catch (Failure e) {
-      return Optional.of(
-          "it could not resume %s, which the master has reached: %s"
-              .formatted(pooler.subject(), e.text()));
-    }
-  }
-
   /** Returns what the move must wait for. */
   private Optional<String> tryPause() {
     List<Pause> pauses = new ArrayList<>(pausesOf(resumeRecorded(false)));

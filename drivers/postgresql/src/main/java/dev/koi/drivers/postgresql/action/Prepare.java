@@ -1,25 +1,24 @@
 package dev.koi.drivers.postgresql.action;
 
 import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Finding;
 import dev.koi.drivers.kit.contract.Readiness;
 import dev.koi.drivers.kit.contract.Text;
-import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.ReplayWatch;
 import dev.koi.drivers.postgresql.facts.ServerFacts;
 import dev.koi.drivers.postgresql.io.Instance;
+import dev.koi.drivers.postgresql.io.MasterView;
 import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.plan.Pooler;
 import dev.koi.drivers.postgresql.status.MachineCheck;
+import dev.koi.drivers.postgresql.status.SuccessorPoolers;
 import java.util.List;
 import java.util.Optional;
 
 /** Says whether this standby could serve within seconds if its master stopped now. */
 public record Prepare(Instance pg) {
   private static final int SECONDS = 20;
-  private static final int MASTER_SECONDS = 3;
-
-  private record Master(long position, List<String> unreachedPoolers) {}
 
   public Readiness run() {
     if (!new Server(pg).isReady()) {
@@ -47,33 +46,16 @@ public record Prepare(Instance pg) {
       throw new Failure(
           "The machine lacks " + lacking + ". Give it the master's packages, locales and folders.");
     }
-    Optional<Master> master = askMaster(ask("SHOW primary_conninfo"));
-    Optional<String> obstacle =
-        master.flatMap(each -> new PoolerPause(pg).obstacleToResume(each.unreachedPoolers()));
-    if (obstacle.isPresent()) {
-      return Readiness.notYet(obstacle.get());
+    // A master that gives no answer may be the reason for the move, so it holds nothing up.
+    Optional<MasterView> master = MasterView.ask(pg);
+    master.ifPresent(each -> Pooler.requireListed(pg.call(), each.poolers()));
+    List<Finding> obstacles = master.map(new SuccessorPoolers(pg)::obstacles).orElse(List.of());
+    if (!obstacles.isEmpty()) {
+      return Readiness.notYet(obstacles.getFirst().text() + "; " + obstacles.getFirst().advice());
     }
-    long target = master.map(Master::position).orElseGet(this::received);
+    long target = master.map(MasterView::position).orElseGet(this::received);
     return ReplayWatch.observe(() -> left(target))
         .readiness(bytes -> Math.ceilDiv(bytes, 1024) + " kB of WAL");
-  }
-
-  /** A master that gives no answer may be the reason for the move, so it holds nothing up. */
-  private Optional<Master> askMaster(String conninfo) {
-    if (conninfo.isEmpty()) {
-      return Optional.empty();
-    }
-    Command.Result answer =
-        new Psql(pg, conninfo).within(MASTER_SECONDS).runScript("master-prepare");
-    if (!answer.ok()) {
-      return Optional.empty();
-    }
-    String poolers = Text.after(answer.out(), " ");
-    Pooler.requireListed(pg.call(), Text.before(poolers, "/"));
-    return Optional.of(
-        new Master(
-            Text.number("the master's position", Text.before(answer.out(), " ")),
-            Text.words(Text.after(poolers, "/"))));
   }
 
   private long received() {

@@ -31,6 +31,13 @@ public record PoolerFacts(boolean paused, boolean sharesPort, List<Database> dat
       boolean paused,
       List<String> busy) {}
 
+  /**
+   * An entry of the template's parameter {@code servers}.
+   *
+   * @param ours whether it leads to this server
+   */
+  public record Server(String host, boolean ours) {}
+
   /** A row of a SHOW command. The columns differ between versions. */
   public record Row(Map<String, String> fields) {
 

@@ -94,8 +94,12 @@ public final class PoolerConsole implements AutoCloseable {
         isPaused(config), setting(config, "so_reuseport").equals("1"), databases);
   }
 
-  public void logIn() {
-    show("LISTS");
+  /** The servers among which a pooler of the template looks for the master; none for another. */
+  public List<PoolerFacts.Server> servers() {
+    return show("DATABASES").stream()
+        .filter(entry -> pooler.managed() && entry.get("name").startsWith(SERVER))
+        .map(entry -> new PoolerFacts.Server(entry.get("host"), leadsHere(entry)))
+        .toList();
   }
 
   private boolean isPaused(List<Row> config) {

@@ -80,6 +80,16 @@ public record PoolerRules(Pooler pooler, PoolerFacts facts) {
     return found;
   }
 
+  /**
+   * Whether a pooler with these servers would find this standby after its promotion. A single one
+   * that is not the master's own address is taken for a virtual IP.
+   */
+  public static boolean findsStandby(List<PoolerFacts.Server> servers, String masterAddress) {
+    return servers.stream().anyMatch(PoolerFacts.Server::ours)
+        || (servers.size() <= 1
+            && servers.stream().noneMatch(each -> each.host().equals(masterAddress)));
+  }
+
   private Finding unprotected(String predicate, String advice) {
     return Finding.notice("POSTGRESQL_POOL_NOT_PAUSED", pooler.subject() + " " + predicate, advice);
   }

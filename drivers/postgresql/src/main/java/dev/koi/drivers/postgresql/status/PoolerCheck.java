@@ -52,10 +52,7 @@ record PoolerCheck(Instance pg) {
                   .formatted(recorded ? "resume" : "pause", pooler.subject(), e.text()),
               recorded
                   ? "koi keeps trying; if its clients wait, give RESUME on its console"
-                  : pooler.managed()
-                      ? "run the template pgbouncer there and open its port, or take it out of"
-                          + " pooler_nodes"
-                      : "let the nodes log in to its console as koi, or take it out of poolers");
+                  : pooler.adviceForLogin());
       return new Result(pooler, false, List.of(unreachable));
     }
     // A move may have paused it since the record was read.

@@ -72,6 +72,10 @@ public final class Requirements {
               "standby",
               "a new login at the master",
               out -> new StandbyCheck(at.apply(out)).run()));
+      if (Pooler.anyListed(pg.call())) {
+        items.add(
+            new Item("poolers", "its poolers", out -> new SuccessorPoolers(at.apply(out)).run()));
+      }
     }
     if (state != ServerFacts.State.IDLE) {
       items.add(

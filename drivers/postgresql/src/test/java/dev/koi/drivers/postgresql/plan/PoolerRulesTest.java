@@ -68,6 +68,17 @@ class PoolerRulesTest {
   }
 
   @Test
+  void aPoolerFindsAStandbyByItsAddressOrByAVirtualIp() {
+    var master = new PoolerFacts.Server("10.0.0.1", false);
+    var other = new PoolerFacts.Server("10.0.0.9", false);
+    var own = new PoolerFacts.Server("10.0.0.2", true);
+    assertThat(List.of(List.of(master, own), List.of(other), List.<PoolerFacts.Server>of()))
+        .allMatch(servers -> PoolerRules.findsStandby(servers, "10.0.0.1"));
+    assertThat(List.of(List.of(master, other), List.of(master)))
+        .noneMatch(servers -> PoolerRules.findsStandby(servers, "10.0.0.1"));
+  }
+
+  @Test
   void theListsTakeNamesAddressesAndPorts() {
     String settings = "koi.poolers=app-1, [fd00::1]:7000,\nkoi.pooler_nodes=10.0.0.1";
     assertThat(listed(settings, false))
