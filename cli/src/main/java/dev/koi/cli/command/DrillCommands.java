@@ -150,7 +150,7 @@ final class DrillCommands {
       }
     }
     Response wrong = pages.wrong();
-    if (wrong != null && wrong.refusal() != Refusal.NO_KEY) {
+    if (wrong != null && wrong.refusal() != Refusal.NO_FOLDER) {
       return out.message(wrong);
     }
     drills.removeIf(drill -> line.group() != null && !drill.group().equals(line.group()));
