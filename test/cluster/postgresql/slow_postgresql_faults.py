@@ -262,7 +262,10 @@ class StanzaTest(ScriptsCase):
     def test_gap_in_the_archive_is_filled_or_reported(self):
         a = self.a
         a.variables["KOI_FEATURE_LEVEL"] = 5
+        with open(a.service / "pgbackrest.conf", "a") as conf:
+            conf.write(f"archive-async=y\nspool-path={self.repository}/spool\narchive-push-queue-max=1GB\n")
         self.form()
+        a.alter_system("archive_timeout = 0")  # the next segment would clear pgBackRest's spool
         self.archive(a)
         a.run("./backup")
         segment = a.sql("INSERT INTO t VALUES (2); SELECT pg_walfile_name(pg_current_wal_insert_lsn())")
@@ -270,13 +273,26 @@ class StanzaTest(ScriptsCase):
         archived = next(self.repository.glob(f"archive/main/*/*/{segment}-*"))
         archived.unlink()
         a.await_checked(a, f"KOI_REPAIRED restored the WAL .* {segment}")
+
+        archived.parent.chmod(0o550)
+        archived.unlink()
+        gap = f"KOI_PROBLEM .POSTGRESQL_ARCHIVE_GAP.* {segment}"
+        a.await_checked(a, gap)
+        for _ in range(3):
+            (a.state / "archive.found").unlink()
+            while not (a.state / "archive.found").exists():
+                (a.state / "archive.since").unlink(missing_ok=True)
+                self.assertRegex(a.status(a), gap, "it lasts while the segment cannot be sent")
+        archived.parent.chmod(0o750)
+        a.await_checked(a, f"KOI_REPAIRED restored the WAL .* {segment}")
+
         history = next(self.repository.glob("archive/main/*/00000002.history"))
         history.unlink()
         a.await_checked(a, f"KOI_REPAIRED restored the WAL .* {history.name}")
         self.assertTrue(history.exists())
         (a.data / "pg_wal" / segment).unlink()
-        archived.unlink()
-        a.await_checked(a, f"KOI_PROBLEM .POSTGRESQL_ARCHIVE_GAP.* {segment}")
+        archived.rename(f"{archived}.pgbackrest.tmp")  # as a failed push leaves it
+        a.await_checked(a, gap)
         a.run("./backup")
         a.await_no_problem(a)
 

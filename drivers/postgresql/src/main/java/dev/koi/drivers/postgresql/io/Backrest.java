@@ -31,6 +31,9 @@ import java.util.stream.Collectors;
 
 /** Calls pgBackRest. */
 public record Backrest(Instance pg) {
+  /** The name has a checksum. A failed push leaves one that goes on with ".pgbackrest.tmp". */
+  private static final Pattern SEGMENT_FILE =
+      Pattern.compile("^[0-9A-F]{24}-[0-9a-f]{40}(\\.[a-z0-9]+)?$");
 
   public Path configFile() {
     return pg.serviceFile("pgbackrest.conf");
@@ -205,9 +208,14 @@ public record Backrest(Instance pg) {
     return Json.parse(result.out()).members();
   }
 
+  /** The files of the segments in one folder of the archive. */
+  Map<String, Json> segmentFiles(RepositoryFacts.Stanza stanza, String folder) {
+    return list(stanza, "/" + folder, SEGMENT_FILE.pattern());
+  }
+
   /** The names of the segments in one folder of the archive. */
   public Set<String> segments(RepositoryFacts.Stanza stanza, String folder) {
-    return list(stanza, "/" + folder, "^[0-9A-F]{24}-").keySet().stream()
+    return segmentFiles(stanza, folder).keySet().stream()
         .map(file -> Text.before(file, "-"))
         .collect(Collectors.toSet());
   }
@@ -232,14 +240,17 @@ public record Backrest(Instance pg) {
     return result
         .out()
         .lines()
-        .map(path -> Text.before(Text.after(path, "/"), "-"))
-        .filter(Segments::isSegment)
+        .map(path -> Text.after(path, "/"))
+        .filter(SEGMENT_FILE.asMatchPredicate())
+        .map(file -> Text.before(file, "-"))
         .collect(Collectors.toSet());
   }
 
-  /** Sends a history file to all repositories. Returns the error if it fails. */
-  public Optional<String> archive(Path history) {
-    return work(List.of("archive-push", "--no-archive-async", history.toString()));
+  /** Sends a segment or a history file to all repositories. Returns the error if it fails. */
+  public Optional<String> archive(Path file) {
+    // With a limit on the queue, it would drop the file, or fail for one outside pg_wal.
+    String unlimited = "--reset-archive-push-queue-max";
+    return work(List.of("archive-push", "--no-archive-async", unlimited, file.toString()));
   }
 
   public Optional<TimelineHistory> history(RepositoryFacts.Stanza stanza, long timeline) {

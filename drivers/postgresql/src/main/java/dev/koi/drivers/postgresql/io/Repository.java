@@ -182,11 +182,9 @@ public final class Repository {
         histories,
         backrest.segments(stanza),
         segment ->
-            backrest
-                .list(stanza, "/" + segment.substring(0, 16), "^" + segment + "-")
-                .values()
-                .stream()
-                .mapToLong(file -> file.number("time"))
+            backrest.segmentFiles(stanza, segment.substring(0, 16)).entrySet().stream()
+                .filter(file -> file.getKey().startsWith(segment))
+                .mapToLong(file -> file.getValue().number("time"))
                 .max()
                 .orElse(0));
   }
@@ -206,7 +204,7 @@ public final class Repository {
         continue;
       }
       Map.Entry<String, Json> last =
-          new TreeMap<>(backrest.list(stanza, "/" + folder, "^[0-9A-F]{24}-")).lastEntry();
+          new TreeMap<>(backrest.segmentFiles(stanza, folder)).lastEntry();
       if (last != null) {
         listed = Segments.timelineOf(folder);
         String segment = Text.before(last.getKey(), "-");

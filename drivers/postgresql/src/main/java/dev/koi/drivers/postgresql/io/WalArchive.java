@@ -1,5 +1,6 @@
 package dev.koi.drivers.postgresql.io;
 
+import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -147,9 +149,34 @@ public record WalArchive(Instance pg) {
         && Files.exists(pg.archiveStatus().resolve(file + ".done"));
   }
 
-  /** Has the server archive a file again. */
-  public void offerAgain(String file) {
-    mark(file, ".ready", ".done");
+  /**
+   * Sends files that the archive has lost. The server's archiver cannot do that: with
+   * archive-async, pgBackRest remembers that it has sent them.
+   */
+  public void pushAgainInBackground(List<String> files) {
+    pg.inBackground(
+        "Filling a gap in the archive",
+        later ->
+            Locks.tryWith(pg.state("gap.lock"), () -> new WalArchive(later).pushAgain(files)));
+  }
+
+  /** It sends copies, because a checkpoint may reuse an archived segment at any time. */
+  private void pushAgain(List<String> files) {
+    Path folder = pg.state("gap");
+    Disk.deleteTree(folder);
+    Disk.makeFolder(folder);
+    for (String file : files) {
+      Path copy = folder.resolve(file);
+      try {
+        Disk.attempt("copy " + file + " to", folder, () -> Files.copy(pg.wal(file), copy));
+        Optional<String> error = isKept(file) ? new Backrest(pg).archive(copy) : Optional.empty();
+        if (error.isPresent()) {
+          throw new Failure("Cannot archive " + file + " again: " + error.get());
+        }
+      } finally {
+        Disk.delete(copy);
+      }
+    }
   }
 
   /**

@@ -10,7 +10,6 @@ import dev.koi.drivers.postgresql.facts.Segments;
 import dev.koi.drivers.postgresql.io.Backrest;
 import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.Instance;
-import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.WalArchive;
 import dev.koi.drivers.postgresql.plan.ArchiveGaps;
 import dev.koi.drivers.postgresql.plan.RestorePlanner;
@@ -29,15 +28,12 @@ import java.util.TreeMap;
  * archived write.
  */
 final class RestoreCheck {
-  /** pgBackRest drops a queue above archive-push-queue-max whole, with the new WAL in it. */
-  private static final int FILES_AT_ONCE = 8;
-
   /** The tablespaces of each backup. pgBackRest fetches the whole manifest to list them. */
   private final Map<BackupSet, Set<String>> tablespaces = new HashMap<>();
 
   private final Map<Long, List<String>> verified = new TreeMap<>();
 
-  /** For each repository, the first segment that the last check has had archived again. */
+  /** For each repository, the first file of the gap that is being filled. */
   private final Map<Long, String> offered = new TreeMap<>();
 
   void run(Instance pg) {
@@ -81,11 +77,11 @@ final class RestoreCheck {
     String earlier = offered.remove(stanza.repository());
     if (!missing.isEmpty()) {
       WalArchive archive = new WalArchive(pg);
-      for (String file : missing.stream().filter(archive::isKept).limit(FILES_AT_ONCE).toList()) {
-        archive.offerAgain(file);
-        offered.putIfAbsent(stanza.repository(), file);
+      List<String> kept = missing.stream().filter(archive::isKept).toList();
+      if (!kept.isEmpty()) {
+        archive.pushAgainInBackground(kept);
+        offered.put(stanza.repository(), earlier == null ? kept.getFirst() : earlier);
       }
-      new Server(pg).wakeArchiver();
       pg.out().finding(gap(missing.getFirst(), place).fromLevel(5, pg.call()));
     } else if (earlier != null && new Backrest(pg).hasArchived(stanza, earlier)) {
       pg.out()
