@@ -197,6 +197,53 @@ class HistoryTest(ScriptsCase):
         a.await_status(a, "MARIADB_ARCHIVE_GAP", present=False)
         self.assertIn("KOI_PERIOD", a.run("./list-backups"))
 
+    def test_archived_log_that_is_deleted_asks_for_a_backup(self):
+        a = self.a
+        a.variables.update(BACKUP_FOLDER=self.folder / "backups", KEEP_BACKUPS=1)
+        a.variables["BACKUP_FOLDER"].mkdir()
+        shutil.chown(self.folder / "backups", "mysql")
+
+        def archive(*statements):
+            """Returns the copy of the newest log, after a whole check."""
+            name = a.sql(*statements, "SHOW MASTER STATUS").split()[0]
+            for _ in range(2):  # the first may have begun earlier
+                (a.state / "last_backup").unlink(missing_ok=True)
+                await_checked(a, a, "KOI_BACKUP ")
+            return max(self.folder.glob(f"backups/binlogs/*/{name}"), key=lambda file: file.stat().st_mtime)
+
+        def write(row):
+            return archive("FLUSH BINARY LOGS", f"INSERT INTO app.written VALUES ({row})")
+
+        def assert_gap(expected):
+            archive()
+            self.assertEqual(expected, "MARIADB_ARCHIVE_GAP" in a.status(a))
+
+        def assert_gap_without(path):
+            path.rename(self.folder / "aside")
+            assert_gap(True)
+            self.assertNotIn("KOI_PERIOD", a.run("./list-backups"))
+            (self.folder / "aside").rename(path)
+            assert_gap(False)
+
+        self.form()
+        a.run("./backup")
+        middle = write(2)
+        archive("FLUSH BINARY LOGS", "FLUSH BINARY LOGS")  # the archive skips an empty file
+        last = write(3)
+        assert_gap(False)
+        assert_gap_without(middle)
+
+        a.demote("move")
+        a.promote()
+        write(4)
+        assert_gap(False)
+        assert_gap_without(last.parent)
+        last.unlink()
+        assert_gap(True)
+        a.run("./backup")  # the older logs expire
+        assert_gap(False)
+        self.assertFalse(middle.exists())
+
 
 class AccountTest(ScriptsCase):
     def test_each_damage_is_repaired_without_a_restart_or_a_transaction(self):

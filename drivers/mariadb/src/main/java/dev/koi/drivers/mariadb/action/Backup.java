@@ -7,8 +7,10 @@ import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Locks;
 import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.kit.policy.FormerCopy;
+import dev.koi.drivers.mariadb.facts.ArchivedTerm;
 import dev.koi.drivers.mariadb.facts.BackupSet;
 import dev.koi.drivers.mariadb.facts.GtidState;
+import dev.koi.drivers.mariadb.io.ArchivedLogs;
 import dev.koi.drivers.mariadb.io.Archiver;
 import dev.koi.drivers.mariadb.io.BackupTool;
 import dev.koi.drivers.mariadb.io.Instance;
@@ -81,7 +83,8 @@ public record Backup(Instance db) {
                   .formatted(
                       backup.label(), backup.time(), backup.bytes(), backup.state().tips().text()));
     }
-    RestorePlanner.periods(backups, repository.terms())
+    List<ArchivedTerm> terms = repository.terms();
+    RestorePlanner.periods(backups, terms, new ArchivedLogs().runs(repository, terms))
         .forEach(period -> db.out().line("KOI_PERIOD " + period.from() + " " + period.to()));
   }
 }

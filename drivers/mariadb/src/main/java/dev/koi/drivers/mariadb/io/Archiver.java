@@ -67,7 +67,7 @@ public record Archiver(Instance db) {
         own.isPresent() && !grew && Disk.modified(last) / 1000 < own.get().archived();
     GtidState state = isRecorded ? own.get().state() : new Logs(folder).written();
     ArchivedTerm term = new ArchivedTerm(name, begun, now, state);
-    repository.record(folder, term.text());
+    repository.record(term, last);
     return term;
   }
 

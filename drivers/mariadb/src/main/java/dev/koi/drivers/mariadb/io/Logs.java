@@ -61,12 +61,17 @@ public record Logs(Path data) {
       Optional<GtidState> before = stateBefore(file);
       if (before.isPresent()) { // else the server ended while it began this file
         Disk.sync(file); // a killed server may have left its last write unflushed
-        Transactions transactions = new Transactions(_ -> {});
-        LogFile.read(file, (offset, event) -> transactions.add("", offset, event));
-        return before.get().plus(transactions.state());
+        return before.get().plus(stateIn(file));
       }
     }
     throw new Failure("The binary log " + data.resolve(OptionFile.BINARY_LOG) + ".* is missing.");
+  }
+
+  /** The state of the whole transactions in this binary log alone. */
+  static GtidState stateIn(Path file) {
+    Transactions transactions = new Transactions(_ -> {});
+    LogFile.read(file, (offset, event) -> transactions.add("", offset, event));
+    return transactions.state();
   }
 
   /** What a server had written before this binary log; empty if the file ends before it says. */
@@ -77,7 +82,7 @@ public record Logs(Path data) {
         .map(LogEvent::state);
   }
 
-  private static long number(String file) {
+  static long number(String file) {
     return Text.number("the number of " + file, file.substring(file.lastIndexOf('.') + 1));
   }
 

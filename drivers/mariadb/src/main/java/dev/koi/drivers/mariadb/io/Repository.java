@@ -1,6 +1,7 @@
 package dev.koi.drivers.mariadb.io;
 
 import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.mariadb.facts.ArchivedTerm;
 import dev.koi.drivers.mariadb.facts.BackupSet;
@@ -76,6 +77,15 @@ public record Repository(Instance db) {
   /** Makes a backup or an archived log count. */
   public void record(Path folder, String text) {
     Instance.store(folder.resolve(RECORD), text + "\n");
+  }
+
+  void record(ArchivedTerm term, Path lastFile) {
+    record(term(term.name()), term.text() + "\n" + Disk.name(lastFile));
+  }
+
+  /** The name of the binary log in which the term ends; empty if koi 0.3.0 has archived it. */
+  String lastFile(ArchivedTerm term) {
+    return Text.after(Disk.read(term(term.name()).resolve(RECORD)), "\n").strip();
   }
 
   void recordGap(Path term, GtidState resumed) {

@@ -3,6 +3,7 @@ package dev.koi.drivers.mariadb.plan;
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.mariadb.facts.ArchivedRun;
 import dev.koi.drivers.mariadb.facts.ArchivedTerm;
 import dev.koi.drivers.mariadb.facts.BackupSet;
 import dev.koi.drivers.mariadb.facts.Gtid;
@@ -111,14 +112,14 @@ public final class RestorePlanner {
                     "No backup leads to that point. `koi replica backups` lists the periods."));
   }
 
-  public static List<Period> periods(List<BackupSet> backups, List<ArchivedTerm> terms) {
+  public static List<Period> periods(List<BackupSet> backups, List<ArchivedTerm> terms, List<ArchivedRun> runs) {
     List<Period> periods = new ArrayList<>();
     for (int i = 0; i < terms.size(); i++) {
       ArchivedTerm term = terms.get(i);
-      long to = i + 1 < terms.size() ? terms.get(i + 1).begun() - 1 : term.archived();
+      long to = isContinued(terms, i, runs) ? terms.get(i + 1).begun() - 1 : term.archived();
       long from =
           backups.stream()
-              .filter(backup -> leadsTo(backup, term.state(), terms))
+              .filter(backup -> leadsTo(backup, term.state(), terms, runs))
               .mapToLong(backup -> Math.max(backup.time(), term.begun()))
               .min()
               .orElse(Long.MAX_VALUE);
@@ -128,6 +129,15 @@ public final class RestorePlanner {
       }
     }
     return periods;
+  }
+
+  /** Whether the next term begins within the terms up to this one, so that none is missing. */
+  private static boolean isContinued(List<ArchivedTerm> terms, int index, List<ArchivedRun> runs) {
+    List<ArchivedTerm> earlier = terms.subList(0, index + 1);
+    return index + 1 < terms.size()
+        && runs.stream()
+            .filter(run -> run.term().equals(terms.get(index + 1).name()))
+            .anyMatch(run -> earlier.stream().anyMatch(term -> term.state().includes(run.start())));
   }
 
   /** Whether none of the backups needs this master's log. The present master's always stays. */
@@ -141,8 +151,15 @@ public final class RestorePlanner {
   }
 
   /** Whether the archived logs can bring this backup to the end of the history. */
-  public static boolean leadsTo(BackupSet backup, GtidState history, List<ArchivedTerm> terms) {
+  public static boolean leadsTo(BackupSet backup, GtidState history, List<ArchivedTerm> terms, List<ArchivedRun> runs) {
+    GtidState reached = backup.state();
+    for (ArchivedRun run : runs) {
+      if (reached.includes(run.start())) {
+        reached = reached.plus(run.end());
+      }
+    }
     return history.includes(backup.state())
+        && reached.includes(history)
         && terms.stream()
             .map(ArchivedTerm::resumed)
             .filter(history::includes)

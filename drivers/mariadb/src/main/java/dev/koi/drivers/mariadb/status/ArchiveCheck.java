@@ -4,9 +4,11 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Finding;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.mariadb.facts.ArchivedRun;
 import dev.koi.drivers.mariadb.facts.ArchivedTerm;
 import dev.koi.drivers.mariadb.facts.BackupSet;
 import dev.koi.drivers.mariadb.facts.GtidState;
+import dev.koi.drivers.mariadb.io.ArchivedLogs;
 import dev.koi.drivers.mariadb.io.Archiver;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.Marker;
@@ -20,12 +22,12 @@ record ArchiveCheck(Instance db) {
   private static final Duration PERIOD = Duration.ofSeconds(10);
   private static final Duration SILENCE = Duration.ofMinutes(5);
 
-  void run() {
+  void run(ArchivedLogs logs) {
     if (!Repository.isConfigured(db)) {
       return;
     }
     if (db.conditions().isDue("archive", PERIOD)) {
-      db.inBackground("Archiving", ArchiveCheck::archive);
+      db.inBackground("Archiving", own -> archive(own, logs));
     }
     String error = db.read(Marker.ARCHIVE_ERROR);
     String outcome = String.valueOf(Disk.modified(db.file(Marker.ARCHIVE_ERROR)));
@@ -88,7 +90,7 @@ record ArchiveCheck(Instance db) {
     }
   }
 
-  private static void archive(Instance db) {
+  private static void archive(Instance db, ArchivedLogs logs) {
     if (!db.has(Marker.ARCHIVE_ERROR)) {
       db.note(Marker.ARCHIVE_ERROR, "");
     }
@@ -96,6 +98,8 @@ record ArchiveCheck(Instance db) {
       new Archiver(db).run();
       Repository repository = new Repository(db);
       List<ArchivedTerm> terms = repository.terms();
+      List<ArchivedRun> runs = logs.runs(repository, terms);
+      // They are read last, because a backup is recorded before it lets any log expire.
       List<BackupSet> backups = repository.backups();
       GtidState history = terms.getLast().state();
       db.note(Marker.HAS_BACKUPS, !backups.isEmpty());
@@ -103,7 +107,7 @@ record ArchiveCheck(Instance db) {
       db.note(
           Marker.LAST_BACKUP,
           backups.stream()
-              .filter(backup -> RestorePlanner.leadsTo(backup, history, terms))
+              .filter(backup -> RestorePlanner.leadsTo(backup, history, terms, runs))
               .mapToLong(BackupSet::time)
               .max()
               .orElse(0));

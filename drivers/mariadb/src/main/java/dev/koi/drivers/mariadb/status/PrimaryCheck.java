@@ -8,6 +8,7 @@ import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.mariadb.facts.Link;
 import dev.koi.drivers.mariadb.facts.Session;
 import dev.koi.drivers.mariadb.io.Acknowledgements;
+import dev.koi.drivers.mariadb.io.ArchivedLogs;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.Donor;
 import dev.koi.drivers.mariadb.io.Instance;
@@ -20,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Checks that a primary's commits wait, and begins the work that its standbys ask for. */
-record PrimaryCheck(Instance db, Connection session) {
+record PrimaryCheck(Instance db, Connection session, ArchivedLogs archived) {
 
   StatusAnswer run(boolean isReadOnly, boolean isDiskFull) {
     if (!db.call().isMaster() || !db.has(Marker.ASSIGNMENT)) {
@@ -61,7 +62,7 @@ record PrimaryCheck(Instance db, Connection session) {
       db.out().line("Ending all sessions, since their commits and the standby block each other");
       CommitRules.blockingAStandby(session.sessions(), Processes.user()).forEach(session::end);
     }
-    new ArchiveCheck(db).run();
+    new ArchiveCheck(db).run(archived);
     new SchemaCheck(db).run();
     return StatusAnswer.master("primary");
   }

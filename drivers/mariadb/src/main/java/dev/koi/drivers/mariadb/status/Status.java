@@ -4,6 +4,7 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.StatusAnswer;
 import dev.koi.drivers.kit.io.DiskGauge;
 import dev.koi.drivers.kit.policy.DiskLevel;
+import dev.koi.drivers.mariadb.io.ArchivedLogs;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.DataDirectory;
 import dev.koi.drivers.mariadb.io.FormerDirectories;
@@ -22,6 +23,7 @@ public final class Status {
   private final Requirements requirements;
   private final StandbyCheck standby = new StandbyCheck();
   private final EventCheck events = new EventCheck();
+  private final ArchivedLogs archived = new ArchivedLogs();
   private final DiskGauge gauge = new DiskGauge();
 
   public Status(KeptConnection local) {
@@ -77,7 +79,7 @@ public final class Status {
     }
     requirements.report(db, isServing, !isPrimary && db.call().hasOtherMaster());
     if (isPrimary) {
-      return new PrimaryCheck(db, session).run(isReadOnly, isFull);
+      return new PrimaryCheck(db, session, archived).run(isReadOnly, isFull);
     }
     return isFull ? notFollowing(db, "its disk is full") : standby.run(db, session);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.mariadb.facts.ArchivedRun;
 import dev.koi.drivers.mariadb.facts.ArchivedTerm;
 import dev.koi.drivers.mariadb.facts.BackupSet;
 import dev.koi.drivers.mariadb.facts.Gtid;
@@ -12,6 +13,7 @@ import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.Transactions;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,16 @@ class RestorePlannerTest {
           ArchivedTerm.parse("3", "400 500 0-1-20,0-2-25,0-3-50"));
   private static final List<BackupSet> BACKUPS =
       List.of(BackupSet.parse("A", "110 1 0-1-11"), BackupSet.parse("B", "300 1 0-1-20,0-2-30"));
+
+  private static final List<ArchivedRun> RUNS =
+      List.of(
+          run("1", "0-1-5", "0-1-18"),
+          run("2", "0-1-15", "0-1-20,0-2-40"),
+          run("3", "0-1-20,0-2-25", "0-1-20,0-2-25,0-3-50"));
+
+  private static ArchivedRun run(String term, String start, String end) {
+    return new ArchivedRun(term, GtidState.parse(start), GtidState.parse(end));
+  }
 
   private static RestorePlan plan(String to, String backup) {
     String target = Text.isNumber(to) ? Instant.ofEpochSecond(Long.parseLong(to)).toString() : to;
@@ -85,15 +97,46 @@ class RestorePlannerTest {
 
   @Test
   void periodsAndExpiryFollowTheBackupsThatAreKept() {
-    assertThat(RestorePlanner.periods(BACKUPS, TERMS))
+    assertThat(RestorePlanner.periods(BACKUPS, TERMS, RUNS))
         .containsExactly(new RestorePlanner.Period(110, 500));
     List<BackupSet> newest = BACKUPS.subList(1, 2);
-    assertThat(RestorePlanner.periods(newest, TERMS))
+    assertThat(RestorePlanner.periods(newest, TERMS, RUNS))
         .containsExactly(new RestorePlanner.Period(300, 399));
     assertThat(TERMS).noneMatch(term -> RestorePlanner.isObsolete(term, BACKUPS));
     assertThat(TERMS)
         .filteredOn(term -> RestorePlanner.isObsolete(term, newest))
         .containsExactly(TERMS.getFirst());
+  }
+
+  @Test
+  void aBackupCountsOnlyIfTheFilesSinceItFormAChain() {
+    Map.of(
+            List.of(run("1", "0-1-11", "0-1-18")), true,
+            List.of(run("1", "0-1-12", "0-1-18")), false,
+            List.of(run("1", "0-1-5", "0-1-14")), false,
+            List.of(run("1", "0-1-5", "0-1-15")), true,
+            List.of(run("1", "0-1-5", "0-1-12"), run("1", "0-1-12", "0-1-18")), true,
+            List.of(run("1", "0-1-5", "0-1-12"), run("1", "0-1-13", "0-1-18")), false,
+            List.of(run("1", "0-1-5", "0-1-7"), run("1", "0-1-9", "0-1-18")), true)
+        .forEach(
+            (first, leads) -> {
+              List<ArchivedRun> runs = new ArrayList<>(first);
+              runs.addAll(RUNS.subList(1, 3));
+              GtidState history = TERMS.getLast().state();
+              assertThat(RestorePlanner.leadsTo(BACKUPS.getFirst(), history, TERMS, runs))
+                  .as(first.toString())
+                  .isEqualTo(leads);
+            });
+  }
+
+  @Test
+  void aPeriodEndsBeforeAMissingPromotion() {
+    assertThat(
+            RestorePlanner.periods(
+                BACKUPS,
+                List.of(TERMS.getFirst(), TERMS.getLast()),
+                List.of(RUNS.getFirst(), RUNS.getLast())))
+        .containsExactly(new RestorePlanner.Period(110, 190));
   }
 
   @Test
@@ -105,7 +148,7 @@ class RestorePlannerTest {
         List.of(
             new BackupSet("old", 10, 1, GtidState.parse("0-7-49")),
             new BackupSet("new", 60, 1, GtidState.parse("0-7-50")));
-    assertThat(RestorePlanner.periods(backups, List.of(term)))
+    assertThat(RestorePlanner.periods(backups, List.of(term), List.of(run("7", "", "0-7-100"))))
         .containsExactly(new RestorePlanner.Period(60, 90));
   }
 
@@ -113,11 +156,12 @@ class RestorePlannerTest {
   void aBackupFromBeforeUnloggedCommitsDoesNotLeadPastThem() {
     GtidState before = GtidState.parse("0-7-100");
     GtidState after = Identities.withGap(before, 7);
-    assertThat(RestorePlanner.leadsTo(new BackupSet("old", 1, 1, before), before, List.of()))
+    List<ArchivedRun> runs = List.of(new ArchivedRun("7", before, after));
+    assertThat(RestorePlanner.leadsTo(new BackupSet("old", 1, 1, before), before, List.of(), runs))
         .isTrue();
-    assertThat(RestorePlanner.leadsTo(new BackupSet("old", 1, 1, before), after, List.of()))
+    assertThat(RestorePlanner.leadsTo(new BackupSet("old", 1, 1, before), after, List.of(), runs))
         .isFalse();
-    assertThat(RestorePlanner.leadsTo(new BackupSet("new", 2, 1, after), after, List.of()))
+    assertThat(RestorePlanner.leadsTo(new BackupSet("new", 2, 1, after), after, List.of(), runs))
         .isTrue();
   }
 }
