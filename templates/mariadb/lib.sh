@@ -81,17 +81,31 @@ $before
     SELECT 'begun'; DO SLEEP(5)" 2>&1 | grep -qE '^begun|^ERROR (1053|1927|2006|2013) '
 }
 
+# A server that shuts down takes no query, so only its log can tell.
+is_applying() {
+  grep -aE '\[Note\] (Starting MariaDB|Slave SQL thread (initialized|exiting))' "$STATE/server.log" |
+    tail -n 1 | grep -q 'thread initialized'
+}
+
+# shut_standby_down MILLISECONDS: a shutdown first waits for the applier, which can take hours. It fails early
+# then, since the relay log keeps the transaction (SAFETY Q3, Q10) and InnoDB rolls it back. Other engines cannot.
+shut_standby_down() {
+  kill -TERM "$pid" 2>/dev/null || return 1
+  if await_exit $(($1 < 5000 ? $1 : 5000)); then return 0; fi
+  if [ "${ALLOW_OTHER_ENGINES:-}" != true ] && is_applying; then return 1; fi
+  await_exit $(($1 - 5000))
+}
+
 # stop_server move|stop|kill MILLISECONDS: no server is left on return.
 stop_server() {
   # A server that gets SIGTERM while it starts may never end.
   if [ -e "$STATE/starting" ] && find_own_server; then set -- kill; fi
   if [ "$1" = kill ] || ! find_server; then
     :
-  elif [ "$1" = move ] && [ ! -e "$MARIADB_DATA/koi_primary" ] && find_own_server; then
-    # Its promotion was interrupted, and the applier would first finish its statement.
-    kill -TERM "$pid" 2>/dev/null && await_exit 2000 || :
-  elif [ ! -e "$MARIADB_DATA/koi_primary" ] || ! find_own_server; then
+  elif ! find_own_server; then
     find_server && kill -TERM "$pid" 2>/dev/null && await_exit $(($2 * 3 / 4)) || :
+  elif [ ! -e "$MARIADB_DATA/koi_primary" ]; then
+    shut_standby_down $(($2 * 3 / 4)) || :
   elif [ "$1" = move ]; then
     # It starts again at once, so the next master need not wait until InnoDB has written its pages.
     shut_primary_down 2 "$AWAIT_STANDBYS" && await_exit $(($2 / 2 < 5000 ? $2 / 2 : 5000)) || :

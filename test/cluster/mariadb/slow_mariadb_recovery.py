@@ -2,6 +2,7 @@
 
 import contextlib
 import signal
+import subprocess
 
 from mariadb_scripts import PATIENCE, SERVER, ScriptsCase
 
@@ -161,6 +162,29 @@ class RecoveryTest(ScriptsCase):
         self.a.sql("CREATE TABLE app.cache (n int) ENGINE = MEMORY")
         self.a.await_status(self.a, "app.cache")
         self.assertIn("app.cache", self.a.status(self.a, ALLOW_OTHER_ENGINES="true"))
+
+    def test_standby_is_killed_only_if_its_applier_holds_up_the_shutdown(self):
+        a, b = self.a, self.b
+        self.form(b)
+        a.sql("CREATE TABLE app.unindexed SELECT seq, 0 AS n FROM app.seq_1_to_400000")
+        a.insert(2)
+        b.await_rows("1 2")
+        b.sql("STOP SLAVE SQL_THREAD")
+        b.signal(signal.SIGSTOP)  # it stands for a shutdown that has many pages to write
+        stop = b.spawn("./stop", KOI_TIMEOUT_MS=3600000)
+        self.assertRaises(subprocess.TimeoutExpired, stop.wait, 8)
+        b.signal(signal.SIGCONT)
+        self.assertEqual("", b.finish(stop))
+
+        b.run("./start")
+        b.follow(a)
+        a.sync(b)
+        a.sql("UPDATE app.unindexed SET n = 1 WHERE seq > 300000")
+        b.await_answer("SELECT COUNT(*) FROM information_schema.innodb_trx WHERE trx_rows_modified > 1", "1")
+        self.assertIn("killing it", b.run("./stop", KOI_TIMEOUT_MS=3600000))
+        b.run("./start")
+        self.assertEqual(a.position(), b.position())
+        self.assertEqual("0", b.sql("SELECT SUM(n) FROM app.unindexed"))
 
     def test_server_is_stopped_while_it_starts(self):
         a = self.a
