@@ -45,6 +45,21 @@ class PrepareTest(ScriptsCase):
         expected = ["KOI_READABLE", str(applied), str(applied + 1)]
         self.assertEqual(expected, b.run("./position", KOI_POSITION="final").split())
 
+    def test_drill_learns_of_a_dump_on_a_standby(self):
+        a, b = self.a, self.b
+
+        def busy():
+            return b.run("./probe", KOI_PROBE="inspect")
+
+        self.form(b)
+        a.sql("CREATE TABLE app.large SELECT seq, REPEAT('x', 200) AS x FROM app.seq_1_to_30000")
+        a.insert(2)
+        b.await_rows("1 2")
+        self.assertNotIn("KOI_BUSY", busy())
+        command = ["mariadb-dump", "--no-defaults", "-S", b.sql("SELECT @@socket"), "app", "large"]
+        with subprocess.Popen(command, stdout=subprocess.PIPE):  # nobody reads it, so it waits
+            demo.await_that(lambda: "KOI_BUSY a dump by root@" in busy(), 60, "the dump is named", 1)
+
     def test_drill_learns_of_a_dump_and_of_an_old_transaction(self):
         a = self.a
 

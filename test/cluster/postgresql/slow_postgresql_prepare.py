@@ -114,6 +114,21 @@ class PrepareTest(BusyCase):
         b.status(b)
         self.assertTrue((b.state / "facts").exists())
 
+    def test_drill_learns_of_a_dump_on_a_standby(self):
+        a, b = self.a, self.b
+
+        def busy():
+            return b.run("./probe", KOI_PROBE="inspect", KOI_PROBE_SERIES="")
+
+        self.form(b)
+        a.run("./probe", KOI_PROBE="setup", KOI_PROBE_SERIES="s")
+        a.sql("INSERT INTO t SELECT generate_series(2, 50000)")
+        b.await_answer("SELECT count(*) FROM t", "50000")
+        self.assertNotIn("KOI_BUSY", busy())
+        dump = b.spawn(f"{PROGRAMS}/pg_dump", "-h", str(b.folder), "-d", "postgres")  # nobody reads it
+        self.addCleanup(dump.communicate)
+        demo.await_that(lambda: "KOI_BUSY a dump by postgres@" in busy(), 60, "the dump is named", 1)
+
     def test_drill_learns_of_a_dump_and_of_an_old_transaction(self):
         a = self.a
 

@@ -27,7 +27,8 @@ case $KOI_PREPARE in
 esac""",
     "promote": 'while [ -e "$data/behind" ]; do sleep 0.2; done\nexec ./actions.sh',
     "position": 'if [ -e "$data/behind" ]; then echo KOI_READABLE 1; fi\nexec ./actions.sh',
-    "probe": 'if [ "$KOI_PROBE" = allow ] && [ -e "$data/dump" ]; then echo KOI_BUSY a dump; fi\nsleep 0.2',
+    "probe": """case $KOI_PROBE in allow | inspect) [ ! -e "$data/dump" ] || echo KOI_BUSY a dump ;; esac
+sleep 0.2""",
     "backup": 'while [ -e "$data/backup" ]; do sleep 0.2; done',
     "status": 'if [ -e "$data/backup" ]; then echo KOI_BACKUP 0; fi\nexec ./actions.sh',
 }
@@ -171,8 +172,12 @@ class PreparedMovesTest(PrepareCase):
         self.koi("status")
         self.data(self.home, "backup").unlink()
         self.await_problem("it waits for a dump")
-        self.assertNotIn("demote", self.calls(self.home))
+        self.mark("dump", self.other)
         self.data(self.home, "dump").unlink()
+        self.await_problem(f"it waits for a dump on {self.other}")
+        self.assertIn(f"interrupts a dump on {self.other}", self.koi("drill", "--dry-run"))
+        self.assertNotIn("demote", self.calls(self.home))
+        self.data(self.other, "dump").unlink()
         self.eventually(lambda: self.rollout()["kind"] == "drill" and not self.is_rolling(), "it drills", 300)
         self.assertEqual("done", self.rollout()["state"])
 

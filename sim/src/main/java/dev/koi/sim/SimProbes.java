@@ -44,6 +44,9 @@ final class SimProbes {
   /** The nodes on which a dump runs. */
   final Set<String> dumping = new TreeSet<>();
 
+  /** The nodes on which a dump runs while they are standbys. */
+  final Set<String> dumpingAsStandby = new TreeSet<>();
+
   /** The nodes whose script {@code prepare} fails. */
   final Set<String> unfit = new TreeSet<>();
 
@@ -125,7 +128,10 @@ final class SimProbes {
         clientsPaused &= poolerDown;
         end.accept(clientsPaused ? ProbeCall.Result.waiting("the pooler is down") : WELL);
       }
-      case SETUP, INSPECT, CHECK, VERIFY -> end.accept(WELL);
+      case INSPECT ->
+          end.accept(
+              dumpingAsStandby.contains(node.name()) ? ProbeCall.Result.waiting("a dump") : WELL);
+      case SETUP, CHECK, VERIFY -> end.accept(WELL);
     }
   }
 

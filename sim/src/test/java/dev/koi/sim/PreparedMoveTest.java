@@ -284,6 +284,21 @@ class PreparedMoveTest {
   }
 
   @Test
+  void aScheduledDrillWaitsForADumpOnEachStandbyThatItWillPromote() {
+    probes.dumpingAsStandby.addAll(List.of(one, home));
+    start(DrillFault.MOVE, new Drill.Schedule(0, Long.MAX_VALUE, 1_000_000));
+    pass(10);
+    assertUndisturbed();
+    assertThat(problems()).contains("it waits for a dump on " + one);
+    probes.dumpingAsStandby.remove(one);
+    pass(30);
+    assertThat(cluster.master()).isEqualTo(one);
+    assertThat(problems()).contains("it waits for a dump on " + home);
+    probes.dumpingAsStandby.clear();
+    assertThat(end().phase()).isEqualTo(Rollout.Phase.DONE);
+  }
+
+  @Test
   void aScheduledDrillStopsWaitingWhenItsWindowHasClosed() {
     probes.dumping.add(home);
     start(DrillFault.MOVE, new Drill.Schedule(0, 1, 1_000_000));

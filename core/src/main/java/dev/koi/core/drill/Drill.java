@@ -137,6 +137,12 @@ public record Drill(
     return standbys.isEmpty() && Objects.equals(master, home) ? null : master;
   }
 
+  /** Between failovers, whether one is still to make this standby master. */
+  public boolean willPromote(NodeName node) {
+    NodeName master = masterBeforeNextLeg();
+    return master != null && !node.equals(master) && (standbys.contains(node) || node.equals(home));
+  }
+
   /** Whether the results of its failovers can no longer change. */
   public boolean hasEndedFailovers() {
     return stage == Stage.RESTORE || results.stream().anyMatch(DrillResult::isOfBackup);

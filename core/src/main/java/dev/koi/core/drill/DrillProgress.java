@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param watching it probes, or waits to cause the fault, and must go on hearing of the drill
  * @param measure what an observer or a restore has measured
- * @param failure while it is {@code WORKING}, the work on the master that it waits for
+ * @param failure while it is {@code WORKING}, the work on its node that it waits for
  */
 public record DrillProgress(
     State state,

@@ -75,7 +75,7 @@ public record ProbeCall(
    * @param probed whether any service had something to run
    * @param written whether a test write was acknowledged
    * @param found the least number of entries that a service has counted; null if none has
-   * @param awaited what a move should wait for, as {@code allow} or {@code prepare} has named it
+   * @param awaited what a move should wait for, as a probe or {@code prepare} has named it
    * @param failed the service that the failure is of; null if that is not known
    */
   public record Result(

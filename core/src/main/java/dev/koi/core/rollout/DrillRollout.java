@@ -155,7 +155,11 @@ final class DrillRollout {
     if (work != null && turn.at.wallMillis() >= schedule.closesMillis()) {
       stop("its window has closed while it waited for " + work, false);
     }
-    return work != null || part(master) == null;
+    return work != null
+        || part(master) == null
+        || cluster.standbys().stream()
+            .map(peer -> peer.card().name())
+            .anyMatch(name -> drill.willPromote(name) && part(name) == null);
   }
 
   private void beginLeg(NodeName to, DrillFault wanted) {

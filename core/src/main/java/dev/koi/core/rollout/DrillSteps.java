@@ -64,7 +64,7 @@ public final class DrillSteps {
     return "take over as master after " + fault.words();
   }
 
-  /** The work on the master for which a scheduled drill puts off its next failover; else null. */
+  /** The work for which a scheduled drill puts off its next failover; else null. */
   public static @Nullable String awaitedWork(
       Situation at, Target target, Collection<NodeProgress> nodes) {
     Drill drill = target.drill();

@@ -61,13 +61,7 @@ final class DrillPlan {
     if (node.name().equals(drill.home())) {
       ProbeCall.Result allowed = ask(ProbeCall.Step.ALLOW);
       refuse(allowed.failure());
-      for (String work : allowed.awaited()) {
-        if (drill.schedule() == null) {
-          warnings.add(DrillAdmission.interrupts(work));
-        } else {
-          refuse(DrillAdmission.waitsFor(work));
-        }
-      }
+      allowed.awaited().forEach(this::noteWork);
       if (drill.scope() == Drill.Scope.ALL && drill.restorer() == null && canCopy()) {
         warnings.add(group + " has no backup, so the drill proves only the failover");
       }
@@ -78,6 +72,9 @@ final class DrillPlan {
                 + " (docs/reference/probes.md)");
       }
     }
+    if (drill.willPromote(node.name())) { // A failure counts later, when the probe is set up.
+      ask(ProbeCall.Step.INSPECT).awaited().forEach(work -> noteWork(work + " on " + node.name()));
+    }
     if (drill.home() != null
         && (drill.fault() == DrillFault.DAEMON || drill.fault() == DrillFault.FENCE)) {
       boolean guarded = node.running().configuration().node().guards().on();
@@ -86,6 +83,14 @@ final class DrillPlan {
     // Nobody would see the refusal of a scheduled drill, so there the restore itself fails.
     if (node.name().equals(drill.restorer()) && drill.schedule() == null) {
       checkRestore();
+    }
+  }
+
+  private void noteWork(String work) {
+    if (drill.schedule() == null) {
+      warnings.add(DrillAdmission.interrupts(work));
+    } else {
+      refuse(DrillAdmission.waitsFor(work));
     }
   }
 
@@ -120,8 +125,10 @@ final class DrillPlan {
   private ProbeCall.Result ask(ProbeCall.Step step) {
     Path stateDir = Path.of(node.running().configuration().node().stateDir());
     try (ServiceProber prober = new ServiceProber(node::name, stateDir, _ -> {})) {
-      String series = Long.toString(target.token());
-      return prober.perform(ProbeCall.local(group, services, step, series, drill.fault().word()));
+      boolean inspects = step == ProbeCall.Step.INSPECT;
+      String series = inspects ? "" : Long.toString(target.token());
+      String subject = inspects ? "" : drill.fault().word();
+      return prober.perform(ProbeCall.local(group, services, step, series, subject));
     }
   }
 

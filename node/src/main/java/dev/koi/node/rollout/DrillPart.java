@@ -74,7 +74,12 @@ final class DrillPart {
       case CONFIRM -> observeIf(leg().from(), DrillStep.USE, now);
       case RESTORE -> addIf(drill.restorer(), Step.VERIFY);
       case BACK -> addIf(drill.leg() == null ? null : leg().from(), Step.ALLOW_RETURN);
-      case NEXT -> addIf(drill.schedule() == null ? null : drill.masterBeforeNextLeg(), Step.ALLOW);
+      case NEXT -> {
+        if (drill.schedule() != null) {
+          addIf(drill.masterBeforeNextLeg(), Step.ALLOW);
+          addIf(drill.willPromote(self) ? self : null, Step.INSPECT);
+        }
+      }
       case RECOVER -> {}
     }
     if (before != null) {
@@ -188,10 +193,16 @@ final class DrillPart {
               services,
               step,
               address,
-              counts ? seriesName() : isRecheck() ? "" : Long.toString(target.token()),
+              counts ? seriesName() : series(step),
               counts ? Objects.requireNonNull(measure).writes() : 0,
               reaches ? leg().to().text() : step.asksConsent() ? fault().word() : ""));
     }
+  }
+
+  /** Without a series, an inspection does not wait for what the setup has written. */
+  private String series(Step step) {
+    boolean asksForWork = step == Step.INSPECT && drill.stage() == Drill.Stage.NEXT;
+    return isRecheck() || asksForWork ? "" : Long.toString(target.token());
   }
 
   private DrillFault fault() {
@@ -240,8 +251,8 @@ final class DrillPart {
 
   /** It goes on asking, since the leader may wait in this stage for other reasons. */
   private void noteWork(List<String> named, Moment now) {
-    work =
-        named.isEmpty() ? null : new DrillResult.Failure(DrillStep.SETUP, String.join(", ", named));
+    String text = String.join(", ", named) + (drill.willPromote(self) ? " on " + self : "");
+    work = named.isEmpty() ? null : new DrillResult.Failure(DrillStep.SETUP, text);
     idle = work == null;
     due = now.plus(ASK_AGAIN);
   }

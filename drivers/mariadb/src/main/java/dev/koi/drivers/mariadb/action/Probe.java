@@ -25,7 +25,8 @@ public record Probe(Instance db) {
       case "reach" -> reach();
       case "use" -> use();
       case "count" -> count();
-      default -> {} // accounts are replicated, so a standby admits the master's clients
+      case "inspect" -> inspect();
+      default -> {}
     }
   }
 
@@ -51,6 +52,13 @@ public record Probe(Instance db) {
             "This fault could damage tables that are not InnoDB: %s. Leave out --fault."
                 .formatted(tables));
       }
+      db.out().busy(new LongWork(db, session).find());
+    }
+  }
+
+  /** Accounts are replicated, so a standby admits the master's clients. */
+  private void inspect() {
+    try (Connection session = new Server(db).connect()) {
       db.out().busy(new LongWork(db, session).find());
     }
   }

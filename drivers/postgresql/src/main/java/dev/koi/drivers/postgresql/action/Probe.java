@@ -57,6 +57,10 @@ public final class Probe {
       throw new Failure(
           "synchronous_commit is lowered, so this fault could lose commits. Leave out --fault.");
     }
+    reportWork();
+  }
+
+  private void reportWork() {
     pg.out().busy(Text.lines(ask(Psql.script("long-work"), "Cannot list the sessions")));
   }
 
@@ -115,6 +119,7 @@ public final class Probe {
   }
 
   private void inspect() {
+    reportWork();
     long end = Time.millis() + REPLAY_MILLIS;
     while (!ask(Psql.script("probe-arrived"), "Cannot query the standby").equals("t")) {
       if (Time.millis() > end) {
