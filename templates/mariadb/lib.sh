@@ -87,8 +87,8 @@ is_applying() {
     tail -n 1 | grep -q 'thread initialized'
 }
 
-# shut_standby_down MILLISECONDS: a shutdown first waits for the applier, which can take hours. It fails early
-# then, since the relay log keeps the transaction (SAFETY Q3, Q10) and InnoDB rolls it back. Other engines cannot.
+# shut_standby_down MILLISECONDS: a shutdown first waits for the applier, which can take hours. This then
+# gives up early, since the relay log keeps the transaction (SAFETY Q3, Q10). Only InnoDB can roll it back.
 shut_standby_down() {
   kill -TERM "$pid" 2>/dev/null || return 1
   if await_exit $(($1 < 5000 ? $1 : 5000)); then return 0; fi

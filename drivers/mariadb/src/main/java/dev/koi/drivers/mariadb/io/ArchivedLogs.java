@@ -51,6 +51,7 @@ public final class ArchivedLogs {
 
   private Optional<GtidState> end(Path file) {
     return ends.computeIfAbsent(
-        new Version(file, file.toFile().length()), _ -> Logs.stateBefore(file).map(before -> before.plus(Logs.stateIn(file))));
+        new Version(file, file.toFile().length()),
+        _ -> Logs.stateBefore(file).map(before -> before.plus(Logs.stateIn(file))));
   }
 }

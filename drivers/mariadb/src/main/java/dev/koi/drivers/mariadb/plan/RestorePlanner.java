@@ -112,7 +112,8 @@ public final class RestorePlanner {
                     "No backup leads to that point. `koi replica backups` lists the periods."));
   }
 
-  public static List<Period> periods(List<BackupSet> backups, List<ArchivedTerm> terms, List<ArchivedRun> runs) {
+  public static List<Period> periods(
+      List<BackupSet> backups, List<ArchivedTerm> terms, List<ArchivedRun> runs) {
     List<Period> periods = new ArrayList<>();
     for (int i = 0; i < terms.size(); i++) {
       ArchivedTerm term = terms.get(i);
@@ -151,7 +152,8 @@ public final class RestorePlanner {
   }
 
   /** Whether the archived logs can bring this backup to the end of the history. */
-  public static boolean leadsTo(BackupSet backup, GtidState history, List<ArchivedTerm> terms, List<ArchivedRun> runs) {
+  public static boolean leadsTo(
+      BackupSet backup, GtidState history, List<ArchivedTerm> terms, List<ArchivedRun> runs) {
     GtidState reached = backup.state();
     for (ArchivedRun run : runs) {
       if (reached.includes(run.start())) {

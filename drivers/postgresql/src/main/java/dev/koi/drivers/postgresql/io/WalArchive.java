@@ -156,8 +156,7 @@ public record WalArchive(Instance pg) {
   public void pushAgainInBackground(List<String> files) {
     pg.inBackground(
         "Filling a gap in the archive",
-        later ->
-            Locks.tryWith(pg.state("gap.lock"), () -> new WalArchive(later).pushAgain(files)));
+        later -> Locks.tryWith(pg.state("gap.lock"), () -> new WalArchive(later).pushAgain(files)));
   }
 
   /** It sends copies, because a checkpoint may reuse an archived segment at any time. */
