@@ -49,6 +49,8 @@ def answers(query, expected):
 
 def recovers(case, node):
     case.await_check(node)
+    own = f"'mysql', 'koi_replication', 'koi_standby_{case.standby}'"
+    answers(f"SELECT COUNT(DISTINCT user) FROM mysql.user WHERE user IN ({own})", "3")(case, case.master)
     case.assert_works("a step")
 
 
