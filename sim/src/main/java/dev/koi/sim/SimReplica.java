@@ -42,6 +42,11 @@ final class SimReplica {
   /** The master's part of {@code prepare} has run, and was not undone. */
   boolean prepared;
 
+  /** Its demotion ends replication at once, and then takes seconds. */
+  boolean stopsSlowly;
+
+  private boolean stopping;
+
   boolean positionFails;
   boolean followFails;
   boolean promoteFails;
@@ -121,7 +126,10 @@ final class SimReplica {
   }
 
   private boolean reaches(SimReplica other) {
-    return service.isStarted() && other.service.isStarted() && cluster().isConnected(this, other);
+    return !other.stopping
+        && service.isStarted()
+        && other.service.isStarted()
+        && cluster().isConnected(this, other);
   }
 
   private boolean isPrefixOf(SimReplica other) {
@@ -153,6 +161,13 @@ final class SimReplica {
           return new Habits.Behaviour(60_000 * Stage.MILLI, 0, false, false, true, false, false);
         }
       }
+      case "demote" -> {
+        stopping = stopsSlowly;
+        if (stopping) {
+          return new Habits.Behaviour(4_000 * Stage.MILLI, 0, false, false, true, false, false);
+        }
+      }
+      case "position" -> stopping = false;
       case "follow" -> {
         return beginFollow(variables, usual);
       }

@@ -112,6 +112,16 @@ class PreparedMoveTest {
   }
 
   @Test
+  void aMasterThatStopsSlowlyLeavesItsSuccessorFit() {
+    cluster.data.writing = false;
+    cluster.replica(home).stopsSlowly = true;
+    order(Command.PROMOTE, one, false);
+    pass(8);
+    assertThat(cluster.master()).isEqualTo(one);
+    assertThat(epoch()).isEqualTo(epoch + 1);
+  }
+
+  @Test
   void aNewLeaderContinuesTheWait() {
     SimNode leader = cluster.stage.leader();
     List<String> rest =

@@ -631,6 +631,20 @@ public final class ReplicaRunner {
     return sync == null ? Map.of() : master.syncTask(sync, at.clusterMembers()).variables();
   }
 
+  /**
+   * Whether this service is a standby whose master is recalled. It must not call itself unfit for
+   * losing that master, which can take long to stop.
+   */
+  public boolean awaitsNextMaster(ServiceName name) {
+    ReplicatedService service = at == null ? null : at.service();
+    GroupState agreed = at == null ? null : at.group();
+    return service != null
+        && service.spec().name().equals(name)
+        && agreed != null
+        && agreed.recall() != null
+        && !agreed.isHeldBy(self.id());
+  }
+
   /** Whether this node must give back the epoch that it has taken. */
   public boolean mustResign(Epoch epoch) {
     return master != null && master.epoch().equals(epoch) && master.refusal() != null;

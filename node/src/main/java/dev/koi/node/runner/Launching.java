@@ -76,6 +76,9 @@ record Launching(
     environment.put("KOI_LEASE_MS", Long.toString(tenure.millisLeft(now)));
     if (l.action() == Action.STATUS) {
       environment.put("KOI_FEATURE_LEVEL", Integer.toString(featureLevel.getAsInt()));
+      if (replica.awaitsNextMaster(l.service())) {
+        environment.put("KOI_MASTER", "");
+      }
     }
     if (l.action() == Action.PROMOTE) {
       environment.putAll(replica.promoteVariables(l.service()));

@@ -35,6 +35,9 @@ public record MasterView(long position, String address, String poolers, List<Str
       throw Failure.unparsable("the master's answer", answer);
     }
     return new MasterView(
-        Text.number("the master's position", fields[0]), fields[1], fields[2], Text.words(fields[3]));
+        Text.number("the master's position", fields[0]),
+        fields[1],
+        fields[2],
+        Text.words(fields[3]));
   }
 }
