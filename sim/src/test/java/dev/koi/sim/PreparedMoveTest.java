@@ -115,6 +115,7 @@ class PreparedMoveTest {
   void aMasterThatStopsSlowlyLeavesItsSuccessorFit() {
     cluster.data.writing = false;
     cluster.replica(home).stopsSlowly = true;
+    pass(5); // The standbys' periodic status then falls into the demotion.
     order(Command.PROMOTE, one, false);
     pass(8);
     assertThat(cluster.master()).isEqualTo(one);
