@@ -216,11 +216,17 @@ inline pickStandbys(set, x) {
   set = FIRST(x, set) | ((set >> x) << (x + 1))
 }
 
+#ifdef ZONES
+#include "zones.pml"
+#endif
+
 /* The next assignment of master x. With a sync script it is any at all, which covers every reason to choose one. */
 inline choose(x) {
   pickStandbys(nextNamed, x);
 #ifdef NO_SYNC
   d_step { nextNamed = (nextNamed | members) & ~BIT(x); nextCount = MIN(K, SIZE(nextNamed)) }
+#elif defined(OTHER_ZONE)
+  chooseByZone(x)
 #else
   if :: nextCount = 0 :: nextCount = 1 :: K > 1 -> nextCount = 2 fi
 #endif
@@ -237,6 +243,9 @@ inline grant(x) {
   assert((begun && !acting) || (SUM(MAY_CONFIRM, x) < waitsFor && !(LAPSING && covered)));
 #endif
   SAW(FAILOVER, answer[master] == NONE && acknowledged > 1);
+#ifdef OTHER_ZONE
+  SAW(ZONE_FAILOVER, WITHIN(answered, REMOTE(master)) && acknowledged > 1);
+#endif
   SAW(LAST_MASTER_ALONE, answered == BIT(master) && SIZE(members) - k > 1 && acknowledged > 1);
   SAW(PROMOTION_INTERRUPTED, begun && !promoted && x != master && answer[master] != NONE && answer[master] > start);
 #ifdef CRASH
@@ -302,6 +311,9 @@ inline nodeStep(x) {
   /* The leader grants it the group. */
   :: { !held && answer[x] != NONE ->
       d_step { survey(); choice = ELIGIBLE(x) };
+#ifdef MUT_LABELS_PROVE_A_GRANT
+      proveByLabels(x);
+#endif
       if :: choice -> choice = 0; choose(x); d_step { grant(x) } :: else fi }
 #ifdef LOSS
   /* It saves its high-water mark. */
@@ -431,6 +443,9 @@ inline sortNodes() {
 #ifdef LOSS
     key[i] = key[i] + ((mark[i] & 127) << 19) + (lost[i] << 26)
 #endif
+#ifdef OTHER_ZONE
+    key[i] = key[i] + (HAS(REMOTE(master), i) << 27)
+#endif
   }
   i = 1;
   do
@@ -443,10 +458,16 @@ inline sortNodes() {
 #ifdef CRASH
     SWAP(bound);
 #endif
+#ifdef OTHER_ZONE
+    SWAP_BITS(zone);
+#endif
     i = MAX(1, i - 1)
   :: i < NODES && key[i] <= key[i - 1] -> i++
   :: else -> break
   od;
+#ifdef OTHER_ZONE
+  zone = REMOTE(0);
+#endif
   master = 0
 }
 
@@ -467,6 +488,9 @@ init {
       :: if :: node = 0 :: node = 1 :: node = 2 :: NODES > 3 -> node = 3 fi; nodeStep(node)
       :: masterStep()
       :: leaderStep()
+#ifdef ZONES
+      :: checkZones()
+#endif
       fi;
       d_step {
         node = 0; update();
