@@ -171,11 +171,11 @@ byte lateMembers; byte lateK;
 #else
 #define D6_CONFIRMED (HOLDERS(exposed) >= waitsFor)
 #endif
-/* SetChanges keeps the assignment's number when it lowers k. RENUMBER is the change that NEW_LEADER needs. */
-#ifdef RENUMBER
-#define D6_RENUMBER D4_RENUMBER
-#else
+/* The commit of k = 0 has a new number, because a new leader may have a report from before the lapse. */
+#ifdef MUT_LAPSE_KEEPS_THE_NUMBER
 #define D6_RENUMBER skip
+#else
+#define D6_RENUMBER D4_RENUMBER
 #endif
 
 /* D11. The mutant keeps the answers from before a grant until its promotion is committed. */

@@ -163,7 +163,10 @@ public final class SetChanges {
       return new Step(changed(set, set.members(), set.required(), set.sync()), false);
     }
     if (set.required() > 0 && ReplicaReport.Applied.UNPROTECTED.equals(master.applied())) {
-      return new Step(changed(set, set.members(), 0, set.sync()), false); // SAFETY D6
+      // SAFETY D6: a new leader may still have a report that has applied the old number.
+      SyncAssignment old = set.sync();
+      var renumbered = new SyncAssignment(old.number() + 1, old.standbys(), old.count());
+      return new Step(changed(set, set.members(), 0, renumbered), false);
     }
     ReplicationPolicy policy = master.policy();
     LagLimit limit = set.lagLimit();

@@ -151,7 +151,8 @@ class SetChangesTest {
     Survey survey =
         Survey.of(lowered, EPOCH, heard(Map.of(B, answers, C, answers)), new TreeMap<>());
     assertThat(survey.threshold()).isNull();
-    assertThat(next(lowered, Map.of(A, master(1), B, follows, C, follows)).required()).isEqualTo(1);
+    assertThat(next(lowered, Map.of(A, master(1), B, follows, C, follows))).isNull();
+    assertThat(next(lowered, Map.of(A, master(2), B, follows, C, follows)).required()).isEqualTo(1);
   }
 
   @Test
