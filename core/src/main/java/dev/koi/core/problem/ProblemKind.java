@@ -417,7 +417,7 @@ public enum ProblemKind {
   // Replication
   WRITES_BLOCKED(
       CRITICAL,
-      "Writes wait, because too few standbys follow the master.",
+      "Too few standbys follow the master, so writes wait. Redis leaves them unconfirmed.",
       "Bring a standby back, or wait until it has caught up."),
   WRITES_UNPROTECTED(
       WARNING,
