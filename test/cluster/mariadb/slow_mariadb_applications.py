@@ -82,6 +82,21 @@ class EventsTest(ApplicationCase):
         a.sql("DELETE FROM app.runs WHERE what = 'on'")
         a.await_answer("SELECT DISTINCT * FROM app.runs", "on app@%")
 
+    def test_event_that_a_dump_has_written_runs_after_a_failover(self):
+        a, b = self.a, self.b
+        self.variables["KOI_SETTINGS"] = "event_scheduler=ON"
+        self.form(b)
+        with a.client() as app:
+            app.query("CREATE TABLE runs (what text)")
+            app.query("CREATE EVENT e ON SCHEDULE EVERY 1 SECOND DO INSERT INTO runs VALUES ('on')")
+        options = ["--no-defaults", "-S", a.sql("SELECT @@socket")]
+        dump = subprocess.check_output(["mariadb-dump", *options, "--events", "mysql", "event"])
+        subprocess.run(["mariadb", *options, "mysql"], input=dump, check=True)
+        b.await_answer(STATES, "e ENABLED")
+        self.fail_over(a, b)
+        b.sql("DELETE FROM app.runs")
+        b.await_answer("SELECT DISTINCT * FROM app.runs", "on")
+
 
 class DefaultsTest(ApplicationCase):
     def test_owner_of_a_schema_creates_triggers_and_a_standby_expires_its_log(self):

@@ -98,9 +98,8 @@ public record ScheduledEvents(Instance db) {
         ScheduledEvent local = ScheduledEvent.of(row);
         ScheduledEvent wanted =
             local.with(EventRules.atPromotion(local, recorded, row.flag("overdue")));
-        if (!wanted.equals(local)) {
-          alter(session, wanted, row.text("definer"));
-        }
+        // Also if the state stays: the scheduler has not seen the rows that an imported dump wrote.
+        alter(session, wanted, row.text("definer"));
       }
     } catch (Failure e) {
       db.out().line("Cannot resume the scheduled events: " + e.text());
