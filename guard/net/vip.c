@@ -300,11 +300,17 @@ static int check_successor(struct vip *vip) {
 /* Prints what `check` accepts, but what an administrator should know before the addresses come into use. */
 static int review(struct vip *vip) {
   if (check(vip) != DONE) return FAILED;
+  bool routed = getenv("KOI_VIP_ROUTED") != NULL;
   for (size_t i = 0; i < vip->config->address_count; i++) {
+    const struct vip_address *address = &vip->config->addresses[i];
+    const struct placement *at = &vip->placements[i];
+    if (routed && at->link.has_neighbours && !is_in_own_subnet(vip, &address->ip, at->link.index)) {
+      printf("%s is in no subnet of %s, and the nodes are in different subnets: clients reach it on this "
+          "node only if you make the routers send it here\n", address->text, at->link.name);
+    }
     const struct address *own = find_other_prefix(vip, i);
     if (own == NULL) continue;
-    const struct placement *at = &vip->placements[i];
-    printf("%s does not fit %s, whose subnet is a /%d%s\n", vip->config->addresses[i].text, at->link.name,
+    printf("%s does not fit %s, whose subnet is a /%d%s\n", address->text, at->link.name,
         own->prefix, at->prefix < own->prefix ? ": the master could lose its route to other subnets" : "");
   }
   struct targets targets = targets_of(vip, true);

@@ -267,6 +267,15 @@ class NeighboursTest(VipCase):
             self.assertEqual((0, ""), self.vip("b", "review", address, "lan"))
         self.assertEqual([], self.addresses("b"))
 
+    def test_between_routed_nodes_a_review_names_an_address_outside_the_subnets(self):
+        def review(*words):
+            return self.on("b", "env", "KOI_VIP_ROUTED=1", self.binary, "vip", "review", *words)
+
+        for address in ("10.8.0.5/24", "10.8.0.5/32", "fd08::5/64"):
+            self.assert_says(review(address, "lan"), 0, f"{address} is in no subnet of lan")
+        for words in ((f"{V4}/24", "lan"), (f"{V6}/128", "lan"), ("10.8.0.5/32", "lo")):
+            self.assertEqual((0, ""), review(*words))
+
     def test_a_successor_tells_a_stranger_from_the_master_and_its_second_interface(self):
         def ask(address, millis=21):
             variables = ("KOI_MASTER_ADDRESS=10.9.0.1", f"KOI_VIP_PROBE_MS={millis}")

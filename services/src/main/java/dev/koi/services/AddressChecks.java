@@ -23,7 +23,7 @@ public final class AddressChecks {
   /**
    * What a review has found.
    *
-   * @param misfits the prefixes that do not fit their interfaces
+   * @param misfits the addresses and prefixes that do not fit their interfaces
    * @param taken the cause for the first address that another host answers for, by its
    *     ADDRESS[/PREFIX]
    */
@@ -42,13 +42,16 @@ public final class AddressChecks {
   /**
    * Examines addresses that are not in use yet. With a time of zero, nothing is sent.
    *
+   * @param routed whether a router lies between the nodes, so that they share no segment on which
+   *     an address of another subnet could move
    * @throws IOException if they cannot be examined
    */
-  public Review review(List<VipAddress> addresses, Duration probeTime) throws IOException {
+  public Review review(List<VipAddress> addresses, Duration probeTime, boolean routed)
+      throws IOException {
     var vip = new ServiceType.Vip(addresses, List.of(), probeTime);
     List<String> misfits = new ArrayList<>();
     Map<String, String> taken = new HashMap<>();
-    for (String line : run(vip, "review", Map.of())) {
+    for (String line : run(vip, "review", routed ? Map.of("KOI_VIP_ROUTED", "1") : Map.of())) {
       if (line.startsWith(TAKEN)) {
         String[] fields = line.split(" ", 3);
         taken.put(fields[1], fields[2]);

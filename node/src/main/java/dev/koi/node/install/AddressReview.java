@@ -67,8 +67,13 @@ final class AddressReview {
   private static void examine(
       CopyPlan plan, Map<VipAddress, ServicePlan> addresses, Duration probeTime)
       throws IOException {
+    // Without an interface, the checks have already refused an address outside the node's subnets.
+    boolean routed =
+        addresses.keySet().stream().anyMatch(address -> address.device() != null)
+            && NodeSubnets.areRouted(plan.node);
     AddressChecks.Review found =
-        new AddressChecks(plan.node.guard()).review(List.copyOf(addresses.keySet()), probeTime);
+        new AddressChecks(plan.node.guard())
+            .review(List.copyOf(addresses.keySet()), probeTime, routed);
     found.misfits().forEach(plan::caution);
     addresses.forEach(
         (address, service) -> {
