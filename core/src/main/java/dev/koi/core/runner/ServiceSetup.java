@@ -1,5 +1,6 @@
 package dev.koi.core.runner;
 
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -11,12 +12,14 @@ import org.jspecify.annotations.Nullable;
  *     are none
  * @param groupVariables tell its scripts about the group's other services. A change restarts
  *     nothing
+ * @param reloadedVariables those of its environment that a roll-out puts into force by a reload
  */
 public record ServiceSetup(
     @Nullable TypeAdapter adapter,
     Fitness fitness,
     @Nullable ServiceSpec pending,
-    Map<String, String> groupVariables) {
+    Map<String, String> groupVariables,
+    List<String> reloadedVariables) {
 
   /** Of a service without a service.conf. */
   public static final ServiceSetup PLAIN = new ServiceSetup(null, Fitness.FIT, null);
@@ -39,7 +42,7 @@ public record ServiceSetup(
   /** Without variables about other services. */
   public ServiceSetup(
       @Nullable TypeAdapter adapter, Fitness fitness, @Nullable ServiceSpec pending) {
-    this(adapter, fitness, pending, Map.of());
+    this(adapter, fitness, pending, Map.of(), List.of());
   }
 
   boolean isRunnable() {

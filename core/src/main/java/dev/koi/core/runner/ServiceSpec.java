@@ -116,7 +116,17 @@ public record ServiceSpec(
 
   /** The same with these {@link ServiceSetup#groupVariables}. */
   public ServiceSpec withGroupVariables(Map<String, String> variables) {
-    return with(scripts, new ServiceSetup(setup.adapter(), setup.fitness(), setup.pending(), variables));
+    return withVariables(variables, setup.reloadedVariables());
+  }
+
+  /** The same with these {@link ServiceSetup#reloadedVariables}. */
+  public ServiceSpec withReloadedVariables(List<String> names) {
+    return withVariables(setup.groupVariables(), names);
+  }
+
+  private ServiceSpec withVariables(Map<String, String> group, List<String> reloaded) {
+    return with(
+        scripts, new ServiceSetup(setup.adapter(), setup.fitness(), setup.pending(), group, reloaded));
   }
 
   private ServiceSpec with(Map<Action, Script> actions, ServiceSetup next) {

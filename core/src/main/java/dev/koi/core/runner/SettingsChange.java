@@ -2,7 +2,10 @@ package dev.koi.core.runner;
 
 import dev.koi.core.runner.ServiceSetup.Fitness;
 import dev.koi.core.service.ServiceOptions;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +43,8 @@ final class SettingsChange {
             adapter,
             fit ? Fitness.FIT : Fitness.LAST_GOOD,
             fit ? found : null,
-            found.setup().groupVariables()));
+            found.setup().groupVariables(),
+            found.setup().reloadedVariables()));
   }
 
   /** An edit after a demote or stop has failed applies at once, as a replaced script does. */
@@ -72,10 +76,17 @@ final class SettingsChange {
   private static boolean controlsTheSame(ServiceSpec known, ServiceSpec found) {
     ServiceOptions before = known.options();
     ServiceOptions after = found.options();
+    List<String> reloaded = found.setup().reloadedVariables();
     return before.type().runsLike(after.type())
         && Objects.equals(before.user(), after.user())
-        && before.environment().equals(after.environment())
+        && without(reloaded, before.environment()).equals(without(reloaded, after.environment()))
         && controlsTheSame(known.setup().adapter(), found.setup().adapter());
+  }
+
+  private static Map<String, String> without(List<String> names, Map<String, String> variables) {
+    Map<String, String> others = new TreeMap<>(variables);
+    names.forEach(others::remove);
+    return others;
   }
 
   private static boolean controlsTheSame(

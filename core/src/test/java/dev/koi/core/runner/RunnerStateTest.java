@@ -205,6 +205,17 @@ class RunnerStateTest {
   }
 
   @Test
+  void aVariableThatIsReloadedAppliesWithoutARestart() {
+    promote();
+    ServiceSpec changed = edited(DB).withReloadedVariables(List.of("DATA"));
+    stage.step(new RunnerInput.Found(List.of(changed)));
+
+    go(UP);
+
+    assertThat(stage.running("db", Action.DEMOTE).environment()).containsKey("DATA");
+  }
+
+  @Test
   void anEditAfterAFailedStopAppliesToTheNextAttempt() {
     find(DB);
     end("db start", "db status");

@@ -14,6 +14,7 @@ import dev.koi.services.definition.ServiceDefinition;
 import dev.koi.services.definition.ServiceRenderer;
 import dev.koi.services.template.ServiceRefresh;
 import dev.koi.services.template.Template;
+import dev.koi.services.template.TemplateCatalog;
 import dev.koi.services.template.TemplateException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -235,18 +236,19 @@ record ServicePlan(
     ServiceConf present = ServiceConf.read(installed.path());
     ServiceOptions before = present.options();
     ServiceOptions after = wanted.conf().options();
+    Set<String> variables = differingKeys(before.environment(), after.environment());
     boolean restart =
         !installed.path().equals(wanted.folder())
             || !installed.template().equals(wanted.template())
             || !present.errors().isEmpty()
             || !before.type().runsLike(after.type())
             || !Objects.equals(before.user(), after.user())
-            || !before.environment().equals(after.environment())
+            || !TemplateCatalog.reloadedVariables(wanted.template()).containsAll(variables)
             || before.role() != after.role()
             || (before.replication() == null) != (after.replication() == null);
     // A ranking check starts nothing, so its next run is all that new files need.
     boolean checksOnly = !restart && before.ranksOnly() && after.ranksOnly();
-    boolean data = !before.settings().equals(after.settings());
+    boolean data = !variables.isEmpty() || !before.settings().equals(after.settings());
     Set<String> names = new TreeSet<>(marker.files().keySet());
     names.addAll(wanted.files().keySet());
     names.remove(ServiceConf.FILE_NAME);

@@ -12,10 +12,13 @@ import dev.koi.node.port.Event;
 import dev.koi.services.Defect;
 import dev.koi.services.FolderScan;
 import dev.koi.services.ScriptFile;
+import dev.koi.services.ServiceConf;
 import dev.koi.services.ServiceDigester;
 import dev.koi.services.ServiceMarker;
+import dev.koi.services.TemplateStamp;
 import dev.koi.services.definition.Redaction;
 import dev.koi.services.template.GroupStorage;
+import dev.koi.services.template.TemplateCatalog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -80,7 +83,10 @@ public final class ServiceFolder {
       GroupStorage storage = new GroupStorage(scan.services().stream().map(GroupStorage.Member::of).toList());
       for (FolderScan.Service service : edits.review(scan.services())) {
         ServiceSpec configured = configurer.configure(spec(service), service, problems);
-        services.add(configured.withGroupVariables(storage.scriptVariables(service.name().text())));
+        services.add(
+            configured
+                .withGroupVariables(storage.scriptVariables(service.name().text()))
+                .withReloadedVariables(reloadedVariables(service.path())));
         reportEdits(service.path(), problems);
       }
       List<String> complaints = new ArrayList<>(scan.notes());
@@ -97,6 +103,15 @@ public final class ServiceFolder {
       String cause = missing ? " does not exist" : " cannot be read: " + Words.of(e);
       return new Event.Unread(group, "the services folder " + folder + cause, missing);
     }
+  }
+
+  /** No reload follows an edit by hand, so only a restart puts that into force. */
+  private static List<String> reloadedVariables(Path service) throws IOException {
+    ServiceMarker marker = ServiceMarker.read(service);
+    return marker == null || marker.editedIn(service).contains(ServiceConf.FILE_NAME)
+        ? List.of()
+        : TemplateCatalog.reloadedVariables(
+            TemplateStamp.read(service).map(TemplateStamp::template).orElse(""));
   }
 
   /** An edit in an emergency must work, so the service goes on running. */

@@ -73,6 +73,18 @@ class ServiceInstallTest {
   }
 
   @Test
+  void changedNetworksOfPostgresqlOnlyReloadIt() throws IOException {
+    Path program = node.write("bin/postgres", "#!/bin/sh\n", "rwx------");
+    String text =
+        "service db { template postgresql postgres %s user %s %%s }"
+            .formatted(program, System.getProperty("user.name"));
+    node.apply(text.formatted(""));
+    assertThat(node.apply(text.formatted("peers 10.0.0.0/8"))).containsExactly("db RELOAD");
+    assertThat(node.apply(text.formatted("clients 10.0.0.0/8"))).containsExactly("db RELOAD");
+    assertThat(node.apply(text.formatted("listen 10.0.0.1"))).containsExactly("db RESTART");
+  }
+
+  @Test
   void aCheckKnowsTheMountsThatTheGroupHasAfterTheChange() throws IOException {
     String mount = "service %s { priority %d leftover /srv/%1$s }\n";
     String kept = mount.formatted("kept", 10);

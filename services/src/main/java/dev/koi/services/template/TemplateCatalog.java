@@ -54,6 +54,7 @@ public final class TemplateCatalog {
           "positional",
           "repeatable",
           "variable",
+          "reload",
           "setting",
           "min",
           "max",
@@ -103,6 +104,16 @@ public final class TemplateCatalog {
     return name.isEmpty() || !names().contains(name)
         ? List.of()
         : each(manifest(name), "caution").stream().map(TemplateCatalog::caution).toList();
+  }
+
+  /** The variables that the script {@code reload} of this template puts into force. */
+  public static List<String> reloadedVariables(String name) {
+    return name.isEmpty() || !names().contains(name)
+        ? List.of()
+        : each(manifest(name), "parameter").stream()
+            .filter(entry -> "true".equals(value(entry.children(), "reload")))
+            .map(entry -> required(entry.children(), "variable"))
+            .toList();
   }
 
   private static Caution caution(Entry entry) {
