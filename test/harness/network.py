@@ -36,17 +36,18 @@ class Network:
         name = self.prefix + who
         return name if name in self.namespaces else self._namespace(who)
 
-    def connect(self, who, switch, address):
-        """A cable from the machine to a switch, which is made when it is new."""
+    def connect(self, who, switch, address, device=None):
+        """A cable from the machine to a switch, which is made when it is new and names the interface."""
+        device = device or switch
         self._switch(switch)
         namespace, port = self.machine(who), self._port(who, switch)
         run("ip", "-n", self.middle, "link", "add", port, "type", "veth",
-            "peer", "name", switch, "netns", namespace)
+            "peer", "name", device, "netns", namespace)
         run("ip", "-n", self.middle, "link", "set", port, "master", switch, "up")
         # No duplicate address detection: an IPv6 address would not be usable for a second.
         nodad = ["nodad"] if ":" in address else []
-        run("ip", "-n", namespace, "address", "add", address, "dev", switch, *nodad)
-        run("ip", "-n", namespace, "link", "set", switch, "up")
+        run("ip", "-n", namespace, "address", "add", address, "dev", device, *nodad)
+        run("ip", "-n", namespace, "link", "set", device, "up")
         self.switches[switch].append(port)
 
     def tap(self, who, switch):

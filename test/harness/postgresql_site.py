@@ -37,11 +37,18 @@ class DatabaseSite(Site):
         self.writer = None
         super().__init__(names)
         self.data_nodes = [name for name in names if name not in witnesses]
+        self.connect_machines(names)
+        for name in names:
+            for part in ("etc", "etc/services"):
+                (self[name].folder / part).chmod(0o755)
+
+    def connect_machines(self, names):
         self.network.connect("client", "lan", "10.9.0.99/24")
         for number, name in enumerate(names, 1):
             self.network.connect(name, "lan", f"10.9.0.{number}/24")
-            for part in ("etc", "etc/services"):
-                (self[name].folder / part).chmod(0o755)
+
+    def switch(self, _name):
+        return "lan"
 
     def execute(self, name, program, *words):
         """Runs a program of the system or of koi on that machine, and returns its output."""
@@ -104,7 +111,7 @@ class DatabaseSite(Site):
 
     def power_off(self, name):
         """Nothing leaves the machine any more, and its processes and the virtual IP are gone."""
-        self.network.unplug(name, "lan")
+        self.network.unplug(name, self.switch(name))
         self[name].kill()
         run("ip", "-n", self.network.machine(name), "address", "flush", "to", f"{VIP}/32")
 

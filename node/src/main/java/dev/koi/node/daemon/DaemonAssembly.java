@@ -101,8 +101,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -237,7 +235,7 @@ final class DaemonAssembly {
             delays,
             watchmen,
             state::nameOf,
-            this::memberNames,
+            new LiveClusterMembers(self, state, store, links),
             loaded);
     pair = new PairService(self, ports, post, diary, state, fences, runner, store);
     pairLead = new PairLeadership(pair, state, agreement, diary);
@@ -402,10 +400,6 @@ final class DaemonAssembly {
     if (happening.what().equals(What.LEADER.word()) && happening.subject().node() == null) {
       ports.measurements().record(new Measurements.Election());
     }
-  }
-
-  private SortedSet<NodeName> memberNames() {
-    return store.replica() == null ? new TreeSet<>() : store.replica().nodeNames();
   }
 
   private List<String> slips() {

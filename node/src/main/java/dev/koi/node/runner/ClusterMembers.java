@@ -1,11 +1,16 @@
 package dev.koi.node.runner;
 
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.time.Moment;
 import java.util.SortedSet;
 
-/** Tells a master's scripts which nodes belong to the cluster, whether or not they are heard. */
+/** Tells a replicated service which nodes belong to the cluster, whether or not they are heard. */
 public interface ClusterMembers {
 
   /** Empty on a node that has no copy of the store. */
   SortedSet<NodeName> names();
+
+  /** See {@link GroupPeers#describe}. */
+  String peers(GroupName group, Moment now);
 }

@@ -185,7 +185,8 @@ final class GroupWorker implements WorkerState {
             group,
             diary.scripts(),
             new EarlyProbes(scripts),
-            () -> orders == null ? 0 : orders.level());
+            () -> orders == null ? 0 : orders.level(),
+            this::peerVariables);
     this.hasGuards = ports.guards() != null;
     this.watchers = new ServiceWatchers(scripts);
     this.replication =
@@ -207,6 +208,15 @@ final class GroupWorker implements WorkerState {
         before.held() == null ? null : new LeaseHolder.Inherited(before.held(), self.electorWait());
     this.holder = LeaseHolder.begin(tenure, inherited, now);
     memory.mark(group, tenure.marks());
+  }
+
+  private Map<String, String> peerVariables(ServiceName service, Moment now) {
+    for (ServiceSpec spec : inFolder) {
+      if (spec.options().replication() != null && spec.name().equals(service)) {
+        return replication.peerVariables(now);
+      }
+    }
+    return Map.of();
   }
 
   long serial() {

@@ -5,6 +5,7 @@ import dev.koi.core.message.Action;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.RunnerReason;
 import dev.koi.core.replica.ReplicaRunner;
 import dev.koi.core.runner.DemoteReason;
@@ -20,6 +21,7 @@ import dev.koi.node.port.Scripts;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,8 @@ record Launching(
     GroupName group,
     ScriptRuns runs,
     EarlyProbes probes,
-    IntSupplier featureLevel) {
+    IntSupplier featureLevel,
+    BiFunction<ServiceName, Moment, Map<String, String>> peers) {
 
   /** With {@code fence}, a package's promote calls the script's {@code fence} before its {@code start}. */
   void act(
@@ -79,6 +82,9 @@ record Launching(
       if (replica.awaitsNextMaster(l.service())) {
         environment.put("KOI_MASTER", "");
       }
+    }
+    if (l.action() == Action.STATUS || l.action() == Action.START || l.action() == Action.PROMOTE) {
+      environment.putAll(peers.apply(l.service(), now));
     }
     if (l.action() == Action.PROMOTE) {
       environment.putAll(replica.promoteVariables(l.service()));

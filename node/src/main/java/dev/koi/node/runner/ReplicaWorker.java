@@ -215,11 +215,17 @@ final class ReplicaWorker {
         return;
       }
       environment.put("KOI_MASTER_ADDRESS", address);
+      environment.putAll(peerVariables(now));
     }
     if (vacant) {
       diary.scripts().began(group, launch.id(), service.name(), action.word(), now);
     }
     launching.launch(launch.id(), service, action, environment, at.tenure());
+  }
+
+  /** For the scripts that start or check the service. */
+  Map<String, String> peerVariables(Moment now) {
+    return Map.of(GroupPeers.VARIABLE, members.peers(group, now));
   }
 
   private @Nullable ServiceProblem whyUnsupported(int level) {

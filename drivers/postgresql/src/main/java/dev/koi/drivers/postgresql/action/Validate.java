@@ -43,6 +43,10 @@ public record Validate(Instance pg) {
     if (call.has("TLS_CA") && Command.find(call, "openssl").isPresent()) {
       checkCertificate();
     }
+    if (call.changes("PEER_NETWORKS", "REPLICATION_HOSTS")) {
+      // Open connections outlast the reload, so the roll-out itself would not notice.
+      new Configuration(pg).peers().notAdmitted(pg.parameters()).forEach(pg.out()::line);
+    }
     boolean hasRules = Files.exists(pg.serviceFile("pg_hba.conf"));
     boolean adopts = server.isReady() && !server.isManaged();
     if (adopts && !hasRules) {

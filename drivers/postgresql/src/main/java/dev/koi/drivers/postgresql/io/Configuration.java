@@ -6,7 +6,10 @@ import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.postgresql.facts.Messages;
+import dev.koi.drivers.postgresql.facts.Network;
 import dev.koi.drivers.postgresql.plan.AccessRules;
+import dev.koi.drivers.postgresql.plan.NodeRules;
+import dev.koi.drivers.postgresql.plan.PeerAddresses;
 import dev.koi.drivers.postgresql.plan.SettingsText;
 import dev.koi.drivers.postgresql.plan.Standbys;
 import java.nio.file.Files;
@@ -207,13 +210,33 @@ public record Configuration(Instance pg) {
         Files.isRegularFile(file) ? Disk.readRaw(file) : null);
   }
 
+  public PeerAddresses peers() {
+    return PeerAddresses.of(pg.call(), Disk.read(pg.file(Marker.PEERS)));
+  }
+
+  /** Keeps the nodes of this call for later ones. Returns whether that has changed them. */
+  public boolean storePeers() {
+    String stored = Disk.read(pg.file(Marker.PEERS));
+    String text = PeerAddresses.of(pg.call(), stored).text();
+    // A full disk is reported elsewhere, and the next status tries again.
+    return !text.equals(stored) && Disk.tryWrite(pg.file(Marker.PEERS), text);
+  }
+
+  public NodeRules nodeRules() {
+    return new NodeRules(pg.call(), peers(), Network.among(Interfaces.subnets()));
+  }
+
   public void writeAccessRules() {
     Path file = Path.of(value("hba_file"));
     if (!Files.exists(file)) {
       Disk.write(file, "local all all peer\n");
     }
+    storePeers();
     String before = Disk.readRaw(file);
-    String after = accessRules().applyTo(before);
+    replaceAccessRules(file, before, nodeRules().applyTo(accessRules().applyTo(before)));
+  }
+
+  public void replaceAccessRules(Path file, String before, String after) {
     if (!after.equals(before)) {
       if (!Files.isWritable(Disk.parent(Disk.real(file)))) {
         throw new Failure(

@@ -67,6 +67,8 @@ public enum Marker {
   LOWER_LIMITS_DUE("lower_limits.due"),
   /** The slots of the cluster's members at the last {@code sync}. */
   MEMBERS,
+  /** The group's other nodes, and the addresses at which koi has last heard them. */
+  PEERS,
   /**
    * Space that a start, a promotion or a change of the role frees, so that they work on a full
    * disk.

@@ -91,7 +91,8 @@ public record AccessRules(Invocation call, String user, @Nullable String service
         Text.lines(file).stream()
             .filter(
                 line ->
-                    !(line.contains(" " + ROLE + " ") && line.endsWith(" scram-sha-256" + MARK)))
+                    !(line.contains(" " + ROLE + " ")
+                        && (line.endsWith(" scram-sha-256" + MARK) || NodeRules.isNodeRule(line))))
             .map(
                 line ->
                     line.endsWith(MARK) ? line.substring(0, line.length() - MARK.length()) : line)

@@ -53,6 +53,23 @@ public record Pooler(String host, int port, boolean managed) {
     return call.settings().containsKey("koi.pooler_nodes");
   }
 
+  /**
+   * The hosts in {@code pooler_nodes}. A malformed entry must not keep the server from starting.
+   */
+  static List<String> managedHosts(Invocation call) {
+    String value =
+        call.flag("REHEARSAL") ? "" : call.settings().getOrDefault("koi.pooler_nodes", "");
+    return Text.words(value.replace(',', ' ')).stream()
+        .map(ADDRESS::matcher)
+        .filter(Matcher::matches)
+        .map(Pooler::hostIn)
+        .toList();
+  }
+
+  private static String hostIn(Matcher address) {
+    return address.group(1).replaceAll("[\\[\\]]", "");
+  }
+
   public static boolean anyListed(Invocation call) {
     return anyManaged(call) || call.settings().containsKey("koi.poolers");
   }
@@ -66,8 +83,7 @@ public record Pooler(String host, int port, boolean managed) {
           "%s: expected HOST or HOST:PORT, with an IPv6 address in brackets, found '%s'."
               .formatted(parameter, word));
     }
-    return new Pooler(
-        parts.group(1).replaceAll("[\\[\\]]", ""), port, parameter.equals("pooler_nodes"));
+    return new Pooler(hostIn(parts), port, parameter.equals("pooler_nodes"));
   }
 
   public String address() {

@@ -37,6 +37,9 @@ record ConfigurationCheck(Instance pg, Monitor monitor) {
   private static final Duration PERIOD = Duration.ofSeconds(10);
 
   void run(HealthRules rules, boolean postponed) {
+    if (new Configuration(pg).storePeers()) {
+      pg.conditions().clear(TASK); // a new node is waiting to be admitted
+    }
     if (!postponed && pg.conditions().isDue(TASK, PERIOD)) {
       examine();
     }
@@ -172,11 +175,15 @@ record ConfigurationCheck(Instance pg, Monitor monitor) {
 
   /**
    * Open connections outlast a replaced pg_hba.conf, but after a failover no standby could connect.
+   * If only the group's nodes have changed, the other rules wait for the next reload.
    */
   private void repairAccessRules(Path file) {
     Server server = new Server(pg);
     String rules = Disk.readRaw(file);
-    if (!server.isManaged() || AccessRules.admitsStandbys(rules)) {
+    Configuration configuration = new Configuration(pg);
+    boolean intact = AccessRules.admitsStandbys(rules);
+    String withNodes = configuration.nodeRules().applyTo(rules);
+    if (!server.isManaged() || (intact && withNodes.equals(rules))) {
       return;
     }
     // A program that is writing the file would lose the rest of its rules if koi replaced it now.
@@ -188,13 +195,21 @@ record ConfigurationCheck(Instance pg, Monitor monitor) {
       problem(subject + " is empty", "write its rules again; koi then adds its own");
     } else {
       try {
-        new Configuration(pg).writeAccessRules();
+        if (intact) {
+          configuration.replaceAccessRules(file, rules, withNodes);
+        } else {
+          configuration.writeAccessRules();
+        }
       } catch (Failure e) {
         pg.out().line(e.text());
         problem(subject + " lacks koi's lines, and cannot be written", "make its folder writable");
         return;
       }
-      pg.out().repaired("restored koi's lines in " + file);
+      if (intact) {
+        pg.out().line("Updated the addresses of the other nodes in " + file);
+      } else {
+        pg.out().repaired("restored koi's lines in " + file);
+      }
       server.reload();
     }
   }

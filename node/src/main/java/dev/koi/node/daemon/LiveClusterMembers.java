@@ -1,0 +1,30 @@
+package dev.koi.node.daemon;
+
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Self;
+import dev.koi.node.controller.ClusterState;
+import dev.koi.node.links.Links;
+import dev.koi.node.quorum.Backend;
+import dev.koi.node.runner.ClusterMembers;
+import dev.koi.node.runner.GroupPeers;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Reads the members from the store, and their addresses from the links. */
+record LiveClusterMembers(Self self, ClusterState state, Backend store, Links links)
+    implements ClusterMembers {
+
+  @Override
+  public SortedSet<NodeName> names() {
+    return store.replica() == null ? new TreeSet<>() : store.replica().nodeNames();
+  }
+
+  @Override
+  public String peers(GroupName group, Moment now) {
+    NodeName own = self.settings().name();
+    return new GroupPeers(own, state.agreed(), names(), state.heard(), links.paths(now))
+        .describe(group, now);
+  }
+}

@@ -1,0 +1,69 @@
+package dev.koi.node.runner;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.heard.Heard;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.time.Moment;
+import dev.koi.node.links.AddressText;
+import dev.koi.node.links.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Lists the other nodes that may run a group, so that a replicated service can admit them.
+ *
+ * @param members those of the cluster; empty if this node does not know them
+ * @param paths to all nodes
+ */
+public record GroupPeers(
+    NodeName self, Agreed agreed, Collection<NodeName> members, Heard heard, List<Path> paths) {
+
+  static final String VARIABLE = "KOI_PEERS";
+
+  /** Shorter than the life of a learned path, so that a silent node's addresses go all at once. */
+  private static final Duration SILENCE = Duration.ofSeconds(30);
+
+  /**
+   * Words such as {@code b=192.0.2.2,2001:db8::2}. A member that is not heard has no addresses,
+   * which tells it from one that was removed.
+   */
+  public String describe(GroupName group, Moment now) {
+    SortedMap<NodeName, SortedSet<String>> nodes = new TreeMap<>();
+    members.forEach(name -> nodes.put(name, new TreeSet<>()));
+    ReplicaSet replicas = agreed.group(group).replicas();
+    if (replicas != null) {
+      replicas.members().forEach(replica -> nodes.put(replica.name(), new TreeSet<>()));
+    }
+    for (Peer peer : heard.fresh(now, SILENCE)) {
+      if (peer.card().runner()) {
+        nodes.putIfAbsent(peer.card().name(), new TreeSet<>());
+      } else {
+        nodes.remove(peer.card().name());
+      }
+    }
+    for (Path path : paths) {
+      Peer peer = heard.peer(path.peer());
+      if (peer != null && peer.isFresh(now, SILENCE) && path.origin() != Path.Origin.MULTICAST) {
+        SortedSet<String> addresses = nodes.get(peer.card().name());
+        if (addresses != null) {
+          addresses.add(AddressText.of(path.address().getAddress()));
+        }
+      }
+    }
+    GroupSpec spec = agreed.spec().group(group);
+    return nodes.entrySet().stream()
+        .filter(node -> !node.getKey().equals(self) && (spec == null || spec.allows(node.getKey())))
+        .map(node -> node.getKey().text() + "=" + String.join(",", node.getValue()))
+        .collect(Collectors.joining(" "));
+  }
+}
