@@ -69,7 +69,8 @@ final class Assembly {
         values.get(NodeSettings.STATE_DIR),
         values.get(NodeSettings.RUN_DIR),
         values.find(NodeSettings.LOGFILE),
-        guards(groups));
+        guards(groups),
+        values.find(NodeSettings.ZONE));
   }
 
   private Configuration.Guards guards(GroupsConfig groups) {

@@ -7,6 +7,7 @@ import dev.koi.core.lease.Timing;
 import dev.koi.core.lease.Watchdog;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
+import dev.koi.core.name.ZoneName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +133,7 @@ public record Configuration(
    *
    * @param name null: the host's name
    * @param logfile null: /var/log/koi/NAME.log
+   * @param zone null: it has no label
    */
   public record Node(
       @Nullable NodeName name,
@@ -147,10 +149,28 @@ public record Configuration(
       String stateDir,
       String runDir,
       @Nullable String logfile,
-      Guards guards) {
+      Guards guards,
+      @Nullable ZoneName zone) {
 
     /** The lowest {@code node.priority}. */
     public static final int LOWEST_PRIORITY = -1000;
+
+    /** Of a node without a zone. */
+    public Node(
+        @Nullable NodeName name, boolean elector, boolean runner, int port, boolean maintenance,
+        boolean reuseAddress, boolean incrementPort, LogLevel logLevel, boolean forceRestart, int priority,
+        String stateDir, String runDir, @Nullable String logfile, Guards guards) {
+      this(
+          name, elector, runner, port, maintenance, reuseAddress, incrementPort, logLevel, forceRestart,
+          priority, stateDir, runDir, logfile, guards, null);
+    }
+
+    /** The same with another label. */
+    public Node inZone(@Nullable ZoneName label) {
+      return new Node(
+          name, elector, runner, port, maintenance, reuseAddress, incrementPort, logLevel, forceRestart,
+          priority, stateDir, runDir, logfile, guards, label);
+    }
 
     /** Whether, with a store, it leads only until an elector that runs services can. */
     public boolean yieldsLead() {

@@ -37,6 +37,9 @@ public final class InitFile {
     if (options.name() != null) {
       pair(out, "name", options.name().text(), "");
     }
+    if (options.zone() != null) {
+      pair(out, "zone", options.zone().text(), "the nodes of a zone can fail together");
+    }
     pair(out, "elector", String.valueOf(options.elector()), "takes part in the election");
     pair(out, "runner", String.valueOf(options.runner()), "runs services");
     pair(out, "port", String.valueOf(options.port()), "UDP");

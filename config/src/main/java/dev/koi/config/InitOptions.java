@@ -3,6 +3,7 @@ package dev.koi.config;
 import dev.koi.config.Configuration.Endpoint;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param voters who is asked before anyone is master
  * @param lastResortReboot whether the guard may reboot this node
  * @param etcd null: the embedded store
+ * @param zone null: the node has no label
  */
 public record InitOptions(
     @Nullable NodeName name,
@@ -29,16 +31,24 @@ public record InitOptions(
     Folders folders,
     boolean lastResortReboot,
     @Nullable Etcd etcd,
-    TiebreakChoice tiebreak) {
+    TiebreakChoice tiebreak,
+    @Nullable ZoneName zone) {
 
-  /** Without etcd or a tiebreak. */
+  /** Without etcd, a tiebreak or a zone. */
   public InitOptions(
       @Nullable NodeName name, boolean elector, boolean runner, int port, int clusterId,
       List<Endpoint> transport, Voters voters, Secret secret, Profile profile, Folders folders,
       boolean lastResortReboot) {
     this(
         name, elector, runner, port, clusterId, transport, voters, secret, profile, folders, lastResortReboot,
-        null, TiebreakChoice.NONE);
+        null, TiebreakChoice.NONE, null);
+  }
+
+  /** The same with another label. */
+  public InitOptions inZone(@Nullable ZoneName label) {
+    return new InitOptions(
+        name, elector, runner, port, clusterId, transport, voters, secret, profile, folders, lastResortReboot,
+        etcd, tiebreak, label);
   }
 
   /** Section {@code store}, as it was typed; the loader checks it. */

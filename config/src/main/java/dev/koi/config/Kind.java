@@ -3,6 +3,7 @@ package dev.koi.config;
 import dev.koi.core.event.What;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.InvalidPathException;
@@ -176,6 +177,21 @@ sealed interface Kind<T> {
     @Override
     public String described() {
       return "node name";
+    }
+  }
+
+  /** The name of a zone. */
+  record Zone() implements Kind<ZoneName> {
+    @Override
+    public Reading<ZoneName> read(String text) {
+      return ZoneName.isLegal(text)
+          ? Reading.good(new ZoneName(text))
+          : Reading.expected("a zone's name of " + ZoneName.SYNTAX, text);
+    }
+
+    @Override
+    public String described() {
+      return "zone name";
     }
   }
 

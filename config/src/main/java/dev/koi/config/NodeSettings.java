@@ -2,6 +2,7 @@ package dev.koi.config;
 
 import dev.koi.config.Configuration.LogLevel;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,15 @@ final class NodeSettings {
           new Kind.Name(),
           "the host's name",
           "What this node is called; `koinode -n` wins.");
+
+  static final Setting<ZoneName> ZONE =
+      Setting.optional(
+          "node.zone",
+          new Kind.Zone(),
+          "no zone",
+          "The room or data centre of this node. koi then prepares for the loss of any one"
+              + " [zone](../explanation/zones.md).")
+          .inPlace();
 
   static final Setting<Boolean> ELECTOR =
       Setting.of("node.elector", new Kind.Flag(), "true", "Whether it takes part in the election.");
@@ -124,6 +134,7 @@ final class NodeSettings {
   static final List<Setting<?>> ALL =
       List.of(
           NAME,
+          ZONE,
           ELECTOR,
           RUNNER,
           PORT,

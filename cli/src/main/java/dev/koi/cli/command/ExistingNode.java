@@ -13,6 +13,7 @@ import dev.koi.config.TiebreakChoice;
 import dev.koi.config.join.JoinToken;
 import dev.koi.config.keys.ClusterKey;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import dev.koi.wire.seal.KeyRing;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * For {@code --if-missing}: compares a koi.conf with what {@code koi init} or {@code koi join} was
@@ -59,6 +61,7 @@ final class ExistingNode {
         LocalConfiguration.valid(Loader.parse("the options", InitFile.render(options)));
     compareNode(
         name(wanted), options.elector(), options.runner(), options.port(), options.folders());
+    compareZone(options.zone());
     compare("node.last_resort", lastResort(existing), lastResort(wanted));
     compare("time.profile", existing.time().profile(), wanted.time().profile());
     Configuration.Cluster is = existing.cluster();
@@ -96,6 +99,13 @@ final class ExistingNode {
     compare("node.run_dir", Path.of(node.runDir()), Path.of(folders.run()));
     if (runner && node.runner()) {
       compare("service.folder", Path.of(existing.service().folder()), Path.of(folders.services()));
+    }
+  }
+
+  /** Without the option any label will do, because it may have been set later. */
+  void compareZone(@Nullable ZoneName zone) {
+    if (zone != null) {
+      compare("node.zone", Objects.toString(existing.node().zone(), "unset"), zone.text());
     }
   }
 

@@ -21,6 +21,7 @@ import dev.koi.config.keys.KeyFile;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
+import dev.koi.core.name.ZoneName;
 import dev.koi.wire.seal.KeyRing;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,8 +49,13 @@ final class Init implements Callable<Integer>, Documented {
 
   @Spec private @Nullable CommandSpec spec;
 
+  private @Nullable ZoneName label;
+
   @Option(names = "--name", paramLabel = "NAME", description = "This node's name (default: the host's).")
   private @Nullable String name;
+
+  @Option(names = "--zone", paramLabel = "NAME", description = ZoneOption.DESCRIPTION)
+  private @Nullable String zone;
 
   @Option(
       names = "--address",
@@ -163,6 +169,7 @@ final class Init implements Callable<Integer>, Documented {
         "koi init --name a --address a=10.0.0.1,b=10.0.0.2,c=10.0.0.3",
         "koi init --address db-1,db-2,db-3  # nodes that are called like their hosts",
         "koi init --name w --no-runner --address a=10.0.0.1,b=10.0.0.2,w=10.0.0.3  # w only votes",
+        "koi init --zone east  # the first node of a cluster in several zones",
         "koi init --tiebreak fence  # the first of two machines",
         "koi init --loopback 3 --folder ./demo  # to try koi out");
   }
@@ -174,6 +181,11 @@ final class Init implements Callable<Integer>, Documented {
     }
     if (force && ifMissing) {
       throw usage("takes --force or --if-missing, not both");
+    }
+    try {
+      label = ZoneOption.read(zone);
+    } catch (IllegalArgumentException e) {
+      throw usage(String.valueOf(e.getMessage()));
     }
     Reply reply = new Reply("koi init", options, world);
     List<String> said = new ArrayList<>();
@@ -330,7 +342,8 @@ final class Init implements Callable<Integer>, Documented {
         own.folders(),
         reboots(),
         etcd == null ? null : new InitOptions.Etcd(etcd, etcdPrefix),
-        tiebreak());
+        tiebreak(),
+        label);
   }
 
   private InitOptions.Voters voters(NodeList nodes, NodeName self) throws NodeList.Mistyped {

@@ -26,6 +26,7 @@ import dev.koi.config.join.JoinToken;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
+import dev.koi.core.name.ZoneName;
 import dev.koi.wire.api.Refusal;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -57,6 +58,8 @@ final class JoinCommand implements Callable<Integer>, Documented {
 
   @Spec private @Nullable CommandSpec spec;
 
+  private @Nullable ZoneName label;
+
   @Parameters(
       paramLabel = "TOKEN",
       description = "From 'koi init' or 'koi join-token'; - reads it from standard input.")
@@ -67,6 +70,9 @@ final class JoinCommand implements Callable<Integer>, Documented {
       paramLabel = "NAME",
       description = "This node's name (default: the host's).")
   private @Nullable String name;
+
+  @Option(names = "--zone", paramLabel = "NAME", description = ZoneOption.DESCRIPTION)
+  private @Nullable String zone;
 
   @Option(
       names = "--address",
@@ -135,6 +141,7 @@ final class JoinCommand implements Callable<Integer>, Documented {
             + " koi.conf and koi.key. Once started, the node becomes a voter by itself; the other"
             + " nodes need no change. If no answer came, run it again with the same token.",
         "koi join TOKEN",
+        "koi join TOKEN --zone west",
         "koi join TOKEN --witness  # votes, and runs no services",
         "koi join TOKEN --name db-2 --replace  # in place of a lost machine");
   }
@@ -142,6 +149,7 @@ final class JoinCommand implements Callable<Integer>, Documented {
   @Override
   public Integer call() {
     try {
+      label = ZoneOption.read(zone);
       if (timeout != null) {
         options.read(SharedOptions.TIMEOUT, List.of(timeout));
       }
@@ -172,6 +180,7 @@ final class JoinCommand implements Callable<Integer>, Documented {
       ExistingNode existing = new ExistingNode(file);
       existing.compareCluster(parsed);
       existing.compareNode(self, !noElector, !noRunner, own.port(), folders);
+      existing.compareZone(label);
       if (address != null) {
         existing.compareAddress(own);
       }
@@ -280,7 +289,8 @@ final class JoinCommand implements Callable<Integer>, Documented {
         folders,
         false,
         null,
-        new TiebreakChoice(grant.tiebreak(), null));
+        new TiebreakChoice(grant.tiebreak(), null),
+        label);
   }
 
   private void progress(String line) {

@@ -22,6 +22,7 @@ import dev.koi.config.join.JoinRequest;
 import dev.koi.config.join.JoinToken;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import dev.koi.wire.api.Refusal;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -65,6 +66,9 @@ final class WitnessAdd extends WitnessCommand {
       description = "The witness's node name in that cluster (default: the host's).")
   private @Nullable String name;
 
+  @Option(names = "--zone", paramLabel = "NAME", description = ZoneOption.DESCRIPTION)
+  private @Nullable String zone;
+
   @Option(
       names = "--address",
       paramLabel = "HOST",
@@ -88,6 +92,8 @@ final class WitnessAdd extends WitnessCommand {
           "How long to wait for the cluster's answer, and then for the vote (default: 30s).")
   private @Nullable String timeout;
 
+  private @Nullable ZoneName label;
+
   WitnessAdd(Options options, World world) {
     super(options, world);
   }
@@ -106,6 +112,7 @@ final class WitnessAdd extends WitnessCommand {
   @Override
   void checkArguments() {
     checkName(cluster);
+    label = ZoneOption.read(zone);
     if (timeout != null) {
       options.read(SharedOptions.TIMEOUT, List.of(timeout));
     }
@@ -154,7 +161,8 @@ final class WitnessAdd extends WitnessCommand {
         }
         return code;
       }
-      written.finish(grant, settings(files.layout(), request, result, grant, written), _ -> {});
+      InitOptions settings = settings(files.layout(), request, result, grant, written);
+      written.finish(grant, settings.inZone(label), _ -> {});
       files.enable(cluster);
       said.add(
           "added %s: this witness is its node %s on UDP port %d".formatted(cluster, self, own));

@@ -142,7 +142,8 @@ public final class Calm {
         List.of(),
         node.limitations(),
         node.drained(),
-        node.maintenance());
+        node.maintenance(),
+        node.zone());
   }
 
   private static @Nullable String unlessStatus(@Nullable String action) {

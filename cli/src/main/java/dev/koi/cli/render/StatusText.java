@@ -149,6 +149,10 @@ public final class StatusText {
 
   private void nodes() {
     List<String> headers = new ArrayList<>(List.of("NODE", "STATE", "HEARD", "UP"));
+    boolean zoned = view.nodes().stream().anyMatch(node -> node.zone() != null);
+    if (zoned) {
+      headers.add(1, "ZONE");
+    }
     if (look.wide()) {
       headers.addAll(List.of("ROLE", "ADDRESS", "VERSION", "ID"));
     }
@@ -165,6 +169,9 @@ public final class StatusText {
       List<Cell> row = new ArrayList<>();
       Long up = node.uptimeSeconds();
       row.add(Cell.of(node.name()));
+      if (zoned) {
+        row.add(Cell.of(orDash(node.zone())));
+      }
       row.add(Cell.of(StateNames.of(node.state()) + marks(node, look), ink(node.state())));
       row.add(Cell.of(heard(node)));
       row.add(Cell.of(up == null ? "-" : Ages.ofSeconds(up)));

@@ -84,6 +84,7 @@ public final class GroupViews {
               List.of(),
               List.of(),
               drained,
+              null,
               null));
     }
     Verdict verdict = vacant == 0 ? Verdict.OK : Verdict.NO_MASTER;

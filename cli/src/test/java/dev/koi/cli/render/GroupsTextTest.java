@@ -51,6 +51,7 @@ class GroupsTextTest {
               List.of(),
               List.of(),
               false,
+              null,
               null));
     }
     StatusView many =

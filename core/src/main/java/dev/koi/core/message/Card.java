@@ -6,6 +6,7 @@ import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.Machine;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param highWater what it has heard to be agreed, on its disk
  * @param supportedLevel the highest {@link FeatureLevel} that its program supports
  * @param diskFence whether its own fence only takes the shared disks away
+ * @param zone null if it has no label
  */
 public record Card(
     Incarnation incarnation,
@@ -31,9 +33,10 @@ public record Card(
     @Nullable Machine machine,
     HighWater highWater,
     int supportedLevel,
-    boolean diskFence) {
+    boolean diskFence,
+    @Nullable ZoneName zone) {
 
-  /** Of a node without a disk fence. */
+  /** Of a node without a disk fence and a zone. */
   public Card(
       Incarnation incarnation,
       NodeName name,
@@ -47,7 +50,7 @@ public record Card(
       int supportedLevel) {
     this(
         incarnation, name, elector, runner, priority, version, uptime, machine, highWater,
-        supportedLevel, false);
+        supportedLevel, false, null);
   }
 
   /** Of a node that supports level 1 only. */
@@ -74,7 +77,14 @@ public record Card(
   Card at(Duration newUptime) {
     return new Card(
         incarnation, name, elector, runner, priority, version, newUptime, machine, highWater, supportedLevel,
-        diskFence);
+        diskFence, zone);
+  }
+
+  /** The same with another label. */
+  public Card inZone(@Nullable ZoneName label) {
+    return new Card(
+        incarnation, name, elector, runner, priority, version, uptime, machine, highWater, supportedLevel,
+        diskFence, label);
   }
 
   public NodeId id() {

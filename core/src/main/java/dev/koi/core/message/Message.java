@@ -100,6 +100,7 @@ public sealed interface Message {
     public boolean saysTheSameAs(Heartbeat earlier) {
       return card.incarnation().equals(earlier.card.incarnation())
           && card.highWater().equals(earlier.card.highWater())
+          && Objects.equals(card.zone(), earlier.card.zone())
           && claim.equals(earlier.claim)
           && Objects.equals(revision(), earlier.revision())
           && hears.equals(earlier.hears)

@@ -118,7 +118,8 @@ class DiskFencingTest extends FencingCase {
   private boolean canFenceItself(Incarnation run, boolean diskFence) {
     NodeName name = new NodeName("b");
     Card card =
-        new Card(run, name, true, true, 0, "1", Duration.ZERO, null, HighWater.NONE, 3, diskFence);
+        new Card(
+            run, name, true, true, 0, "1", Duration.ZERO, null, HighWater.NONE, 3, diskFence, null);
     return DiskFence.canFenceEarlierBoot(cluster.agreed, card);
   }
 }

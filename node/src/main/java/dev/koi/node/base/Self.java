@@ -146,7 +146,8 @@ public final class Self {
         settings.machine(),
         highWater,
         settings.supportedLevel(),
-        hasDiskFence());
+        hasDiskFence(),
+        configuration().node().zone());
   }
 
   public boolean hasDiskFence() {

@@ -244,6 +244,17 @@ final class StateGauges {
         of(node.state() != NodeState.DISCONNECTED),
         "peer",
         node.name());
+    String zone = node.zone();
+    if (zone != null) {
+      set(
+          "peer_zone",
+          "Always 1; the label names a node's zone.",
+          1,
+          "peer",
+          node.name(),
+          "zone",
+          zone);
+    }
     for (StatusView.Service service : node.services()) {
       if (service.failed()) {
         String[] labels = {

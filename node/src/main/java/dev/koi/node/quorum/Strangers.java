@@ -31,7 +31,7 @@ public final class Strangers {
             c.highWater(),
             c.supportedLevel());
     return new Heartbeat(
-        card,
+        card.inZone(c.zone()),
         new Claim.Listening(),
         null,
         List.of(),

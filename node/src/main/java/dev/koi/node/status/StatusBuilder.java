@@ -39,6 +39,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -320,7 +321,8 @@ public final class StatusBuilder {
         paths.stream().map(path -> path(path, now)).toList(),
         health.of(peer, now).limitations(),
         spec.drained().contains(peer.id()),
-        GroupViews.maintenance(spec.nodeMaintenance().get(peer.id())));
+        GroupViews.maintenance(spec.nodeMaintenance().get(peer.id())),
+        Objects.toString(peer.card().zone(), null));
   }
 
   /** Where its datagrams come from: the address that was heard last. */

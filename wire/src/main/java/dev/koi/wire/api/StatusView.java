@@ -346,6 +346,7 @@ public record StatusView(
    * @param limitations optional privileges that it runs without; they do not change the verdict
    * @param drained whether it gives up its groups and takes none
    * @param maintenance of this node alone, null if it has none
+   * @param zone its {@code node.zone}, null if it has none
    */
   @Json
   public record Node(
@@ -362,7 +363,8 @@ public record StatusView(
       List<Path> paths,
       List<String> limitations,
       boolean drained,
-      @Nullable Maintenance maintenance) {
+      @Nullable Maintenance maintenance,
+      @Nullable String zone) {
 
     public Node {
       Checks.present(name, "nodes.name");
@@ -373,7 +375,7 @@ public record StatusView(
       limitations = Checks.laterList(limitations, "nodes.limitations");
     }
 
-    /** One that is neither drained nor in maintenance. */
+    /** One without a zone that is neither drained nor in maintenance. */
     public Node(
         String name,
         String id,
@@ -389,14 +391,14 @@ public record StatusView(
         List<String> limitations) {
       this(
           name, id, elector, runner, state, address, heardMillis, uptimeSeconds, version, services, paths,
-          limitations, false, null);
+          limitations, false, null, null);
     }
 
     /** The same with other limitations. */
     public Node with(List<String> others) {
       return new Node(
           name, id, elector, runner, state, address, heardMillis, uptimeSeconds, version, services, paths,
-          others, drained, maintenance);
+          others, drained, maintenance, zone);
     }
   }
 

@@ -21,6 +21,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.name.ZoneName;
 import dev.koi.wire.proto.ClassProto;
 import dev.koi.wire.proto.Proto;
 import java.time.Duration;
@@ -237,7 +238,8 @@ final class Reader {
             Fields.duration(p.getHighWaitNanos()),
             SpecFields.levelOrInitial(p.getHighLevel())),
         SpecFields.levelOrInitial(p.getSupportedLevel()),
-        p.getDiskFence());
+        p.getDiskFence(),
+        p.getZone().isEmpty() ? null : new ZoneName(p.getZone()));
   }
 
   private static Claim claim(Proto.Claim p) {

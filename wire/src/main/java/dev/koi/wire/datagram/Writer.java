@@ -263,6 +263,9 @@ final class Writer {
     if (card.machine() != null) {
       b.setMachine(ProofFields.machine(card.machine()));
     }
+    if (card.zone() != null) {
+      b.setZone(card.zone().text());
+    }
     return b.build();
   }
 

@@ -190,6 +190,7 @@ function chip(state, compact) {
 /** @param {ClusterNode} node @param {Status} status */
 export function nodeNotes(node, status) {
   const notes = [
+    node.zone && `zone ${node.zone}`,
     node.name === status.leader && "leader",
     node.state === "Disconnected" && "not heard",
     !node.runner && "witness",

@@ -45,6 +45,7 @@ interface ClusterNode {
   runner: boolean;
   address: string | null;
   version: string | null;
+  zone?: string | null;
   drained: boolean;
   maintenance: object | null;
   services: Service[];
