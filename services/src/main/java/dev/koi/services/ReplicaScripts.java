@@ -2,6 +2,7 @@ package dev.koi.services;
 
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.problem.ProblemKind;
+import dev.koi.core.replication.OtherZone;
 import dev.koi.core.service.ReplicaAction;
 import dev.koi.core.service.ServiceOptions.Replicated;
 import java.io.IOException;
@@ -55,6 +56,12 @@ final class ReplicaScripts {
             ServiceProblem.of(
                 ProblemKind.SERVICE_MISCONFIGURED.of(
                     "`synchronous false` has no effect without the script " + path,
+                    "remove that line from " + source)));
+      } else if (action == ReplicaAction.SYNC && settings.otherZone() == OtherZone.REQUIRE) {
+        problems.add(
+            ServiceProblem.of(
+                ProblemKind.SERVICE_MISCONFIGURED.of(
+                    "`other_zone require` has no effect without the script " + path,
                     "remove that line from " + source)));
       } else if (action == ReplicaAction.POSITION || action == ReplicaAction.FOLLOW) {
         problems.add(

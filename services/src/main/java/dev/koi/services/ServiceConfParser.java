@@ -9,6 +9,7 @@ import dev.koi.config.info.Parsed;
 import dev.koi.config.info.Position;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.replication.OtherZone;
 import dev.koi.core.service.BackupSchedule;
 import dev.koi.core.service.Probing;
 import dev.koi.core.service.ServiceOptions;
@@ -280,6 +281,11 @@ final class ServiceConfParser {
           "without_standbys",
           "with 'sync_replicas 0' no write waits for a standby; remove this line");
     }
+    OtherZone otherZone = OtherZone.valueOf(get(ServiceKeys.OTHER_ZONE).toUpperCase(Locale.ROOT));
+    if (asynchronous && otherZone == OtherZone.REQUIRE) {
+      refuse("other_zone", "with 'sync_replicas 0' no write waits for a standby; remove this line");
+      otherZone = OtherZone.PREFER;
+    }
     ServiceOptions.Replicated settings =
         new ServiceOptions.Replicated(
             asynchronous ? 0 : Math.max(1, syncReplicas),
@@ -289,7 +295,7 @@ final class ServiceConfParser {
             get(ServiceKeys.SYNCHRONOUS),
             asynchronous ? maxLag : null,
             backups());
-    return replicated ? settings : null;
+    return replicated ? settings.with(otherZone) : null;
   }
 
   private Probing probing() {

@@ -14,6 +14,7 @@ import dev.koi.config.text.LagAmounts;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.replication.OtherZone;
 import dev.koi.core.service.BackupSchedule;
 import dev.koi.core.service.DrillFault;
 import dev.koi.core.service.DrillWindow;
@@ -179,6 +180,17 @@ public final class ServiceKeys {
           .byDefault("continue")
           .with(REPLICATION)
           .comparing(replication(Replicated::blockWithoutStandbys));
+
+  static final ServiceKey<String> OTHER_ZONE =
+      key(
+              "other_zone",
+              new Choice("prefer", "require", "off"),
+              "Whether a write waits for a standby in another [zone](../explanation/zones.md):"
+                  + " while there is one, always, or not.")
+          .byDefault("prefer")
+          .with(REPLICATION)
+          .since(FeatureLevel.ZONES)
+          .comparing(replication(settings -> unless(OtherZone.PREFER, settings.otherZone())));
 
   static final ServiceKey<Long> MAX_FAILOVER_LAG =
       key("max_failover_lag", LAG, "How much a failover may lose with `sync_replicas 0`.")

@@ -23,6 +23,7 @@ public final class ServiceConfText {
           "replicated",
           "sync_replicas",
           "without_standbys",
+          "other_zone",
           "promotable",
           "synchronous",
           "max_failover_lag",

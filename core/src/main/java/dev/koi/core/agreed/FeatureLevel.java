@@ -69,6 +69,9 @@ public final class FeatureLevel {
   /** The verdict is DEGRADED while every successor lags by minutes. */
   public static final int SLOW_FAILOVER = 5;
 
+  /** Zones count for commits, placement and the verdict: an older leader would ignore them. */
+  public static final int ZONES = 5;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = 5;
 

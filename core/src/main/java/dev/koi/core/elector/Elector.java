@@ -2,7 +2,6 @@ package dev.koi.core.elector;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
-import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.GrantScope;
 import dev.koi.core.agreed.GroupSpec;
@@ -25,7 +24,6 @@ import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.ElectorReason.Relocation;
 import dev.koi.core.replication.ReplicaSet;
-import dev.koi.core.replication.SetChanges;
 import dev.koi.core.replication.Succession;
 import dev.koi.core.replication.Survey;
 import dev.koi.core.time.Moment;
@@ -778,8 +776,7 @@ public final class Elector {
       case Succession.Grant grant -> {
         Epoch epoch = ground.next(group, highest(name, group));
         NodeId to = grant.to().id();
-        boolean marksLoss = at.agreed().level() >= FeatureLevel.LOSSY_BRANCHES;
-        ReplicaSet set = SetChanges.granted(replicas.trusted(), epoch, grant, replicas.heard(), marksLoss);
+        ReplicaSet set = rules.grantedSet(group, epoch, grant);
         grantTo(name, epoch, Objects.requireNonNull(at.heard().peer(to)), set);
         if (grant.mayLose()) {
           reasons.add(new ElectorReason.LossAccepted(name, epoch, to, replicas.survey().entries()));

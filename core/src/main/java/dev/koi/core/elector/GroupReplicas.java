@@ -12,6 +12,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import dev.koi.core.recovery.LaterStores;
 import dev.koi.core.replication.Condition;
 import dev.koi.core.replication.HeardReplicas;
@@ -83,9 +84,24 @@ public final class GroupReplicas {
         others.add(node);
       }
     }
-    return set == null && reports.isEmpty()
-        ? null
-        : new GroupReplicas(name, agreed, all, new HeardReplicas(reports, others), now);
+    if (set == null && reports.isEmpty()) {
+      return null;
+    }
+    HeardReplicas heard = new HeardReplicas(reports, others, zones(agreed, all));
+    return new GroupReplicas(name, agreed, all, heard, now);
+  }
+
+  private static SortedMap<Replica, ZoneName> zones(Agreed agreed, Heard all) {
+    SortedMap<Replica, ZoneName> zones = new TreeMap<>();
+    if (agreed.level() >= FeatureLevel.ZONES) {
+      for (Peer peer : all.peers().values()) {
+        ZoneName zone = peer.card().zone();
+        if (zone != null) {
+          zones.put(replica(peer), zone);
+        }
+      }
+    }
+    return zones;
   }
 
   /** The same for a leader; also null if its cluster cannot agree on replica sets. */

@@ -8,6 +8,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ final class PeerChanges {
   private record Facts(
       Incarnation run,
       NodeName name,
+      @Nullable ZoneName zone,
       boolean fresh,
       boolean runner,
       boolean elector,
@@ -58,6 +60,7 @@ final class PeerChanges {
           && clockApart == other.clockApart
           && run.equals(other.run)
           && name.equals(other.name)
+          && Objects.equals(zone, other.zone)
           && guards.equals(other.guards)
           && Objects.equals(store, other.store);
     }
@@ -171,6 +174,7 @@ final class PeerChanges {
     return new Facts(
         peer.card().incarnation(),
         peer.card().name(),
+        peer.card().zone(),
         peer.isFresh(at.now(), at.settings().patience()),
         peer.card().runner(),
         peer.card().elector(),

@@ -1,9 +1,12 @@
 package dev.koi.core.elector;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.collect.PersistentMap;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.replication.Blocker;
 import dev.koi.core.replication.Condition;
@@ -16,6 +19,7 @@ import dev.koi.core.replication.SetChanges;
 import dev.koi.core.replication.Succession;
 import dev.koi.core.replication.Survey;
 import dev.koi.core.replication.UnverifiedSets;
+import dev.koi.core.replication.ZoneStandbys;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,6 +135,17 @@ final class ReplicaRules {
     return outcome;
   }
 
+  /** The set that is committed with this grant. */
+  ReplicaSet grantedSet(GroupState group, Epoch epoch, Succession.Grant grant) {
+    ReplicaSet before = replicas.trusted();
+    Set<NodeId> leaving = new TreeSet<>(at.agreed().spec().drained());
+    if (before != null && group.target() == null) {
+      leaving.add(before.master().id()); // without an order, it may have failed or be stopping
+    }
+    boolean marksLoss = at.agreed().level() >= FeatureLevel.LOSSY_BRANCHES;
+    return SetChanges.granted(before, epoch, grant, replicas.heard(), marksLoss, leaving);
+  }
+
   /** Whether another replica has all that the last master had, or has not answered yet. */
   private boolean mayHaveFullCopy(Replica master) {
     Survey survey = replicas.survey();
@@ -170,10 +185,17 @@ final class ReplicaRules {
       }
     }
     timers = new ReplicaTimers(null, unusable, timers.recorded());
+    Set<NodeId> drainedNodes = at.agreed().spec().drained();
+    ZoneStandbys zones = ZoneStandbys.of(set.master(), replicas.heard());
+    ZoneStandbys.Exclusion local =
+        zones == null ? ZoneStandbys.Exclusion.NONE : zones.exclusion(set, overdue, drainedNodes);
     DrainedStandbys drained =
-        DrainedStandbys.of(set, replicas.heard(), at.agreed().spec().drained());
-    SetChanges.Step step = SetChanges.next(set, replicas.heard(), overdue, drained.relieved());
-    awaitsPositions = step.awaitsPositions() || drained.awaitsPositions();
+        DrainedStandbys.of(set, replicas.heard(), drainedNodes, local.excluded());
+    Set<Replica> relieved = new TreeSet<>(drained.relieved());
+    relieved.addAll(local.excluded());
+    SetChanges.Step step = SetChanges.next(set, replicas.heard(), overdue, relieved);
+    awaitsPositions =
+        step.awaitsPositions() || drained.awaitsPositions() || local.awaitsPositions();
     return step.next() == null && set.lagLimit() != null ? recordPosition(set) : step.next();
   }
 

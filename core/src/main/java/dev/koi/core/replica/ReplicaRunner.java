@@ -10,6 +10,7 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.replication.DataRecord;
+import dev.koi.core.replication.OtherZone;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaReport;
@@ -704,10 +705,11 @@ public final class ReplicaRunner {
     return new ReplicaReport(
         new ReplicationPolicy(
             settings.syncReplicas(),
-            settings.blockWithoutStandbys(),
+            settings.blockWithoutStandbys() || settings.otherZone() == OtherZone.REQUIRE,
             settings.has(ReplicaAction.SYNC),
             settings.promotable() && settings.synchronous(),
-            settings.maxFailoverLag()),
+            settings.maxFailoverLag(),
+            settings.otherZone()),
         state,
         data.record().lineage(),
         position,

@@ -17,7 +17,9 @@ public record DrainedStandbys(Set<Replica> relieved, boolean awaitsPositions) {
 
   private static final DrainedStandbys NONE = new DrainedStandbys(Set.of(), false);
 
-  public static DrainedStandbys of(ReplicaSet set, HeardReplicas heard, Set<NodeId> drained) {
+  /** The {@code excluded} standbys leave the assignment anyway, and so replace no drained one. */
+  public static DrainedStandbys of(
+      ReplicaSet set, HeardReplicas heard, Set<NodeId> drained, Set<Replica> excluded) {
     ReplicaReport master = heard.report(set.master());
     if (drained.isEmpty() || master == null || !master.policy().hasSyncScript()) {
       return NONE;
@@ -26,6 +28,7 @@ public record DrainedStandbys(Set<Replica> relieved, boolean awaitsPositions) {
     for (Replica node : set.sync().standbys()) {
       ReplicaReport report = heard.report(node);
       if (!drained.contains(node.id())
+          && !excluded.contains(node)
           && report != null
           && report.policy().mayAcknowledge()
           && heard.standby(node, set.epoch()) instanceof Condition.Usable(Position position)) {

@@ -1,6 +1,7 @@
 package dev.koi.core.replication;
 
 import dev.koi.core.name.Epoch;
+import dev.koi.core.name.ZoneName;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -13,12 +14,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reports of those that have the service
  * @param others the runners that do not have it
+ * @param zones the last known labels, also of silent nodes
  */
-public record HeardReplicas(SortedMap<Replica, ReplicaReport> reports, SortedSet<Replica> others) {
+public record HeardReplicas(
+    SortedMap<Replica, ReplicaReport> reports,
+    SortedSet<Replica> others,
+    SortedMap<Replica, ZoneName> zones) {
 
   public HeardReplicas {
     reports = Collections.unmodifiableSortedMap(new TreeMap<>(reports));
     others = Collections.unmodifiableSortedSet(new TreeSet<>(others));
+    zones = Collections.unmodifiableSortedMap(new TreeMap<>(zones));
   }
 
   public @Nullable ReplicaReport report(Replica node) {

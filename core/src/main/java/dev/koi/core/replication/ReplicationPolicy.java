@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * mayAcknowledge}.
  *
  * @param syncReplicas how many standbys should acknowledge a write; 0 exactly with a {@code maxLag}
- * @param blocks {@code without_standbys block}: with too few standbys, writes wait
+ * @param blocks whether writes wait with too few standbys, by {@code without_standbys block} or
+ *     {@code other_zone require}
  * @param hasSyncScript whether koi can tell the master which standbys may acknowledge
  * @param mayAcknowledge whether this node may be such a standby
  * @param maxLag how much a failover may lose (SAFETY D7); null if nothing
@@ -17,11 +18,22 @@ public record ReplicationPolicy(
     boolean blocks,
     boolean hasSyncScript,
     boolean mayAcknowledge,
-    @Nullable Long maxLag) {
+    @Nullable Long maxLag,
+    OtherZone otherZone) {
   public ReplicationPolicy {
     if (maxLag == null ? syncReplicas < 1 : (syncReplicas != 0 || maxLag < 0)) {
       throw new IllegalArgumentException("sync_replicas is at least 1, or 0 with a lag limit");
     }
+  }
+
+  /** With the default for zones. */
+  public ReplicationPolicy(
+      int syncReplicas,
+      boolean blocks,
+      boolean hasSyncScript,
+      boolean mayAcknowledge,
+      @Nullable Long maxLag) {
+    this(syncReplicas, blocks, hasSyncScript, mayAcknowledge, maxLag, OtherZone.PREFER);
   }
 
   /** Of a synchronous replica without restrictions. */

@@ -1,6 +1,7 @@
 package dev.koi.core.replication;
 
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -17,6 +18,9 @@ public sealed interface Risk {
 
   /** The master waits for more standbys than are following. */
   record WritesBlocked(int following, int needed) implements Risk {}
+
+  /** With {@code other_zone require}: no standby outside the master's zone is following. */
+  record NoRemoteStandby(ZoneName zone) implements Risk {}
 
   /** Writes are known to be on fewer standbys than {@code sync_replicas} asks for. */
   record Unprotected(int required, int wanted) implements Risk {}
@@ -74,7 +78,11 @@ public sealed interface Risk {
     ReplicaReport master = heard.report(set.master());
     int wanted = master == null ? Math.max(1, set.sync().count()) : master.policy().syncReplicas();
     if (acknowledging < set.sync().count()) {
-      risks.add(new WritesBlocked(acknowledging, set.sync().count()));
+      ZoneStandbys zones = ZoneStandbys.of(set.master(), heard);
+      risks.add(
+          zones != null && zones.lacksRequiredStandby(set.epoch())
+              ? new NoRemoteStandby(zones.zone())
+              : new WritesBlocked(acknowledging, set.sync().count()));
     }
     if (set.required() < wanted) {
       risks.add(new Unprotected(set.required(), wanted));

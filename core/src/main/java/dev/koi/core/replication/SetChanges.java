@@ -1,6 +1,7 @@
 package dev.koi.core.replication;
 
 import dev.koi.core.name.Epoch;
+import dev.koi.core.name.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,13 +45,15 @@ public final class SetChanges {
    *
    * @param before the agreed set, also an outdated one; null if there is none
    * @param marksLoss whether the feature level allows {@link ReplicaSet.Branch#lossy}
+   * @param leaving the nodes that are not expected to follow the new master soon
    */
   public static ReplicaSet granted(
       @Nullable ReplicaSet before,
       Epoch epoch,
       Succession.Grant grant,
       HeardReplicas heard,
-      boolean marksLoss) {
+      boolean marksLoss,
+      Set<NodeId> leaving) {
     Replica master = grant.to();
     ReplicationPolicy policy = Objects.requireNonNull(heard.report(master)).policy();
     SortedSet<Replica> members = new TreeSet<>();
@@ -68,6 +71,11 @@ public final class SetChanges {
       } else if (!grant.mayLose()) {
         standbys.addAll(former);
         standbys.removeIf(node -> heard.report(node) == null);
+        ZoneStandbys zones = ZoneStandbys.of(master, heard);
+        if (zones != null) {
+          standbys = zones.atGrant(standbys, before.epoch(), grant.start(), leaving);
+          former.removeIf(node -> zones.isRequired() && !zones.isRemote(node));
+        }
         fillUp(standbys, former, master, policy);
       }
       if (!grant.mayLose()) {
@@ -97,7 +105,7 @@ public final class SetChanges {
   }
 
   /** Whether the node's own settings keep it from acknowledging writes. */
-  private static boolean isBarred(Replica node, HeardReplicas heard) {
+  static boolean isBarred(Replica node, HeardReplicas heard) {
     ReplicaReport report = heard.report(node);
     return report != null && !report.policy().mayAcknowledge();
   }
@@ -151,7 +159,7 @@ public final class SetChanges {
    * The next change while the set's epoch is held.
    *
    * @param overdue the standbys whose {@link #grace} is over
-   * @param relieved the standbys that shall not acknowledge, because enough others do
+   * @param relieved the standbys that shall not acknowledge, because of a drain or their zone
    */
   public static Step next(
       ReplicaSet set, HeardReplicas heard, Set<Replica> overdue, Set<Replica> relieved) {
@@ -178,9 +186,8 @@ public final class SetChanges {
           false);
     }
     SyncAssignment sync = set.sync();
-    SortedSet<Replica> standbys = wantedStandbys(set, heard, overdue, policy);
-    standbys.removeAll(relieved);
-    int caughtUp = caughtUp(set, heard, master);
+    SortedSet<Replica> standbys = wantedStandbys(set, heard, overdue, relieved, policy);
+    int caughtUp = caughtUp(set, heard, sync.standbys());
     int wanted = wantedCount(policy, standbys);
     // Writes would stall if the master had to wait for a standby that is still far behind.
     boolean gradual = policy.hasSyncScript() && !policy.blocks();
@@ -219,15 +226,17 @@ public final class SetChanges {
   }
 
   /**
-   * How many standbys hold all writes from before the current assignment; -1 until it is applied.
+   * How many of these standbys hold all writes from before the current assignment; -1 until it is
+   * applied.
    */
-  private static int caughtUp(ReplicaSet set, HeardReplicas heard, ReplicaReport master) {
-    ReplicaReport.Applied applied = master.applied();
+  static int caughtUp(ReplicaSet set, HeardReplicas heard, Collection<Replica> standbys) {
+    ReplicaReport master = heard.report(set.master());
+    ReplicaReport.Applied applied = master == null ? null : master.applied();
     if (applied == null || applied.number() != set.sync().number()) {
       return -1;
     }
     int count = 0;
-    for (Replica node : set.sync().standbys()) {
+    for (Replica node : standbys) {
       if (heard.standby(node, set.epoch()) instanceof Condition.Usable(Position position)
           && position.reaches(applied.position())) {
         count++;
@@ -237,16 +246,20 @@ public final class SetChanges {
   }
 
   private static SortedSet<Replica> wantedStandbys(
-      ReplicaSet set, HeardReplicas heard, Set<Replica> overdue, ReplicationPolicy policy) {
+      ReplicaSet set,
+      HeardReplicas heard,
+      Set<Replica> overdue,
+      Set<Replica> relieved,
+      ReplicationPolicy policy) {
     SortedSet<Replica> following = new TreeSet<>(heard.reports().keySet());
     following.removeIf(node -> !(heard.standby(node, set.epoch()) instanceof Condition.Usable));
     SortedSet<Replica> standbys = new TreeSet<>(set.sync().standbys());
     if (policy.hasSyncScript()) {
       standbys.removeAll(overdue);
       standbys.addAll(following);
-      standbys.removeIf(node -> isBarred(node, heard));
+      standbys.removeIf(node -> isBarred(node, heard) || relieved.contains(node));
       SortedSet<Replica> former = new TreeSet<>(set.sync().standbys());
-      former.removeIf(node -> isBarred(node, heard));
+      former.removeIf(node -> isBarred(node, heard) || relieved.contains(node));
       fillUp(standbys, former, set.master(), policy);
     } else {
       // Any follower may acknowledge, even one that koi does not hear, so silence removes nobody.

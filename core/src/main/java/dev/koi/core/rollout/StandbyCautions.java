@@ -1,14 +1,18 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.replication.ReplicaReport;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.replication.ZoneStandbys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** What a group lacks while a roll-out restarts a standby that no other one can replace. */
 final class StandbyCautions {
@@ -48,13 +52,30 @@ final class StandbyCautions {
             "%s, the last healthy standby of %s, restarts, and no node can take over meanwhile"
                 .formatted(peer.card().name(), group));
       }
-      if (stopsGroup && healthy.size() <= neededForCommits(peer, group)) {
+      if (stopsGroup && isRequiredForZones(at, group, peer)) {
+        cautions.add(
+            "commits of %s wait while %s restarts, because of `other_zone require`"
+                .formatted(group, peer.card().name()));
+      } else if (stopsGroup && healthy.size() <= neededForCommits(peer, group)) {
         cautions.add(
             "commits of %s wait while %s restarts, because of `without_standbys block`"
                 .formatted(group, peer.card().name()));
       }
     }
     return cautions;
+  }
+
+  /** Whether commits need a standby in another zone, and would have none without this one. */
+  private static boolean isRequiredForZones(Situation at, GroupName group, Peer peer) {
+    GroupReplicas replicas = GroupReplicas.of(group, at);
+    ReplicaSet set = replicas == null ? null : replicas.current();
+    if (replicas == null || set == null) {
+      return false;
+    }
+    ZoneStandbys zones = ZoneStandbys.of(set.master(), replicas.heard());
+    return zones != null
+        && zones.isRequired()
+        && !zones.sufficeWithout(Set.of(peer.id()), set.epoch());
   }
 
   private static int neededForCommits(Peer peer, GroupName group) {

@@ -1,6 +1,7 @@
 package dev.koi.core.service;
 
 import dev.koi.core.guard.Leftover;
+import dev.koi.core.replication.OtherZone;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -61,6 +62,7 @@ public record ServiceOptions(
    * @param maxFailoverLag null unless replication is asynchronous (SAFETY D7)
    * @param backups null if the master takes none by itself
    * @param database whether it comes from one of koi's templates for databases
+   * @param otherZone whether a write waits for a standby outside the master's zone
    */
   public record Replicated(
       int syncReplicas,
@@ -70,7 +72,8 @@ public record ServiceOptions(
       boolean synchronous,
       @Nullable Long maxFailoverLag,
       @Nullable BackupSchedule backups,
-      boolean database) {
+      boolean database,
+      OtherZone otherZone) {
 
     public Replicated {
       scripts = List.copyOf(scripts);
@@ -93,7 +96,8 @@ public record ServiceOptions(
           synchronous,
           maxFailoverLag,
           backups,
-          false);
+          false,
+          OtherZone.PREFER);
     }
 
     /** Of a synchronous replica without restrictions and backups. */
@@ -110,7 +114,8 @@ public record ServiceOptions(
           synchronous,
           maxFailoverLag,
           backups,
-          database);
+          database,
+          otherZone);
     }
 
     public Replicated asDatabase() {
@@ -122,7 +127,21 @@ public record ServiceOptions(
           synchronous,
           maxFailoverLag,
           backups,
-          true);
+          true,
+          otherZone);
+    }
+
+    public Replicated with(OtherZone choice) {
+      return new Replicated(
+          syncReplicas,
+          blockWithoutStandbys,
+          scripts,
+          promotable,
+          synchronous,
+          maxFailoverLag,
+          backups,
+          database,
+          choice);
     }
 
     /** Whether it asks for something that a leader of level 2 would ignore. */

@@ -197,7 +197,9 @@ public final class LossForecast {
       return Effect.NO_QUORUM;
     }
     boolean writesStall =
-        lost.group(group) != null && has(group, forecast.after(), Risk.WritesBlocked.class);
+        lost.group(group) != null
+            && (has(group, forecast.after(), Risk.WritesBlocked.class)
+                || has(group, forecast.after(), Risk.NoRemoteStandby.class));
     // The replica set adapts only by a commit, and not in maintenance.
     boolean adapts = control == Control.KEPT && !agreed.maintenance(group);
     if (writesStall && (!adapts || blocksWithout(lost.id(), group))) {

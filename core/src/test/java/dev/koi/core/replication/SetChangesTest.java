@@ -30,7 +30,8 @@ class SetChangesTest {
             new Succession.Grant(A, Position.of(50), true),
             new Succession.Grant(A, Position.of(50), false, 0L))) {
       ReplicaSet set =
-          SetChanges.granted(steady(), new Epoch(2), lossy, heard(Map.of(A, master(1))), true);
+          SetChanges.granted(
+              steady(), new Epoch(2), lossy, heard(Map.of(A, master(1))), true, Set.of());
       assertThat(grant(set, 3, 60).mayLackWritesOf(new Epoch(2))).isFalse();
       for (int epoch = 3; epoch < 20; epoch++) {
         assertThat(set.mayLackWritesOf(EPOCH)).as("%s before epoch %d", lossy, epoch).isTrue();
@@ -43,7 +44,8 @@ class SetChangesTest {
   void belowLevel4TheLagLimitStandsInForTheMark() {
     var lagging = new Succession.Grant(A, Position.of(50), false, 7L);
     ReplicaSet set =
-        SetChanges.granted(steady(), new Epoch(2), lagging, heard(Map.of(A, master(1))), false)
+        SetChanges.granted(
+                steady(), new Epoch(2), lagging, heard(Map.of(A, master(1))), false, Set.of())
             .with(new LagLimit(9, null));
     assertThat(set.history()).noneMatch(ReplicaSet.Branch::lossy);
     assertThat(set.mayLackWritesOf(EPOCH)).isTrue();
@@ -164,12 +166,12 @@ class SetChangesTest {
     var grant = new Succession.Grant(B, Position.of(150), false);
     var withoutB = heard(Map.of(A, answering(second, 100), C, answering(second, 120)));
     for (var reports : List.of(standbys, all)) {
-      ReplicaSet set = SetChanges.granted(steady(), second, grant, heard(reports), true);
+      ReplicaSet set = SetChanges.granted(steady(), second, grant, heard(reports), true, Set.of());
       assertThat(Survey.of(set, second, withoutB, new TreeMap<>()).threshold()).isNull();
     }
 
     all.put(A, answering(EPOCH, 150));
-    assertThat(SetChanges.granted(steady(), second, grant, heard(all), true).required())
+    assertThat(SetChanges.granted(steady(), second, grant, heard(all), true, Set.of()).required())
         .isEqualTo(1);
   }
 
@@ -193,7 +195,8 @@ class SetChangesTest {
 
   private static ReplicaSet grant(ReplicaSet before, int epoch, long start) {
     var grant = new Succession.Grant(A, Position.of(start), false);
-    return SetChanges.granted(before, new Epoch(epoch), grant, heard(Map.of(A, master(1))), true);
+    return SetChanges.granted(
+        before, new Epoch(epoch), grant, heard(Map.of(A, master(1))), true, Set.of());
   }
 
   private static ReplicaSet next(ReplicaSet set, Map<Replica, ReplicaReport> reports) {
@@ -201,7 +204,7 @@ class SetChangesTest {
   }
 
   private static HeardReplicas heard(Map<Replica, ReplicaReport> reports) {
-    return new HeardReplicas(new TreeMap<>(reports), new TreeSet<>());
+    return new HeardReplicas(new TreeMap<>(reports), new TreeSet<>(), new TreeMap<>());
   }
 
   private static ReplicaReport master(long applied) {

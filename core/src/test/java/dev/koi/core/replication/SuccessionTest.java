@@ -145,7 +145,7 @@ class SuccessionTest {
         ready.add(replica(pair[0]));
       }
     }
-    HeardReplicas heard = new HeardReplicas(reports, new TreeSet<>());
+    HeardReplicas heard = new HeardReplicas(reports, new TreeSet<>(), new TreeMap<>());
     Survey survey = Survey.of(names.isEmpty() ? null : set(names), VACANCY, heard, new TreeMap<>());
     return describe(
         new Succession(survey, heard, ready, Set.of(), target, force)

@@ -5,6 +5,7 @@ import dev.koi.config.GroupConfig;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.replication.OtherZone;
 import dev.koi.core.service.BackupSchedule;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.StandbyOf;
@@ -76,6 +77,12 @@ final class Weakenings {
     note(
         was.blockWithoutStandbys() && !next.blockWithoutStandbys(),
         "accepts writes while it has no standby (without_standbys)");
+    note(
+        was.otherZone() == OtherZone.REQUIRE && next.otherZone() == OtherZone.PREFER,
+        "accepts writes while no other zone has a standby (other_zone)");
+    note(
+        was.otherZone() != OtherZone.OFF && next.otherZone() == OtherZone.OFF,
+        "no longer waits for a standby in another zone (other_zone)");
     note(
         was.promotable() && !next.promotable(),
         "has fewer nodes that can become master (promotable)");

@@ -13,6 +13,7 @@ import dev.koi.core.replica.ReplicaConditions;
 import dev.koi.core.replica.ReplicaOutput;
 import dev.koi.core.replica.ReplicaRunner;
 import dev.koi.core.replica.ReplicaTask;
+import dev.koi.core.replication.OtherZone;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.ReplicatedService;
@@ -241,6 +242,10 @@ final class ReplicaWorker {
         found.getFirst().settings().needsLevel3() ? FeatureLevel.DEFINITION : FeatureLevel.GROUPS;
     String cause =
         needed == FeatureLevel.GROUPS ? "" : " for promotable, synchronous and max_failover_lag";
+    if (found.getFirst().settings().otherZone() == OtherZone.REQUIRE) {
+      needed = FeatureLevel.ZONES;
+      cause = " for `other_zone require`";
+    }
     return level < needed
         ? problem(
             ProblemKind.UPGRADE_NOT_FINALIZED,

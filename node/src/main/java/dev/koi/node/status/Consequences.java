@@ -86,7 +86,7 @@ final class Consequences {
       case Risk.StandbyUnusable unusable -> List.of(unusable.node().text());
       case Risk.SlowFailover slow -> slow.standbys().stream().map(name -> name.text()).toList();
       case Risk.NoFailover none -> none.missing().stream().map(name -> name.text()).toList();
-      case Risk.WritesBlocked _, Risk.Unprotected _, Risk.LagExceeded _ ->
+      case Risk.WritesBlocked _, Risk.NoRemoteStandby _, Risk.Unprotected _, Risk.LagExceeded _ ->
           Groups.concerned(cluster.agreed(), group, cluster.heard()).stream()
               .filter(peer -> !cluster.agreed().group(group).isHeldBy(peer.id()))
               .map(peer -> peer.card().name().text())

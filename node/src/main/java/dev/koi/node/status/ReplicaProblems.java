@@ -50,6 +50,14 @@ public final class ReplicaProblems {
                   .formatted(group, r.following(), r.needed()),
               null,
               restore);
+      case Risk.NoRemoteStandby r ->
+          Problem.of(
+              ProblemKind.WRITES_BLOCKED,
+              "Writes to %s wait for a standby outside zone %s, because of `other_zone require`"
+                  .formatted(group, r.zone()),
+              null,
+              "bring a standby in another zone back; to accept writes that are in one zone only,"
+                  + " set `other_zone prefer` in the service");
       case Risk.Unprotected r ->
           Problem.of(
               ProblemKind.WRITES_UNPROTECTED,

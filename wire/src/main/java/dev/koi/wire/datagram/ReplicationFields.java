@@ -3,6 +3,7 @@ package dev.koi.wire.datagram;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.replication.LagLimit;
+import dev.koi.core.replication.OtherZone;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaFacts;
@@ -114,6 +115,8 @@ public final class ReplicationFields {
             .setState(state(report.state()))
             .setLineage(report.lineage().number())
             .setNeverAcknowledges(!report.policy().mayAcknowledge())
+            .setRequiresOtherZone(report.policy().otherZone() == OtherZone.REQUIRE)
+            .setIgnoresZones(report.policy().otherZone() == OtherZone.OFF)
             .setWiped(report.wiped());
     Long maxLag = report.policy().maxLag();
     if (maxLag != null) {
@@ -162,7 +165,8 @@ public final class ReplicationFields {
             p.getBlocks(),
             p.getHasSyncScript(),
             !p.getNeverAcknowledges(),
-            p.hasMaxLag() ? Long.valueOf(p.getMaxLag()) : null),
+            p.hasMaxLag() ? Long.valueOf(p.getMaxLag()) : null,
+            otherZone(p)),
         state(p.getState()),
         new Epoch(p.getLineage()),
         p.hasPosition() ? position(p.getPosition()) : null,
@@ -180,6 +184,13 @@ public final class ReplicationFields {
         p.hasLag() ? Long.valueOf(p.getLag()) : null,
         p.hasLagSeconds() ? Long.valueOf(p.getLagSeconds()) : null,
         p.hasFacts() ? facts(p.getFacts()) : ReplicaFacts.NONE);
+  }
+
+  private static OtherZone otherZone(ReplicationProto.ReplicaReport p) {
+    if (p.getRequiresOtherZone()) {
+      return OtherZone.REQUIRE;
+    }
+    return p.getIgnoresZones() ? OtherZone.OFF : OtherZone.PREFER;
   }
 
   private static ReplicationProto.ReplicaFacts facts(ReplicaFacts facts) {
