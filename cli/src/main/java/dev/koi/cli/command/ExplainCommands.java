@@ -35,6 +35,9 @@ final class ExplainCommands {
 
   private static final OptionDefinition KILL =
       OptionDefinition.of("--kill", List.of("NODE"), "This node loses its power.");
+  private static final OptionDefinition KILL_ZONE =
+      OptionDefinition.of(
+          "--kill-zone", List.of("ZONE"), "All nodes of this zone lose their power.");
   private static final OptionDefinition DRAIN =
       OptionDefinition.of("--drain", List.of("NODE"), "This node is drained.");
   private static final OptionDefinition MOVE =
@@ -81,7 +84,7 @@ final class ExplainCommands {
                 "koi failovers",
                 "koi failovers 1  # what happened last"),
         query(Command.SIMULATE)
-            .options(ALL, KILL, CHECK, DRAIN, MOVE, MAINTENANCE)
+            .options(ALL, KILL, KILL_ZONE, CHECK, DRAIN, MOVE, MAINTENANCE)
             .group("With --maintenance: of this group.")
             .options(SharedOptions.NODE.describedAs("With --maintenance: of this node."))
             .options(
@@ -99,6 +102,7 @@ final class ExplainCommands {
                 "koi simulate --all",
                 "koi simulate --kill a",
                 "koi simulate --kill a --check  # before a reboot",
+                "koi simulate --kill-zone east",
                 "koi simulate --drain b",
                 "koi simulate --move db c"));
   }
@@ -131,9 +135,10 @@ final class ExplainCommands {
 
   private static @Nullable String checkSimulation(Invocation line) {
     Options options = line.options();
-    if (Stream.of(ALL, KILL, DRAIN, MOVE, MAINTENANCE).filter(options::has).count() != 1
+    if (Stream.of(ALL, KILL, KILL_ZONE, DRAIN, MOVE, MAINTENANCE).filter(options::has).count() != 1
         || options.values(MOVE).size() > 2) {
-      return "needs one of --kill NODE, --drain NODE, --move GROUP NODE, --maintenance and --all";
+      return "needs one of --kill NODE, --kill-zone ZONE, --drain NODE, --move GROUP NODE,"
+          + " --maintenance and --all";
     }
     if (options.has(CHECK) && !options.has(KILL)) {
       return "takes --check only with --kill NODE";
@@ -185,6 +190,10 @@ final class ExplainCommands {
     }
     if (options.has(KILL)) {
       return simulation(line, ExplainRequest.KILL, options.values(KILL).getLast(), null);
+    }
+    if (options.has(KILL_ZONE)) {
+      return line.zoneRequest(
+          options.values(KILL_ZONE).getLast(), new ExplainRequest(null, ExplainRequest.KILL));
     }
     if (options.has(DRAIN)) {
       return simulation(line, ExplainRequest.DRAIN, options.values(DRAIN).getLast(), null);

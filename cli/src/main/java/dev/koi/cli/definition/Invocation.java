@@ -107,6 +107,20 @@ public record Invocation(CommandDefinition definition, List<String> words, Optio
       @Nullable String group,
       @Nullable Boolean on,
       @Nullable ExplainRequest explain) {
+    return request(node, group, on, explain, null);
+  }
+
+  /** The request about a zone, with this line's options. */
+  public Request zoneRequest(String zone, @Nullable ExplainRequest explain) {
+    return request(node(), null, null, explain, zone);
+  }
+
+  private Request request(
+      @Nullable String node,
+      @Nullable String group,
+      @Nullable Boolean on,
+      @Nullable ExplainRequest explain,
+      @Nullable String zone) {
     return new Request(
         Request.VERSION,
         command(),
@@ -125,7 +139,8 @@ public record Invocation(CommandDefinition definition, List<String> words, Optio
         /* page= */ null,
         options.acceptDataLoss,
         /* argument= */ null,
-        explain);
+        explain,
+        zone);
   }
 
   /** For a word that the command has no place for. */

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -58,20 +59,27 @@ public final class Forecast {
   }
 
   /**
-   * The node falls silent, and its leases run out. The outcomes are those of the groups that it
-   * holds.
+   * The nodes fall silent together, and their leases run out. The outcomes are those of the groups
+   * that they hold.
    */
-  public static Forecast ofLoss(Situation at, NodeId node) {
-    return ofLoss(at, node, null);
+  public static Forecast ofLoss(Situation at, Set<NodeId> nodes) {
+    return ofLoss(at, nodes, false);
   }
 
-  private static Forecast ofLoss(Situation at, NodeId node, @Nullable Peer caughtUpWith) {
-    List<GroupName> held = heldBy(at, node);
+  private static Forecast ofLoss(Situation at, Set<NodeId> nodes, boolean caughtUp) {
+    List<GroupName> held =
+        nodes.stream().flatMap(node -> heldBy(at, node).stream()).sorted().toList();
     Forecast forecast = new Forecast(afterLeaseWait(at, held));
-    forecast.hear(at.heard().unmuted(at.now()).silenced(node, at.now(), at.settings().patience()));
+    Heard left = at.heard().unmuted(at.now());
+    for (NodeId node : nodes) {
+      left = left.silenced(node, at.now(), at.settings().patience());
+    }
+    forecast.hear(left);
     for (GroupName name : held) {
       GroupState group = at.agreed().group(name);
       if (!at.agreed().maintenance(name) && (group.fencing() || Elector.isEndedByTime(at, name))) {
+        Holder holder = group.holder();
+        Peer caughtUpWith = caughtUp && holder != null ? at.heard().peer(holder.node()) : null;
         ReplicaReport master =
             caughtUpWith == null ? null : GroupReplicas.report(caughtUpWith, name);
         forecast.release(name, new Proof.Fenced(), master == null ? null : master.position());
@@ -85,8 +93,8 @@ public final class Forecast {
    * positions at different times, so under load the reported ones would give another answer each
    * second.
    */
-  public static Forecast ofLossWithoutLag(Situation at, NodeId node) {
-    return ofLoss(at, node, at.heard().peer(node));
+  public static Forecast ofLossWithoutLag(Situation at, Set<NodeId> nodes) {
+    return ofLoss(at, nodes, true);
   }
 
   /** The configured waits are over, and nobody answers for the addresses of the lost groups. */

@@ -134,7 +134,7 @@ public final class GroupReplicas {
     return new Replica(peer.id(), peer.card().name());
   }
 
-  static @Nullable ReplicaReport report(Peer peer, GroupName name) {
+  public static @Nullable ReplicaReport report(Peer peer, GroupName name) {
     GroupReport group = peer.card().runner() ? peer.group(name) : null;
     return group == null ? null : group.replica();
   }

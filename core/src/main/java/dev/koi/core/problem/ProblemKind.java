@@ -34,6 +34,11 @@ public enum ProblemKind {
       "If the master failed now, the failover would wait for an obstacle or for `koi"
           + " confirm-dead`.",
       "Do not stop the master. `koi why GROUP` names the obstacle."),
+  NO_STANDBY_IN_OTHER_ZONE(
+      WARNING,
+      "No node outside the master's zone could take the group over.",
+      "Bring a node in another zone back, undrain it, or add one. If the group is meant for one"
+          + " zone, list only nodes of that zone in its `runners`."),
   DEMOTION_UNCONFIRMED(
       WARNING,
       "A service may still be promoted on the node, so koi promotes no other node.",
@@ -94,6 +99,10 @@ public enum ProblemKind {
       NOTICE,
       "The node takes no group, because it was drained.",
       "Run `koi undrain NODE` when it may take groups again."),
+  ZONE_NOT_SET(
+      WARNING,
+      "Zones are in use and a node has none, so koi cannot tell what the loss of a zone would do.",
+      "Run `koi config set node.zone NAME` and `koi reconfigure` on that node."),
   NODE_IN_MAINTENANCE(
       NOTICE,
       "No script runs on the node, and its groups do not fail over.",
@@ -160,6 +169,10 @@ public enum ProblemKind {
       "The quorum would not survive the loss of one machine.",
       "Run three electors, of which one may be a witness. For two machines, set"
           + " `cluster.tiebreak`."),
+  QUORUM_NEEDS_ZONE(
+      WARNING,
+      "One zone has so many voters that its loss would end the quorum, and stop every master.",
+      "Place the voters so that no zone has half of them. Two zones need a witness in a third."),
   QUORUM_TOO_SMALL(
       WARNING,
       "The quorum is no majority, so a network partition can produce two masters.",
@@ -424,6 +437,12 @@ public enum ProblemKind {
       "Acknowledged writes are on fewer standbys than `sync_replicas`. With none, no"
           + " failover is possible.",
       "Bring a standby back, or wait until it has caught up."),
+  WRITES_IN_ONE_ZONE(
+      WARNING,
+      "Acknowledged writes may be in the master's zone alone, so a failover would wait after its"
+          + " loss. With `other_zone off` this is a notice.",
+      "Wait until a standby in another zone has caught up. For Redis, raise `sync_replicas` and"
+          + " the number that clients give to `WAIT`."),
   REPLICA_UNUSABLE(
       WARNING,
       "A standby's replica does not follow the master, or has not caught up.",

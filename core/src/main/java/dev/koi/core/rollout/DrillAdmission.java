@@ -206,7 +206,7 @@ public final class DrillAdmission {
             at.now());
     List<GroupName> stopped =
         new LossForecast(facts, at, Duration.ZERO, _ -> List.of())
-            .ofNode(peer, new LossForecast.Survivor(false, _ -> false))
+            .ofNodes(List.of(peer), new LossForecast.Survivor(false, _ -> false))
             .groups(Loss.Service.STOPS);
     return stopped.isEmpty()
         ? null
@@ -244,7 +244,7 @@ public final class DrillAdmission {
     }
     String why = dataObstacle();
     if (why == null
-        && !(Forecast.ofLossWithoutLag(at, master.id()).outcomes().get(group)
+        && !(Forecast.ofLossWithoutLag(at, Set.of(master.id())).outcomes().get(group)
             instanceof Forecast.Granted)) {
       why =
           "%s would get no new master; see `koi simulate --kill %s`"

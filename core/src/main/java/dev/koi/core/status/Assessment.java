@@ -17,9 +17,12 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
+import dev.koi.core.name.ZoneName;
 import dev.koi.core.pair.PairGroups;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.ElectorReason.Obstacle;
+import dev.koi.core.replication.OtherZone;
+import dev.koi.core.replication.ReplicationPolicy;
 import dev.koi.core.replication.Risk;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
@@ -37,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param causes what stands between the cluster and OK, apart from quorum, maintenance and missing
  *     masters
  * @param notices causes that count only from {@link FeatureLevel#DERIVED_VERDICT} on, because an
- *     upgrade waits for OK after each node
+ *     upgrade waits for OK after each node, and those about zones that do not count
  */
 public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
 
@@ -112,6 +115,27 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
 
     /** The group has standbys, and none of them could take it over. */
     record NoStandby(GroupName group, SortedMap<NodeId, Fitness> standbys) implements Cause {}
+
+    /** Nodes have labels, which count only from {@link FeatureLevel#ZONES} on. */
+    record ZonesInactive() implements Cause {}
+
+    /** Zones are in use, and nobody knows with which of them these nodes would be lost. */
+    record ZoneNotSet(List<NodeName> nodes) implements Cause {}
+
+    /** The quorum would be lost with these voters of one zone, out of {@code known} in all. */
+    record QuorumNeedsZone(ZoneName zone, List<NodeName> voters, int known) implements Cause {}
+
+    /** None of the group's standbys outside its master's zone could take it over. */
+    record NoStandbyOutside(ZoneName zone, GroupName group, List<NodeName> standbys)
+        implements Cause {}
+
+    /**
+     * The master's zone may have the only copies of an acknowledged write.
+     *
+     * @param replicas how many nodes of the zone have the group
+     */
+    record WritesInOneZone(ZoneName zone, GroupName group, ReplicationPolicy policy, int replicas)
+        implements Cause {}
   }
 
   /**
@@ -147,6 +171,21 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
       return heard - (counts ? 1 : 0) - Math.max(1, needed);
     }
 
+    /** The same after several nodes. A tiebreak makes up for one elector at most. */
+    public int spareWithout(Set<NodeId> nodes, Situation at) {
+      List<Peer> lost =
+          at.heard().electors().stream().filter(peer -> nodes.contains(peer.id())).toList();
+      if (lost.size() == 1) {
+        return spareWithout(lost.getFirst().id(), at);
+      }
+      long counted =
+          lost.stream()
+              .filter(peer -> voting.contains(peer.id()))
+              .filter(peer -> peer.isFresh(at.now(), at.settings().patience()))
+              .count();
+      return heard - (int) counted - Math.max(1, needed);
+    }
+
     /** Whether the loss of any elector would end the quorum. */
     boolean areAllNeeded() {
       return known == needed;
@@ -176,12 +215,17 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
 
   public static Assessment of(Facts facts) {
     List<Cause> causes = causes(facts);
-    List<Cause> notices = List.of();
-    if (facts.agreed().level() < FeatureLevel.DERIVED_VERDICT) {
-      notices = causes.stream().filter(cause -> wasOk(cause, facts.agreed())).toList();
-      causes.removeAll(notices);
-    }
+    List<Cause> notices = causes.stream().filter(cause -> isNotice(cause, facts.agreed())).toList();
+    causes.removeAll(notices);
     return new Assessment(level(facts, causes), causes, notices);
+  }
+
+  private static boolean isNotice(Cause cause, Agreed agreed) {
+    if (cause instanceof Cause.WritesInOneZone writes) {
+      return writes.policy().otherZone() == OtherZone.OFF;
+    }
+    return cause instanceof Cause.ZonesInactive
+        || (agreed.level() < FeatureLevel.DERIVED_VERDICT && wasOk(cause, agreed));
   }
 
   /** Whether the releases up to feature level 3 said OK despite it. */

@@ -8,10 +8,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the loss of one node, or of the gateway, would do to the services.
+ * What the loss of one node, one zone or the gateway would do to the services.
  *
  * @param effects of the groups that would notice it
- * @param unprotected the groups whose acknowledged writes may be on that node alone, without a
+ * @param unprotected the groups whose acknowledged writes may be on the lost nodes alone, without a
  *     limit
  * @param maxLags the groups whose failover may lose writes, each with its limit
  */

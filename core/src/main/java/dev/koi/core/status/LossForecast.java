@@ -21,12 +21,14 @@ import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.Risk;
+import dev.koi.core.replication.ZoneStandbys;
 import dev.koi.core.status.Assessment.Cause;
 import dev.koi.core.status.Loss.Control;
 import dev.koi.core.status.Loss.Effect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -34,8 +36,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the {@link Forecast} of a single loss into what clients would see. {@link SingleLosses}
- * compares the same forecast with what the user chose.
+ * Turns the {@link Forecast} of the loss of a node or zone into what clients would see. {@link
+ * SingleLosses} compares the same forecast with what the user chose.
  */
 public final class LossForecast {
 
@@ -77,21 +79,23 @@ public final class LossForecast {
     }
   }
 
-  /** Whether the other nodes could still decide without this one. */
-  public Control control(Peer lost, boolean cannotFence) {
+  /** Whether the other nodes could still decide without these. */
+  public Control control(List<Peer> nodes, boolean cannotFence) {
     Assessment.Electors electors = facts.electors();
-    if (cannotFence && electors.voting().contains(lost.id())) {
-      return isLeader(lost) ? Control.NO_QUORUM : Control.NO_COMMITS;
+    Set<NodeId> lost = Zone.ids(nodes);
+    if (cannotFence && lost.stream().anyMatch(electors.voting()::contains)) {
+      return includesLeader(lost) ? Control.NO_QUORUM : Control.NO_COMMITS;
     }
-    return lost.card().elector() && electors.spareWithout(lost.id(), at) < 0
+    return includesElector(nodes) && electors.spareWithout(lost, at) < 0
         ? Control.NO_QUORUM
         : Control.KEPT;
   }
 
-  /** The node loses its power. */
-  public Loss ofNode(Peer lost, Survivor survivor) {
-    Control control = control(lost, survivor.cannotFence());
-    Forecast forecast = Forecast.ofLossWithoutLag(at, lost.id());
+  /** The nodes lose their power together. */
+  public Loss ofNodes(List<Peer> nodes, Survivor survivor) {
+    Control control = control(nodes, survivor.cannotFence());
+    Set<NodeId> lost = Zone.ids(nodes);
+    Forecast forecast = Forecast.ofLossWithoutLag(at, lost);
     SortedMap<GroupName, Effect> effects = new TreeMap<>(withoutMaster);
     List<GroupName> unprotected = new ArrayList<>();
     SortedMap<GroupName, Long> maxLags = new TreeMap<>();
@@ -102,19 +106,19 @@ public final class LossForecast {
         continue;
       }
       Effect effect;
-      if (state.isHeldBy(lost.id())) {
-        effect = ofMaster(group, holder, control, forecast);
+      if (lost.contains(holder.node())) {
+        effect = ofMaster(group, holder, lost, control, forecast);
         ReplicaSet set = state.replicas();
         LagLimit limit = set == null ? null : set.lagLimit();
         if (limit != null && !has(group, at, Risk.LagExceeded.class)) {
           maxLags.put(group, limit.max());
-        } else if (set != null && set.required() == 0) {
+        } else if (set != null && set.required() <= standbysAmong(lost, set)) {
           unprotected.add(group);
         }
       } else {
-        effect = ofBystander(group, holder, lost, control, forecast);
+        effect = ofBystander(group, holder, nodes, control, forecast);
       }
-      if (lost.card().elector() && survivor.needsPeer().test(group) && !staysPut(group, lost)) {
+      if (includesElector(nodes) && survivor.needsPeer().test(group) && !staysPut(group, lost)) {
         effect = Effect.NEEDS_PEER;
       }
       if (effect != null) {
@@ -157,7 +161,14 @@ public final class LossForecast {
     return causes;
   }
 
-  private Effect ofMaster(GroupName group, Holder holder, Control control, Forecast forecast) {
+  private static long standbysAmong(Set<NodeId> lost, ReplicaSet set) {
+    return set.members().stream()
+        .filter(member -> !member.equals(set.master()) && lost.contains(member.id()))
+        .count();
+  }
+
+  private Effect ofMaster(
+      GroupName group, Holder holder, Set<NodeId> lost, Control control, Forecast forecast) {
     if (control != Control.KEPT) {
       return control == Control.NO_QUORUM ? Effect.NO_QUORUM : Effect.NO_GRANT;
     }
@@ -165,48 +176,49 @@ public final class LossForecast {
     if (outcome instanceof Forecast.Vacant(Obstacle obstacle)) {
       return obstacle instanceof Obstacle.DataAtRisk ? Effect.AWAITS_DATA : Effect.NO_SUCCESSOR;
     }
-    if (!(outcome instanceof Forecast.Granted)) {
+    if (!(outcome instanceof Forecast.Granted granted)) {
       return Effect.PINNED;
     }
     if (has(group, at, Risk.LagExceeded.class)) {
       return Effect.AWAITS_DATA; // the forecast assumed standbys without lag
     }
-    if (blocksWithout(holder.node(), group)) {
+    if (blocksWithout(lost, group, granted.to())) {
       return Effect.WRITES_WAIT;
     }
-    if (mayGoToFailedNode(group, holder)) {
+    if (mayGoToFailedNode(group, lost)) {
       return Effect.FAILED_DRILL;
     }
-    return holder.timing().kind() == GroupClass.FENCE || isFencedPair(holder.node())
+    return holder.timing().kind() == GroupClass.FENCE || isFencedPair(lost)
         ? Effect.AWAITS_FENCE
         : Effect.FAILS_OVER;
   }
 
   /** The elector knows nothing of drills, so it may choose any node that is not drained. */
-  private boolean mayGoToFailedNode(GroupName group, Holder holder) {
+  private boolean mayGoToFailedNode(GroupName group, Set<NodeId> lost) {
     return failedDrills.apply(group).stream()
         .flatMap(name -> at.heard().called(name).stream())
         .map(Peer::id)
-        .anyMatch(id -> !id.equals(holder.node()) && !agreed.spec().drained().contains(id));
+        .anyMatch(id -> !lost.contains(id) && !agreed.spec().drained().contains(id));
   }
 
   /** Of a group whose master is on another node; null if it would notice nothing. */
   private @Nullable Effect ofBystander(
-      GroupName group, Holder holder, Peer lost, Control control, Forecast forecast) {
+      GroupName group, Holder holder, List<Peer> nodes, Control control, Forecast forecast) {
+    Set<NodeId> lost = Zone.ids(nodes);
     if (control == Control.NO_QUORUM && !staysPut(group, lost)) {
       return Effect.NO_QUORUM;
     }
     boolean writesStall =
-        lost.group(group) != null
+        nodes.stream().anyMatch(node -> node.group(group) != null)
             && (has(group, forecast.after(), Risk.WritesBlocked.class)
                 || has(group, forecast.after(), Risk.NoRemoteStandby.class));
     // The replica set adapts only by a commit, and not in maintenance.
     boolean adapts = control == Control.KEPT && !agreed.maintenance(group);
-    if (writesStall && (!adapts || blocksWithout(lost.id(), group))) {
+    if (writesStall && (!adapts || blocksWithout(lost, group, holder.node()))) {
       return Effect.WRITES_WAIT;
     }
-    if (isLeader(lost) && !staysPut(group, lost) && !hasGateway()) {
-      if (isFencedPair(lost.id())) {
+    if (includesLeader(lost) && !staysPut(group, lost) && !hasGateway()) {
+      if (isFencedPair(lost)) {
         return Effect.AWAITS_FENCE;
       }
       if (Outage.of(holder.timing(), election).isLeaderMissed(holder.timing())) {
@@ -216,8 +228,10 @@ public final class LossForecast {
     return writesStall ? Effect.WRITES_PAUSE : null;
   }
 
-  /** With {@code without_standbys block}: whether too few standbys would be left for a write. */
-  private boolean blocksWithout(NodeId lost, GroupName group) {
+  /**
+   * Whether writes block without enough standbys, and {@code next} would have too few as master.
+   */
+  private boolean blocksWithout(Set<NodeId> lost, GroupName group, NodeId next) {
     ReplicaSet set = agreed.group(group).replicas();
     Peer master = set == null ? null : at.heard().peer(set.master().id());
     GroupReport report = master == null ? null : master.group(group);
@@ -225,13 +239,23 @@ public final class LossForecast {
     if (set == null || replica == null || !replica.policy().blocks()) {
       return false;
     }
+    GroupReplicas replicas = GroupReplicas.of(group, at);
+    Peer successor = at.heard().peer(next);
+    ZoneStandbys zones =
+        replicas == null || successor == null
+            ? null
+            : ZoneStandbys.of(GroupReplicas.replica(successor), replicas.heard());
+    if (zones != null) {
+      return !zones.sufficeWithout(
+          lost, set.epoch()); // it may name standbys that are not named now
+    }
     long others =
         set.sync().standbys().stream()
-            .filter(standby -> !standby.id().equals(lost))
+            .filter(standby -> !lost.contains(standby.id()))
             .filter(standby -> !isUnusable(group, standby))
             .count();
     // One of them replaces a lost master.
-    return others - (set.master().id().equals(lost) ? 1 : 0) < replica.policy().syncReplicas();
+    return others - (lost.contains(set.master().id()) ? 1 : 0) < replica.policy().syncReplicas();
   }
 
   private boolean isUnusable(GroupName group, Replica standby) {
@@ -241,8 +265,8 @@ public final class LossForecast {
   }
 
   /** A master in maintenance needs no lease (SAFETY M2). */
-  private boolean staysPut(GroupName group, Peer lost) {
-    return agreed.maintenance(group) && !agreed.group(group).isHeldBy(lost.id());
+  private boolean staysPut(GroupName group, Set<NodeId> lost) {
+    return agreed.maintenance(group) && lost.stream().noneMatch(agreed.group(group)::isHeldBy);
   }
 
   private static boolean has(GroupName group, Situation situation, Class<? extends Risk> kind) {
@@ -254,13 +278,17 @@ public final class LossForecast {
     return replicas == null ? List.of() : replicas.risks();
   }
 
-  private boolean isLeader(Peer peer) {
-    return peer.id().equals(at.settings().self());
+  private boolean includesLeader(Set<NodeId> lost) {
+    return lost.contains(at.settings().self());
   }
 
-  private boolean isFencedPair(NodeId lost) {
+  private static boolean includesElector(List<Peer> nodes) {
+    return nodes.stream().anyMatch(node -> node.card().elector());
+  }
+
+  private boolean isFencedPair(Set<NodeId> lost) {
     return facts.electors().tiebreak() == Tiebreak.FENCE
-        && facts.electors().voting().contains(lost);
+        && lost.stream().anyMatch(facts.electors().voting()::contains);
   }
 
   private boolean hasGateway() {

@@ -17,6 +17,7 @@ import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.status.Assessment.Cause;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -31,6 +32,7 @@ final class SingleLosses {
   private final Situation at;
   private final Agreed agreed;
   private final List<Cause> causes = new ArrayList<>();
+  private final List<GroupName> movable = new ArrayList<>();
 
   private SingleLosses(Assessment.Facts facts, Situation at) {
     this.facts = facts;
@@ -47,6 +49,7 @@ final class SingleLosses {
         losses.causes.add(new Cause.QuorumNeedsNode(elector));
       }
     }
+    losses.causes.addAll(ZoneLosses.of(facts, at, losses.movable));
     return losses.causes;
   }
 
@@ -73,13 +76,14 @@ final class SingleLosses {
   }
 
   private void loseMaster(NodeId master, List<GroupName> groups) {
-    Forecast forecast = Forecast.ofLossWithoutLag(at, master);
+    Forecast forecast = Forecast.ofLossWithoutLag(at, Set.of(master));
     for (GroupName group : groups) {
       Forecast.Outcome outcome = forecast.outcomes().get(group);
       if (outcome instanceof Forecast.Granted && !endsQuorum(master)) {
+        movable.add(group);
         continue;
       }
-      SortedMap<NodeId, Fitness> standbys = standbys(group, master);
+      SortedMap<NodeId, Fitness> standbys = standbys(facts, at, group, Set.of(master));
       if (standbys.keySet().stream().allMatch(node -> isSetAside(agreed, group, node))) {
         findAbsentStandbys(group, master);
       } else if (endsQuorum(master)) {
@@ -110,7 +114,9 @@ final class SingleLosses {
   }
 
   /** The other nodes that are meant to take the group, each with what the elector thinks of it. */
-  private SortedMap<NodeId, Fitness> standbys(GroupName group, NodeId master) {
+  static SortedMap<NodeId, Fitness> standbys(
+      Assessment.Facts facts, Situation at, GroupName group, Set<NodeId> lost) {
+    Agreed agreed = facts.agreed();
     Candidates candidates = new Candidates(at);
     SortedMap<NodeId, Fitness> standbys = new TreeMap<>();
     for (Peer peer : Groups.concerned(agreed, group, facts.heard())) {
@@ -119,7 +125,7 @@ final class SingleLosses {
       // A package is run only where it was asked for.
       boolean notRun =
           Groups.isRunByCommand(agreed, group) && agreed.spec().wish(group, peer.id()).stopped();
-      if (!peer.id().equals(master)
+      if (!lost.contains(peer.id())
           && !excluded
           && !notRun
           && !facts.replaced().contains(peer.id())) {

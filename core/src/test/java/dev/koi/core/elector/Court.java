@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +129,8 @@ final class Court {
       case "maintenance" -> commit(new Change.Maintained(!more.equals("off")));
       case "show" -> show();
       case "without" -> {
-        Forecast.Outcome outcome = Forecast.ofLoss(situation(term), Cast.node(more)).outcomes().get(DEFAULT);
+        Forecast.Outcome outcome =
+            Forecast.ofLoss(situation(term), Set.of(Cast.node(more))).outcomes().get(DEFAULT);
         said.add(outcome instanceof Forecast.Granted to ? "" + heard.nameOf(to.to(), agreed) : "" + outcome);
       }
       default -> {

@@ -11,6 +11,7 @@ import dev.koi.core.name.Cast;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,7 +34,7 @@ class ForecastTest {
   void theLossOfAMaster(String before, String outcome) {
     GroupCluster cluster = cluster("graceful").run(before.split(", ", -1)).run("+20");
 
-    Forecast forecast = Forecast.ofLoss(cluster.situation(), node("a"));
+    Forecast forecast = Forecast.ofLoss(cluster.situation(), Set.of(node("a")));
 
     assertThat(forecast.outcomes()).containsOnlyKeys(DB);
     assertThat(outcome(forecast)).isEqualTo(outcome);
@@ -47,11 +48,11 @@ class ForecastTest {
     GroupCluster cluster = cluster("fence");
     Epoch epoch = cluster.agreed.group(DB).epoch();
     cluster.commit(new Change.Fencing(DB, epoch, Cast.run("a")));
-    assertThat(outcome(Forecast.ofLoss(cluster.situation(), node("a")))).isEqualTo("c");
+    assertThat(outcome(Forecast.ofLoss(cluster.situation(), Set.of(node("a"))))).isEqualTo("c");
 
     cluster = cluster("graceful");
     cluster.commit(new Change.Unconfirmed(DB, epoch, Cast.run("a")));
-    assertThat(outcome(Forecast.ofLoss(cluster.situation(), node("a")))).isEqualTo("kept");
+    assertThat(outcome(Forecast.ofLoss(cluster.situation(), Set.of(node("a"))))).isEqualTo("kept");
     assertThat(outcome(order(cluster.situation(), "move b"))).isEqualTo("kept");
   }
 
@@ -103,7 +104,7 @@ class ForecastTest {
   void theLossOfAReplicatedMaster(String before, String outcome) {
     ReplicatedCluster cluster = replicated(before + ", +50");
 
-    Forecast forecast = Forecast.ofLoss(cluster.situation(), node("a"));
+    Forecast forecast = Forecast.ofLoss(cluster.situation(), Set.of(node("a")));
     play(cluster, "a down, +1500");
 
     assertThat(outcome(forecast)).isEqualTo(outcome);

@@ -62,7 +62,7 @@ class ReplicatedLossTest {
 
     Loss loss =
         new LossForecast(facts, at, Duration.ZERO, _ -> List.of())
-            .ofNode(peer, new LossForecast.Survivor(false, _ -> false));
+            .ofNodes(List.of(peer), new LossForecast.Survivor(false, _ -> false));
 
     assertThat(loss.effects().values()).hasToString(effects);
     String limited = loss.maxLags().isEmpty() ? "none" : loss.maxLags().values().toString();

@@ -17,6 +17,7 @@ import dev.koi.core.status.Assessment.Cause;
 import dev.koi.core.status.Loss;
 import dev.koi.core.status.Loss.Effect;
 import dev.koi.core.status.LossForecast;
+import dev.koi.core.status.Zone;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.GroupNames;
 import dev.koi.node.status.PairProblems;
@@ -66,17 +67,18 @@ final class LossViews {
     this.rollingOut = rollingOut;
   }
 
-  Loss.Control control(Peer lost) {
+  Loss.Control control(List<Peer> lost) {
     return forecast.control(lost, cannotFence(lost));
   }
 
-  /** Each node by name, and then the gateway. */
+  /** Each node by name, each zone, and then the gateway. */
   SimulationView all() {
     List<LossView> losses = new ArrayList<>();
     facts.heard().peers().values().stream()
         .filter(peer -> !facts.replaced().contains(peer.id()))
         .sorted(Comparator.comparing(peer -> peer.card().name().text()))
         .forEach(peer -> losses.add(of(peer)));
+    Zone.all(facts.heard(), facts.replaced()).forEach(zone -> losses.add(of(zone)));
     String gateway = cluster.self().configuration().cluster().gateway();
     if (gateway != null) {
       losses.add(view(gateway, LossView.GATEWAY, forecast.ofGateway()));
@@ -87,14 +89,19 @@ final class LossViews {
 
   LossView of(Peer lost) {
     String kind = lost.card().elector() && !lost.card().runner() ? LossView.WITNESS : LossView.NODE;
-    return view(lost.card().name().text(), kind, loss(lost));
+    return view(lost.card().name().text(), kind, loss(List.of(lost)));
+  }
+
+  LossView of(Zone lost) {
+    return view(lost.name().text(), LossView.ZONE, loss(lost.nodes()));
   }
 
   /** A failover is no obstacle, because a node that shuts down hands its groups over. */
   SimulationView.Reboot reboot(Peer node) {
-    Loss loss = loss(node);
-    List<String> obstacles = sentences(loss, effect -> effect.service() == Loss.Service.STOPS);
-    obstacles.addAll(writes(loss));
+    Loss loss = loss(List.of(node));
+    List<String> obstacles =
+        sentences(loss, false, effect -> effect.service() == Loss.Service.STOPS);
+    obstacles.addAll(writes(loss, false));
     forecast.troubleBeside(node).stream().map(this::text).distinct().forEach(obstacles::add);
     failedDrills.forEach(
         (group, failed) ->
@@ -109,13 +116,19 @@ final class LossViews {
     return new SimulationView.Reboot(obstacles.isEmpty(), obstacles);
   }
 
-  private Loss loss(Peer lost) {
-    return forecast.ofNode(
-        lost, new LossForecast.Survivor(cannotFence(lost), pair.needsPeer(lost.id(), facts.now())));
+  private Loss loss(List<Peer> lost) {
+    Predicate<GroupName> needsPeer =
+        lost.stream()
+            .filter(peer -> peer.card().elector())
+            .map(peer -> pair.needsPeer(peer.id(), facts.now()))
+            .reduce(_ -> false, Predicate::or);
+    return forecast.ofNodes(lost, new LossForecast.Survivor(cannotFence(lost), needsPeer));
   }
 
-  private boolean cannotFence(Peer lost) {
-    return !pair.whyNotFenced(lost.card().name(), facts.now()).isEmpty();
+  private boolean cannotFence(List<Peer> lost) {
+    return lost.stream()
+        .filter(peer -> facts.electors().voting().contains(peer.id()))
+        .anyMatch(peer -> !pair.whyNotFenced(peer.card().name(), facts.now()).isEmpty());
   }
 
   private static String summary(List<LossView> losses) {
@@ -131,15 +144,19 @@ final class LossViews {
   }
 
   private static List<String> names(List<LossView> losses, Predicate<LossView> which) {
-    return losses.stream().filter(which).map(LossView::lost).toList();
+    return losses.stream()
+        .filter(which)
+        .map(loss -> loss.kind().equals(LossView.ZONE) ? "zone " + loss.lost() : loss.lost())
+        .toList();
   }
 
   private LossView view(String name, String kind, Loss loss) {
     List<ExpectedOutage> outages =
         loss.groups(Loss.Service.INTERRUPTED).stream().map(group -> outage(group, loss)).toList();
     Long maxLag = loss.maxLags().values().stream().max(Long::compare).orElse(null);
-    List<String> why = sentences(loss, _ -> true);
-    why.addAll(writes(loss));
+    boolean zone = kind.equals(LossView.ZONE);
+    List<String> why = sentences(loss, zone, _ -> true);
+    why.addAll(writes(loss, zone));
     return new LossView(
         name,
         kind,
@@ -167,7 +184,7 @@ final class LossViews {
   }
 
   /** One sentence for all groups with the same effect. */
-  private static List<String> sentences(Loss loss, Predicate<Effect> which) {
+  private static List<String> sentences(Loss loss, boolean zone, Predicate<Effect> which) {
     Map<Effect, List<GroupName>> byEffect = new LinkedHashMap<>();
     loss.effects()
         .forEach(
@@ -176,7 +193,7 @@ final class LossViews {
     byEffect.forEach(
         (effect, groups) -> {
           if (which.test(effect)) {
-            sentences.add(text(effect, GroupNames.list(groups)));
+            sentences.add(text(effect, GroupNames.list(groups), zone));
           }
         });
     if (loss.control() == Loss.Control.NO_COMMITS) {
@@ -188,11 +205,16 @@ final class LossViews {
     return sentences;
   }
 
-  private static String text(Effect effect, String groups) {
+  private static String text(Effect effect, String groups, boolean zone) {
     return switch (effect) {
-      case WRITES_PAUSE -> "Writes to " + groups + " would pause until koi drops this standby.";
+      case WRITES_PAUSE ->
+          "Writes to %s would pause until koi drops %s."
+              .formatted(groups, zone ? "its standbys" : "this standby");
       case FAILS_OVER -> groups + " would fail over.";
-      case AWAITS_FENCE -> groups + " would return after the fence.";
+      case AWAITS_FENCE ->
+          groups
+              + " would return after the fence"
+              + (zone ? ", unless the fence device is lost too." : ".");
       case MISSES_LEADER -> groups + " may be demoted while another leader is elected.";
       case WRITES_WAIT -> "Writes to " + groups + " would wait for a standby.";
       case NO_QUORUM -> groups + " would stop, because the quorum would be lost.";
@@ -207,11 +229,13 @@ final class LossViews {
     };
   }
 
-  private static List<String> writes(Loss loss) {
+  private static List<String> writes(Loss loss, boolean zone) {
     List<String> sentences = new ArrayList<>();
     if (!loss.unprotected().isEmpty()) {
       sentences.add(
-          "Writes to " + GroupNames.list(loss.unprotected()) + " may be on this node alone.");
+          "Writes to %s may be %s alone."
+              .formatted(
+                  GroupNames.list(loss.unprotected()), zone ? "in this zone" : "on this node"));
     }
     loss.maxLags().values().stream()
         .max(Long::compare)

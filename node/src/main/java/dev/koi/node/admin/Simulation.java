@@ -12,7 +12,6 @@ import dev.koi.core.lease.GroupClass;
 import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
-import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
 import dev.koi.core.problem.Finding;
 import dev.koi.core.reason.ElectorReason;
@@ -23,6 +22,7 @@ import dev.koi.core.replication.Risk;
 import dev.koi.core.status.Assessment;
 import dev.koi.core.status.Groups;
 import dev.koi.core.status.Loss;
+import dev.koi.core.status.Zone;
 import dev.koi.node.admin.order.Plan;
 import dev.koi.node.admin.order.Plans;
 import dev.koi.node.status.ClusterView;
@@ -30,6 +30,7 @@ import dev.koi.node.status.ElectorCount;
 import dev.koi.node.status.GroupNames;
 import dev.koi.node.status.PairProblems;
 import dev.koi.node.status.ReplicaProblems;
+import dev.koi.node.status.ZoneNames;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExplainRequest;
 import dev.koi.wire.api.LossView;
@@ -45,6 +46,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,11 +83,17 @@ final class Simulation {
     if (ExplainRequest.ALL.equals(action)) {
       return Response.simulate(losses.all());
     }
+    if (ExplainRequest.KILL.equals(action) && request.zone() != null) {
+      Zone zone = ZoneNames.find(cluster, request.zone(), at.now());
+      return zone == null
+          ? ZoneNames.unknown(cluster, request.zone(), at.now())
+          : view(kill("zone " + zone.name(), zone.nodes()), List.of(losses.of(zone)), null);
+    }
     if (ExplainRequest.KILL.equals(action)) {
       Peer peer = at.heard().named(Objects.requireNonNull(request.node())).orElse(null);
       return peer == null
           ? GroupNames.unknownNode(cluster, request)
-          : view(kill(peer), List.of(losses.of(peer)), losses.reboot(peer));
+          : view(kill(peer.card().name().text(), List.of(peer)), List.of(losses.of(peer)), losses.reboot(peer));
     }
     Request order =
         ExplainRequest.MAINTENANCE.equals(action)
@@ -106,21 +114,23 @@ final class Simulation {
   }
 
   /** Returns the summary. */
-  private String kill(Peer peer) {
-    NodeName name = peer.card().name();
+  private String kill(String name, List<Peer> nodes) {
+    Set<NodeId> lost = Zone.ids(nodes);
     Assessment.Electors electors = ElectorCount.of(cluster, at.now());
-    if (electors.voting().contains(peer.id())) {
-      warnings.addAll(pair.whyNotFenced(name, at.now()));
+    for (Peer peer : nodes) {
+      if (electors.voting().contains(peer.id())) {
+        warnings.addAll(pair.whyNotFenced(peer.card().name(), at.now()));
+      }
     }
-    Loss.Control control = losses.control(peer);
+    Loss.Control control = losses.control(nodes);
     if (control == Loss.Control.NO_COMMITS) {
-      return withoutCommits(peer);
+      return withoutCommits(name, lost);
     }
     if (control == Loss.Control.NO_QUORUM) {
       for (GroupName group : Groups.inUse(at.agreed(), at.heard())) {
         Holder holder = at.agreed().group(group).holder();
         if (holder != null) {
-          boolean stays = at.agreed().maintenance(group) && !holder.node().equals(peer.id());
+          boolean stays = at.agreed().maintenance(group) && !lost.contains(holder.node());
           String why =
               stays ? "it is in maintenance" : "no lease is renewed or granted without a quorum";
           moves.add(new Move(group.text(), masterOf(group), null, stays, why));
@@ -132,29 +142,29 @@ final class Simulation {
               : "The quorum would be lost until an elector returns.");
       return "If " + name + " failed, the cluster would lose its quorum: " + count() + ".";
     }
-    if (peer.card().elector() && electors.spareWithout(peer.id(), at) == 0) {
+    boolean elector = nodes.stream().anyMatch(peer -> peer.card().elector());
+    if (elector && electors.spareWithout(lost, at) == 0) {
       warnings.add("The quorum would hold, but not survive the loss of another elector.");
     }
-    if (cluster.storeTiebreak() == Tiebreak.FENCE && peer.card().elector()) {
+    if (cluster.storeTiebreak() == Tiebreak.FENCE && elector) {
       warnings.add("This assumes that " + name + " can be fenced.");
-      warnOfSurvivor(peer);
+      warnOfSurvivor(lost);
     }
-    if (peer.id().equals(cluster.self().id())) {
-      warnings.add(name + " is the leader, so another one would be elected first.");
+    if (lost.contains(cluster.self().id())) {
+      warnings.add(name(cluster.self().id()) + " is the leader, so another one would be elected first.");
     }
-    Forecast forecast = Forecast.ofLoss(at, peer.id());
+    Forecast forecast = Forecast.ofLoss(at, lost);
     forecast.outcomes().forEach((group, outcome) -> add(group, outcome, forecast.after(), true));
-    standbys(peer, forecast);
+    standbys(nodes, forecast);
     return "If " + name + " failed, " + count() + ".";
   }
 
   /** SAFETY P2, P3: the leader of a pair renews leases alone, but commits only after a fence. */
-  private String withoutCommits(Peer lost) {
-    NodeName name = lost.card().name();
+  private String withoutCommits(String name, Set<NodeId> lost) {
     for (GroupName group : Groups.inUse(at.agreed(), at.heard())) {
       GroupState state = at.agreed().group(group);
       if (state.holder() != null) {
-        boolean stays = !state.isHeldBy(lost.id());
+        boolean stays = !lost.contains(state.holder().node());
         String why = stays ? "the leader renews its lease" : "no grant can be committed";
         moves.add(new Move(group.text(), masterOf(group), null, stays, why));
         if (stays && state.replicas() != null && state.replicas().required() > 0) {
@@ -167,10 +177,10 @@ final class Simulation {
   }
 
   /** Adds what the other node of a pair reports against a failover, such as a full disk. */
-  private void warnOfSurvivor(Peer lost) {
+  private void warnOfSurvivor(Set<NodeId> lost) {
     for (Peer other : at.heard().freshElectors(at.now(), cluster.self().patience())) {
       Message.Report report = other.report();
-      if (report != null && !other.id().equals(lost.id())) {
+      if (report != null && !lost.contains(other.id())) {
         report.health().findings().stream()
             .filter(Finding::endangersFailover)
             .forEach(each -> warnings.add("On " + other.card().name() + ": " + each.text() + "."));
@@ -178,15 +188,15 @@ final class Simulation {
     }
   }
 
-  /** What the loss of a standby means to the groups that keep their master. */
-  private void standbys(Peer lost, Forecast forecast) {
+  /** What the loss of standbys means to the groups that keep their master. */
+  private void standbys(List<Peer> lost, Forecast forecast) {
     Candidates before = new Candidates(at);
     Candidates after = new Candidates(forecast.after());
     for (GroupName group : Groups.inUse(at.agreed(), at.heard())) {
       if (forecast.outcomes().containsKey(group) || at.agreed().group(group).holder() == null) {
         continue;
       }
-      if (Candidates.mayServe(before.fitness(lost, group))
+      if (lost.stream().anyMatch(peer -> Candidates.mayServe(before.fitness(peer, group)))
           && at.heard().peers().keySet().stream()
               .noneMatch(
                   id ->

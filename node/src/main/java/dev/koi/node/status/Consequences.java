@@ -57,6 +57,7 @@ final class Consequences {
           all.add(
               new Consequence(GroupNames.about(groups, reasons.problem(), text), reasons.nodes()));
         });
+    all.addAll(ZoneProblems.of(causes));
     FailoverProblems.of(causes.stream().filter(cause -> !isRepeated(cause)).toList(), cluster, now)
         .forEach(problem -> all.add(Consequence.alone(problem)));
     return all;

@@ -29,7 +29,11 @@ public record ExplainRequest(@Nullable Integer last, @Nullable String action) {
 
   /** Checks that the parameters fit the rest of the request. */
   static void check(
-      Command command, @Nullable ExplainRequest explain, boolean hasNode, boolean hasGroup) {
+      Command command,
+      @Nullable ExplainRequest explain,
+      boolean hasNode,
+      boolean hasGroup,
+      boolean hasZone) {
     String action = explain == null ? null : explain.action();
     if (command != Command.SIMULATE) {
       require(
@@ -37,9 +41,10 @@ public record ExplainRequest(@Nullable Integer last, @Nullable String action) {
       require(action == null, command.word() + " takes no action");
       return;
     }
+    require(!hasZone || KILL.equals(action), "only the action kill takes a zone");
     switch (action) {
       case KILL, DRAIN ->
-          require(hasNode && !hasGroup, action + " needs a node, and takes no group");
+          require((hasNode || hasZone) && !hasGroup, action + " needs a node, and takes no group");
       case ALL -> require(!hasNode && !hasGroup, "all takes no node and no group");
       case MOVE -> require(hasNode && hasGroup, "move needs a group and a node");
       case MAINTENANCE ->

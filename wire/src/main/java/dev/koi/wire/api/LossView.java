@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one single loss would do to the services: a row of {@code koi simulate --all}.
  *
- * @param lost the name of the node, or the address of the gateway
- * @param kind {@value #NODE}, {@value #WITNESS} or {@value #GATEWAY}
+ * @param lost the name of the node or zone, or the address of the gateway
+ * @param kind {@value #NODE}, {@value #WITNESS}, {@value #ZONE} or {@value #GATEWAY}
  * @param service the worst of all groups: {@value #CONTINUES}, {@value #INTERRUPTED} until koi has
  *     acted, or {@value #STOPS} until the node returns or a person acts
  * @param stoppedGroups how many groups would stop
@@ -35,6 +35,7 @@ public record LossView(
 
   public static final String NODE = "node";
   public static final String WITNESS = "witness";
+  public static final String ZONE = "zone";
   public static final String GATEWAY = "gateway";
 
   public static final String CONTINUES = "continues";

@@ -2,6 +2,7 @@ package dev.koi.wire.api;
 
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import io.avaje.jsonb.Json;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param acceptDataLoss for promote, move and elect: the next master may lack acknowledged writes
  * @param argument of a {@link Command#isStep step}; null for all other commands
  * @param explain for failovers and simulate; null for all others
+ * @param zone in place of a node, for the commands that can act on all nodes of a zone
  */
 @Json
 public record Request(
@@ -50,7 +52,8 @@ public record Request(
     @Nullable String page,
     boolean acceptDataLoss,
     @Nullable String argument,
-    @Nullable ExplainRequest explain) {
+    @Nullable ExplainRequest explain,
+    @Nullable String zone) {
 
   public static final int VERSION = 1;
   public static final int SCOPED_VERSION = 2;
@@ -83,7 +86,9 @@ public record Request(
     if (forMillis > 0 && !(Boolean.TRUE.equals(on) && scoped)) {
       throw new IllegalArgumentException("--for is for maintenance on with --group or --node");
     }
-    if (node == null && command.needsNode()) {
+    if (zone != null) {
+      checkZone(command, zone, node);
+    } else if (node == null && command.needsNode()) {
       throw new IllegalArgumentException(command.word() + " needs a node: its name or UUID");
     }
     if (node != null && !NodeName.isLegal(node)) {
@@ -113,7 +118,7 @@ public record Request(
     if (events != null && command != Command.EVENTS) {
       throw new IllegalArgumentException(command.word() + " takes no events");
     }
-    ExplainRequest.check(command, explain, node != null, group != null);
+    ExplainRequest.check(command, explain, node != null, group != null, zone != null);
     if (by != null && by.length() > LONGEST_REASON) {
       throw new IllegalArgumentException("by must have at most " + LONGEST_REASON + " characters");
     }
@@ -125,6 +130,25 @@ public record Request(
           "reason must have at most " + LONGEST_REASON + " characters");
     }
     Checks.range(timeoutMillis, 0, LONGEST_TIMEOUT_MILLIS, "timeoutMillis");
+  }
+
+  private static void checkZone(Command command, String zone, @Nullable String node) {
+    if (command != Command.SIMULATE) {
+      throw new IllegalArgumentException(command.word() + " takes no zone");
+    }
+    if (node != null) {
+      throw new IllegalArgumentException(command.word() + " takes a node or a zone, not both");
+    }
+    if (!ZoneName.isLegal(zone)) {
+      throw new IllegalArgumentException("zone must have " + ZoneName.SYNTAX);
+    }
+  }
+
+  /** The command about a zone; {@code explain} is for a simulation. */
+  public static Request ofZone(Command command, String zone, @Nullable ExplainRequest explain) {
+    return new Request(
+        VERSION, command, null, null, null, false, false, 0, null, null, null, null, 0, false, null, false,
+        null, explain, zone);
   }
 
   /** A request that accepts no loss of data. */
@@ -146,14 +170,14 @@ public record Request(
       @Nullable String page) {
     this(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, page, false, null, null);
+        summary, page, false, null, null, null);
   }
 
   /** The same with {@code --accept-data-loss}. */
   public Request acceptingDataLoss() {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, page, true, argument, explain);
+        summary, page, true, argument, explain, zone);
   }
 
   /** A request without a duration, for the whole answer. */
@@ -198,7 +222,7 @@ public record Request(
       Command command, @Nullable String group, @Nullable String node, ExplainRequest explain) {
     return new Request(
         VERSION, command, node, group, null, false, false, 0, null, null, null, null, 0, false, null, false,
-        null, explain);
+        null, explain, null);
   }
 
   /** Maintenance of one group or one node; a duration of zero has no end. */
@@ -213,14 +237,14 @@ public record Request(
   public Request summarized() {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        true, page, acceptDataLoss, argument, explain);
+        true, page, acceptDataLoss, argument, explain, zone);
   }
 
   /** The same, asking for a further page of its answer. */
   public Request atPage(String next) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, next, acceptDataLoss, argument, explain);
+        summary, next, acceptDataLoss, argument, explain, zone);
   }
 
   /** The command about nothing in particular, waiting as long as the daemon thinks right. */
@@ -238,7 +262,7 @@ public record Request(
   public Request aboutNode(String named) {
     return new Request(
         version, command, named, group, reason, force, noWait, timeoutMillis, on, kv, events, by, forMillis,
-        summary, page, acceptDataLoss, argument, explain);
+        summary, page, acceptDataLoss, argument, explain, zone);
   }
 
   /** Maintenance on or off. */
@@ -261,21 +285,21 @@ public record Request(
   public Request with(KvRequest words) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, words, events, by, forMillis,
-        summary, page, acceptDataLoss, argument, explain);
+        summary, page, acceptDataLoss, argument, explain, zone);
   }
 
   /** The same step with its argument, and how long it may take; zero: the daemon's own bound. */
   public Request with(String text, Duration timeout) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeout.toMillis(), on, kv, events, by,
-        forMillis, summary, page, acceptDataLoss, text, explain);
+        forMillis, summary, page, acceptDataLoss, text, explain, zone);
   }
 
   /** The same, asked by this one; null: nobody knows by whom. */
   public Request by(@Nullable String who) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeoutMillis, on, kv, events, who, forMillis,
-        summary, page, acceptDataLoss, argument, explain);
+        summary, page, acceptDataLoss, argument, explain, zone);
   }
 
   /** Whether it does no harm to ask it again, of whomever, when no answer came. */

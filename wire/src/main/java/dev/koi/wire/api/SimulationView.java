@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version of this format: {@value #VERSION}
  * @param moves the groups that are affected
- * @param losses with the action all, each single loss; with kill, that of the node; else none
- * @param reboot whether the node can be rebooted now; null unless the action is kill
+ * @param losses with the action all, each single loss; with kill, that of the node or zone; else
+ *     none
+ * @param reboot whether the node can be rebooted now; null unless the action is kill with a node
  */
 @Json
 public record SimulationView(

@@ -1,4 +1,4 @@
-// What the loss of each node, or of the gateway, would do: `koi simulate --all`.
+// What the loss of each node and zone, or of the gateway, would do: `koi simulate --all`.
 
 import { ApiError, hasToken, read } from "./api.js";
 import { byId, duration, element, message, syncChildren } from "./dom.js";

@@ -1,0 +1,147 @@
+package dev.koi.core.status;
+
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.elector.Candidates;
+import dev.koi.core.elector.Forecast;
+import dev.koi.core.elector.GroupReplicas;
+import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.reason.ElectorReason.Fitness;
+import dev.koi.core.reason.ElectorReason.Obstacle;
+import dev.koi.core.replication.OtherZone;
+import dev.koi.core.replication.ReplicaReport;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.replication.ReplicationPolicy;
+import dev.koi.core.status.Assessment.Cause;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the elector what it would do after the loss of each zone, and returns what would stop
+ * (SAFETY Z3). What the loss of one node would stop already is left to {@link SingleLosses}.
+ */
+final class ZoneLosses {
+
+  private final Assessment.Facts facts;
+  private final Situation at;
+  private final Agreed agreed;
+  private final List<Cause> causes = new ArrayList<>();
+
+  private ZoneLosses(Assessment.Facts facts, Situation at) {
+    this.facts = facts;
+    this.at = at;
+    this.agreed = facts.agreed();
+  }
+
+  /** The {@code movable} groups are those that survive the loss of their master. */
+  static List<Cause> of(Assessment.Facts facts, Situation at, List<GroupName> movable) {
+    List<Zone> zones = Zone.all(facts.heard(), facts.replaced());
+    if (facts.agreed().level() < FeatureLevel.ZONES) {
+      return zones.isEmpty() ? List.of() : List.of(new Cause.ZonesInactive());
+    }
+    ZoneLosses losses = new ZoneLosses(facts, at);
+    if (!zones.isEmpty() || facts.groups().stream().anyMatch(losses::requiresOtherZone)) {
+      losses.findUnlabelled();
+    }
+    for (Zone zone : zones) {
+      if (zone.nodes().size() > 1) {
+        losses.loseVoters(zone);
+        losses.loseMasters(zone, movable);
+      }
+    }
+    return losses.causes;
+  }
+
+  private void findUnlabelled() {
+    List<NodeName> names =
+        facts.heard().fresh(facts.now(), facts.patience()).stream()
+            .filter(peer -> peer.card().zone() == null)
+            .map(peer -> peer.card().name())
+            .sorted()
+            .toList();
+    if (!names.isEmpty()) {
+      causes.add(new Cause.ZoneNotSet(names));
+    }
+  }
+
+  /** An elector that is missing already is a cause of its own. */
+  private void loseVoters(Zone zone) {
+    Assessment.Electors electors = facts.electors();
+    List<NodeName> voters =
+        zone.nodes().stream()
+            .filter(peer -> electors.voting().contains(peer.id()))
+            .map(peer -> peer.card().name())
+            .toList();
+    if (voters.size() > 1
+        && electors.heard() == electors.known()
+        && electors.spareWithout(zone.ids(), at) < 0) {
+      causes.add(new Cause.QuorumNeedsZone(zone.name(), voters, electors.known()));
+    }
+  }
+
+  private void loseMasters(Zone zone, List<GroupName> movable) {
+    Set<NodeId> lost = zone.ids();
+    List<GroupName> groups =
+        movable.stream()
+            .filter(group -> lost.stream().anyMatch(agreed.group(group)::isHeldBy))
+            .filter(group -> !isConfinedTo(zone, group))
+            .toList();
+    if (groups.isEmpty()) {
+      return;
+    }
+    Forecast forecast = Forecast.ofLossWithoutLag(at, lost);
+    for (GroupName group : groups) {
+      if (forecast.outcomes().get(group) instanceof Forecast.Vacant(Obstacle obstacle)
+          && !(obstacle instanceof Obstacle.NoQuorum)) {
+        explain(zone, group, obstacle);
+      }
+    }
+  }
+
+  /** A group whose {@code runners} are all in one zone is meant to stop with it. */
+  private boolean isConfinedTo(Zone zone, GroupName group) {
+    GroupSpec spec = agreed.spec().group(group);
+    return spec != null && !spec.runners().isEmpty() && zone.names().containsAll(spec.runners());
+  }
+
+  private void explain(Zone zone, GroupName group, Obstacle obstacle) {
+    SortedMap<NodeId, Fitness> remote = SingleLosses.standbys(facts, at, group, zone.ids());
+    List<NodeName> names =
+        remote.keySet().stream().map(node -> facts.heard().nameOf(node, agreed)).sorted().toList();
+    ReplicationPolicy policy = policy(group);
+    if (remote.values().stream().anyMatch(Candidates::mayServe)
+        && obstacle instanceof Obstacle.DataAtRisk
+        && policy != null) {
+      causes.add(new Cause.WritesInOneZone(zone.name(), group, policy, replicasIn(zone, group)));
+    } else if (remote.isEmpty()
+        || !remote.keySet().stream().allMatch(node -> agreed.maintenance(group, node))) {
+      // The verdict MAINTENANCE says that the standbys were paused on purpose.
+      causes.add(new Cause.NoStandbyOutside(zone.name(), group, names));
+    }
+  }
+
+  private int replicasIn(Zone zone, GroupName group) {
+    return (int) zone.nodes().stream().filter(peer -> peer.group(group) != null).count();
+  }
+
+  private boolean requiresOtherZone(GroupName group) {
+    ReplicationPolicy policy = policy(group);
+    return policy != null && policy.otherZone() == OtherZone.REQUIRE;
+  }
+
+  /** The settings of the group's master; null if it is not replicated. */
+  private @Nullable ReplicationPolicy policy(GroupName group) {
+    ReplicaSet set = agreed.group(group).replicas();
+    Peer master = set == null ? null : facts.heard().peer(set.master().id());
+    ReplicaReport report = master == null ? null : GroupReplicas.report(master, group);
+    return report == null ? null : report.policy();
+  }
+}
